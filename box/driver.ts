@@ -3,13 +3,14 @@
 // meanwhile.
 
 import {
+  type Carried,
   type CommitDuties,
   type CommitOptions,
   CommitPath,
   compactBytesDefault,
 } from "../core/commit.ts";
 import type { AgentDefinition } from "../core/define.ts";
-import type { Batch, DurableImage, Fault, Input } from "../core/envelope.ts";
+import type { Batch, DurableImage, Input } from "../core/envelope.ts";
 import { messageOf } from "../core/error.ts";
 import type { Host } from "../core/host.ts";
 import type { AgentId } from "../core/id.ts";
@@ -22,12 +23,13 @@ import { inTurns, stretchMs, turn } from "./turns.ts";
 
 /** The host that a driver runs, and where its effects go. */
 export interface DriverOptions
-  extends Partial<CommitOptions>, Pick<CommitDuties, "note" | "send" | "output" | "ended"> {
+  extends
+    Partial<CommitOptions>,
+    Pick<CommitDuties, "note" | "fault" | "send" | "output" | "ended"> {
   readonly host: Host;
   readonly journal: Journal;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  readonly fault: (fault: Fault) => void;
   /** An agent that threw is running again. */
   readonly revived: (agent: AgentId) => void;
   /** The journal failed, or an assertion of the host: this box's state is ahead of its disk, so it must end. */
@@ -37,9 +39,6 @@ export interface DriverOptions
   /** Default: `host` runs all agents of the journal. */
   readonly elsewhere?: Elsewhere;
 }
-
-/** The effects of an agent that another host runs. */
-export type Carried = Omit<Batch, "faults" | "wakeAt" | "busy">;
 
 /** Agents whose records are in this journal, but whose state is in another host. */
 export interface Elsewhere {
@@ -59,8 +58,6 @@ export class Driver {
   #inputs: Input[] = [];
   #scheduled = false;
   #timer: Timer | undefined;
-  /** When `#timer` fires; infinite if none is set. */
-  #timerAt = Infinity;
   /** Whether another step is due at once. */
   #isDue = false;
   /** Since when that has been so after each step. */
@@ -74,6 +71,8 @@ export class Driver {
     const { journal } = options;
     this.#commit = new CommitPath({
       ...options,
+      reaches: (ms) => ms,
+      alarm: (at) => this.#setAlarm(at),
       append: (records) => journal.append(records),
       sync: () => {
         const { now } = this.#options;
@@ -142,7 +141,7 @@ export class Driver {
   /** Carries out the effects of an agent that another host runs, like those of this host. */
   carry(batch: Carried): void {
     if (batch.appends.length > 0) this.#options.host.countWrite();
-    this.#step(() => ({ ...batch, faults: [], wakeAt: undefined, busy: false }));
+    this.#step(() => batch);
   }
 
   /** Compacts the journal soon, however short it is. */
@@ -206,14 +205,10 @@ export class Driver {
   }
 
   /** Carries out a step. A failed assertion ends the box, not just this event. */
-  #step(act: () => Batch): void {
+  #step(act: () => Batch | Carried): void {
     if (this.#closed) return;
     try {
-      const batch = act();
-      for (const note of batch.notes) this.#options.note(note);
-      for (const fault of batch.faults) this.#options.fault(fault);
-      this.#commit.take(batch);
-      this.#arm(batch);
+      this.#commit.take(act());
     } catch (error) {
       this.#fail(error);
     }
@@ -258,33 +253,24 @@ export class Driver {
     }
   }
 
-  #arm({ busy, wakeAt }: Batch): void {
-    if (this.#closed) return;
+  #setAlarm(at: number): void {
+    stopTimer(this.#timer);
     const now = this.#options.now();
-    const ms = wakeAt === undefined ? Infinity : wakeAt - now;
-    if (busy || ms <= 0) {
-      this.#busySince ??= now;
-      if (!this.#isDue) void this.#stepAgain(now - this.#busySince >= stretchMs);
-      return;
-    }
-    this.#busySince = undefined;
-    if (wakeAt !== undefined && wakeAt < this.#timerAt) {
-      // A timer that fires too early costs an empty step; resetting it for each message would cost more.
-      stopTimer(this.#timer);
-      this.#timerAt = wakeAt;
-      this.#timer = startTimer(ms, () => {
-        this.#timerAt = Infinity;
-        this.#stepInputs();
-      });
-    }
+    if (at > now) this.#timer = startTimer(at - now, () => this.#ring());
+    else if (!this.#isDue) void this.#ringSoon(now - (this.#busySince ??= now) >= stretchMs);
   }
 
-  /** Steps once pending events have been handled; those of sockets only after a pause, which takes 2 ms. */
-  async #stepAgain(withPause: boolean): Promise<void> {
+  /** Rings once pending events have been handled; those of sockets only after a pause, which takes 2 ms. */
+  async #ringSoon(withPause: boolean): Promise<void> {
     this.#isDue = true;
     if (withPause) this.#busySince = undefined;
     await (withPause ? pause(0) : turn());
     this.#isDue = false;
-    this.#stepInputs();
+    this.#ring();
+    if (!this.#isDue) this.#busySince = undefined;
+  }
+
+  #ring(): void {
+    if (!this.#closed && this.#commit.wakeUp.ring()) this.#stepInputs();
   }
 }

@@ -150,7 +150,7 @@ Deno.test("Driver lets nothing out before the sync of what it follows from", asy
 Deno.test("Driver lets an agent's words wait for its own sync, whatever other hosts write", async () => {
   const journal = gated(memoryJournal().journal);
   const { driver, out } = drive(journal);
-  const carried = { appends: [], sends: [], outputs: [], notes: [], endings: [] };
+  const carried = { appends: [], sends: [], outputs: [], notes: [], endings: [], faults: [] };
   driver.carry({ ...carried, appends: [{ agent: agentId("neighbour"), record: "1" }] });
   driver.carry(carried);
   driver.take(add(1));
@@ -216,7 +216,7 @@ Deno.test("Driver serves an agent's neighbours while it reads a long journal for
   driver.carry({
     appends: [{ agent: neighbour, record: "1" }],
     sends: [{ box: boxB, from: neighbour, to: adderId, message }],
-    ...{ outputs: [], notes: [], endings: [] },
+    ...{ outputs: [], notes: [], endings: [], faults: [] },
   });
   await turns(3);
   assertEquals(out, ["sent fine"]);
@@ -420,6 +420,7 @@ Deno.test("Driver carries out batches of agents elsewhere, and compacts with the
     outputs: [],
     notes: [],
     endings: [far],
+    faults: [],
   };
   driver.carry(carried);
   assertEquals(out, [], "its sends wait for its records");

@@ -1,13 +1,17 @@
 // The commit path of a box. It decides what is written, what may leave after which sync, when an agent that faulted
-// restarts, and when a snapshot is due. Real boxes and simulated boxes run this code, each with its own disk, clock and
-// network, so the simulator tests the code that users run.
+// restarts, when a snapshot is due, and when the box wakes. Real boxes and simulated boxes run this code, each with its
+// own disk, clock and network, so the simulator tests the code that users run.
 //
 // A write is all that one step appends. What follows from the first n writes may leave once n are synced:
 //
 //   step -> append -> [ sync ] -> send, show        written >= syncing >= synced
 
-import type { Append, Batch, Note, Outgoing, Output } from "./envelope.ts";
+import type { Append, Batch, Fault, Note, Outgoing, Output } from "./envelope.ts";
 import type { AgentId } from "./id.ts";
+import { type AlarmClock, WakeUp } from "./wake_up.ts";
+
+/** The effects of an agent that another host runs. That host keeps the agent's timers. */
+export type Carried = Omit<Batch, "wakeAt" | "busy">;
 
 /** What leaves a box when its commit path allows it. */
 type Leaving = Pick<Batch, "sends" | "outputs" | "endings">;
@@ -18,9 +22,11 @@ interface Held extends Leaving {
 }
 
 /** What a commit path asks of its box. */
-export interface CommitDuties {
+export interface CommitDuties extends AlarmClock {
   /** Logs an event. */
   note(note: Note): void;
+  /** An agent has thrown. */
+  fault(fault: Fault): void;
   /** Sends mail to another box. */
   send(outgoing: Outgoing): void;
   /** Hands a command to a device. */
@@ -65,6 +71,7 @@ const afterItsWrites = (writes: number, synced: number) => writes <= synced;
 
 /** The commit path of one life of a box. */
 export class CommitPath {
+  readonly wakeUp: WakeUp;
   readonly #duties: CommitDuties;
   readonly #options: CommitOptions;
   readonly #mayLeave: (writes: number, synced: number) => boolean;
@@ -83,14 +90,18 @@ export class CommitPath {
   #closed = false;
 
   constructor(duties: CommitDuties, options: CommitOptions) {
+    this.wakeUp = new WakeUp(duties);
     this.#duties = duties;
     this.#options = options;
     this.#mayLeave = options.mayLeave ?? afterItsWrites;
   }
 
   /** Takes the batch of a step. The arrays of the batch may be reused afterwards. */
-  take(batch: Omit<Batch, "notes" | "wakeAt" | "busy">): void {
-    const { appends, sends, faults } = batch;
+  take(batch: Batch | Carried): void {
+    const { appends, sends, notes, faults } = batch;
+    for (const note of notes) this.#duties.note(note);
+    for (const fault of faults) this.#duties.fault(fault);
+    if ("busy" in batch) this.wakeUp.arm(batch);
     let sent = 0;
     if (appends.length > 0) {
       // An agent's mail keeps its order, so only the leading early sends may leave. Earlier writes must still be on disk.

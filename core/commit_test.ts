@@ -11,6 +11,10 @@ function begin(options: Omit<CommitOptions, "compactBytes"> = {}) {
   const journal = { bytesSinceSnapshot: 0, snapshotBytes: 0 };
   const path = new CommitPath({
     journal,
+    now: () => 0,
+    reaches: (ms) => ms,
+    alarm: (at) => asked.push(`alarm ${at}`),
+    fault: () => {},
     append: (records) => asked.push(`append ${records.length}`),
     sync: () => asked.push("sync"),
     note: ({ event }) => asked.push(`note ${event}`),

@@ -1,22 +1,20 @@
-// The driver of a simulated box: carries out the effects of its steps, through the commit path that real boxes use, on
-// a simulated disk and in virtual time.
+// A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
 
 import { stopMsMax } from "../core/agent.ts";
-import { finish } from "../core/capture.ts";
-import { CommitPath } from "../core/commit.ts";
+import type { CommitPath } from "../core/commit.ts";
 import type { DeviceEvent } from "../core/devices.ts";
-import type { Batch, Fault, Input, MailInput, Output } from "../core/envelope.ts";
+import type { Fault, Input, MailInput, Output } from "../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../core/grid.ts";
 import { Host, type HostOptions } from "../core/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import { deriveSeed, seededRandom } from "../core/random.ts";
 import { Clock, standstillPpm } from "./clock.ts";
 import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
+import { drive, type Happening } from "./driver.ts";
 import { Inbox } from "./inbox.ts";
 import type { Network } from "./network.ts";
 import type { Timeline } from "./timeline.ts";
-import { WakeUp } from "./wake_up.ts";
-import type { BoxEvent, WorldEvent } from "./world_event.ts";
+import type { WorldEvent } from "./world_event.ts";
 
 /** An event that a box has scheduled for itself. */
 export interface BoxAlarm {
@@ -24,7 +22,7 @@ export interface BoxAlarm {
   readonly kind: "alarm" | "ready";
   readonly box: SimulatedBox;
   /** The start of the box that scheduled it: later ones ignore it. */
-  readonly life: number;
+  readonly life: Life | undefined;
   /** Returns false if it had no effect. */
   readonly act: () => boolean | void;
 }
@@ -48,9 +46,13 @@ export interface SimulatedBoxOptions
   readonly crashed: () => void;
 }
 
-/** An event without its time and its box. */
-type Happening = BoxEvent extends infer E ? E extends BoxEvent ? Omit<E, "atUs" | "box"> : never
-  : never;
+/** What a box has from a start until it goes down. */
+interface Life {
+  readonly host: Host;
+  readonly commit: CommitPath;
+  /** While it stops: the agents that have not ended. */
+  awaited?: Set<AgentId>;
+}
 
 /** How a box goes down. */
 export type CrashReason =
@@ -66,15 +68,11 @@ export class SimulatedBox {
   readonly disk: Disk;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
-  #host: Host | undefined;
-  #clock: Clock;
-  #life = 0;
   readonly #inbox: Inbox;
-  #wakeUp: WakeUp;
+  #life: Life | undefined;
+  #starts = 0;
+  #clock: Clock;
   #driftPpm = 0;
-  #commit: CommitPath;
-  /** While it stops: the agents that have not ended. */
-  #awaited = new Set<AgentId>();
 
   constructor(options: SimulatedBoxOptions) {
     this.#options = options;
@@ -85,12 +83,10 @@ export class SimulatedBox {
     this.#clock = new Clock(random, 0);
     const catchUp = (atUs: number) => this.#at(atUs, () => this.#inbox.catchUp(), "ready");
     this.#inbox = new Inbox(options.timeline, catchUp);
-    this.#wakeUp = this.#makeWakeUp();
-    this.#commit = this.#makeCommitPath();
   }
 
   get up(): boolean {
-    return this.#host !== undefined;
+    return this.#life !== undefined;
   }
 
   get paused(): boolean {
@@ -109,40 +105,36 @@ export class SimulatedBox {
 
   /** The state of one of the box's agents, for checkers; undefined while the box is down. */
   inspect(agent: AgentId): ReturnType<Host["inspect"]> {
-    return this.#host?.inspect(agent);
+    return this.#life?.host.inspect(agent);
   }
 
   /** Starts the box with what its disk holds; `loss` applies to this life. */
   start(loss = this.#options.loss): void {
     const { box, seed } = this.#options;
     const atUs = this.#time.nowUs;
-    const grid = this.#life === 0 ? this.#options.grid : this.#options.laterGrid;
-    this.#life++;
-    // Each life has its own seed: a nonce drawn before the crash must not be drawn again.
-    const lifeSeed = deriveSeed(seed, `${box} life ${this.#life}`);
+    const grid = this.#starts === 0 ? this.#options.grid : this.#options.laterGrid;
+    // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
+    // numbers, which the seeds in tests/sim/seeds.txt rely on.
+    const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
     const host = new Host({
       ...this.#options,
       ...{ grid, loss, seed: lifeSeed, reuseBatch: true },
       wallNow: () => this.#clock.wallNow(this.#time.nowUs),
     });
     this.#clock = new Clock(seededRandom(lifeSeed), atUs, this.#driftPpm);
-    this.#wakeUp = this.#makeWakeUp();
-    this.#commit = this.#makeCommitPath();
     const { images, records, tornBytes } = this.disk.open();
     const batch = host.boot(this.#clock.now(atUs), byPresentNames(images, grid));
-    this.#host = host;
+    const commit = this.#drive(host);
+    this.#life = { host, commit };
     this.#tell({ kind: "start", records, tornBytes });
-    this.#carryOut(batch);
+    commit.take(batch);
   }
 
   /** Ends the box at once. It loses its memory, and what its disk had not synced, or not even written. */
   crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
-    this.#host = undefined;
-    this.#awaited.clear();
-    this.#life++;
+    this.#life?.commit.close();
+    this.#life = undefined;
     const waiting = this.#inbox.clear();
-    this.#commit.close();
-    this.#wakeUp = this.#makeWakeUp();
     this.disk.crash(kept);
     this.#tell({ kind: "crash", why });
     // A box that ends gracefully lets its links send what they have.
@@ -163,7 +155,7 @@ export class SimulatedBox {
     this.#at(nowUs + 1000 * stopMsMax, end);
     this.#at(nowUs, () => {
       this.#tell({ kind: "note", note: { agent: undefined, event: "box.stops" } });
-      this.#awaited = new Set(told.map(({ id }) => id));
+      if (this.#life) this.#life.awaited = new Set(told.map(({ id }) => id));
       this.#step(told.map(({ id: agent }) => ({ kind: "stop", agent })));
       if (told.length === 0) end();
     });
@@ -218,7 +210,7 @@ export class SimulatedBox {
     this.#clock.jump(atUs, jumpUs);
     this.#clock.drift(atUs, driftPpm);
     this.#tell({ kind: "clock", jumpUs, driftPpm });
-    this.#wakeUp.clockChanged();
+    this.#life?.commit.wakeUp.clockChanged();
   }
 
   /** Defers `event` until a box that {@linkcode waits} goes on. */
@@ -227,13 +219,11 @@ export class SimulatedBox {
   }
 
   takeMail(mail: MailInput): void {
-    const host = this.#host;
-    if (host === undefined) return;
-    this.#carryOut(host.deliver(this.#beginStep(), mail));
+    this.#life?.commit.take(this.#life.host.deliver(this.#beginStep(), mail));
   }
 
   takeInput(agent: AgentId, event: DeviceEvent): void {
-    if (this.#host === undefined) return;
+    if (!this.up) return;
     this.#tell({ kind: "input", agent, event });
     this.#step([{ kind: "device", agent, event }]);
   }
@@ -247,15 +237,8 @@ export class SimulatedBox {
     this.#time.schedule(atUs, { kind, box: this, life: this.#life, act });
   }
 
-  /** Calls `act` when the disk is done. */
-  #afterDisk(durationUs: number, act: () => void): void {
-    this.#at(this.#time.nowUs + durationUs, act);
-  }
-
   #step(inputs: readonly Input[]): void {
-    const host = this.#host;
-    if (host === undefined) return;
-    this.#carryOut(host.step(this.#beginStep(), inputs));
+    this.#life?.commit.take(this.#life.host.step(this.#beginStep(), inputs));
   }
 
   /** The time of a step by the clock of the box; a slow box is busy from now on. */
@@ -264,86 +247,38 @@ export class SimulatedBox {
     return this.#clock.now(this.#time.nowUs);
   }
 
-  #makeWakeUp(): WakeUp {
-    return new WakeUp(this.#time, this.#clock, (atUs) =>
-      this.#at(atUs, () => {
-        if (!this.#wakeUp.ring(atUs)) return false;
-        this.#tell({ kind: "wake", timer: this.#host?.nextTimer });
+  #drive(host: Host): CommitPath {
+    const { sendBeforeSync, network, disk: { compactBytes = compactBytesDefault } } = this.#options;
+    return drive({
+      ...{ host, clock: this.#clock, disk: this.disk, time: this.#time, compactBytes },
+      ...sendBeforeSync ? { mayLeave: () => true } : {},
+      at: (atUs, act) => this.#at(atUs, act),
+      tell: (event) => this.#tell(event),
+      full: () => this.crash("its disk is full"),
+      wake: () => {
+        this.#tell({ kind: "wake", timer: host.nextTimer });
         this.#step([]);
-      }));
-  }
-
-  #makeCommitPath(): CommitPath {
-    const { disk } = this;
-    const { sendBeforeSync, disk: { compactBytes = compactBytesDefault } } = this.#options;
-    return new CommitPath({
-      journal: disk,
+      },
       note: (note) => this.#tell({ kind: "note", note }),
-      send: (outgoing) =>
-        this.#options.network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
+      fault: (fault) => {
+        this.#tell({ kind: "fault", fault });
+        this.#options.fault(fault);
+      },
+      send: (outgoing) => network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
       output: (output) => {
         this.#tell({ kind: "output", output });
         this.#options.output(output);
       },
       ended: (agent) => {
         this.#tell({ kind: "end", agent });
-        const isLast = this.#awaited.delete(agent) && this.#awaited.size === 0;
+        const awaited = this.#life?.awaited;
+        const isLast = awaited?.delete(agent) && awaited.size === 0;
         if (isLast) this.#at(this.#time.nowUs, () => this.crash("stopped", "written"));
       },
-      append: (appends) => {
-        for (const append of appends) this.#tell({ kind: "append", append });
-        disk.append(appends);
-      },
-      sync: () => this.#sync(),
-      rebuild: (agent) =>
-        this.#afterDisk(disk.timeOf(disk.bytesSinceSnapshot), () => this.#revive(agent)),
-      compact: () => this.#compact(),
-    }, { compactBytes, ...sendBeforeSync ? { mayLeave: () => true } : {} });
-  }
-
-  #carryOut(batch: Batch): void {
-    for (const note of batch.notes) this.#tell({ kind: "note", note });
-    for (const fault of batch.faults) {
-      this.#tell({ kind: "fault", fault });
-      this.#options.fault(fault);
-    }
-    this.#wakeUp.arm(batch);
-    this.#commit.take(batch);
+    });
   }
 
   #tell(event: Happening): void {
     this.#options.transcript.record({ ...event, atUs: this.#time.nowUs, box: this.id });
-  }
-
-  #revive(agent: AgentId): void {
-    const host = this.#host;
-    if (host === undefined) return;
-    finish(host.rebuild(agent, this.disk.image(agent)));
-    this.#commit.rebuilt(agent);
-    this.#carryOut(host.revive(this.#clock.now(this.#time.nowUs), agent));
-  }
-
-  #sync(): void {
-    const durationUs = this.disk.startSync();
-    // Its state is ahead of its disk now, and must not become visible.
-    if (durationUs === undefined) return this.crash("its disk is full");
-    this.#afterDisk(durationUs, () => {
-      this.#tell({ kind: "sync", records: this.disk.endSync() });
-      this.#commit.synced();
-    });
-  }
-
-  /** Replaces the journal by a snapshot, in a few chunks even if it is small. */
-  #compact(): void {
-    const slicing = { entriesMin: 1, length: Math.max(64, this.disk.snapshotBytes >> 2) };
-    if (this.#host !== undefined) {
-      this.disk.startSnapshot(this.#host.capture(slicing), slicing.length);
-    }
-    const writeOn = () => {
-      if (!this.disk.writeOn()) return this.#afterDisk(this.disk.timeOf(0), writeOn);
-      this.#tell({ kind: "snapshot", bytes: this.disk.snapshotBytes });
-      this.#commit.compacted(true);
-    };
-    writeOn();
   }
 }

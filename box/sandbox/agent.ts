@@ -2,13 +2,13 @@
 // requests become batches of its box. If the sandbox ends, for any reason, that counts as a fault of the agent, which
 // restarts in a new sandbox from its data on disk.
 
+import type { Carried } from "../../core/commit.ts";
 import type { DurableImage, Fault, Input, Note } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host.ts";
 import type { BoxId } from "../../core/id.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
-import type { Carried } from "../driver.ts";
 import { Sandbox } from "./sandbox.ts";
 import { outputsOf, sendsOf } from "./batch.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
@@ -295,6 +295,7 @@ export class SandboxAgent {
       sends: sendsOf(agent, batch).map((envelope) => ({ box, ...envelope })),
       outputs: outputs.taken,
       notes,
+      faults: [],
       endings: batch.ended ? [agent] : [],
     });
     if (batch.fault !== undefined) throw new AgentFault(batch.fault.words, batch.fault.final);

@@ -97,7 +97,7 @@ function live(happens: readonly Event[]): void {
     journal: { bytesSinceSnapshot: 0, snapshotBytes: 0 },
     append: (appends) => void records.push(...appends),
     sync: () => void (syncing = records.length),
-    note: () => {},
+    ...{ now: () => 0, reaches: (ms) => ms, alarm() {}, note() {}, fault() {} },
     send: ({ from, message }) => hear(from, "mail", message),
     output: ({ agent, output: { output } }) =>
       hear(agent, "console", JSON.parse("text" in output ? output.text : "")),
@@ -126,7 +126,7 @@ function live(happens: readonly Event[]): void {
     else if (event === "carry") {
       host.countWrite();
       const appends = [{ agent: agentId("sandboxed"), record: "{}" }];
-      path.take({ appends, sends: [], outputs: [], endings: [], faults: [] });
+      path.take({ appends, sends: [], outputs: [], endings: [], notes: [], faults: [] });
     } else if (typeof event === "string") {
       if (host.inspect(event)?.status === "running") take(host.replace(0, [event], gossip));
     } else {

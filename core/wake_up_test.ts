@@ -1,0 +1,58 @@
+import { assertEquals } from "@std/assert";
+import { WakeUp } from "./wake_up.ts";
+
+/** A wake-up whose driver's time is `clock.ahead` more than the box's, and the alarms that it has set. */
+function begin() {
+  const clock = { now: 100, ahead: 0 };
+  const alarms: number[] = [];
+  const wakeUp = new WakeUp({
+    now: () => clock.now,
+    reaches: (ms) => ms + clock.ahead,
+    alarm: (at) => alarms.push(at),
+  });
+  const arm = (wakeAt?: number) => wakeUp.arm({ busy: false, wakeAt });
+  return { wakeUp, arm, clock, alarms };
+}
+
+Deno.test("WakeUp keeps its alarm when a timer is put off, and sets the next one when it rings", () => {
+  const { wakeUp, arm, alarms } = begin();
+  for (const at of [110, 120, 130]) arm(at);
+  assertEquals(alarms, [110]);
+  assertEquals([wakeUp.ring(), wakeUp.ring()], [false, true]);
+  assertEquals(alarms, [110, 130]);
+});
+
+Deno.test("WakeUp ignores an alarm that an earlier one has replaced", () => {
+  const { wakeUp, arm, alarms } = begin();
+  arm(130);
+  arm(110);
+  assertEquals(wakeUp.ring(110), true);
+  arm(140);
+  assertEquals([wakeUp.ring(130), wakeUp.ring(140)], [false, true]);
+  assertEquals(alarms, [130, 110, 140]);
+});
+
+Deno.test("WakeUp takes no step for a timer that was cleared", () => {
+  const { wakeUp, arm, alarms } = begin();
+  arm(110);
+  arm();
+  assertEquals([wakeUp.ring(), alarms], [false, [110]]);
+});
+
+Deno.test("WakeUp wakes a box at once if mail is left or a timer is overdue, and then for its timer", () => {
+  const { wakeUp, arm, alarms } = begin();
+  arm(90);
+  assertEquals(wakeUp.ring(100), true);
+  wakeUp.arm({ busy: true, wakeAt: 150 });
+  assertEquals(wakeUp.ring(100), true);
+  arm(150);
+  assertEquals(alarms, [100, 100, 150]);
+});
+
+Deno.test("WakeUp follows a clock that jumps", () => {
+  const { wakeUp, arm, clock, alarms } = begin();
+  arm(150);
+  clock.ahead = -30;
+  wakeUp.clockChanged();
+  assertEquals([wakeUp.ring(), alarms], [true, [150, 120]]);
+});
