@@ -134,7 +134,12 @@ function copyDefined(value: Record<string, unknown>, depth: number): Record<stri
 /** Whether JSON data is nested at most so deep. */
 export function isWithinDepth(value: unknown, depthMax: number): boolean {
   if (typeof value !== "object" || value === null) return true;
-  return depthMax > 0 && Object.values(value).every((part) => isWithinDepth(part, depthMax - 1));
+  if (depthMax <= 0) return false;
+  if (Array.isArray(value)) return value.every((part) => isWithinDepth(part, depthMax - 1));
+  // Each message of a client comes here, and `Object.values` would copy all of its objects.
+  const properties = value as Record<string, unknown>;
+  for (const key in properties) if (!isWithinDepth(properties[key], depthMax - 1)) return false;
+  return true;
 }
 
 /**

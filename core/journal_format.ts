@@ -88,13 +88,14 @@ const shownBytesMax = 80;
 
 const hex = (checksum: number) => checksum.toString(16).padStart(checksumDigits, "0");
 
-/** Joins `head` and `body`, and puts the checksum of all that follows it at `checksumAt`, where `head` has zeroes. */
-function seal(head: string, body: Uint8Array, checksumAt: number): Uint8Array<ArrayBuffer> {
-  const bytes = new Uint8Array(head.length + body.length);
-  encoder.encodeInto(head, bytes);
-  bytes.set(body, head.length);
-  const checked = bytes.subarray(checksumAt + checksumDigits + 1);
-  encoder.encodeInto(hex(crc32c(checked)), bytes.subarray(checksumAt));
+/** Overwrites bytes with a short text in ASCII, which is faster than a call of the encoder. */
+function putAscii(bytes: Uint8Array, at: number, text: string): void {
+  for (let index = 0; index < text.length; index++) bytes[at + index] = text.charCodeAt(index);
+}
+
+/** Puts the checksum of all that follows it at `checksumAt`. */
+function seal(bytes: Uint8Array<ArrayBuffer>, checksumAt: number): Uint8Array<ArrayBuffer> {
+  putAscii(bytes, checksumAt, hex(crc32c(bytes.subarray(checksumAt + checksumDigits + 1))));
   return bytes;
 }
 
@@ -103,7 +104,7 @@ export function encodeJournalHeader(header: JournalHeader): Uint8Array<ArrayBuff
   const { generation, sequence } = header;
   const magic = "ovid journal 1 ";
   const head = `${magic}00000000 generation ${generation} sequence ${sequence}\n`;
-  return seal(head, new Uint8Array(), magic.length);
+  return seal(encoder.encode(head), magic.length);
 }
 
 function checkLine(agent: AgentId, text: string): void {
@@ -136,10 +137,11 @@ export function encodeRecords(records: readonly Append[]): string {
 /** A group whose body is `lines`, as made by {@linkcode encodeRecords}. */
 export function encodeGroupLines(sequence: number, lines: string): Uint8Array<ArrayBuffer> {
   if (lines === "") throw new RangeError("Cannot write an empty group, expected a record at least");
-  const body = encoder.encode(lines);
-  const number = String(sequence).padStart(15, "0");
-  const length = String(body.length).padStart(10, "0");
-  return seal(`group 00000000 ${number} ${length}\n`, body, groupChecksumAt);
+  const head = `group 00000000 ${String(sequence).padStart(15, "0")} 0000000000\n`;
+  const bytes = encoder.encode(head + lines);
+  const length = String(bytes.length - head.length);
+  putAscii(bytes, head.length - 1 - length.length, length);
+  return seal(bytes, groupChecksumAt);
 }
 
 /**
@@ -347,7 +349,7 @@ function* readFirstLine(
   if (hex(found) === checksum) return line;
   if (mayMend) {
     if (wrongBits(hex(found), checksum) === 1) {
-      encoder.encodeInto(hex(found), bytes.subarray(checksumAt));
+      putAscii(bytes, checksumAt, hex(found));
       return { ...line, isMended: true };
     }
     const bit = yield* findFlippedBit(checked, found ^ Number.parseInt(checksum, 16));
@@ -490,7 +492,7 @@ export function* writeSnapshot(
   }
   if (text !== "") yield take(text);
   const filled = firstLine.slice();
-  encoder.encodeInto(hex(checksum), filled.subarray(magic.length));
+  putAscii(filled, magic.length, hex(checksum));
   fill(filled);
 }
 

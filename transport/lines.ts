@@ -76,9 +76,10 @@ export class LineDecoder {
       this.#release();
       rest = bytes.subarray(end + 1);
     }
-    const last = rest.lastIndexOf(lineFeed);
+    // Most pieces end with a line.
+    const last = rest.at(-1) === lineFeed ? rest.length - 1 : rest.lastIndexOf(lineFeed);
     if (last >= 0) this.#decode(rest.subarray(0, last), lines);
-    this.#keep(rest.subarray(last + 1));
+    if (last < rest.length - 1) this.#keep(rest.subarray(last + 1));
     return { lines, fault: this.#fault };
   }
 
@@ -107,7 +108,8 @@ export class LineDecoder {
     const text = decodeUtf8(bytes);
     if (text === undefined) return this.#decodeEach(bytes, lines);
     const first = lines.length;
-    for (const line of text.split("\n")) lines.push(line);
+    if (text.includes("\n")) { for (const line of text.split("\n")) lines.push(line); }
+    else lines.push(text);
     if (!text.includes("\r")) return;
     for (let i = first; i < lines.length; i++) lines[i] = withoutReturn(lines[i] ?? "");
   }

@@ -34,8 +34,8 @@ export type LinkRefusal = "the queue is full" | "the line is too long" | "the li
 const blockCharacters = 1 << 16;
 // Three records of TLS. Each write costs Deno's TLS much, and a larger one takes several slow steps; TCP does not care.
 const writeBytes = 3 << 14;
-// Up to this length, a text is encoded here.
-const shortMax = 200;
+// Up to this length, a text is encoded here; the encoder is faster for longer ones.
+const shortMax = 64;
 const encoder = new TextEncoder();
 const nothing = new Uint8Array(0);
 
@@ -233,13 +233,15 @@ export class Link {
   }
 
   #closeBlock(): void {
-    this.#blocks.push(`${this.#lines.join("\n")}\n`);
+    // One join makes a flat text. A line feed appended to it would make a pair of texts, which is slower to encode.
+    this.#lines.push("");
+    this.#blocks.push(this.#lines.join("\n"));
     this.#lines = [];
     this.#lineCharacters = 0;
   }
 }
 
-/** As `encodeInto`, and several times as fast, for a short text in ASCII; undefined for any other. */
+/** As `encodeInto`, and faster, for a short text in ASCII; undefined for any other. */
 function putShort(text: string, buffer: Uint8Array): TextEncoderEncodeIntoResult | undefined {
   const { length } = text;
   if (length > shortMax) return undefined;

@@ -166,7 +166,7 @@ export class DiskPace {
 }
 
 /** Quick syncs take less than this on average, in milliseconds. */
-const quickSyncMs = 0.5;
+const quickSyncMs = 1;
 
 /** How many syncs the average follows. */
 const averagedSyncs = 16;

@@ -8,7 +8,7 @@ function syncs(pace: DiskPace, count: number, ms: number, now: number): void {
 Deno.test("a box syncs on its own thread only while syncs are quick", () => {
   const pace = new DiskPace();
   const found = [pace.isQuick(0)];
-  for (const [count, ms] of [[40, 0.1], [40, 1], [80, 0.1]] as const) {
+  for (const [count, ms] of [[40, 0.1], [40, 2], [80, 0.1]] as const) {
     syncs(pace, count, ms, 0);
     found.push(pace.isQuick(0));
   }

@@ -94,7 +94,7 @@ export async function writeAll(
   offset: number,
 ): Promise<void> {
   for (let done = 0; done < bytes.length;) {
-    const rest = bytes.subarray(done);
+    const rest = done === 0 ? bytes : bytes.subarray(done);
     const written = await attempt("write", path, () => file.write(rest, offset + done));
     if (written <= 0) {
       throw new Error(`Cannot write "${path}": ${rest.length} bytes are left, and none is taken`);

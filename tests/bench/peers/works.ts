@@ -1,5 +1,7 @@
 // The benchmarks of Ovid beside its peers, and their targets.
 
+import { fromFileUrl } from "@std/path";
+import { engineFlags } from "../../../bench/bare_command.ts";
 import { Boxes } from "../../../bench/boxes.ts";
 import { type Contender, rest } from "../../../bench/contest.ts";
 import type { Self } from "../../../bench/process.ts";
@@ -75,6 +77,15 @@ interface Rated {
   readonly peer: Omit<Peer, "start" | "wanted"> & { readonly store: () => Promise<Store> };
 }
 
+/** Starts the ceiling in the place of a box. */
+const bareBox: Self = (args) => ({
+  command: Deno.execPath(),
+  args: [
+    ...["run", engineFlags, "--allow-all", "--no-config"],
+    ...[fromFileUrl(import.meta.resolve("./bare_box.ts")), ...args],
+  ],
+});
+
 /** The same work, for many clients and for one. */
 function rated(
   name: string,
@@ -88,7 +99,10 @@ function rated(
     unit: "a second",
     more: true,
     ovid: (self) => rates(ovid(self), kind, clients),
-    peers: [{ ...peer, wanted, start: async () => await rates(await store(), kind, clients) }],
+    peers: [
+      { ...peer, wanted, start: async () => await rates(await store(), kind, clients) },
+      { name: "bare Deno", start: () => rates(ovid(bareBox), kind, clients) },
+    ],
   }));
 }
 
