@@ -2,6 +2,7 @@
 // Messages are JSON; durable and volatile states may also hold Maps, Sets, bigints and bytes.
 
 import { messageOf } from "./error.ts";
+import { readJson } from "./json.ts";
 
 /** Data of a message or a record: JSON, with `undefined` properties left out. */
 export type Json =
@@ -151,7 +152,7 @@ export function isWithinDepth(value: unknown, depthMax: number): boolean {
  * @throws {RangeError} if it is nested deeper than {@linkcode dataDepthMax}.
  */
 export function parseJson(text: string): Json {
-  const value: unknown = JSON.parse(text);
+  const value = readJson(text);
   return (isPlainJson(value, 0) ? value : copyJson(value)) as Json;
 }
 
@@ -294,7 +295,7 @@ export function decodeData(text: string): Data {
 
 /** Decodes text of which some parts were read before. */
 export function readData(text: string, parts: Parts): Data {
-  const parsed: unknown = JSON.parse(text);
+  const parsed = readJson(text);
   try {
     return fromJsonValue(parsed, 0, parts) as Data;
   } catch (error) {

@@ -6,6 +6,7 @@ import type { Data } from "./data.ts";
 import type { AgentDefinition } from "./define.ts";
 import type { DurableImage } from "./envelope.ts";
 import { messageOf } from "./error.ts";
+import { readJson } from "./json.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import { describeIssues, validate } from "./schema.ts";
 
@@ -76,7 +77,7 @@ export function* replay(
     if (index % recordsAtOnce === 0) yield;
     let advice = '. The schema "record" must accept what older versions wrote';
     try {
-      const value = readRecord(definition, quick, JSON.parse(record));
+      const value = readRecord(definition, quick, readJson(record));
       advice = "";
       definition.apply?.(durable, value);
     } catch (error) {

@@ -3,6 +3,7 @@
 
 import { assert, messageOf } from "../core/error.ts";
 import { copyJson, type Json } from "../core/data.ts";
+import { readJson } from "../core/json.ts";
 import { describeIssues, validate } from "../core/schema.ts";
 import { z } from "zod";
 
@@ -156,7 +157,7 @@ export function parseHistory(text: string, name: string, callsMax = callsMaxDefa
     let found: Json;
     try {
       // The copy rejects values that are nested too deep for later readers.
-      found = copyJson(JSON.parse(line) as Json);
+      found = copyJson(readJson(line) as Json);
     } catch (error) {
       throw new SyntaxError(`${start} line ${index + 1} is not JSON: ${messageOf(error)}`);
     }

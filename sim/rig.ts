@@ -9,6 +9,7 @@ import type { DeviceEvent, HttpOutput, ProcessOutput } from "../core/devices.ts"
 import type { Batch, Input, Note } from "../core/envelope.ts";
 import { Host } from "../core/host.ts";
 import { type AgentId, agentId } from "../core/id.ts";
+import { readJson } from "../core/json.ts";
 import { QuickChecks } from "../core/quick_check.ts";
 import { deriveSeed } from "../core/random.ts";
 import { replay } from "../core/replay.ts";
@@ -323,7 +324,7 @@ export class Rig {
     for (const { to, message } of sends) effects.sent.push({ to, message });
     for (const { record } of appends) {
       this.#records.push(record);
-      effects.appended.push(JSON.parse(record));
+      effects.appended.push(readJson(record) as Json);
     }
     for (const { output: { device, output } } of outputs) {
       if (device === "process") effects.processes.push(output);

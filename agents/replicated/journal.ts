@@ -3,6 +3,7 @@
 
 import { type Data, decodeData, encodeData, type Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { readJson } from "../../core/json.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
 import { readRecord, upgraded } from "../../core/replay.ts";
 import { type Infer, validate } from "../../core/schema.ts";
@@ -44,7 +45,7 @@ export function journalOf(
         bringUpToDate(state, definition);
         // As text, since `apply` may keep parts of a record and change them later.
         for (const record of operation.records) {
-          definition.apply?.(state.durable, readRecord(definition, quick, JSON.parse(record)));
+          definition.apply?.(state.durable, readRecord(definition, quick, readJson(record)));
         }
       } else if (operation.kind === "adopt" && rules.isLatest(operation.term, state.term)) {
         adopt(state, operation);

@@ -10,6 +10,7 @@ import { stackOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import { Host } from "../../core/host.ts";
 import { type AgentId, type BoxId, virtualId } from "../../core/id.ts";
+import { readJson } from "../../core/json.ts";
 import { type Schema, stepsOf, toJsonSchema, validate } from "../../core/schema.ts";
 import { hostModules, pluginApi } from "../plugins/api.ts";
 import { ping, pong } from "./keeper.ts";
@@ -46,7 +47,7 @@ close();
 addEventListener("message", (event) => {
   if (!(event instanceof MessageEvent)) return;
   if (event.data === ping) post(pong);
-  else void answer(JSON.parse(event.data));
+  else void answer(readJson(event.data) as Parameters<typeof answer>[0]);
 });
 
 // Drops all permissions of this process for good, and removes the APIs that need no permission.

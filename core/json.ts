@@ -1,0 +1,54 @@
+// Parses JSON as `JSON.parse` should. In V8 13.6 to 15.0 at least, a key with an escape can come back as another key:
+// one with a backslash, which some earlier object had in the same place (nodejs/node#63785). The result then depends on
+// what the process has parsed before, so replicas would differ, and so would an agent before and after a restart.
+
+/**
+ * The value of a text of JSON.
+ *
+ * @throws {SyntaxError} if it is not JSON.
+ */
+export function readJson(text: string): unknown {
+  const value: unknown = JSON.parse(text);
+  return text.includes("\\") && hasBackslashKey(value) ? readWithNumberedKeys(text) : value;
+}
+
+/** Every wrong key has a backslash. */
+function hasBackslashKey(value: unknown): boolean {
+  for (const rest = [value]; rest.length > 0;) {
+    const part = rest.pop();
+    if (typeof part !== "object" || part === null) continue;
+    if (!Array.isArray(part) && Object.keys(part).some((key) => key.includes("\\"))) return true;
+    for (const inner of Object.values(part)) rest.push(inner);
+  }
+  return false;
+}
+
+/** Shows the engine only plain keys, and puts the true ones back. The text must be JSON. */
+function readWithNumberedKeys(text: string): unknown {
+  const keys: string[] = [];
+  const colon = /\s*:/y;
+  let [numbered, done] = ["", 0];
+  for (let at = text.indexOf('"'); at >= 0;) {
+    const end = colon.lastIndex = stringEnd(text, at) + 1;
+    if (colon.test(text)) {
+      numbered += `${text.slice(done, at)}"k${keys.push(JSON.parse(text.slice(at, end))) - 1}"`;
+      done = end;
+    }
+    at = text.indexOf('"', end);
+  }
+  return JSON.parse(numbered + text.slice(done), (_key, value) => {
+    if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+    const entries = Object.entries(value);
+    return Object.fromEntries(entries.map(([name, part]) => [keys[Number(name.slice(1))], part]));
+  });
+}
+
+/** Where the string that begins at `start` has its last quote; the length of the text if it has none. */
+export function stringEnd(text: string, start: number): number {
+  for (let at = text.indexOf('"', start + 1); at >= 0; at = text.indexOf('"', at + 1)) {
+    let backslashes = 0;
+    while (text[at - 1 - backslashes] === "\\") backslashes++;
+    if (backslashes % 2 === 0) return at;
+  }
+  return text.length;
+}
