@@ -152,7 +152,8 @@ export class Driver {
   /** Resolves when all inputs so far have been carried out, except for timers. */
   async idle(): Promise<void> {
     do await turn(); while (
-      !this.#closed && (this.#scheduled || this.#isDue || this.#commit.isBusy ||
+      !this.#closed &&
+      (this.#scheduled || this.#isDue || this.#options.host.queued > 0 || this.#commit.isBusy ||
         this.#commit.isCompacting)
     );
   }
@@ -254,6 +255,7 @@ export class Driver {
   }
 
   #setAlarm(at: number): void {
+    if (this.#closed) return;
     stopTimer(this.#timer);
     const now = this.#options.now();
     if (at > now) this.#timer = startTimer(at - now, () => this.#ring());

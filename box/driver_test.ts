@@ -356,6 +356,18 @@ Deno.test("Driver fires a timer that was moved when it is due, not before, and n
   await driver.close();
 });
 
+Deno.test("Driver.idle() waits for all inputs, even if an alarm is overdue", async () => {
+  const { driver, out } = drive(memoryJournal().journal);
+  driver.take(add(99));
+  await undefined;
+  // The timer falls due while the box cannot hear its alarm.
+  for (const until = performance.now() + 10; performance.now() < until;);
+  for (let count = 0; count < 20_000; count++) driver.take(add(0));
+  await driver.idle();
+  assertEquals(out.filter((line) => line === "sent 99").length, 20_001);
+  await driver.close();
+});
+
 Deno.test("Driver fires timers, and tells of an end once everything before it is out", async () => {
   const { driver, out } = drive(memoryJournal().journal);
   driver.take(add(99));

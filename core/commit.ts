@@ -163,6 +163,7 @@ export class CommitPath {
   close(): void {
     this.#closed = true;
     this.#held = [];
+    this.#faulted.clear();
   }
 
   /** Lets out the effects behind the first `sent` sends, each as soon as the records that it needs are synced. */

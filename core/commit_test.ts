@@ -6,7 +6,7 @@ import { agentId, type BoxId } from "./id.ts";
 const agent = agentId("a");
 
 /** A commit path, and what it asks of its box, in order. */
-function begin(options: Omit<CommitOptions, "compactBytes"> = {}) {
+function begin(options: Omit<CommitOptions, "compactBytes"> = {}, onSync: () => void = () => {}) {
   const asked: string[] = [];
   const journal = { bytesSinceSnapshot: 0, snapshotBytes: 0 };
   const path = new CommitPath({
@@ -16,7 +16,10 @@ function begin(options: Omit<CommitOptions, "compactBytes"> = {}) {
     alarm: (at) => asked.push(`alarm ${at}`),
     fault: () => {},
     append: (records) => asked.push(`append ${records.length}`),
-    sync: () => asked.push("sync"),
+    sync() {
+      asked.push("sync");
+      onSync();
+    },
     note: ({ event }) => asked.push(`note ${event}`),
     send: ({ to }) => asked.push(`out ${to}`),
     output: ({ output }) => asked.push(`out ${output.device}`),
@@ -225,6 +228,17 @@ Deno.test("CommitPath.close(): nothing leaves any more", () => {
   path.compacted(true);
   assertEquals(asked(), ["append 1", "sync", "append 1"]);
   assertEquals(path.isBusy, false);
+});
+
+Deno.test("CommitPath rebuilds no agent once a sync has ended its box", () => {
+  let isFull = false;
+  const { path, asked } = begin({}, () => isFull && path.close());
+  path.take(step("x", 1, 1));
+  path.take(step("y", 1));
+  asked();
+  isFull = true;
+  path.synced();
+  assertEquals(asked(), ["out x", "sync"]);
 });
 
 Deno.test("CommitPath with a broken rule lets out what is not on disk", () => {
