@@ -1,9 +1,13 @@
 // What waits for a simulated box while it is slow or paused.
 
+import type { Append } from "../core/envelope.ts";
 import { OvidError } from "../core/error.ts";
 
 /** How many events may wait for a box. */
 const waitingMax = 200_000;
+
+/** Records of this many characters take a slow box as long as a step. */
+const stepLength = 500;
 
 /** The events that wait for a box, in order of arrival. */
 export class Inbox {
@@ -30,9 +34,11 @@ export class Inbox {
     return this.#isPaused || this.#events.length > 0 || this.#busyUntilUs > this.#time.nowUs;
   }
 
-  /** Begins a step. A slow box is busy until it ends. */
-  beginStep(): void {
-    if (this.stepUs > 0) this.#busyUntilUs = this.#time.nowUs + this.stepUs;
+  /** A step begins now. A slow box is busy until it ends, which takes longer if it appends much. */
+  beginStep(appends: readonly Append[]): void {
+    if (this.stepUs === 0) return;
+    const length = appends.reduce((length, { record }) => length + record.length, 0);
+    this.#busyUntilUs = this.#time.nowUs + this.stepUs * (1 + Math.floor(length / stepLength));
   }
 
   pause(): void {

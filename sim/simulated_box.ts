@@ -3,7 +3,7 @@
 import { stopMsMax } from "../core/agent.ts";
 import type { CommitPath } from "../core/commit.ts";
 import type { DeviceEvent } from "../core/devices.ts";
-import type { Fault, Input, MailInput, Output } from "../core/envelope.ts";
+import type { Batch, Fault, Input, MailInput, Output } from "../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../core/grid.ts";
 import { Host, type HostOptions } from "../core/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
@@ -123,7 +123,7 @@ export class SimulatedBox {
     });
     this.#clock = new Clock(seededRandom(lifeSeed), atUs, this.#driftPpm);
     const { images, records, tornBytes } = this.disk.open();
-    const batch = host.boot(this.#clock.now(atUs), byPresentNames(images, grid));
+    const batch = host.boot(this.#now, byPresentNames(images, grid));
     const commit = this.#drive(host);
     this.#life = { host, commit };
     this.#tell({ kind: "start", records, tornBytes });
@@ -219,7 +219,7 @@ export class SimulatedBox {
   }
 
   takeMail(mail: MailInput): void {
-    this.#life?.commit.take(this.#life.host.deliver(this.#beginStep(), mail));
+    if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail));
   }
 
   takeInput(agent: AgentId, event: DeviceEvent): void {
@@ -238,13 +238,16 @@ export class SimulatedBox {
   }
 
   #step(inputs: readonly Input[]): void {
-    this.#life?.commit.take(this.#life.host.step(this.#beginStep(), inputs));
+    if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
   }
 
-  /** The time of a step by the clock of the box; a slow box is busy from now on. */
-  #beginStep(): number {
-    this.#inbox.beginStep();
+  get #now(): number {
     return this.#clock.now(this.#time.nowUs);
+  }
+
+  #carryOut(batch: Batch): void {
+    this.#inbox.beginStep(batch.appends);
+    this.#life?.commit.take(batch);
   }
 
   #drive(host: Host): CommitPath {

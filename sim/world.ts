@@ -213,7 +213,10 @@ export class World {
     inHandlers(() => resuming.resume());
   }
 
-  /** Makes each step of a box take `stepMs`, 0 for no time, and each sync `diskSlowness` times as long. */
+  /**
+   * Makes each step of a box take `stepMs`, and as long again for every 500 characters that it appends; 0 for no time.
+   * Each sync takes `diskSlowness` times as long.
+   */
   slow(box: string, stepMs: number, diskSlowness = 1): void {
     this.#boxes.get("slow down", box).slow(toUs(stepMs), diskSlowness);
   }

@@ -52,6 +52,17 @@ Deno.test("World.slow(): each step takes so long, what comes meanwhile waits in 
   assertEquals(world.printed("keeper"), words);
 });
 
+Deno.test("World.slow(): a step takes as long again for every 500 characters that it appends", () => {
+  const heardAfter = (length: number) => {
+    const world = makeWorld();
+    world.slow("b2", 10);
+    say(world, "x".repeat(length), "aside");
+    world.runUntil(() => saidTo(world) === 2);
+    return Math.floor(world.now / 10);
+  };
+  assertEquals([1, 400, 600, 2100].map(heardAfter), [1, 1, 2, 5]);
+});
+
 Deno.test("World.slow(): a box that crashes loses what waits for it, and one that stands still keeps it", () => {
   const world = makeWorld();
   world.slow("b2", 10);
