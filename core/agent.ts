@@ -310,6 +310,11 @@ export interface Agent<
   apply?(durable: D, record: DeepReadonly<Rec>): Done;
   /** Makes the volatile state at every start; default: none. */
   init?(attrs: A, self: AgentId): V;
+  /**
+   * Fills the volatile state from a large durable one before `start`, such as an index. It is a generator: whenever it
+   * yields, the box may serve its other agents.
+   */
+  prepare?(state: State<D, V>): Iterable<void>;
   /** Called once at every start, before any message; set timers here. */
   start?(
     state: State<D, V>,
@@ -417,6 +422,8 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   readonly asks?: Readonly<Record<string, string>>;
   /** See {@linkcode Agent.init}; returns an empty object if it was left out. */
   init(attrs: unknown, self: AgentId): object;
+  /** See {@linkcode Agent.prepare}. */
+  prepare?(state: object): Iterable<void>;
   /** See {@linkcode Agent.start}. */
   start?(state: object, ctx: unknown, why: StartReason): Done;
   /** See {@linkcode Agent.on}; with the answers to questions, if it asks any. */

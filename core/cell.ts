@@ -82,7 +82,6 @@ export class Cell {
     const empty = image === undefined ||
       (image.snapshot === undefined && image.records.length === 0);
     this.#durable = definition.durable === undefined ? undefined : yield* this.#replay(image);
-    this.tainted = false;
     this.startReason = empty ? "new" : "recovered";
     const volatile = definition.init(this.attrs, entry.id);
     this.state = Object.defineProperty(volatile, "durable", {
@@ -90,6 +89,8 @@ export class Cell {
       enumerable: true,
       configurable: true,
     });
+    yield* definition.prepare?.(this.state) ?? [];
+    this.tainted = false;
   }
 
   /** How messages of `type` are taken; undefined for a type that the agent does not take. */

@@ -52,6 +52,27 @@ Deno.test("cell: a restart from the records, or from a snapshot and the records 
   assertEquals(replayed.snapshot(), host.snapshot());
 });
 
+Deno.test("cell: prepare() builds on the durable state before the start, and may pause", () => {
+  const indexed = defineAgent({
+    type: "indexed",
+    protocol: {},
+    record: z.string(),
+    durable: () => [] as string[],
+    apply: (words, word) => void words.push(word),
+    init: () => ({ lengths: [] as number[] }),
+    *prepare({ durable, lengths }) {
+      for (const word of durable) yield void lengths.push(word.length);
+    },
+    start: ({ lengths }, ctx) => ctx.note("lengths", lengths),
+    on: {},
+  });
+  const host = makeHost({ a: { type: "indexed" } }, [indexed]);
+  const work = host.rebuild(a, { snapshot: { version: 1, durable: ['["x","yy"]'] }, records: [] });
+  // A snapshot or a new definition must wait for it.
+  assertEquals(Array.from(work, () => host.inspect(a)?.tainted), [true, true]);
+  assertEquals(host.boot(0).notes, [{ agent: a, event: "lengths", detail: [1, 2] }]);
+});
+
 Deno.test("cell: an append is seen at once by the handler that made it", () => {
   const seen: (readonly string[])[] = [];
   const host = bootFrom(undefined, {

@@ -1,7 +1,7 @@
-// Encodes plain data one slice at a time. `encodeData` takes a second for a hundred megabytes, and its box cannot
+// Encodes or copies plain data one slice at a time. `encodeData` takes a second for a hundred megabytes, and its box cannot
 // answer meanwhile. The time for a slice depends only on its length.
 
-import { encodeData } from "./data.ts";
+import { copyData, encodeData } from "./data.ts";
 
 /** Values with fewer parts than this are written in one go, which is faster. */
 const partsAtOnceMax = 100;
@@ -11,6 +11,8 @@ interface Open {
   readonly items: readonly unknown[];
   /** The names of the items, if they are properties. */
   readonly keys: readonly string[] | undefined;
+  /** The keys of the items, if they are the values of a Map. Pairs for all of them would take long to make. */
+  readonly mapKeys?: readonly unknown[];
   next: number;
   readonly end: string;
 }
@@ -40,7 +42,7 @@ export function nextSlice(slices: DataSlices, length: number): string {
   const partsAtOnce = Math.min(partsAtOnceMax, length / 10);
   let text = "";
   for (let open = slices.at(-1); open !== undefined; open = slices.at(-1)) {
-    const { items, keys, next, end } = open;
+    const { items, keys, mapKeys, next, end } = open;
     if (next === items.length) {
       slices.pop();
       text += end;
@@ -50,7 +52,7 @@ export function nextSlice(slices: DataSlices, length: number): string {
     open.next++;
     if (next > 0) text += ",";
     if (keys !== undefined) text += `${JSON.stringify(keys[next])}:`;
-    text += begin(slices, items[next], partsAtOnce);
+    text += begin(slices, mapKeys ? [mapKeys[next], items[next]] : items[next], partsAtOnce);
   }
   return text;
 }
@@ -66,7 +68,11 @@ function begin(slices: DataSlices, value: unknown, partsAtOnce: number): string 
     return start;
   };
   if (Array.isArray(value)) return collection("[", value, "]");
-  if (value instanceof Map) return collection('{"$map":[', [...value], "]}");
+  if (value instanceof Map) {
+    const [items, mapKeys] = [[...value.values()], [...value.keys()]];
+    slices.push({ items, keys: undefined, mapKeys, next: 0, end: "]}" });
+    return '{"$map":[';
+  }
   if (value instanceof Set) return collection('{"$set":[', [...value], "]}");
   const properties = Object.entries(value);
   const keys = properties.map(([key]) => key);
@@ -74,6 +80,29 @@ function begin(slices: DataSlices, value: unknown, partsAtOnce: number): string 
   const isWrapped = keys.some((key) => key.startsWith("$"));
   slices.push({ items, keys, next: 0, end: isWrapped ? "}}" : "}" });
   return isWrapped ? '{"$object":{' : "{";
+}
+
+/** Like {@linkcode copyData}, with pauses. The data must not change meanwhile. */
+export function* copyInSlices<T>(data: T, items = { count: 0 }): Generator<void, T> {
+  if (countDown(data, partsAtOnceMax) > 0) return copyData(data);
+  const isCollection = Symbol.iterator in Object(data);
+  const copy = data instanceof Map
+    ? new Map()
+    : data instanceof Set
+    ? new Set()
+    : isCollection
+    ? []
+    : {};
+  for (const item of isCollection ? data as Iterable<unknown> : Object.entries(data as object)) {
+    const copied = yield* copyInSlices(item, items);
+    const pair = copied as [string, unknown];
+    if (copy instanceof Map) copy.set(...pair);
+    else if (copy instanceof Set) copy.add(copied);
+    else if (Array.isArray(copy)) copy.push(copied);
+    else Reflect.set(copy, ...pair);
+    if (++items.count % partsAtOnceMax === 0) yield;
+  }
+  return copy as T;
 }
 
 /** `left` minus the number of parts in a value, at any depth. Stops counting at 0. */

@@ -93,6 +93,9 @@ export function findFault(definition: AgentDefinition): string | undefined {
     if (!isSchema(schema)) return `protocol.${name} is not a schema`;
   }
   if (typeof definition.init !== "function") return "init is not a function";
+  if (typeof (definition.prepare ?? definition.init) !== "function") {
+    return "prepare is not a function";
+  }
   if (typeof on !== "object" || on === null) return "on is not an object of handlers";
   for (const [name, handler] of Object.entries(on)) {
     if (typeof handler !== "function") return `on.${name} is not a function`;

@@ -1,15 +1,17 @@
 // What becomes of a decision: each client's command is executed once, however often it was decided, its client gets the
 // outcome, and from time to time a checkpoint replaces the log.
 
-import { decodeData, type DeepReadonly, type Json } from "../../core/data.ts";
+import { copyData, decodeData, type DeepReadonly, type Json } from "../../core/data.ts";
+import { copyInSlices } from "../../core/data_slices.ts";
+import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { shapeFault } from "../../core/replay.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { open } from "../machine/sessions.ts";
 import { type Command, type Entry, keptLengthMax, type Outcome } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
-import type { GroupApplication, Step } from "./step.ts";
-import { cutLengths, release } from "./transfer.ts";
+import type { GroupApplication, GroupVolatile, Step } from "./step.ts";
+import { cutLengths, type Fetched, fetchedState, release } from "./transfer.ts";
 
 /** A RECONFIGURATION of the current epoch. */
 export type Reconfiguration = DeepReadonly<Extract<Command, { kind: "reconfigure" }>>;
@@ -44,14 +46,35 @@ export function requireMachine(
 }
 
 /**
- * The replicated state in the text of a checkpoint.
+ * The replicated state of a checkpoint that was fetched. Older journals have its `text` in the record that installs it.
  *
  * @throws {TypeError} if it is that of another machine.
  */
-export function readApplication<A extends GroupApplication>(text: string, machine: AnyMachine): A {
-  const application = decodeData(text) as unknown as A;
+export function readApplication<A extends GroupApplication>(
+  source: string | Fetched | undefined,
+  machine: AnyMachine,
+): A {
+  assert(source !== undefined, "a checkpoint is used when its text is here");
+  const read = typeof source === "string" ? decodeData(source) : fetchedState(source);
+  const application = read as unknown as A;
   requireMachine(application, machine);
   return application;
+}
+
+/** Executes from now on what follows the state of a checkpoint, on a copy of it. */
+export function executeFrom<A extends GroupApplication>(
+  state: GroupVolatile<A>,
+  checkpoint: DeepReadonly<A>,
+): void {
+  state.application = (state.checkpointCopy ?? copyData(checkpoint)) as A;
+  state.checkpointCopy = undefined;
+}
+
+/** Copies the checkpoint of a replica before it starts, with pauses. */
+export function* copyCheckpoint(
+  state: GroupVolatile & { readonly durable: { readonly checkpoint: { application: unknown } } },
+): Generator<void, void> {
+  state.checkpointCopy = yield* copyInSlices(state.durable.checkpoint.application);
 }
 
 /** Executes an operation of the log, which another version of the machine may have written. */

@@ -32,6 +32,8 @@ export interface Grant {
 export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** The state after everything that was executed; undefined until `start`. */
   application: A | undefined;
+  /** A copy of the checkpoint's state that was made in short steps, until it becomes `application`. */
+  checkpointCopy: unknown;
 
   /** Only at a leader: each client's request that is on its way, so that it is not proposed twice. */
   readonly pending: Map<string, { readonly session: number; readonly request: number }>;
@@ -88,6 +90,7 @@ export type GroupState = GroupVolatile & {
 export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A> {
   return {
     application: undefined,
+    checkpointCopy: undefined,
     pending: new Map(),
     waiting: new Map(),
     queue: [],

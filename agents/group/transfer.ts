@@ -1,12 +1,13 @@
 // How a replica that is behind gets a checkpoint, and the log after it, from the others (an op-number here is a slot in
 // Paxos). The text of a checkpoint travels in parts, which may arrive in any order and from several replicas, since the
 // same log gives the same text everywhere. Each part is written to disk when it arrives, so that a transfer continues
-// after a crash, and no single record carries a whole state.
+// after a crash, and no single record carries a whole state. Parts are decoded one by one, so that no step takes long.
 //
 // The replicas that have it keep the text, and the log after it, while another fetches them. Under load new checkpoints
 // soon truncate the log, and a transfer would have to start again with each of them. Nothing is kept for ever.
 
 import type { Data, DeepReadonly } from "../../core/data.ts";
+import { copiesOf, type DataReader, newDataReader, readOn } from "../../core/data_reader.ts";
 import { type DataSlices, isComplete, nextSlice, sliceData } from "../../core/data_slices.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength, type Lengths } from "../../core/lengths.ts";
@@ -28,7 +29,9 @@ export interface Fetched {
   length: number;
   /** The length of each part, except the last. */
   readonly size: number;
-  /** By their offsets, each a multiple of `size`. */
+  /** The beginning of the text, as far as it is decoded. Older snapshots do not have it. */
+  decoded?: { length: number; readonly reader: DataReader };
+  /** The parts that wait for an earlier one, by their offsets, each a multiple of `size`. */
   readonly texts: Map<number, string>;
   /** The sender of the latest part. */
   from: AgentId;
@@ -49,6 +52,9 @@ const lengthUnknown = Number.MAX_SAFE_INTEGER;
 
 /** How many parts may be on their way at once: enough to hide the round trip. */
 const partsUnderWayMax = 4;
+
+/** How far a part may be ahead of one that is missing. All that wait for that one are decoded in one step. */
+const partsAheadMax = 8;
 
 /** How many requests may time out before other replicas than the sender of the parts are asked. */
 const patience = 3;
@@ -84,12 +90,18 @@ export function takePart(
   return "another";
 }
 
+const decodedLength = ({ decoded }: DeepReadonly<Fetched>) => decoded?.length ?? 0;
+
+function hasPart(fetched: DeepReadonly<Fetched>, offset: number): boolean {
+  return offset < decodedLength(fetched) || fetched.texts.has(offset);
+}
+
 /** Whether a part continues what has arrived. */
 function isContinuation(
   fetched: DeepReadonly<Fetched> | undefined,
   { op, offset, length, text }: CheckpointPart,
 ): boolean {
-  if (fetched?.op !== op || fetched.texts.has(offset) || offset % fetched.size !== 0) return false;
+  if (fetched?.op !== op || hasPart(fetched, offset) || offset % fetched.size !== 0) return false;
   if (fetched.length !== lengthUnknown && length !== lengthUnknown && length !== fetched.length) {
     return false;
   }
@@ -120,36 +132,66 @@ export function addPart(
 ): Fetched {
   const { op, offset, length, text } = part;
   if (fetched === undefined || !isContinuation(fetched, part)) {
-    return { op, length, size: text.length, texts: new Map([[offset, text]]), from };
+    fetched = { op, length, size: text.length, texts: new Map(), from };
   }
   fetched.texts.set(offset, text);
   fetched.length = Math.min(length, fetched.length);
   fetched.from = from;
+  decodeParts(fetched);
   return fetched;
 }
 
-/** Whether all parts have arrived. */
-export function isWhole({ length, size, texts }: DeepReadonly<Fetched>): boolean {
-  return texts.size * size >= length;
+/** Decodes the parts that continue what is decoded. */
+function decodeParts(fetched: Fetched): DataReader {
+  const decoded = fetched.decoded ??= { length: 0, reader: newDataReader() };
+  for (let text; (text = fetched.texts.get(decoded.length)) !== undefined;) {
+    fetched.texts.delete(decoded.length);
+    decoded.length += text.length;
+    readOn(decoded.reader, text, decoded.length >= fetched.length);
+  }
+  return decoded.reader;
 }
 
-/** The text of a checkpoint whose parts have all arrived. */
-export function wholeText({ texts }: DeepReadonly<Fetched>): string {
-  return [...texts].sort(([a], [b]) => a - b).map(([, text]) => text).join("");
+/** Whether all parts have arrived. */
+export function isWhole(fetched: DeepReadonly<Fetched>): boolean {
+  return decodedLength(fetched) + fetched.texts.size * fetched.size >= fetched.length;
+}
+
+/**
+ * The state in a checkpoint whose parts have all arrived, for the record that replaces `fetched` by it.
+ *
+ * @throws {SyntaxError} if the text is malformed.
+ */
+export function fetchedState(fetched: Fetched): Data {
+  return copiesOf(decodeParts(fetched))[0];
+}
+
+/**
+ * A second copy of that state; undefined if it is not decoded yet. Take it just before that record is appended. From
+ * then on the durable state no longer has this copy, so the replica may execute operations on it.
+ */
+export function fetchedCopy(fetched: DeepReadonly<Fetched> | undefined): Data {
+  if (fetched?.decoded === undefined || fetched.decoded.length < fetched.length) return undefined;
+  return copiesOf(fetched.decoded.reader as DataReader)[1];
 }
 
 /** The offsets of the parts to ask for next. From now on they count as being on their way. */
 export function partsToAsk(
-  { length, size, texts, from }: DeepReadonly<Fetched>,
+  fetched: DeepReadonly<Fetched>,
   { asked }: Inquiry,
   agent: AgentId,
 ): number[] {
+  const { length, size, from } = fetched;
   const offsets: number[] = [];
-  for (const offset of asked) if (offset >= length || texts.has(offset)) asked.delete(offset);
+  for (const offset of asked) {
+    if (offset >= length || hasPart(fetched, offset)) asked.delete(offset);
+  }
   // Another replica may have another checkpoint; one request is enough to find out.
   const most = agent === from ? partsUnderWayMax : 1;
-  for (let offset = 0; offset < length && asked.size < most; offset += size) {
-    if (texts.has(offset) || asked.has(offset)) continue;
+  const first = decodedLength(fetched);
+  const end = Math.min(length, first + partsAheadMax * size);
+  for (let offset = first; offset < end && asked.size < most; offset += size) {
+    if (hasPart(fetched, offset) || asked.has(offset)) continue;
     asked.add(offset);
     offsets.push(offset);
   }

@@ -10,6 +10,8 @@ import {
   cutLengths,
   entriesToKeep,
   type Fetched,
+  fetchedCopy,
+  fetchedState,
   firstPart,
   isEncoding,
   isWhole,
@@ -22,7 +24,6 @@ import {
   type Supply,
   supplyAfter,
   takePart,
-  wholeText,
 } from "./transfer.ts";
 
 const reader = agentId("r2");
@@ -82,7 +83,7 @@ const unknown = Number.MAX_SAFE_INTEGER;
 function fetchedOf(offsets: readonly number[], length = 25): Fetched | undefined {
   let fetched: Fetched | undefined;
   for (const offset of offsets) {
-    const text = "abcdefghijklmnopqrstuvwxy".slice(offset, offset + 10);
+    const text = '["abcdefghij","klmnopqr"]'.slice(offset, offset + 10);
     fetched = addPart(fetched, { op: 5, offset, length, text }, first);
   }
   return fetched;
@@ -131,15 +132,18 @@ Deno.test("takePart() changes to another checkpoint if its sender has a later on
   assertEquals(taken(begun, start, { from: second, silent: 6 }), another);
 });
 
-Deno.test("wholeText() joins the parts of a text once all of them are here", () => {
+Deno.test("addPart() decodes each part once those before it are here", () => {
   assertEquals([fetchedOf([0, 20]), fetchedOf([0, 20, 10])].map((some) => some && isWhole(some)), [
     false,
     true,
   ]);
   const fetched = fetchedOf([0, 20, 10]);
-  assertEquals(fetched && wholeText(fetched), "abcdefghijklmnopqrstuvwxy");
+  assertEquals([fetchedOf([0, 20])?.texts.size, fetched?.texts.size], [1, 0]);
+  assertEquals(fetchedCopy(fetchedOf([0, 20])), undefined);
+  const [state, copy] = [fetched && fetchedState(fetched), fetchedCopy(fetched)];
+  assertEquals([state, copy, state === copy], [["abcdefghij", "klmnopqr"], state, false]);
   const encoded = fetchedOf([0], unknown);
-  const last = { op: 5, offset: 20, length: 25, text: "uvwxy" };
+  const last = { op: 5, offset: 20, length: 25, text: 'pqr"]' };
   assertEquals(encoded && addPart(encoded, last, second), {
     ...fetchedOf([0, 20]),
     from: second,
@@ -157,6 +161,19 @@ Deno.test("partsToAsk() keeps four parts on their way from one sender, and asks 
   // The text turns out to be shorter than it was thought to be.
   fetched.length = 40;
   assertEquals([partsToAsk(fetched, inquiry, first), [...inquiry.asked]], [[], [10, 30]]);
+});
+
+Deno.test("partsToAsk() goes no further than eight parts from one that is missing", () => {
+  const fetched = { ...fetchedOf([0]), length: 1000 } as Fetched;
+  for (let offset = 20; offset < 80; offset += 10) fetched.texts.set(offset, "");
+  assertEquals(partsToAsk(fetched, newInquiry(), first), [10, 80]);
+});
+
+Deno.test("fetchedState() reads the parts in a snapshot of an older version, which decoded none", () => {
+  const texts = new Map([[4, "3]"], [0, "[12,"]]);
+  const fetched = { op: 5, length: 6, size: 4, texts, from: first };
+  assertEquals([isWhole(fetched), fetchedCopy(fetched)], [true, undefined]);
+  assertEquals(fetchedState(fetched), [12, 3]);
 });
 
 Deno.test("nextToAsk() asks the sender of the parts three times more, and then all in turn", () => {

@@ -6,6 +6,7 @@ import type { DeepReadonly } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { applicationOf } from "../group/step.ts";
 import {
+  fetchedCopy,
   isWhole,
   newInquiry,
   nextToAsk,
@@ -187,6 +188,7 @@ function takeSnapshot(
   if (takePart(ctx, fetchedOf(step), part, learning, others) === undefined) return false;
   const now = state.durable.fetched;
   if (now === undefined || !isWhole(now)) return true;
+  state.checkpointCopy = fetchedCopy(now);
   ctx.append({ kind: "snapshot", slot });
   state.decided = slot;
   return true;

@@ -5,6 +5,7 @@ import { requestTypes } from "../group/protocol.ts";
 import type { Done } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { copyCheckpoint } from "../group/execute.ts";
 import { beginPatience, drawPatience } from "../group/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import { incarnationOf, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
@@ -182,6 +183,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
     durable: roles.durable,
     apply: roles.apply,
     init: newVolatile,
+    prepare: copyCheckpoint,
     start: roles.start,
     on: { ...roles.onClient, ...roles.onMember },
     onTimer: roles.onTimer,

@@ -1,8 +1,8 @@
 // The replica (section 2.1). It executes decided slots in order, answers the clients, and takes checkpoints.
 
-import { copyData, type DeepReadonly } from "../../core/data.ts";
+import type { DeepReadonly } from "../../core/data.ts";
 import { assert } from "../../core/error.ts";
-import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
+import { checkpointIfDue, executeFrom, reply, takeWaiting } from "../group/execute.ts";
 import type { Entry, Outcome } from "../group/protocol.ts";
 import { applicationOf } from "../group/step.ts";
 import { countEntry, cutLengths, entriesToKeep } from "../group/transfer.ts";
@@ -10,7 +10,7 @@ import { configurationOf, type Step } from "./leadership.ts";
 import { writeDecisions } from "./learn.ts";
 import type { Value } from "./protocol.ts";
 import { execute, type Outcomes } from "./records.ts";
-import { type Application, logEnd, operationsIn, type PaxosState, valueAt } from "./state.ts";
+import { logEnd, operationsIn, type PaxosState, valueAt } from "./state.ts";
 
 /** Executes all decided slots. */
 export function perform(step: Step): void {
@@ -33,7 +33,7 @@ export function performAgain(step: Step): void {
   const { durable } = state;
   state.executed = durable.checkpoint.slot;
   state.decided = logEnd(durable);
-  state.application = copyOf(durable.checkpoint.application);
+  executeFrom(state, durable.checkpoint.application);
   while (state.executed < state.decided) performNext(step);
 }
 
@@ -51,15 +51,11 @@ function installSnapshot(step: Step): void {
   const { state, ctx } = step;
   const { epoch } = configurationOf(step);
   const { slot, application } = state.durable.checkpoint;
-  state.application = copyOf(application);
+  executeFrom(state, application);
   state.executed = slot;
   cutLengths(state.supply, 0);
   ctx.note("paxos.snapshot_installed", { slot });
   if (configurationOf(step).epoch > epoch) step.consensus.enterEpoch(step);
-}
-
-function copyOf(application: DeepReadonly<Application>): Application {
-  return copyData(application) as Application;
 }
 
 function answer(step: Step, entry: DeepReadonly<Entry>, outcome: Outcome | undefined): void {

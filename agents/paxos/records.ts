@@ -2,7 +2,7 @@
 
 import type { DeepReadonly } from "../../core/data.ts";
 import { assert } from "../../core/error.ts";
-import { addPart, wholeText } from "../group/transfer.ts";
+import { addPart } from "../group/transfer.ts";
 import {
   executeOnce,
   readApplication,
@@ -92,11 +92,9 @@ export function applyRecord(
       durable.fetched = addPart(durable.fetched, record.part, record.from);
       return;
     case "snapshot": {
-      const text = record.text ?? (durable.fetched && wholeText(durable.fetched));
-      assert(text !== undefined, "a snapshot is used when its text is here");
       durable.checkpoint = {
         slot: record.slot,
-        application: readApplication<Application>(text, machine),
+        application: readApplication<Application>(record.text ?? durable.fetched, machine),
       };
       durable.fetched = undefined;
       durable.base = record.slot;

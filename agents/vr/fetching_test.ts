@@ -57,6 +57,17 @@ Deno.test("a replica asks all others in turn for the log, and goes on after what
   assertEquals(asked(agent), ["r2 view 0 after 5"]);
 });
 
+Deno.test("a replica that is far behind writes its log after every four answers, and asks on", () => {
+  const agent = behind();
+  const entries = openings(9);
+  const ends = entries.map((entry, after) => {
+    assertEquals(asked(agent), [`r0 view 0 after ${after}`]);
+    agent.deliver("r0", newState({ op: 9, after, entries: [entry] }));
+    return opOf(agent);
+  });
+  assertEquals([ends, asked(agent)], [[0, 0, 0, 4, 4, 4, 4, 8, 9], []]);
+});
+
 Deno.test("useless answers do not keep a replica waiting for its primary", () => {
   const agent = behind(2);
   agent.advance(50);

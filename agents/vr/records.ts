@@ -2,7 +2,7 @@
 
 import type { DeepReadonly } from "../../core/data.ts";
 import { assert } from "../../core/error.ts";
-import { addPart, wholeText } from "../group/transfer.ts";
+import { addPart } from "../group/transfer.ts";
 import { executeOnce, readApplication, requireMachine } from "../group/execute.ts";
 import type { Outcome } from "../group/protocol.ts";
 import type { AnyMachine } from "../machine/machine.ts";
@@ -37,7 +37,7 @@ export function applyRecord(
       durable.starts++;
       return;
     case "log":
-      durable.log.push(...record.entries);
+      for (const entry of record.entries) durable.log.push(entry);
       return;
     case "view":
       durable.lastNormal = rules.lastNormalAfterVote(durable.lastNormal, record.view);
@@ -74,17 +74,16 @@ function becomeNormal(
     durable.log = rules.cutLog(durable.log, durable.base, after) as Entry[];
   } else {
     assert(after === checkpoint.op, "a log that comes with a checkpoint begins after it");
-    const text = checkpoint.text ?? (durable.fetched && wholeText(durable.fetched));
-    assert(text !== undefined, "a checkpoint is used when its text is here");
     durable.checkpoint = {
       op: checkpoint.op,
-      application: readApplication<Application>(text, machine),
+      application: readApplication<Application>(checkpoint.text ?? durable.fetched, machine),
     };
     durable.fetched = undefined;
     durable.base = checkpoint.op;
     durable.log = [];
   }
-  durable.log.push(...entries);
+  // They may be more than a call can have arguments.
+  for (const entry of entries) durable.log.push(entry);
 }
 
 /** Section 5.1: executes the log up to the checkpoint, and drops entries that other replicas are unlikely to need. */

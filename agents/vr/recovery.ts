@@ -2,14 +2,13 @@
 // still knows its promises. It only has to learn the current view, and to catch up.
 
 import type { StartReason } from "../../core/agent.ts";
-import { copyData } from "../../core/data.ts";
+import { executeFrom } from "../group/execute.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import { beginPatience } from "../group/leader.ts";
 import { incarnationOf } from "../group/replica.ts";
 import { isMember, isOneOf, quorumOf } from "../group/step.ts";
 import type { Vr } from "./protocol.ts";
 import { beginRetreat, beginTransition, statusInEpoch } from "./reconfiguration.ts";
-import type { Application } from "./state.ts";
 import { joinView } from "./state_transfer.ts";
 import { enterNormal, leaveView, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
 import { startViewChange } from "./view_change.ts";
@@ -24,7 +23,7 @@ export function onStart(step: Step, why: StartReason): void {
   ctx.append({ kind: "start", incarnation, machine: ctx.attrs.machine });
   state.view = durable.view;
   state.commit = durable.checkpoint.op;
-  state.application = copyData(durable.checkpoint.application) as Application;
+  executeFrom(state, durable.checkpoint.application);
   renewForgottenPromises(step);
   if (isOneOf(step, durable.replicas)) {
     if (!durable.complete) return beginTransition(step);

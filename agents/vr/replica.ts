@@ -4,6 +4,7 @@
 import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
+import { copyCheckpoint } from "../group/execute.ts";
 import { drawPatience, onPatienceEnd } from "../group/leader.ts";
 import { makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
@@ -140,6 +141,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       applyRecord(durable, record, machineOf(durable.machine), rules);
     },
     init: newVolatile,
+    prepare: copyCheckpoint,
     start: (state, ctx, why) => open(onStart)(state, why, ctx),
     on: {
       ...onClient,

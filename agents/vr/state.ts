@@ -142,6 +142,8 @@ export interface Transfer extends Inquiry {
   /** The op-number before the first of `entries`. */
   after: number;
   readonly entries: Entry[];
+  /** In how many messages entries have come. */
+  messages: number;
   /** Whether the log begins after the checkpoint that was fetched. */
   hasCheckpoint: boolean;
   /** The highest commit-number that came with it. */

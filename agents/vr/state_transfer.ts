@@ -19,6 +19,9 @@ import type { Vr } from "./protocol.ts";
 import { opNumber, type ReplicaState, type Transfer } from "./state.ts";
 import { leaveView, primaryOf, stampOf, type Step } from "./status.ts";
 
+/** After this many messages, a replica that only extends its log writes their entries, and fetches the rest anew. */
+const messagesMax = 4;
+
 /** Begins to fetch a log, and asks `first` before all others. */
 export function beginTransfer(
   step: Step,
@@ -33,6 +36,7 @@ export function beginTransfer(
     until: undefined,
     after,
     entries: [],
+    messages: 0,
     hasCheckpoint: false,
     commit: 0,
   };
@@ -235,6 +239,7 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
     state.heardAt = ctx.now;
   }
   if (transferEnd(transfer) >= transfer.until) return transfer;
+  if (state.status === "normal" && transfer.messages >= messagesMax) return transfer;
   if (came) askForState(step, ctx.from);
 }
 
@@ -251,6 +256,7 @@ function takeEntries({ rules }: Step, transfer: Transfer, message: Vr<"newState"
   const fresh = rules.fitting(transferEnd(transfer), message);
   if (fresh === undefined || fresh.length === 0) return false;
   transfer.entries.push(...fresh as Transfer["entries"]);
+  transfer.messages++;
   // The transfer may no longer need the parts of a checkpoint.
   transfer.asked.clear();
   return true;

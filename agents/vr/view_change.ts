@@ -1,16 +1,17 @@
 // View changes: section 4.2. Another replica replaces a failed primary once a quorum has voted for its view. It begins
 // with a log that has every committed operation.
 
-import { copyData, type DeepReadonly } from "../../core/data.ts";
+import type { DeepReadonly } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
+import { executeFrom } from "../group/execute.ts";
 import { beginPatience, hearThroughOther, preVoteOf, takePreVote } from "../group/leader.ts";
 import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
-import { cutLengths } from "../group/transfer.ts";
+import { cutLengths, fetchedCopy } from "../group/transfer.ts";
 import { commitTo } from "./normal.ts";
 import type { Entry, Vr } from "./protocol.ts";
 import { beginEpoch, beginRetreat } from "./reconfiguration.ts";
-import { type Application, opNumber } from "./state.ts";
+import { opNumber } from "./state.ts";
 import { beginTransfer, fetchMissing, joinView, takeState, voteFor } from "./state_transfer.ts";
 import {
   enterNormal,
@@ -251,20 +252,21 @@ function replaceLog(step: Step, { after, entries, checkpoint }: Replacement): vo
     );
   }
   const overlap = state.commit - after;
-  const record = { kind: "normal", view: state.view } as const;
-  if (overlap <= 0) ctx.append({ ...record, after, entries: [...entries], checkpoint });
-  else ctx.append({ ...record, after: state.commit, entries: entries.slice(overlap) });
-  installCheckpoint(step);
+  const fresh = { after: state.commit, entries: entries.slice(overlap) };
+  install(step, overlap <= 0 ? { after, entries, checkpoint } : fresh);
   const application = applicationOf(step);
   const sessions = rules.sessionsAfterViewChange(application.sessions);
   state.application = { ...application, sessions };
 }
 
-/** Section 5.1: continues from a fetched checkpoint instead of executing all operations before it. */
-function installCheckpoint({ state, ctx }: Step): void {
+/** Writes the log of a view. Section 5.1: goes on from its checkpoint instead of executing all operations before it. */
+function install({ state, ctx }: Step, { after, entries, checkpoint }: Replacement): void {
+  const copy = checkpoint && fetchedCopy(state.durable.fetched);
+  ctx.append({ kind: "normal", view: state.view, after, entries: [...entries], checkpoint });
   const { op, application } = state.durable.checkpoint;
   if (op <= state.commit) return;
-  state.application = copyData(application) as Application;
+  state.checkpointCopy = copy;
+  executeFrom(state, application);
   state.commit = op;
   cutLengths(state.supply, 0);
   ctx.note("vr.checkpoint_installed", { op });
@@ -292,6 +294,9 @@ export function onNewState(step: Step, message: Vr<"newState">): void {
   }
   commitTo(step, transfer.commit);
   if (want === "view") acknowledge(step);
+  // The transfer has ended early, so that no step writes and executes much.
+  const isBehind = opNumber(state.durable) < (transfer.until ?? 0);
+  if (isBehind && status === "normal" && state.status === "normal") fetchMissing(step, ctx.from);
 }
 
 /** Section 5.2, first case: extends the log of the current view. */
@@ -299,8 +304,7 @@ function extend(step: Step, { after, entries, checkpoint }: Replacement): void {
   const { state, ctx, rules } = step;
   const op = opNumber(state.durable);
   if (checkpoint !== undefined && checkpoint.op > op) {
-    ctx.append({ kind: "normal", view: state.view, after, entries: [...entries], checkpoint });
-    return installCheckpoint(step);
+    return install(step, { after, entries, checkpoint });
   }
   const fresh = rules.fitting(op, { after, entries });
   if (fresh === undefined || fresh.length === 0) return;

@@ -19,7 +19,7 @@ interface Reply {
 let clients = 0;
 
 /** A client of one box. */
-class Guest implements Disposable {
+export class Guest implements Disposable {
   /** A new name for each, so that no two share a session. */
   readonly name = `load-${++clients}`;
   readonly #socket: LineSocket;
