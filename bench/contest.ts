@@ -114,7 +114,8 @@ export function judge(
 export function spreadOf(values: readonly number[]): Spread {
   return {
     median: median(values),
-    lowerQuartile: quantile(values, 0.25),
+    // Counted from the top, so that both quartiles are equally far from the median. Of three values, it is the least.
+    lowerQuartile: -quantile(values.map((value) => -value), 0.75) || 0,
     upperQuartile: quantile(values, 0.75),
   };
 }

@@ -1,9 +1,15 @@
 import { assert, assertEquals } from "@std/assert";
 import { chartSvg, formatScale } from "./scale.ts";
-import { type Contest, judge, runContest } from "./contest.ts";
+import { type Contest, judge, runContest, spreadOf } from "./contest.ts";
 
 const rate = { name: "n", unit: "u", more: true, wanted: 0.5, reference: 100 };
 const time = { ...rate, more: false, wanted: 2 };
+
+Deno.test("spreadOf() reaches as far below the median as above it", () => {
+  assertEquals(spreadOf([3, 1, 2]), { lowerQuartile: 1, median: 2, upperQuartile: 3 });
+  assertEquals(spreadOf([0, 1, 2, 3, 4]), { lowerQuartile: 1, median: 2, upperQuartile: 3 });
+  assertEquals(spreadOf([]), { lowerQuartile: 0, median: 0, upperQuartile: 0 });
+});
 
 Deno.test("judge compares within rounds: the median of the ratios, not the ratio of medians", () => {
   const { ratio, verdict } = judge(rate, [60, 30, 90], [100, 50, 150]);
