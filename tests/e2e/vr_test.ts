@@ -14,8 +14,12 @@ import { bundleClient, runOnNode } from "./node_support.ts";
 import { eventually, ovid } from "./support.ts";
 import { Servers } from "./vr_support.ts";
 
-/** How often the primary is killed under load. */
-const kills = Number(Deno.env.get("OVID_VR_KILLS") ?? "20");
+/**
+ * How often the primary is killed under load. With OVID_VR_KILLS, the test also judges the time without service, which
+ * needs a quiet machine. agents/vr/story_test.ts judges it in virtual time.
+ */
+const measured = Deno.env.get("OVID_VR_KILLS");
+const kills = Number(measured ?? "20");
 const clientCount = 16;
 
 Deno.test("ovid vr server and client serve go-vsr's commands, over a kill -9 of the primary", async () => {
@@ -254,6 +258,7 @@ Deno.test(`kill -9 of the primary ${kills} times under load: 16 clients see a li
   const { viewChangeMs } = replicaAttrs(builtInMachines)
     .parse({ replicas: ["r0", "r1", "r2"], machine: "kv" });
   assert(viewChangeMs <= 150, `a view change waits for ${viewChangeMs} ms`);
+  if (measured === undefined) return;
   const lost = medianOf(outages);
   assert(
     lost <= 3 * viewChangeMs,
