@@ -36,10 +36,13 @@ const CHECKS: readonly Step[] = [
   { name: "api", args: ["doc", "--lint", ...Object.values(config.exports)] },
 ];
 
-// Each group runs in one process, with its files as one module. `check` checks the types.
+// Each group runs in one process, with its files as one module. `check` checks the types. The other tests of
+// tests/sim search through many seeds and take minutes, even with OVID_SHORT, so only `deno task test` runs them.
 const TESTS: Readonly<Record<string, RegExp>> = {
-  "sim tests": /^tests\/sim\//,
-  "unit tests": /^(?!(tests|report|bench)\/)/,
+  "box tests": /^(box|transport)\//,
+  "protocol tests":
+    /^(agents|proofs|sim)\/|^tests\/sim\/(durability|at_most_once|(lease|paxos)_cases)_test/,
+  "other unit tests": /^(?!(box|transport|agents|proofs|sim|tests|report|bench)\/)/,
   "golden and property tests": /^tests\/(golden|property)\//,
   "smoke test": /^tests\/e2e\/smoke_test\.ts$/,
 };
@@ -110,7 +113,8 @@ if (import.meta.main) {
   const tests = isStatic ? [] : await testSteps(folder);
   const steps = [...checks, ...tests];
   const failed = await runSteps(steps, {
-    stepsMax: Math.min(4, navigator.hardwareConcurrency),
+    // One more than there are processors, since tests of sockets and processes often wait.
+    stepsMax: Math.min(4, navigator.hardwareConcurrency + 1),
     run: (step) => runDeno(step, stop.signal),
     print: console.log,
   }).finally(() => Deno.remove(folder, { recursive: true }));
