@@ -18,6 +18,8 @@ export interface Leadership<S> {
   hasLeft(state: S, leader: S): boolean;
   /** The latest epoch that the replica knows. */
   epochOf(state: S): number;
+  /** Whether a quorum has voted for it, though it does not lead yet. Default: it leads at once then. */
+  isElected?(state: S): boolean;
 }
 
 /** A replica's promise to help no other leader. */
@@ -80,11 +82,11 @@ export class LeaseWatch<S extends GroupState> {
         if (to === agent) this.#promises.delete(helper);
       }
     }
+    if (this.#leadership.isElected?.(state)) this.#markReplaced(agent, state);
     this.#judgePromise(agent, state, nowUs);
   }
 
   #markReplaced(agent: string, state: S): void {
-    if (this.#leaders.size < 2) return;
     for (const other of this.#leaders) {
       const leader = other === agent ? undefined : this.#member(other);
       if (leader !== undefined && this.#leadership.hasLeft(state, leader)) {
@@ -121,7 +123,9 @@ export class LeaseWatch<S extends GroupState> {
     const { follows, leads, hasLeft, epochOf } = this.#leadership;
     const to = follows(state);
     let promise = this.#promises.get(agent);
-    if (to !== undefined && to !== agent && this.#leaders.has(to)) {
+    // A promise from an earlier epoch does not count: its leader counts only those of the epoch that it leads.
+    const isCurrent = epochOf(state) === this.#epoch;
+    if (to !== undefined && to !== agent && isCurrent && this.#leaders.has(to)) {
       const untilMs = state.promisedUntil;
       if (promise?.to !== to || promise.untilMs !== untilMs) {
         const beforeUs = promise?.to === to ? promise.untilUs : 0;

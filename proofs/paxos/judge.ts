@@ -36,6 +36,7 @@ const leadership: Leadership<PaxosState> = {
     const isCurrent = leader?.scout === undefined && executed >= (leader?.adoptedTop ?? Infinity);
     return isCurrent ? application?.configuration : undefined;
   },
+  isElected: ({ leader }) => leader !== undefined && leader.scout === undefined,
   hasLeft(member, { leader, application }) {
     const { promised, promisedTo = leader?.ballot.leader } = member;
     const [epoch = 0, own = 0] = [member.application, application]
