@@ -12,6 +12,7 @@ import {
 import type { GobbyEvent } from "../../agents/gobby/machine/event.ts";
 import { RefusedError } from "../../client/gobby_error.ts";
 import { OperationError } from "../../client/group_client.ts";
+import { assertInTime } from "../rigs/real_time.ts";
 import { GobbyBoxes, leaseMs, roundMs } from "./gobby_support.ts";
 import { bundleClient, runOnNode } from "./node_support.ts";
 import { eventually, ovid, Running } from "./support.ts";
@@ -342,9 +343,7 @@ Deno.test(`kill -9 of the master for ${seconds} s: a number under a lock is exac
     `the number is ${total}, expected ${tally.done} or up to ${tally.unknown} more`,
   );
   checkEvents(seen, end.revision, total);
-  // Twice the expected time, for a busy machine.
-  const wanted = 2 * (leaseMs + 2 * roundMs);
-  assert(medianOf(outages) <= wanted, `a kill costs ${medianOf(outages)} ms, expected ${wanted}`);
+  assertInTime("The median outage", medianOf(outages), 2 * (leaseMs + 2 * roundMs));
 });
 
 /** Every revision must come once, in order and without a gap, and the number must grow by one each time. */

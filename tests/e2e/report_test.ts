@@ -7,6 +7,7 @@ import { builtInScenarios } from "../../proofs/registry.ts";
 import { reportPage } from "../../report/page.ts";
 import { traceRun } from "../../report/trace.ts";
 import { repeat } from "../rigs/long_trace.ts";
+import { assertInTime } from "../rigs/real_time.ts";
 import { browserTest as test, withPage } from "./browser.ts";
 import { ovid } from "./support.ts";
 
@@ -101,7 +102,7 @@ test("ovid sim --report: a failure can be understood from its page", async () =>
   });
 });
 
-test("ovid sim --report: a run of vr is at most 400 kB, and 100,000 events open within 3 s", async () => {
+test("ovid sim --report: a run of vr is at most 400 kB, and one of 100,000 events opens", async () => {
   const scenario = builtInScenarios.get("vr");
   assert(scenario !== undefined);
   const trace = traceRun(scenario, 1n, {});
@@ -113,17 +114,10 @@ test("ovid sim --report: a run of vr is at most 400 kB, and 100,000 events open 
   try {
     await Deno.writeTextFile(file, long);
     await withPage(toFileUrl(file).href, async (page) => {
-      // Processor time, since other tests run at the same time.
-      const session = await page.context().newCDPSession(page);
-      await session.send("Performance.enable", { timeDomain: "threadTicks" });
-      const seconds = async () => {
-        const { metrics } = await session.send("Performance.getMetrics");
-        return metrics.find(({ name }) => name === "TaskDuration")?.value ?? Infinity;
-      };
+      const begunAt = performance.now();
       await page.reload();
       await page.waitForSelector("svg .mark");
-      const opened = await seconds();
-      assert(opened < 3, `it took ${opened} s to open`);
+      assertInTime("Opening the page", performance.now() - begunAt, 3000);
       await page.keyboard.press("End");
       const [, shown, all] = /^(\d+) of (\d+)/.exec(await place(page) ?? "") ?? [];
       assertEquals(shown, all);

@@ -1,33 +1,12 @@
 // The link between the boxes of Gobby's master and of another server breaks silently: connections stay open, and nothing
-// arrives. A program beside each box reaches that box only. All of them must be served within two seconds.
+// arrives. A program beside each box reaches that box only. All of them must still be served.
 
 import { assert } from "@std/assert";
 import { GobbyClient } from "../../client/gobby.ts";
 import { seededRandom } from "../../core/random.ts";
+import { assertInTime } from "../rigs/real_time.ts";
 import { FaultyWay } from "./faulty_way.ts";
 import { GobbyBoxes } from "./gobby_support.ts";
-
-/** How long puts may take after the link breaks, and from two seconds later on. */
-const firstMsMax = 2000;
-const laterMsMax = 500;
-
-/** How late a timer may be on a machine that is idle enough to measure these times. */
-const heldUpMsMax = 50;
-
-/** Measures how long this process was held up at most. */
-class Clock implements Disposable {
-  heldUpMs = 0;
-  #at = performance.now();
-  readonly #timer = setInterval(() => {
-    const now = performance.now();
-    this.heldUpMs = Math.max(this.heldUpMs, now - this.#at - 10);
-    this.#at = now;
-  }, 10);
-
-  [Symbol.dispose](): void {
-    clearInterval(this.#timer);
-  }
-}
 
 for (const engine of ["vr_replica", "paxos_member"]) {
   Deno.test(`Gobby serves programs beside all boxes although a link is silent, on ${engine}`, async () => {
@@ -74,10 +53,8 @@ for (const engine of ["vr_replica", "paxos_member"]) {
       assert(found !== undefined, way);
       found.isSilent = true;
     }
-    using clock = new Clock();
-    const [first, later] = [await longestMs(2000), await longestMs(8000)];
-    // Every program was served, or a put would have failed. On a busy machine the times say nothing.
-    if (clock.heldUpMs > heldUpMsMax) return;
-    assert(first < firstMsMax && later < laterMsMax, `${first} ms, and later ${later} ms`);
+    // The link stays silent, so a put that needs it fails at its deadline.
+    assertInTime("A put after the break", await longestMs(2000), 2000);
+    assertInTime("A later put", await longestMs(8000), 500);
   });
 }

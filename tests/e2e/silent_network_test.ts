@@ -1,9 +1,9 @@
 // Gobby on three hosts that talk by mutual TLS, with programs on each, while the link between two of the hosts loses
-// everything. OVID_SILENT_SECONDS says for how long; with it, the test also measures how long the programs wait, which
-// needs a quiet machine.
+// everything. OVID_SILENT_SECONDS says for how long.
 
 import { assertEquals, assertLess } from "@std/assert";
 import { join } from "@std/path";
+import { assertInTime } from "../rigs/real_time.ts";
 import { Lan } from "./lan.ts";
 import {
   eventually,
@@ -14,14 +14,10 @@ import {
   type Running,
 } from "./support.ts";
 
-const measured = Deno.env.get("OVID_SILENT_SECONDS");
-const silentMs = 1000 * Number(measured ?? 15);
+const silentMs = 1000 * Number(Deno.env.get("OVID_SILENT_SECONDS") ?? 15);
 
-/** How long puts may take that begin within two seconds of the break, and those that begin later. */
+/** How long after the break puts may still be slow. */
 const firstMs = 2000;
-const [firstMsMax, laterMsMax] = measured === undefined
-  ? [silentMs / 2, silentMs / 2]
-  : [firstMs, 500];
 
 /** What the clients do not report. */
 const longMs = 50;
@@ -94,6 +90,7 @@ Deno.test({
     longest[when] = Math.max(longest[when], ms);
   }
   console.log(`Puts took at most ${longest.first} ms at first, and ${longest.later} ms later`);
-  assertLess(longest.first, firstMsMax);
-  assertLess(longest.later, laterMsMax);
+  assertLess(Math.max(longest.first, longest.later), silentMs / 2, "a put waited for the link");
+  assertInTime("A put after the break", longest.first, firstMs);
+  assertInTime("A later put", longest.later, 500);
 });

@@ -1,6 +1,7 @@
 // An agent on three boxes, each a process. The one that runs the agent is killed in turn while clients count.
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertInTime } from "../rigs/real_time.ts";
 import { surviveKills } from "../soak/kills.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
@@ -9,8 +10,7 @@ for (const disks of [false, true]) {
   Deno.test(`an agent on three boxes survives the loss of ${what}, again and again`, async () => {
     const { answers, outagesMs } = await surviveKills({ kills: 4, clients: 8, disks });
     console.log(`${answers} answers; without service for ${outagesMs} ms`);
-    // The next box takes over within a fraction of that, unless this machine is very busy.
-    assert(Math.min(...outagesMs) < 2000, `${outagesMs} ms`);
+    assertInTime("The shortest outage", Math.min(...outagesMs), 2000);
   });
 }
 

@@ -10,16 +10,13 @@ import { randomInteger, seededRandom } from "../../core/random.ts";
 import { History } from "../../sim/history.ts";
 import { checkLinearizable, verdictLines } from "../../sim/linearizable.ts";
 import { machineModel } from "../../sim/linearizable_model.ts";
+import { assertInTime } from "../rigs/real_time.ts";
 import { bundleClient, runOnNode } from "./node_support.ts";
 import { eventually, ovid } from "./support.ts";
 import { Servers } from "./vr_support.ts";
 
-/**
- * How often the primary is killed under load. With OVID_VR_KILLS, the test also judges the time without service, which
- * needs a quiet machine. agents/vr/story_test.ts judges it in virtual time.
- */
-const measured = Deno.env.get("OVID_VR_KILLS");
-const kills = Number(measured ?? "20");
+/** How often the primary is killed under load. */
+const kills = Number(Deno.env.get("OVID_VR_KILLS") ?? "20");
 const clientCount = 16;
 
 Deno.test("ovid vr server and client serve go-vsr's commands, over a kill -9 of the primary", async () => {
@@ -258,12 +255,7 @@ Deno.test(`kill -9 of the primary ${kills} times under load: 16 clients see a li
   const { viewChangeMs } = replicaAttrs(builtInMachines)
     .parse({ replicas: ["r0", "r1", "r2"], machine: "kv" });
   assert(viewChangeMs <= 150, `a view change waits for ${viewChangeMs} ms`);
-  if (measured === undefined) return;
-  const lost = medianOf(outages);
-  assert(
-    lost <= 3 * viewChangeMs,
-    `a kill costs ${lost.toFixed(0)} ms, expected ${3 * viewChangeMs}`,
-  );
+  assertInTime("The median outage", medianOf(outages), 3 * viewChangeMs);
 });
 
 Deno.test("the client library, bundled, works from Node", async () => {

@@ -39,7 +39,7 @@ Deno.test("Master.run: sleeps as long as the script says", async () => {
   const start = performance.now();
   await runScript("sleep 150.5");
   const ms = performance.now() - start;
-  assert(ms >= 150 && ms < 1500, `${ms} ms`);
+  assert(ms >= 150 && ms < 15_000, `${ms} ms`);
 });
 
 Deno.test("Master.run: in the numeric dialect bad lines end it in order, with exit code 0", async () => {

@@ -24,14 +24,18 @@ async function simulate(script: string, options: Partial<MasterOptions> = {}) {
 }
 
 for (const [suite, count] of [["goovid/chatroom", 7], ["goovid/grid", 7], ["ovid", 2]] as const) {
-  Deno.test(`gradeSimulated: all of ${suite} passes, in a fraction of its sleeps`, async () => {
+  Deno.test(`gradeSimulated: all of ${suite} passes`, async () => {
     const report = await gradeSimulated(`${conformance}/${suite}`);
     assertEquals(report.tests.filter(({ verdict }) => verdict !== "correct"), []);
     assertEquals([report.tests.length, allPass(report)], [count, true]);
-    // The sleeps of each suite alone take six seconds.
-    assertLess(report.ms, 6000);
   });
 }
+
+Deno.test("a simulated script does not really sleep", async () => {
+  const begunAt = performance.now();
+  assertEquals((await simulate("sleep 100000")).exitCode, 0);
+  assertLess(performance.now() - begunAt, 100_000);
+});
 
 Deno.test("gradeSimulated: a wrong expectation is found, and a missing one, and a missing grid", async () => {
   using folder = new Folder();
