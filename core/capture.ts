@@ -8,14 +8,7 @@
 // Strings are never copied.
 
 import { countDown } from "./data_slices.ts";
-import {
-  type Data,
-  dataDepthMax,
-  encodeData,
-  isPlainObject,
-  type Parts,
-  readData,
-} from "./data.ts";
+import { dataDepthMax, encodeData, isPlainObject } from "./data.ts";
 
 /**
  * How data is cut into pieces.
@@ -303,40 +296,6 @@ class SlicedMap {
 
 function isChangeable(value: unknown): value is object {
   return typeof value === "object" && value !== null;
-}
-
-/**
- * Reads what a {@linkcode Capture} wrote. Pauses after each piece, so that a caller can do other work in between.
- *
- * @throws {SyntaxError} if the pieces are not what a capture, or `encodeData`, writes.
- */
-export function* readPieces(pieces: Iterable<string>): Generator<void, Data> {
-  const parts: Parts[number][] = [];
-  let frame = "";
-  let part: Parts[number] | undefined;
-  for (const piece of pieces) {
-    // A piece that continues the frame first closes a collection; no element begins like that.
-    if (frame === "" || piece.startsWith("]") || piece.startsWith("}")) {
-      frame += piece;
-      part = undefined;
-      continue;
-    }
-    if (part === undefined) {
-      const isObject = frame.endsWith("{");
-      part = isObject ? {} : frame.endsWith('{"$map":[') ? new Map() : [];
-      const place = `"$part":${parts.push(part) - 1}`;
-      frame += isObject ? place : `{${place}}`;
-    }
-    const elements = piece.startsWith(",") ? piece.slice(1) : piece;
-    if (part instanceof Map) {
-      const entries = readData(`{"$map":[${elements}]}`, []) as Map<Data, Data>;
-      for (const [key, value] of entries) part.set(key, value);
-    } else if (Array.isArray(part)) {
-      for (const element of readData(`[${elements}]`, []) as Data[]) part.push(element);
-    } else Object.assign(part, readData(`{${elements}}`, []));
-    yield;
-  }
-  return readData(frame, parts);
 }
 
 /** Runs pausing work to its end, for callers with nothing else to do in between. */

@@ -1,7 +1,8 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
-import { Capture, finish, readPieces, slicingDefault } from "./capture.ts";
+import { Capture, finish, slicingDefault } from "./capture.ts";
 import { copyData, decodeData, encodeData } from "./data.ts";
+import { readPieces } from "./data_reader.ts";
 
 const fine = { entriesMin: 1, length: 1 };
 
@@ -24,8 +25,6 @@ Deno.test("Capture writes what encodeData() writes, and readPieces() reads it", 
     { $map: [0], plain: new Map([["a", 1]]) },
     [[], [[]], ["]"], [["]", [1n]]], new Map([[[1], [2]]])],
     { texts: ["a", "b,c", "]", "{"], deep: { list: [{ a: [1] }, new Set([1]), undefined, -0] } },
-    [{ $part: 0 }],
-    { $part: [{ $part: 0 }], list: [{ $part: 1 }] },
     { 2: new Map([["two", 2]]), b: new Map([["b", "b"]]), 1: new Map([["one", 1]]) },
   ];
   for (const value of values) {

@@ -219,60 +219,43 @@ function toJsonValue(value: unknown, depth: number): unknown {
   return dollar ? { $object: copy } : copy;
 }
 
-/**
- * Collections that were read before the rest of a text, where `{"$part":0}` stands for all that the first one holds, or
- * for the first one itself if that is an object.
- */
-export type Parts = readonly (Data[] | Map<Data, Data> | { [key: string]: Data })[];
-
 // Refuses what toJsonValue would not write again: every state that can be read can be written.
-function fromJsonValue(value: unknown, depth: number, parts: Parts): unknown {
+function fromJsonValue(value: unknown, depth: number): unknown {
   if (typeof value === "number" && !Number.isFinite(value)) refuse(value, "a finite number");
   if (typeof value !== "object" || value === null) return value;
   if (depth >= dataDepthMax) {
     throw new RangeError(`Cannot read data nested deeper than ${dataDepthMax}`);
   }
-  if (Array.isArray(value)) return partOf(value, parts) ?? elementsOf(value, depth + 1, parts);
+  if (Array.isArray(value)) return elementsOf(value, depth + 1);
   const object = value as Record<string, unknown>;
   const first = Object.keys(object)[0];
   const tagged = first?.startsWith("$") ? object[first] : undefined;
   switch (first) {
     case "$map":
-      return partOf(tagged as unknown[], parts) ?? new Map((tagged as unknown[][]).map((pair) => {
-        const [key, value] = elementsOf(pair, depth + 1, parts);
+      return new Map((tagged as unknown[][]).map((pair) => {
+        const [key, value] = elementsOf(pair, depth + 1);
         return [key, value];
       }));
     case "$set":
-      return new Set(
-        partOf(tagged as unknown[], parts) as unknown[] ??
-          elementsOf(tagged as unknown[], depth + 1, parts),
-      );
+      return new Set(elementsOf(tagged as unknown[], depth + 1));
     case "$bytes":
       return Uint8Array.from(tagged as number[]);
     case "$bigint":
       return BigInt(tagged as string);
     case "$undefined":
       return undefined;
-    case "$part":
-      if (parts.length > 0) return parts[tagged as number];
   }
   const source = first === "$object" ? tagged as Record<string, unknown> : object;
   const copy: Record<string, unknown> = {};
   for (const key of Object.keys(source)) {
     if (key === "__proto__") refuse(value, "data without a key __proto__");
-    copy[key] = fromJsonValue(source[key], depth + 1, parts);
+    copy[key] = fromJsonValue(source[key], depth + 1);
   }
   return copy;
 }
 
-function elementsOf(values: readonly unknown[], depth: number, parts: Parts): unknown[] {
-  return values.map((part) => fromJsonValue(part, depth, parts));
-}
-
-function partOf(elements: readonly unknown[], parts: Parts): unknown {
-  if (parts.length === 0 || elements.length !== 1) return undefined;
-  const [{ $part = undefined } = {}] = elements as [{ $part?: number }?];
-  return $part === undefined ? undefined : parts[$part];
+function elementsOf(values: readonly unknown[], depth: number): unknown[] {
+  return values.map((part) => fromJsonValue(part, depth));
 }
 
 /**
@@ -290,14 +273,9 @@ export function encodeData(data: unknown, depth = 0): string {
  * @throws {SyntaxError} if the text is not JSON or not of our making.
  */
 export function decodeData(text: string): Data {
-  return readData(text, []);
-}
-
-/** Decodes text of which some parts were read before. */
-export function readData(text: string, parts: Parts): Data {
   const parsed = readJson(text);
   try {
-    return fromJsonValue(parsed, 0, parts) as Data;
+    return fromJsonValue(parsed, 0) as Data;
   } catch (error) {
     throw new SyntaxError(`Cannot decode data: ${messageOf(error)}`);
   }
@@ -305,5 +283,5 @@ export function readData(text: string, parts: Parts): Data {
 
 /** A deep copy of plain data, Maps and Sets included. */
 export function copyData<T>(data: T): T {
-  return fromJsonValue(toJsonValue(data, 0), 0, []) as T;
+  return fromJsonValue(toJsonValue(data, 0), 0) as T;
 }

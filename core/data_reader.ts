@@ -3,6 +3,7 @@
 // a string that it continues. A reader is plain data itself, so it can be part of a durable state.
 
 import { copyData, type Data, dataDepthMax, decodeData } from "./data.ts";
+import { addItem, itemsIn } from "./data_slices.ts";
 import { messageOf } from "./error.ts";
 import { stringEnd } from "./json.ts";
 
@@ -14,11 +15,11 @@ interface Open {
   readonly start: keyof typeof ends;
   /** Its name, if it is a property. */
   readonly key: string;
-  /** Its items so far, twice. */
+  /** Its items so far, in each copy. */
   readonly copies: readonly Collection[];
 }
 
-/** The progress of reading some data. It makes two copies, which share only their strings. */
+/** The progress of reading some data. It can make several copies, which share only their strings. */
 export interface DataReader {
   /** From the outermost to the innermost. The first is a list around the data. */
   readonly open: Open[];
@@ -41,9 +42,23 @@ const ends = {
 const startPattern =
   /^("(?:[^"\\]|\\.){0,1024}":)?(\[|\{(?:"\$(?:map|set|bytes)":\[|"\$object":\{|(?="[^$])))/;
 
-/** Begins to read. */
-export function newDataReader(): DataReader {
-  return { open: [opened("[", "")], rest: "" };
+/**
+ * Decodes the pieces of a text. Pauses between them, so that a caller can do other work.
+ *
+ * @throws {SyntaxError} if together they are not what `encodeData` writes.
+ */
+export function* readPieces(pieces: readonly string[]): Generator<void, Data> {
+  const reader = newDataReader(1);
+  for (const [index, piece] of pieces.entries()) {
+    if (index > 0) yield;
+    readOn(reader, piece, index === pieces.length - 1);
+  }
+  return copiesOf(reader)[0];
+}
+
+/** Begins to read into this many copies. */
+export function newDataReader(copies: number): DataReader {
+  return { open: [opened("[", "", copies)], rest: "" };
 }
 
 /** Reads the next piece of the text. If the text is malformed, {@linkcode copiesOf} says so. */
@@ -59,7 +74,7 @@ export function readOn(reader: DataReader, piece: string, isLast: boolean): void
 }
 
 /**
- * Both copies of the data, after its last piece.
+ * The copies of the data, after its last piece.
  *
  * @throws {SyntaxError} if the pieces are not what `encodeData` writes.
  */
@@ -76,7 +91,9 @@ function readItems(reader: DataReader): boolean {
   const [outer, inner] = [open.at(-2), open.at(-1) as Open];
   const text = reader.rest.startsWith(",") ? reader.rest.slice(1) : reader.rest;
   const length = itemsLength(text);
-  if (length > 0) add(inner, decodeItems(inner, text.slice(0, length)));
+  const whole = text.slice(0, length);
+  // The list around the data does not count towards its depth.
+  if (length > 0) add(inner, outer === undefined ? [decodeData(whole)] : decodeItems(inner, whole));
   const rest = reader.rest = text.slice(text[length] === "," ? length + 1 : length);
   const end = ends[inner.start];
   if (outer !== undefined && rest.startsWith(end)) {
@@ -88,7 +105,7 @@ function readItems(reader: DataReader): boolean {
   const [found, name = '"":', start] = startPattern.exec(rest) ?? [];
   const key = JSON.parse(name.slice(0, -1));
   if (found === undefined || key === "__proto__" || open.length > dataDepthMax) return false;
-  open.push(opened(start as Open["start"], key));
+  open.push(opened(start as Open["start"], key, inner.copies.length));
   reader.rest = rest.slice(found.length);
   return true;
 }
@@ -106,9 +123,8 @@ function itemsLength(text: string): number {
   return length;
 }
 
-function opened(start: Open["start"], key: string): Open {
-  const empty = () => decodeItems({ start }, "");
-  return { start, key, copies: [empty(), empty()] };
+function opened(start: Open["start"], key: string, length: number): Open {
+  return { start, key, copies: Array.from({ length }, () => decodeItems({ start }, "")) };
 }
 
 /** Some items of a collection, as one of the same kind; bytes as a list. */
@@ -119,23 +135,15 @@ function decodeItems({ start }: Pick<Open, "start">, items: string): Collection 
 
 function add({ copies }: Open, items: Collection): void {
   for (const [index, copy] of copies.entries()) {
-    const own = index === 0 ? items : copyData(items);
-    if (copy instanceof Map) {
-      for (const [key, value] of own as typeof copy) copy.set(key, value);
-    } else if (copy instanceof Set) { for (const item of own as typeof copy) copy.add(item); }
-    else if (Array.isArray(copy)) { for (const item of own as typeof copy) copy.push(item); }
-    else Object.assign(copy, own);
+    for (const item of itemsIn(items)) addItem(copy, index === 0 ? item : copyData(item));
   }
 }
 
-/** Puts a collection that has ended into the one around it. That of a Map is a pair of key and value. */
+/** Puts a collection that has ended into the one around it. */
 function close({ start, key, copies }: Open, outer: Open): void {
   for (const [index, into] of outer.copies.entries()) {
     const items = copies[index] as Data[];
     const value = start === '{"$bytes":[' ? Uint8Array.from(items as number[]) : items;
-    if (into instanceof Map) into.set(items[0], items[1]);
-    else if (into instanceof Set) into.add(value);
-    else if (Array.isArray(into)) into.push(value);
-    else into[key] = value;
+    addItem(into, Symbol.iterator in into ? value : [key, value]);
   }
 }

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { finish } from "./capture.ts";
-import { copyData, decodeData, encodeData } from "./data.ts";
+import { copyData, dataDepthMax, decodeData, encodeData } from "./data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "./data_reader.ts";
 import { copyInSlices } from "./data_slices.ts";
 
@@ -27,7 +27,7 @@ const { data } = fc.letrec((tie) => {
 
 /** Reads a text in pieces of `size`. `between` may replace the reader after each. */
 function read(text: string, size: number, between = (reader: DataReader) => reader) {
-  let reader = newDataReader();
+  let reader = newDataReader(2);
   for (let at = 0; at < text.length; at += size) {
     readOn(reader, text.slice(at, at + size), at + size >= text.length);
     reader = between(reader);
@@ -74,6 +74,14 @@ Deno.test("readOn() leaves little for later, however large a collection is and h
     return reader;
   });
   assertTwins(copies, text);
+});
+
+Deno.test("readOn() reads the deepest data that encodeData() writes", () => {
+  const wrappers = [(part: unknown) => [part], (part: unknown) => new Map([[1, part]])];
+  for (const wrap of wrappers) {
+    const text = encodeData(Array.from({ length: dataDepthMax }).reduce(wrap, 0));
+    for (const size of [1, 7, text.length]) assertTwins(read(text, size), text);
+  }
 });
 
 Deno.test("copiesOf() refuses what decodeData() refuses", () => {

@@ -1,8 +1,8 @@
 // Builds an agent's durable state from what the disk holds. The code may have changed since that was written, so
 // whatever it cannot have meant is refused: a state with holes would be worse than no start.
 
-import { readPieces } from "./capture.ts";
 import type { Data } from "./data.ts";
+import { readPieces } from "./data_reader.ts";
 import type { AgentDefinition } from "./define.ts";
 import type { DurableImage } from "./envelope.ts";
 import { messageOf } from "./error.ts";

@@ -10,6 +10,7 @@ import {
   type HttpOutput,
   type HttpRequest,
 } from "../core/devices.ts";
+import { readJson } from "../core/json.ts";
 import type { Observer } from "./transcript.ts";
 
 /** What the device needs from its world. */
@@ -44,7 +45,7 @@ export class SimulatedExchange {
 
   /** The body as JSON. */
   get json(): unknown {
-    return JSON.parse(this.body);
+    return readJson(this.body);
   }
 }
 

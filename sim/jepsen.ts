@@ -4,6 +4,7 @@
 import { parseEDNString } from "edn-data";
 import { copyJson, type Json } from "../core/data.ts";
 import { messageOf } from "../core/error.ts";
+import { readJson } from "../core/json.ts";
 import { type Call, isObject } from "./history.ts";
 
 interface JepsenEvent {
@@ -132,7 +133,7 @@ function withoutBigints(value: unknown): unknown {
 
 function parseJson(text: string, where: string): Json {
   try {
-    return copyJson(JSON.parse(text) as Json);
+    return copyJson(readJson(text) as Json);
   } catch (error) {
     return refuse(where, `is not JSON: ${messageOf(error)}`);
   }

@@ -143,7 +143,7 @@ export function addPart(
 
 /** Decodes the parts that continue what is decoded. */
 function decodeParts(fetched: Fetched): DataReader {
-  const decoded = fetched.decoded ??= { length: 0, reader: newDataReader() };
+  const decoded = fetched.decoded ??= { length: 0, reader: newDataReader(2) };
   for (let text; (text = fetched.texts.get(decoded.length)) !== undefined;) {
     fetched.texts.delete(decoded.length);
     decoded.length += text.length;

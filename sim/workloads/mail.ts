@@ -4,6 +4,7 @@
 import { idFieldOf, type MailSettings } from "../../core/config/simulation.ts";
 import type { AnyMessage, Context, Done, Protocol } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
+import { readJson } from "../../core/json.ts";
 import { randomInteger } from "../../core/random.ts";
 import type { PlainAgent } from "../plain_grid.ts";
 import type { Sizes, Stage } from "../scenario.ts";
@@ -300,7 +301,7 @@ export function formatRequest(to: string, message: AnyMessage): string {
 /** The message that an asker has printed. */
 export function parseMessage(line: string): AnyMessage {
   const [, type = "", body = ""] = /^(\S+) (.*)$/s.exec(line) ?? [];
-  return { ...json.parse(JSON.parse(body)), type };
+  return { ...json.parse(readJson(body)), type };
 }
 
 const json = z.record(z.string(), z.json());

@@ -1,6 +1,7 @@
 // Turns the path, query and body of an HTTP request into an operation or a watch. These functions have no side effects.
 
 import type { HttpRequest } from "../../../core/devices.ts";
+import { readJson } from "../../../core/json.ts";
 import { jsonLength, lengths } from "../../../core/lengths.ts";
 import { errorAnswer, type GatewayAnswer } from "./answer.ts";
 import { quote } from "./guard.ts";
@@ -232,7 +233,7 @@ function bodyOf({ headers, body }: HttpRequest): Fields {
   }
   let value: unknown;
   try {
-    value = JSON.parse(body);
+    value = readJson(body);
   } catch {
     // It is no JSON at all.
   }
