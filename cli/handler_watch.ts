@@ -67,6 +67,14 @@ const groups: readonly string[] = ["on", "onTimer", "onDevice"];
 /** No function of a definition or an invariant has more parameters. */
 type Act = (a: unknown, b: unknown, c: unknown, d: unknown) => unknown;
 
+/** A generator would do its work only after it has returned, when it is no longer watched. */
+function withoutPauses(prepare: (state: unknown) => Iterable<void>): Act {
+  return function (this: unknown, state) {
+    for (const _pause of prepare.call(this, state));
+    return [];
+  };
+}
+
 /** Ends the program when a handler of a definition does not return. */
 export class HandlerWatch {
   readonly #running = new Running();
@@ -79,7 +87,10 @@ export class HandlerWatch {
   #copy(part: object, prefix: string, name: string): object {
     return Object.fromEntries(
       Object.entries(part).map(([key, value]) => {
-        if (typeof value === "function") return [key, this.#watched(value, prefix + key, name)];
+        if (typeof value === "function") {
+          const act = prefix + key === "prepare" ? withoutPauses(value) : value;
+          return [key, this.#watched(act, prefix + key, name)];
+        }
         return [key, groups.includes(key) ? this.#copy(value, `${key}.`, name) : value];
       }),
     );

@@ -22,6 +22,20 @@ Deno.test("HandlerWatch ends a program whose handler does not return, and names 
   assertStringIncludes(decoder.decode(stderr), "on.wait of a has not returned for 0.5 s");
 });
 
+Deno.test("HandlerWatch names a prepare that pauses for ever", async () => {
+  const source = `
+    const { HandlerWatch } = await import(${
+    JSON.stringify(import.meta.resolve("./handler_watch.ts"))
+  });
+    const watch = new HandlerWatch();
+    const agent = watch.over({ *prepare() { for (;;) yield; } }, "a");
+    await watch.start(0.5);
+    agent.prepare({});
+  `;
+  const { stderr } = await new Deno.Command(Deno.execPath(), { args: ["eval", source] }).output();
+  assertStringIncludes(new TextDecoder().decode(stderr), "prepare of a has not returned");
+});
+
 Deno.test("watchAgents names the agent whose handler does not return, and lets a signal end it", async () => {
   const source = `
     const { watchAgents } = await import(${
