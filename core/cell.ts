@@ -80,7 +80,7 @@ export class Cell {
   *rebuild(image: DurableImage | undefined): Generator<void, void> {
     const { definition, entry } = this;
     const empty = image === undefined ||
-      (image.snapshot === undefined && image.records.length === 0);
+      ((image.snapshot ?? image.copy) === undefined && image.records.length === 0);
     this.#durable = definition.durable === undefined ? undefined : yield* this.#replay(image);
     this.startReason = empty ? "new" : "recovered";
     const volatile = definition.init(this.attrs, entry.id);

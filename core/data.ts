@@ -179,9 +179,11 @@ function isPlainNumber(value: number): boolean {
   return value === 0 ? 1 / value > 0 : value - value === 0;
 }
 
-// JSON has no Maps and so on, so each is written as an object with one key that begins with "$".
-// A plain object whose first key begins with "$" is wrapped in {"$object": ...}.
-function toJsonValue(value: unknown, depth: number): unknown {
+/**
+ * Plain data as JSON. That has no Maps and so on, so each is written as an object with one key that begins with "$". A
+ * plain object with such a key is wrapped in {"$object": ...}.
+ */
+export function toJsonValue(value: unknown, depth: number): unknown {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -219,8 +221,8 @@ function toJsonValue(value: unknown, depth: number): unknown {
   return dollar ? { $object: copy } : copy;
 }
 
-// Refuses what toJsonValue would not write again: every state that can be read can be written.
-function fromJsonValue(value: unknown, depth: number): unknown {
+/** The reverse. It refuses what `toJsonValue` would not write again: every state that can be read can be written. */
+export function fromJsonValue(value: unknown, depth: number): unknown {
   if (typeof value === "number" && !Number.isFinite(value)) refuse(value, "a finite number");
   if (typeof value !== "object" || value === null) return value;
   if (depth >= dataDepthMax) {

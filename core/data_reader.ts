@@ -3,7 +3,7 @@
 // a string that it continues. A reader is plain data itself, so it can be part of a durable state.
 
 import { copyData, type Data, dataDepthMax, decodeData } from "./data.ts";
-import { addItem, itemsIn } from "./data_slices.ts";
+import { addItem, itemsIn } from "./data_copy.ts";
 import { messageOf } from "./error.ts";
 import { stringEnd } from "./json.ts";
 

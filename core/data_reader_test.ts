@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { finish } from "./capture.ts";
 import { copyData, dataDepthMax, decodeData, encodeData } from "./data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "./data_reader.ts";
-import { copyInSlices } from "./data_slices.ts";
+import { copyInSlices } from "./data_copy.ts";
 
 const texts = fc.string({ unit: fc.constantFrom(...'"\\,:[]{}$a'), maxLength: 5 });
 const names = fc.oneof(texts, fc.constantFrom("$map", "$object", "$bytes"));

@@ -1,7 +1,7 @@
-// Encodes or copies plain data one slice at a time. `encodeData` takes a second for a hundred megabytes, and its box
-// cannot answer meanwhile. The time for a slice depends only on its length.
+// Encodes plain data one slice at a time. `encodeData` takes a second for a hundred megabytes, and its box cannot answer
+// meanwhile. The time for a slice depends only on its length.
 
-import { copyData, encodeData } from "./data.ts";
+import { encodeData } from "./data.ts";
 
 /** Values with fewer parts than this are written in one go, which is faster. */
 const partsAtOnceMax = 100;
@@ -80,37 +80,6 @@ function begin(slices: DataSlices, value: unknown, partsAtOnce: number): string 
   const isWrapped = keys.some((key) => key.startsWith("$"));
   slices.push({ items, keys, next: 0, end: isWrapped ? "}}" : "}" });
   return isWrapped ? '{"$object":{' : "{";
-}
-
-/** Like {@linkcode copyData}, with pauses. The data must not change meanwhile. */
-export function* copyInSlices<T>(data: T, items = { count: 0 }): Generator<void, T> {
-  if (countDown(data, partsAtOnceMax) > 0) return copyData(data);
-  const copy = data instanceof Map
-    ? new Map()
-    : data instanceof Set
-    ? new Set()
-    : Array.isArray(data)
-    ? []
-    : {};
-  for (const item of itemsIn(data as object)) {
-    addItem(copy, yield* copyInSlices(item, items));
-    if (++items.count % partsAtOnceMax === 0) yield;
-  }
-  return copy as T;
-}
-
-/** The items of an array, a Set, a Map or an object. Those of the last two are pairs of key and value. */
-export function itemsIn(collection: object): Iterable<unknown> {
-  return Symbol.iterator in collection ? collection as unknown[] : Object.entries(collection);
-}
-
-/** Adds such an item to a collection. */
-export function addItem(collection: object, item: unknown): void {
-  const pair = item as [string, unknown];
-  if (collection instanceof Map) collection.set(pair[0], pair[1]);
-  else if (collection instanceof Set) collection.add(item);
-  else if (Array.isArray(collection)) collection.push(item);
-  else Reflect.set(collection, pair[0], pair[1]);
 }
 
 /** `left` minus the number of parts in a value, at any depth. Stops counting at 0. */

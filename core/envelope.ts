@@ -1,7 +1,7 @@
 // What passes between a host and its driver: mail, records, outputs and notes.
 
 import type { AnyMessage } from "./agent.ts";
-import type { Json } from "./data.ts";
+import type { Data, Json } from "./data.ts";
 import type { DeviceEvent, DeviceOutput } from "./devices.ts";
 import type { AgentId, BoxId } from "./id.ts";
 
@@ -122,6 +122,8 @@ export interface DurableImage {
   readonly snapshot?:
     | { readonly version: number; readonly durable: readonly string[] }
     | undefined;
+  /** A durable state that is in memory already, in place of a snapshot. The agent takes it over. */
+  readonly copy?: { readonly version: number; readonly durable: Data } | undefined;
   /** The records since the snapshot, oldest first, as JSON. */
   readonly records: readonly string[];
 }

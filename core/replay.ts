@@ -69,10 +69,11 @@ export function* replay(
   image: DurableImage | undefined,
   attrs: unknown,
 ): Generator<void, unknown> {
-  const { snapshot, records = [] } = image ?? {};
-  const durable = snapshot === undefined
+  const { snapshot, copy, records = [] } = image ?? {};
+  const base = snapshot ? { ...snapshot, durable: yield* readPieces(snapshot.durable) } : copy;
+  const durable = base === undefined
     ? definition.durable?.(attrs)
-    : upgraded(definition, yield* readPieces(snapshot.durable), snapshot.version, attrs);
+    : upgraded(definition, base.durable, base.version, attrs);
   for (const [index, record] of records.entries()) {
     if (index % recordsAtOnce === 0) yield;
     let advice = '. The schema "record" must accept what older versions wrote';
@@ -85,7 +86,7 @@ export function* replay(
       throw new Error(`${which} does not apply: ${messageOf(error)}${advice}`, { cause: error });
     }
   }
-  const isRead = records.length === 0 && snapshot?.version === definition.version;
+  const isRead = records.length === 0 && base?.version === definition.version;
   const strange = image === undefined || isRead ? undefined : yield* findNaN(durable);
   if (strange === undefined) return durable;
   throw new Error(

@@ -2,7 +2,7 @@
 // outcome, and from time to time a checkpoint replaces the log.
 
 import { copyData, decodeData, type DeepReadonly, type Json } from "../../core/data.ts";
-import { copyInSlices } from "../../core/data_slices.ts";
+import { copyInSlices } from "../../core/data_copy.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { shapeFault } from "../../core/replay.ts";

@@ -6,6 +6,7 @@
 import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
+import { type Copy, takeStep } from "../../core/data_copy.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Batch, DurableImage, Input, Outgoing } from "../../core/envelope.ts";
 import { type AgentEntry, doorOn, type Grid, isOn } from "../../core/grid.ts";
@@ -28,6 +29,12 @@ const lookMs = 40;
 /** How often, and how many times, it asks for the state that it has to go on from. */
 const readMs = 5;
 const readsMax = 100;
+
+/** How often an actor says that it is taking over a large state. The others then wait for `followMs`. */
+const busyMs = 50;
+
+/** How often the rebuilding of the agent may pause before the actor lets its box do other work. */
+const pausesAtOnce = 4;
 
 const attrs = z.strictObject({
   name: agentIdAttr.describe("The agent's name"),
@@ -73,11 +80,20 @@ interface Mail {
 
 interface Actor {
   /**
-   * `idle`: another actor runs the agent, or none. `taking`, `reading`: this one begins to. `adopting`: it first takes
-   * over the data that the agent had on a single box. `failed`: the agent has failed for good, and this actor is about to.
+   * `idle`: another actor runs the agent, or none. `taking`, `reading`, `building`: this one begins to. `adopting`: it
+   * first takes over the data that the agent had on a single box. `failed`: the agent has failed for good, and this
+   * actor is about to.
    */
-  status: "idle" | "taking" | "reading" | "adopting" | "acting" | "failed";
+  status: "idle" | "taking" | "reading" | "adopting" | "building" | "acting" | "failed";
   term: number;
+  /** The durable state so far, and from how many slices. Each takes a step, so that the box goes on answering. */
+  copied: { readonly copy: Copy; slices: number };
+  /** Builds the agent from it, with pauses, and returns its host. */
+  building: Generator<void, Host> | undefined;
+  /** When this actor last said that it is busy with that; undefined if it has not in this term. */
+  busyAt: number | undefined;
+  /** Until when another actor counts as busy. */
+  waitsUntil: number;
   host: Host | undefined;
   held: Held[];
   /** The steps that the group is asked to commit, and by which request. This actor may have resigned meanwhile. */
@@ -128,7 +144,7 @@ export function actorOf(
     };
     const others = Array.from(grid.agents, ([id, other]) => [id, { ...other, box: elsewhere }]);
     const agents = new Map([...others as [AgentId, AgentEntry][], [name, entry]]);
-    state.host = new Host({
+    const host = new Host({
       box: here,
       grid: { file: "", agents, boxes: [], plugins: new Map() },
       definitions: new Map([...definitions, ["own", inner]]),
@@ -136,12 +152,39 @@ export function actorOf(
       isGuest: (id) => !agents.has(id),
       wallNow: () => state.wallNow,
     });
+    state.status = "building";
+    state.building = rebuilt(host, name, image);
+    build(state, ctx);
+  }
+
+  /** Builds the agent a little further, and starts it once it is whole. */
+  function build(state: Actor, ctx: ActorContext): void {
+    for (let pauses = 0; state.host === undefined && pauses < pausesAtOnce; pauses++) {
+      state.host = state.building?.next().value ?? undefined;
+    }
+    if (state.host === undefined) return pause(state, ctx);
+    // Another replica may have begun to lead meanwhile, and its actor would soon take over.
+    if (state.busyAt !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+    state.building = undefined;
     state.status = "acting";
     state.wallNow = ctx.wallNow;
-    for (const door of doorsIn(grid, name)) {
+    for (const door of doorsIn(grid, ctx.attrs.name)) {
       ctx.sendTo(door, { type: "ovid.acting", term: state.term });
     }
-    take(state, state.host.boot(ctx.now, new Map(image && [[name, image]])), ctx);
+    take(state, state.host.boot(ctx.now), ctx);
+  }
+
+  /**
+   * Goes on in the next step of the box. Copying a large state can delay heartbeats until another replica leads. If its
+   * actor then began anew, the same would happen there, and no actor would ever finish.
+   */
+  function pause(state: Actor, ctx: ActorContext): void {
+    ctx.setTimer("look", 0);
+    if (state.busyAt !== undefined && ctx.now < state.busyAt + busyMs) return;
+    state.busyAt = ctx.now;
+    for (const to of [...doorsIn(grid, ctx.attrs.name), ...rivalsIn(grid, ctx.self)]) {
+      ctx.sendTo(to, { type: "ovid.busy", term: state.term });
+    }
   }
 
   function step(state: Actor, mail: Mail | undefined, ctx: ActorContext): void {
@@ -223,7 +266,8 @@ export function actorOf(
     init: (): Actor => ({
       ...{ status: "idle", term: 0, host: undefined, held: [], committing: undefined },
       ...{ request: 0, doors: new Map(), faultsAt: [], wallNow: 0, reads: 0, ledAt: 0 },
-      adopted: { length: 0, of: 0 },
+      ...{ busyAt: undefined, waitsUntil: 0 },
+      ...{ copied: { copy: [[]], slices: 0 }, building: undefined, adopted: { length: 0, of: 0 } },
     }),
     start(state: Actor, ctx) {
       state.ledAt = ctx.now;
@@ -234,6 +278,7 @@ export function actorOf(
     on: {
       leading(state: Actor, { leads }, ctx) {
         if (state.status !== "idle" || ctx.from !== ctx.attrs.replica) return;
+        if (ctx.now < state.waitsUntil) return;
         if (!leads) return claim(state, ctx);
         state.status = "taking";
         ask(state, { kind: "take", attrs: ctx.attrs.agent as Json }, ctx);
@@ -249,6 +294,7 @@ export function actorOf(
           state.status = "reading";
           state.term = result.term;
           state.reads = 0;
+          state.busyAt = undefined;
           return read(state, ctx);
         }
         if (state.status === "idle") return;
@@ -261,19 +307,30 @@ export function actorOf(
       },
       looked(state: Actor, { id, result }, ctx) {
         if (id !== state.request || state.status !== "reading") return;
-        const { term, snapshot, adopted } = journalResult.parse(result);
+        const { term, slice, adopted } = journalResult.parse(result);
         if (term > state.term || ++state.reads > readsMax) return resign(state, ctx);
         // The replica on this box has not executed the beginning of the term yet.
         if (term < state.term) return ctx.setTimer("look", readMs);
         if (ctx.attrs.former !== undefined && !adopted) {
-          if (snapshot === undefined) return fetchOld(state, ctx);
+          if (slice === undefined) return fetchOld(state, ctx);
           const { name } = ctx.attrs;
           ctx.fail(
             `${name} has other data on its "boxes" than on its "box": remove one from the grid`,
           );
         }
-        // Only this actor can change the state in its term, and it has not begun, so this is the latest.
-        begin(state, snapshot && { snapshot, records: [] }, ctx);
+        // Only this actor can change the state in its term, and it has not begun, so all slices are of the latest.
+        if (slice === undefined) return begin(state, undefined, ctx);
+        const { copy } = state.copied;
+        for (const step of slice.steps) takeStep(copy, step);
+        if (!slice.isLast) {
+          state.copied.slices++;
+          // A duplicate of this answer no longer counts.
+          state.request++;
+          state.reads = 0;
+          return pause(state, ctx);
+        }
+        state.copied = { copy: [[]], slices: 0 };
+        begin(state, { copy: { version: slice.version, durable: copy[0][0] }, records: [] }, ctx);
       },
       "ovid.oldPart"(state: Actor, part, ctx) {
         const { offset, length, text } = part;
@@ -283,6 +340,9 @@ export function actorOf(
         ctx.clearTimer("look");
         const { type: _, ...old } = part;
         ask(state, { kind: "adopt", term: state.term, ...old }, ctx);
+      },
+      "ovid.busy"(state: Actor, _message, ctx) {
+        if (rivalsIn(grid, ctx.self).includes(ctx.from)) state.waitsUntil = ctx.now + followMs;
       },
       "ovid.who"(state: Actor, { door, term }, ctx) {
         if (state.status !== "acting") return;
@@ -316,6 +376,7 @@ export function actorOf(
       look(state: Actor, ctx) {
         if (state.status === "failed") ctx.fail(`${ctx.attrs.name} has failed`);
         if (state.status === "reading") read(state, ctx);
+        else if (state.status === "building") build(state, ctx);
         else if (state.status === "adopting") fetchOld(state, ctx);
         else follow(ctx);
       },
@@ -342,6 +403,13 @@ function doorsIn({ agents, boxes }: Grid, name: AgentId): AgentId[] {
   return boxes.map((box) => doorOn(box, name)).filter((door) => agents.has(door));
 }
 
+/** The other actors of the same agent, or of the same shard. */
+function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
+  const group = self.replace(/\d+$/, "");
+  const isRival = (id: AgentId) => id !== self && id.replace(/\d+$/, "") === group;
+  return [...agents.keys()].filter(isRival);
+}
+
 /** Asks the replica on this box to say when it leads. */
 function follow(ctx: ActorContext): void {
   ctx.sendTo(ctx.attrs.replica, { type: "follow" });
@@ -361,10 +429,15 @@ function ask(state: Actor, operation: Json, ctx: ActorContext): void {
 }
 
 function read(state: Actor, ctx: ActorContext): void {
-  const operation = { kind: "read" };
+  const operation = { kind: "copy", term: state.term, slice: state.copied.slices };
   ctx.sendTo(ctx.attrs.replica, { type: "look", id: ++state.request, operation });
   // The replica may have restarted meanwhile.
   ctx.setTimer("look", lookMs);
+}
+
+function* rebuilt(host: Host, name: AgentId, image?: DurableImage): Generator<void, Host> {
+  yield* host.rebuild(name, image);
+  return host;
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */
@@ -391,7 +464,8 @@ function commit(state: Actor, ctx: ActorContext): void {
 /** Another actor goes on, or this one later, from what is committed. */
 function resign(state: Actor, ctx: ActorContext): void {
   state.status = "idle";
-  state.host = undefined;
+  state.host = state.building = undefined;
+  state.copied = { copy: [[]], slices: 0 };
   // What the group is committing comes first.
   if (state.committing === undefined) giveBack(state, ctx);
   state.request++;

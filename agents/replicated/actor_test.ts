@@ -102,16 +102,16 @@ const lead = (agent: Rig) => agent.deliver("till/r1of3", { type: "leading", lead
 const looked = (agent: Rig, id: number, result: Json) =>
   agent.deliver("till/r1of3", { type: "looked", id, result });
 
+/** The only slice of a state. */
+const sliceOf = (total: number) => ({ version: 1, steps: [[{ total }]], isLast: true });
+
 /** Makes an idle actor run the agent in a term. The latest request has the number that is returned. */
 function act(agent: Rig, term = 4, total?: number): number {
   agent.take();
   lead(agent);
   const id = Number(agent.take().sent[0]?.message["id"]);
   answer(agent, id, term);
-  const snapshot = total === undefined
-    ? {}
-    : { snapshot: { version: 1, durable: [JSON.stringify({ total })] } };
-  looked(agent, id + 1, { term, ...snapshot });
+  looked(agent, id + 1, { term, ...total !== undefined && { slice: sliceOf(total) } });
   agent.take();
   return id + 1;
 }
@@ -149,7 +149,8 @@ Deno.test("an actor runs the agent once its replica leads and has executed the b
   answer(agent, 1, 3);
   assertEquals(told(agent), []);
   answer(agent, 2, 4);
-  const look = (id: number) => `r1 look {"id":${id},"operation":{"kind":"read"}}`;
+  const look = (id: number) =>
+    `r1 look {"id":${id},"operation":{"kind":"copy","term":4,"slice":0}}`;
   assertEquals(told(agent), [look(3)]);
   agent.advance(39);
   assertEquals(told(agent), []);
@@ -165,6 +166,55 @@ Deno.test("an actor runs the agent once its replica leads and has executed the b
   assertEquals(told(agent), [1, 2, 3, 4].map((port) => `at/${port} acting {"term":4}`));
   looked(agent, 5, { term: 4 });
   assertEquals(told(agent), [], "a copy of the answer");
+});
+
+/** Makes an idle actor begin term 4, and gives it the first slice of a state. Returns the number of that request. */
+function beginCopy(agent: Rig): number {
+  agent.take();
+  lead(agent);
+  const id = Number(agent.take().sent[0]?.message["id"]);
+  answer(agent, id, 4);
+  agent.take();
+  looked(agent, id + 1, { term: 4, slice: { version: 1, steps: ["object"], isLast: false } });
+  return id + 1;
+}
+
+const lastSlice = { version: 1, steps: [[["total", 7]], null], isLast: true };
+
+Deno.test("an actor copies a large state one slice a step, says so, and then wants its replica to lead", () => {
+  const agent = actor();
+  const id = beginCopy(agent);
+  const others = ["at/1", "at/2", "at/3", "at/4", "2", "3"];
+  const operation = { kind: "copy", term: 4, slice: 1 };
+  assertEquals(told(agent), others.map((other) => `${other} busy {"term":4}`));
+  looked(agent, id, { term: 4, slice: lastSlice });
+  agent.advance(0);
+  const next = `r1 look ${JSON.stringify({ id: id + 2, operation })}`;
+  assertEquals(told(agent), [next], "a second answer to the same request does not count");
+  looked(agent, id + 2, { term: 4, slice: lastSlice });
+  assertEquals(told(agent).slice(0, 2), ["r1 lead {}", 'at/1 acting {"term":4}']);
+  assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
+});
+
+Deno.test("an actor drops its half of a copy when another one has begun a term", () => {
+  const agent = actor();
+  const id = beginCopy(agent);
+  agent.advance(0);
+  looked(agent, id + 2, { term: 5 });
+  act(agent, 6, 9);
+  assertEquals(agentIn(agent.state)?.state, { durable: { total: 9 } });
+});
+
+Deno.test("an actor does not take over within a second after another one of its agent was busy", () => {
+  const agent = actor();
+  const takesAfter = (from: string, ms: number) => {
+    agent.deliver(from, { type: "ovid.busy", term: 4 });
+    agent.advance(ms);
+    lead(agent);
+    return told(agent).some((each) => each.includes("take"));
+  };
+  assertEquals(takesAfter("till/2", 999), false);
+  assertEquals(takesAfter("clock/2", 1), true);
 });
 
 Deno.test("an actor follows its replica again if it cannot run the agent", () => {
@@ -469,9 +519,9 @@ Deno.test("the first actor on new boxes fetches the data that the agent has on i
   answer(agent, id + 2, 4);
   assertEquals(told(agent), [
     adopt(id + 2, part(5, 99)),
-    `r1 look {"id":${id + 3},"operation":{"kind":"read"}}`,
+    `r1 look {"id":${id + 3},"operation":{"kind":"copy","term":4,"slice":0}}`,
   ]);
-  looked(agent, id + 3, { term: 4, adopted: true, snapshot: { version: 1, durable: [text] } });
+  looked(agent, id + 3, { term: 4, adopted: true, slice: sliceOf(7) });
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
 });
 

@@ -106,6 +106,10 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
         const door = doorTo(state, ctx);
         if (door !== undefined) learn(door, term, ctx);
       },
+      "ovid.busy": (state: Doors, { term }: { term: number }, ctx: DoorContext) => {
+        const door = doorTo(state, ctx);
+        if (door !== undefined && term >= door.term) door.moveAt = ctx.now + patienceMs(door);
+      },
       // Nothing is passed on twice unless it certainly had no effect, since the agent may not expect duplicates.
       "ovid.back": (
         state: Doors,

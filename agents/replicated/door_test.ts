@@ -147,6 +147,21 @@ Deno.test("a door whose boxes do not run the agent asks the others in turn to do
   assertEquals(asked(begin + 1000), [[begin + 300, "1 lead"], [begin + 900, "3 lead"]]);
 });
 
+Deno.test("a door asks no other actor while the latest one is taking over a large state", () => {
+  const agent = door();
+  acting(agent, "1", 4);
+  agent.advance(50);
+  add(agent, 1);
+  const leadsDespite = (term: number) => {
+    for (let ms = 0; ms < 1000; ms += 100) {
+      agent.deliver("2", { type: "ovid.busy", term });
+      agent.advance(100);
+    }
+    return told(agent).some((each) => each.endsWith("lead"));
+  };
+  assertEquals([leadsDespite(5), leadsDespite(3)], [false, true]);
+});
+
 Deno.test("a door asks no other box to run an agent that has a single one", () => {
   const agent = door({ actors: [["1"]] });
   acting(agent, "1", 1);

@@ -2,6 +2,7 @@
 // agent's own `apply` makes of the committed records, so it takes no more room than the agent's state.
 
 import { type Data, decodeData, encodeData, type Json } from "../../core/data.ts";
+import { type CopyStep, copySteps } from "../../core/data_copy.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { readJson } from "../../core/json.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
@@ -25,12 +26,24 @@ interface Journal {
   adopted?: boolean;
 }
 
+/** How many steps of a copy a slice has. Each copies a small value. */
+const stepsAtOnce = 256;
+
+/** The slice of a journal that was read last, and the steps after it. */
+interface Cursor {
+  slice: number;
+  steps: CopyStep[];
+  readonly rest: Iterator<CopyStep>;
+}
+
 /** The machine that keeps the records of agents of this type. Like a single box, it refuses data that it would misread. */
 export function journalOf(
   definition: AgentDefinition,
   rules: Pick<ActorRules, "isLatest"> = actorRules,
 ): AnyMachine {
   const quick = new QuickChecks();
+  // A cursor saves going through all earlier slices. It changes no result, so it is no part of the state.
+  const cursors = new WeakMap<Journal, Cursor>();
   return defineMachine({
     name: "journal",
     doc: "The durable state of an agent, and which of its actors may change it.",
@@ -39,9 +52,11 @@ export function journalOf(
     initial: (): Journal => ({ term: 0, attrs: {}, version: 0, durable: null }),
     apply(state, operation) {
       if (operation.kind === "take") {
+        cursors.delete(state);
         state.term++;
         state.attrs = operation.attrs;
       } else if (operation.kind === "append" && rules.isLatest(operation.term, state.term)) {
+        cursors.delete(state);
         bringUpToDate(state, definition);
         // As text, since `apply` may keep parts of a record and change them later.
         for (const record of operation.records) {
@@ -52,11 +67,35 @@ export function journalOf(
       } else if (operation.kind === "read" && state.version > 0) {
         const { term, version, durable, adopted = false } = state;
         return { term, snapshot: { version, durable: [encodeData(durable)] }, adopted };
+      } else if (operation.kind === "copy" && operation.term === state.term && state.version > 0) {
+        const { term, version, adopted = false } = state;
+        const cursor = moveTo(operation.slice, state.durable, cursors.get(state));
+        cursors.set(state, cursor);
+        const { steps } = cursor;
+        return { term, slice: { version, steps, isLast: steps.length < stepsAtOnce }, adopted };
       }
       return { term: state.term };
     },
-    isRead: ({ kind }) => kind === "confirm" || kind === "read",
+    isRead: ({ kind }) => kind === "confirm" || kind === "read" || kind === "copy",
   });
+}
+
+/** A cursor at a slice. It goes on from `last` if it can. Slices beyond the end are empty. */
+function moveTo(slice: number, durable: Data, last: Cursor | undefined): Cursor {
+  const cursor = last !== undefined && last.slice <= slice
+    ? last
+    : { slice: -1, steps: [], rest: copySteps(durable) };
+  while (cursor.slice < slice) {
+    cursor.slice++;
+    cursor.steps = [];
+    while (cursor.steps.length < stepsAtOnce) {
+      const { done, value } = cursor.rest.next();
+      if (done) break;
+      cursor.steps.push(value);
+    }
+    if (cursor.steps.length === 0) break;
+  }
+  return cursor;
 }
 
 /** Takes a part of the data from before. Another actor may have begun to do so, and each begins anew. */

@@ -2,7 +2,8 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { type Data, decodeData, encodeData, type Json } from "../../core/data.ts";
+import { copyData, type Data, decodeData, encodeData, type Json } from "../../core/data.ts";
+import { type Copy, takeStep } from "../../core/data_copy.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { journalOf } from "./journal.ts";
 import { journalResult } from "./protocol.ts";
@@ -71,6 +72,29 @@ Deno.test("a journal on several boxes takes records of the latest actor alone", 
       ...[false, false],
     ],
   );
+});
+
+Deno.test("a journal on several boxes gives the same slices of its latest state, in whatever order they are read", () => {
+  const durable = () => ({ total: 0, list: Array.from({ length: 1000 }, (_, index) => index) });
+  const { apply, initial } = journalOf(defineAgent({ ...till, durable }));
+  const state = initial();
+  const read = (from: Data, slice: number, term = 1) =>
+    journalResult.parse(apply(from, { kind: "copy", term, slice })).slice;
+  apply(state, take);
+  for (const total of [5, 10]) {
+    apply(state, append({ amount: 5 }));
+    const copy: Copy = [[]];
+    for (const slice of [0, 1, 2, 3]) {
+      const { steps = [], isLast } = read(state, slice) ?? {};
+      assertEquals(isLast, slice === 3);
+      for (const step of steps) takeStep(copy, step);
+    }
+    assertEquals(copy, [[{ ...durable(), total }]]);
+    for (const slice of [3, 3, 1, 2 ** 40, 4, 0]) {
+      assertEquals(read(state, slice), read(copyData(state), slice));
+    }
+  }
+  assertEquals(read(state, 0, 2), undefined);
 });
 
 Deno.test("a journal on several boxes takes old data in parts, and only while it has none", () => {

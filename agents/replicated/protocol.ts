@@ -4,6 +4,7 @@
 
 import { z } from "zod";
 import type { Json } from "../../core/data.ts";
+import type { CopyStep } from "../../core/data_copy.ts";
 import { lengths } from "../../core/lengths.ts";
 import { agentSchema } from "../group/protocol.ts";
 
@@ -32,6 +33,8 @@ export const doorProtocol = {
   "ovid.who": z.object({ door: agentSchema, term: count }),
   /** A door reaches no actor that runs the agent, and asks this one to do it. */
   "ovid.lead": z.object({ door: agentSchema }),
+  /** An actor tells doors and the other actors that it is taking over a large state. Another one would need as long. */
+  "ovid.busy": z.object({ term: count }),
   /** An actor runs the agent, for the given term. */
   "ovid.acting": z.object({ term: count }),
   /** A message for the agent, which came to a door. */
@@ -65,6 +68,8 @@ export const journalOperation = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("confirm") }),
   /** Reads the durable state. */
   z.object({ kind: z.literal("read") }),
+  /** Reads one slice of the steps that copy the durable state, unless the term is another one. */
+  z.object({ kind: z.literal("copy"), term: count, slice: count }),
 ]);
 
 /**
@@ -74,5 +79,10 @@ export const journalOperation = z.discriminatedUnion("kind", [
 export const journalResult = z.object({
   term: count,
   snapshot: z.object({ version: count, durable: z.array(z.string()) }).optional(),
+  slice: z.object({
+    version: count,
+    steps: z.array(json as z.ZodType<CopyStep>),
+    isLast: z.boolean(),
+  }).optional(),
   adopted: z.boolean().optional(),
 });

@@ -20,10 +20,10 @@ import { World } from "../../sim/world.ts";
 
 const file = new URL("../../examples/survivor/grid.json", import.meta.url);
 
-function scenarioOf() {
+function scenarioOf(agent: AgentDefinition = counter) {
   const { grid, draft } = parseGrid(Deno.readTextFileSync(file), "grid.json");
   assert(grid !== undefined);
-  const own = new Map<string, AgentDefinition>([["./counter.ts", counter], [
+  const own = new Map<string, AgentDefinition>([["./counter.ts", agent], [
     vrClient.type,
     vrClient,
   ]]);
@@ -61,6 +61,40 @@ Deno.test("an agent on three boxes counts as one on a safe disk would, whatever 
   }
   assert(elected > 20, `${elected} view changes`);
   assert(seen > 0, "the invariant has seen no total");
+});
+
+/** A counter that spreads its total over 700 entries, which take three slices to copy. */
+const wide = defineAgent({
+  type: "counter",
+  protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
+  record: z.object({ amount: z.int() }),
+  durable: () => ({ parts: new Map(Array.from({ length: 700 }, (_, key) => [key, 1])), value: 0 }),
+  apply(durable, { amount }) {
+    const key = Math.abs(durable.value += amount) * 97 % 700;
+    durable.parts.set(key, (durable.parts.get(key) ?? NaN) + amount);
+  },
+  start({ durable: { parts, value } }, ctx) {
+    if (value !== 0) ctx.note("copied");
+    const total = parts.values().reduce((sum, part) => sum + part) - 700;
+    if (total !== value) ctx.fail(`The parts have ${total}, expected ${value}`);
+  },
+  on: {
+    add(state, { amount }, ctx) {
+      ctx.append({ amount });
+      ctx.reply({ type: "total", value: state.durable.value });
+    },
+  },
+});
+
+Deno.test("an agent on three boxes goes on from a whole copy of a large state, whatever fails", () => {
+  const scenario = scenarioOf(wide);
+  let copied = 0;
+  for (let seed = 1n; seed <= BigInt(Deno.env.get("BOXES_RUNS") ?? 20); seed++) {
+    const { verdict, failure, counters } = runScenario(scenario, seed);
+    assertEquals([verdict, failure], ["fine", undefined], `seed ${seed}`);
+    copied += counters["note.copied"] ?? 0;
+  }
+  assert(copied > 10, `${copied} copies`);
 });
 
 /** A grid of agents, and a world in which its boxes start for the first time. */
