@@ -67,11 +67,12 @@ const groups: readonly string[] = ["on", "onTimer", "onDevice"];
 /** No function of a definition or an invariant has more parameters. */
 type Act = (a: unknown, b: unknown, c: unknown, d: unknown) => unknown;
 
-/** A generator would do its work only after it has returned, when it is no longer watched. */
-function withoutPauses(prepare: (state: unknown) => Iterable<void>): Act {
+/** A generator works only after it has returned, when it is no longer watched. This works first, and then pauses as often. */
+function atOnce(prepare: (state: unknown) => Iterable<void> | undefined): Act {
   return function (this: unknown, state) {
-    for (const _pause of prepare.call(this, state));
-    return [];
+    let length = 0;
+    for (const _pause of prepare.call(this, state) ?? []) length++;
+    return Array.from({ length });
   };
 }
 
@@ -88,7 +89,7 @@ export class HandlerWatch {
     return Object.fromEntries(
       Object.entries(part).map(([key, value]) => {
         if (typeof value === "function") {
-          const act = prefix + key === "prepare" ? withoutPauses(value) : value;
+          const act = prefix + key === "prepare" ? atOnce(value) : value;
           return [key, this.#watched(act, prefix + key, name)];
         }
         return [key, groups.includes(key) ? this.#copy(value, `${key}.`, name) : value];
