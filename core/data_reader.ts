@@ -39,8 +39,7 @@ const ends = {
   '{"$bytes":[': "]}",
 } as const;
 
-const startPattern =
-  /^("(?:[^"\\]|\\.){0,1024}":)?(\[|\{(?:"\$(?:map|set|bytes)":\[|"\$object":\{|(?="[^$])))/;
+const startPattern = /^(?:\[|\{(?:"\$(?:map|set|bytes)":\[|"\$object":\{|(?="[^$])))/;
 
 /**
  * Decodes the pieces of a text. Pauses between them, so that a caller can do other work.
@@ -102,11 +101,13 @@ function readItems(reader: DataReader): boolean {
     reader.rest = rest.slice(end.length);
     return true;
   }
-  const [found, name = '"":', start] = startPattern.exec(rest) ?? [];
-  const key = JSON.parse(name.slice(0, -1));
-  if (found === undefined || key === "__proto__" || open.length > dataDepthMax) return false;
+  const name = rest.startsWith('"') ? rest.slice(0, stringEnd(rest, 0) + 2) : "";
+  const [start] = startPattern.exec(rest.slice(name.length)) ?? [];
+  if (start === undefined || open.length > dataDepthMax) return false;
+  const key = name === "" ? "" : name.endsWith(":") ? JSON.parse(name.slice(0, -1)) : undefined;
+  if (key === undefined || key === "__proto__") return false;
   open.push(opened(start as Open["start"], key, inner.copies.length));
-  reader.rest = rest.slice(found.length);
+  reader.rest = rest.slice(name.length + start.length);
   return true;
 }
 

@@ -76,6 +76,12 @@ Deno.test("readOn() leaves little for later, however large a collection is and h
   assertTwins(copies, text);
 });
 
+Deno.test("readOn() leaves little for later below a key of any length", () => {
+  const text = encodeData({ ["k".repeat(2000)]: Array.from({ length: 5000 }, () => 1) });
+  const copies = read(text, 100, (reader) => (assertLess(reader.rest.length, 2100), reader));
+  assertTwins(copies, text);
+});
+
 Deno.test("readOn() reads the deepest data that encodeData() writes", () => {
   const wrappers = [(part: unknown) => [part], (part: unknown) => new Map([[1, part]])];
   for (const wrap of wrappers) {
@@ -85,7 +91,16 @@ Deno.test("readOn() reads the deepest data that encodeData() writes", () => {
 });
 
 Deno.test("copiesOf() refuses what decodeData() refuses", () => {
-  const malformed = ["[1,2", '{"a":[1,2}', "[1][2]", "1,2", "[1,x,2]", '{"__proto__":[1,2]}', "]"];
+  const malformed = [
+    "[1,2",
+    '{"a":[1,2}',
+    "[1][2]",
+    "1,2",
+    "[1,x,2]",
+    '{"a"x[1,2]}',
+    '{"__proto__":[1,2]}',
+    "]",
+  ];
   for (const text of malformed) {
     assertThrows(() => decodeData(text), SyntaxError);
     for (const size of [1, 3, 100]) assertThrows(() => read(text, size), SyntaxError);
