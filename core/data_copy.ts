@@ -45,7 +45,9 @@ export function* copyInSlices<T>(data: T): Generator<void, T> {
 
 /** The items of an array, a Set, a Map or an object. Those of the last two are pairs of key and value. */
 export function itemsIn(collection: object): Iterable<unknown> {
-  return Symbol.iterator in collection ? collection as unknown[] : Object.entries(collection);
+  if (Symbol.iterator in collection) return collection as unknown[];
+  // Object.entries() takes several times as long for a large object, and cannot pause.
+  return Object.keys(collection).values().map((key) => [key, Reflect.get(collection, key)]);
 }
 
 /** Adds such an item to a collection. */

@@ -30,7 +30,7 @@ const lookMs = 40;
 const readMs = 5;
 const readsMax = 100;
 
-/** How often an actor says that it is taking over a large state. The others then wait for `followMs`. */
+/** How often an actor says that it is taking over a large state. The others then wait up to `followMs`. */
 const busyMs = 50;
 
 /** How often the rebuilding of the agent may pause before the actor lets its box do other work. */
@@ -86,11 +86,11 @@ interface Actor {
    */
   status: "idle" | "taking" | "reading" | "adopting" | "building" | "acting" | "failed";
   term: number;
-  /** The durable state so far, and from how many slices. Each takes a step, so that the box goes on answering. */
+  /** The copy of the durable state so far, and how many slices it has. The box does other work between two slices. */
   copied: { readonly copy: Copy; slices: number };
-  /** Builds the agent from it, with pauses, and returns its host. */
+  /** Builds the agent from that copy, with pauses, and returns its host. */
   building: Generator<void, Host> | undefined;
-  /** When this actor last said that it is busy with that; undefined if it has not in this term. */
+  /** When this actor last sent `ovid.busy`; undefined if it has not in this term. */
   busyAt: number | undefined;
   /** Until when another actor counts as busy. */
   waitsUntil: number;
@@ -160,16 +160,20 @@ export function actorOf(
   /** Builds the agent a little further, and starts it once it is whole. */
   function build(state: Actor, ctx: ActorContext): void {
     for (let pauses = 0; state.host === undefined && pauses < pausesAtOnce; pauses++) {
-      state.host = state.building?.next().value ?? undefined;
+      const next = state.building?.next();
+      if (next?.done) state.host = next.value;
     }
     if (state.host === undefined) return pause(state, ctx);
+    const wasBusy = state.busyAt !== undefined;
     // Another replica may have begun to lead meanwhile, and its actor would soon take over.
-    if (state.busyAt !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+    if (wasBusy) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
     state.building = undefined;
     state.status = "acting";
     state.wallNow = ctx.wallNow;
-    for (const door of doorsIn(grid, ctx.attrs.name)) {
-      ctx.sendTo(door, { type: "ovid.acting", term: state.term });
+    for (
+      const to of [...doorsIn(grid, ctx.attrs.name), ...wasBusy ? rivalsIn(grid, ctx.self) : []]
+    ) {
+      ctx.sendTo(to, { type: "ovid.acting", term: state.term });
     }
     take(state, state.host.boot(ctx.now), ctx);
   }
@@ -185,6 +189,13 @@ export function actorOf(
     for (const to of [...doorsIn(grid, ctx.attrs.name), ...rivalsIn(grid, ctx.self)]) {
       ctx.sendTo(to, { type: "ovid.busy", term: state.term });
     }
+  }
+
+  /** Another actor says that it is busy, and should be left alone for `waitMs`, or that it has finished. */
+  function hearRival(state: Actor, term: number, waitMs: number, ctx: ActorContext): void {
+    if (!rivalsIn(grid, ctx.self).includes(ctx.from)) return;
+    state.waitsUntil = ctx.now + waitMs;
+    if (state.status === "building" && term > state.term) resign(state, ctx);
   }
 
   function step(state: Actor, mail: Mail | undefined, ctx: ActorContext): void {
@@ -278,7 +289,7 @@ export function actorOf(
     on: {
       leading(state: Actor, { leads }, ctx) {
         if (state.status !== "idle" || ctx.from !== ctx.attrs.replica) return;
-        if (ctx.now < state.waitsUntil) return;
+        if (ctx.now < state.waitsUntil) return ctx.setTimer("look", state.waitsUntil - ctx.now);
         if (!leads) return claim(state, ctx);
         state.status = "taking";
         ask(state, { kind: "take", attrs: ctx.attrs.agent as Json }, ctx);
@@ -318,7 +329,7 @@ export function actorOf(
             `${name} has other data on its "boxes" than on its "box": remove one from the grid`,
           );
         }
-        // Only this actor can change the state in its term, and it has not begun, so all slices are of the latest.
+        // Only this actor can change the state in its term, and it has not begun, so all slices are of one state.
         if (slice === undefined) return begin(state, undefined, ctx);
         const { copy } = state.copied;
         for (const step of slice.steps) takeStep(copy, step);
@@ -341,9 +352,8 @@ export function actorOf(
         const { type: _, ...old } = part;
         ask(state, { kind: "adopt", term: state.term, ...old }, ctx);
       },
-      "ovid.busy"(state: Actor, _message, ctx) {
-        if (rivalsIn(grid, ctx.self).includes(ctx.from)) state.waitsUntil = ctx.now + followMs;
-      },
+      "ovid.busy": (state: Actor, { term }, ctx) => hearRival(state, term, followMs, ctx),
+      "ovid.acting": (state: Actor, { term }, ctx) => hearRival(state, term, 0, ctx),
       "ovid.who"(state: Actor, { door, term }, ctx) {
         if (state.status !== "acting") return;
         // An idle actor does not ask the group, and would never notice that another one has taken over.

@@ -5,7 +5,7 @@ import { z } from "zod";
 import type { AnyMessage } from "../../core/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { Json } from "../../core/data.ts";
-import { defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
 import { lengths } from "../../core/lengths.ts";
 import { type Rig, rig } from "../../sim/rig.ts";
@@ -61,7 +61,7 @@ const boxes = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
 const door = (port: number) => `till/at/127.0.0.1:${port}`;
 
 /** The first actor. Ann lives on a fourth box, the clock on the same boxes as the agent, and guests on none. */
-function actor(attrs: { readonly [name: string]: Json } = {}): Rig {
+function actor(attrs: { readonly [name: string]: Json } = {}, inner: AgentDefinition = till): Rig {
   const agents = {
     till: { type: "till", boxes },
     ann: { type: "dummy", box: "127.0.0.1:4" },
@@ -70,7 +70,7 @@ function actor(attrs: { readonly [name: string]: Json } = {}): Rig {
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
   const own = grid?.agents.get(agentId("till/1"));
   if (grid === undefined || own === undefined) throw new Error("expected an actor");
-  return rig(actorOf(till, grid, new Map()), {
+  return rig(actorOf(inner, grid, new Map()), {
     id: own.id,
     attrs: { ...own.attrs, ...attrs },
     peers: [...grid.agents.keys(), "till", "till/old", "guest"],
@@ -192,7 +192,7 @@ Deno.test("an actor copies a large state one slice a step, says so, and then wan
   const next = `r1 look ${JSON.stringify({ id: id + 2, operation })}`;
   assertEquals(told(agent), [next], "a second answer to the same request does not count");
   looked(agent, id + 2, { term: 4, slice: lastSlice });
-  assertEquals(told(agent).slice(0, 2), ["r1 lead {}", 'at/1 acting {"term":4}']);
+  assertEquals(told(agent), ["r1 lead {}", ...others.map((other) => `${other} acting {"term":4}`)]);
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
 });
 
@@ -215,6 +215,35 @@ Deno.test("an actor does not take over within a second after another one of its 
   };
   assertEquals(takesAfter("till/2", 999), false);
   assertEquals(takesAfter("clock/2", 1), true);
+});
+
+Deno.test("an actor that waits for a busy one goes on when the wait ends, or when that one acts", () => {
+  const agent = actor();
+  agent.advance(500);
+  agent.deliver("till/2", { type: "ovid.busy", term: 4 });
+  lead(agent);
+  agent.take();
+  agent.advance(999);
+  assertEquals(told(agent), []);
+  agent.advance(1);
+  assertEquals(told(agent), ["r1 follow {}"]);
+  agent.deliver("till/2", { type: "ovid.busy", term: 4 });
+  agent.deliver("till/2", { type: "ovid.acting", term: 4 });
+  lead(agent);
+  assertEquals(told(agent), ['c1 #2 {"kind":"take","attrs":{}}']);
+});
+
+Deno.test("an actor pauses with the agent's prepare, and gives up if a later actor is busy meanwhile", () => {
+  // Code without types may yield values.
+  const prepare = () => Array.from({ length: 100 }, () => 1 as never);
+  for (const term of [3, 5]) {
+    const agent = actor({}, { ...till, prepare });
+    act(agent, 4, 7);
+    assertEquals(agentIn(agent.state), undefined);
+    agent.deliver("till/2", { type: "ovid.busy", term });
+    for (let ms = 0; ms < 30; ms++) agent.advance(1);
+    assertEquals(agentIn(agent.state)?.term, term < 4 ? 4 : undefined);
+  }
 });
 
 Deno.test("an actor follows its replica again if it cannot run the agent", () => {

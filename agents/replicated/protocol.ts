@@ -33,7 +33,7 @@ export const doorProtocol = {
   "ovid.who": z.object({ door: agentSchema, term: count }),
   /** A door reaches no actor that runs the agent, and asks this one to do it. */
   "ovid.lead": z.object({ door: agentSchema }),
-  /** An actor tells doors and the other actors that it is taking over a large state. Another one would need as long. */
+  /** An actor is copying a large state. Doors and the other actors wait for it, until it says that it acts. */
   "ovid.busy": z.object({ term: count }),
   /** An actor runs the agent, for the given term. */
   "ovid.acting": z.object({ term: count }),
@@ -73,8 +73,8 @@ export const journalOperation = z.discriminatedUnion("kind", [
 ]);
 
 /**
- * The result of any operation: the term, and the durable state if that was asked for and there is one. `adopted` says
- * that it began with data from before.
+ * The result of any operation: the term, and the durable state or a slice of it, if that was asked for and there is
+ * one. `adopted` says that it began with data from before.
  */
 export const journalResult = z.object({
   term: count,
