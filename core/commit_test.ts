@@ -1,12 +1,15 @@
 import { assertEquals } from "@std/assert";
-import { type CommitOptions, CommitPath, heldMax } from "./commit.ts";
+import { type CommitDuties, type CommitOptions, CommitPath, heldMax } from "./commit.ts";
 import type { Batch } from "./envelope.ts";
 import { agentId, type BoxId } from "./id.ts";
 
 const agent = agentId("a");
 
 /** A commit path, and what it asks of its box, in order. */
-function begin(options: Omit<CommitOptions, "compactBytes"> = {}, onSync: () => void = () => {}) {
+function begin(
+  options: Omit<CommitOptions, "compactBytes"> = {},
+  duties: Partial<CommitDuties> = {},
+) {
   const asked: string[] = [];
   const journal = { bytesSinceSnapshot: 0, snapshotBytes: 0 };
   const path = new CommitPath({
@@ -16,16 +19,14 @@ function begin(options: Omit<CommitOptions, "compactBytes"> = {}, onSync: () => 
     alarm: (at) => asked.push(`alarm ${at}`),
     fault: () => {},
     append: (records) => asked.push(`append ${records.length}`),
-    sync() {
-      asked.push("sync");
-      onSync();
-    },
+    sync: () => asked.push("sync"),
     note: ({ event }) => asked.push(`note ${event}`),
     send: ({ to }) => asked.push(`out ${to}`),
     output: ({ output }) => asked.push(`out ${output.device}`),
     ended: (agent) => asked.push(`out ${agent}`),
     rebuild: (agent) => asked.push(`rebuild ${agent}`),
     compact: () => asked.push("compact"),
+    ...duties,
   }, { compactBytes: 100, ...options });
   return { path, journal, asked: () => asked.splice(0) };
 }
@@ -45,6 +46,13 @@ Deno.test("CommitPath lets out at once what has no records before it", () => {
   path.take(step("x"));
   assertEquals(asked(), ["out x"]);
   assertEquals([path.isBusy, path.held], [false, 0]);
+});
+
+Deno.test("CommitPath reports a fault and sets the alarm without waiting for the disk", () => {
+  const faults: string[] = [];
+  const { path, asked } = begin({}, { fault: ({ agent }) => faults.push(agent) });
+  path.take({ ...step("x", 1, 1), wakeAt: 7 });
+  assertEquals([faults, asked()], [["a"], ["alarm 7", "append 1", "sync"]]);
 });
 
 Deno.test("CommitPath holds everything behind records until they are synced", () => {
@@ -232,13 +240,13 @@ Deno.test("CommitPath.close(): nothing leaves any more", () => {
 
 Deno.test("CommitPath rebuilds no agent once a sync has ended its box", () => {
   let isFull = false;
-  const { path, asked } = begin({}, () => isFull && path.close());
+  const { path, asked } = begin({}, { sync: (): void => isFull ? path.close() : undefined });
   path.take(step("x", 1, 1));
   path.take(step("y", 1));
   asked();
   isFull = true;
   path.synced();
-  assertEquals(asked(), ["out x", "sync"]);
+  assertEquals([asked(), path.isBusy], [["out x"], false]);
 });
 
 Deno.test("CommitPath with a broken rule lets out what is not on disk", () => {

@@ -498,3 +498,71 @@ Deno.test("ownedLease() is over when either clock says so", () => {
   // Setting the wall clock back does not prolong the lease.
   assertEquals(isOwned(until, 0), false);
 });
+
+/** The names of the node's notes since the last look. */
+const noted = (node: Rig) => node.take().notes.map(({ event }) => event);
+
+Deno.test("lease_node: an acceptor notes a new lease, but not its renewal", () => {
+  const node = nodeOf();
+  node.deliver("n2", propose(foreign(1)));
+  assertEquals(noted(node), ["lease.accepted"]);
+  node.deliver("n2", propose(foreign(2)));
+  assertEquals(noted(node), []);
+});
+
+Deno.test("lease_node: gives up as soon as a majority has rejected its proposal", () => {
+  const node = nodeOf();
+  node.line("acquire");
+  const ballot = ballotOf(node);
+  node.deliver("n2", open(ballot));
+  node.take();
+  for (const from of ["n2", "n3"]) node.deliver(from, accepted(ballot, false, 9));
+  assertEquals(noted(node).slice(0, 1), ["lease.preempted"]);
+});
+
+Deno.test("lease_node: is not preempted by a lease that others hold, and has nothing to release then", () => {
+  const node = nodeOf();
+  node.line("acquire");
+  const ballot = ballotOf(node);
+  node.take();
+  for (const from of ["n2", "n3"]) node.deliver(from, held(ballot, 50));
+  const { notes, sent } = node.take();
+  assertEquals([notes, sent, leaseOf(node).proposer.attempt], [[], [], undefined]);
+});
+
+Deno.test("lease_node: nodes that wait for the same rival do not all ask at the same moment", () => {
+  const waits = new Set<number | undefined>();
+  for (let seed = 1n; seed <= 40n; seed++) {
+    const node = nodeOf(3, { seed });
+    node.deliver("n2", prepare(foreign(1)));
+    node.line("acquire");
+    waits.add(node.nextTimerMs);
+  }
+  assertEquals([...waits].sort(), [5, 6, 7, 8, 9]);
+});
+
+Deno.test("lease_node: takes its own request for no rival's", () => {
+  const node = nodeOf();
+  node.line("acquire");
+  const first = ballotOf(node);
+  node.line("release");
+  node.line("acquire");
+  assertNotEquals(ballotOf(node), first);
+});
+
+Deno.test("lease_node: a late message finds the lease expired, before the timer does", () => {
+  const node = nodeOf();
+  own(node);
+  node.suspend(times.leaseMs);
+  node.take();
+  node.line("release");
+  assertEquals(noted(node), ["lease.expired"]);
+});
+
+Deno.test("lease_node: its status says whether it owns the lease", () => {
+  const node = nodeOf();
+  const status = () => leaseNode.status?.(node.state, { now: node.now, wallNow: 0 } as never);
+  assertEquals(status(), { owns: false });
+  own(node);
+  assertEquals(status(), { owns: true });
+});

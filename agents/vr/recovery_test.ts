@@ -3,6 +3,7 @@ import {
   asked,
   five,
   founders,
+  openings,
   type Replica,
   replica,
   said,
@@ -137,4 +138,12 @@ Deno.test("a replica that begins with an empty disk is a new one each time", () 
     return stateOf(agent).durable.incarnation;
   });
   assertEquals(new Set(incarnations).size, 2);
+});
+
+Deno.test("a replica that recovers neither fetches nor commits what a pre-vote tells it of", () => {
+  const agent = replica("r2", patient);
+  agent.deliver("r0", says.prepare(openings(1)));
+  recover(agent, {});
+  agent.deliver("r1", says.preVoted(false, { op: 2, commit: 1 }));
+  assertEquals([said(agent), stateOf(agent).commit], [[], 0]);
 });
