@@ -79,12 +79,12 @@ export class GobbyJudge {
     this.#order = new GobbyOrder(options.violated);
     const servers = [...options.servers];
     // Some servers may know of one server less than the others.
-    this.#leases = new LeaseWatch(
-      options,
-      servers,
-      options.maxLeaseMs,
-      Math.ceil(servers.length / 2),
-    );
+    this.#leases = new LeaseWatch(options, {
+      nodes: servers,
+      maxLeaseMs: options.maxLeaseMs,
+      clockDriftPpm: options.driftPpm,
+      least: Math.ceil(servers.length / 2),
+    });
     options.world.observe((event) => this.#see(event));
   }
 

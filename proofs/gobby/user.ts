@@ -116,7 +116,7 @@ export class GobbyUser {
       this.#judgeClaims();
       this.judgeEnded();
       if (!onlyCounts) {
-        if (random() < 0.2) this.#watch();
+        if (random() < 0.3) this.#watch();
         if (random() < 0.4) yield* this.#read(1);
       }
       const turn = randomInteger(random, 0, 9);
@@ -356,7 +356,7 @@ export class GobbyUser {
       : kind < 7
       ? { kind: "session", session: randomInteger(random, 1, log.revision + 1) }
       : { kind: "prefix", prefix: kind < 9 ? "lock" : "counter" };
-    this.#startWatch({ target, oneShot: random() < 0.4 }, from);
+    this.#startWatch({ target, oneShot: random() < 0.5 }, from);
   }
 
   #startWatch(

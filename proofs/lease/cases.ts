@@ -12,7 +12,14 @@ import { defineScenario, type Scenario, type Stage } from "../../sim/scenario.ts
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { LeaseWatch } from "./judge.ts";
 
-const times = { leaseMs: 300, maxLeaseMs: 300, renewMs: 100, roundMs: 30, retryMs: 10 };
+const times = {
+  leaseMs: 300,
+  maxLeaseMs: 300,
+  renewMs: 100,
+  roundMs: 30,
+  retryMs: 10,
+  clockDriftPpm: 10_000,
+};
 
 /**
  * How many rounds a takeover may take; a round is the longest attempt, once all nodes have had their turn to ask. With
@@ -115,7 +122,7 @@ export function leaseCaseOf(nodes: number, name: string, node: AgentDefinition):
     safetyMs: [60_000, 60_000],
     play(stage) {
       const agents = namesOf("n", nodes);
-      const watch = new LeaseWatch(stage, agents, times.maxLeaseMs);
+      const watch = new LeaseWatch(stage, { ...times, nodes: agents });
       return {
         committed: () => watch.acquired,
         done: tell(stage.world, 1, storyOf(stage, told, agents, watch)),

@@ -37,8 +37,18 @@ interface Words {
 /** How wrong the clock of any node is, at most. */
 const driftMax = 0.1;
 
+/** The attrs of the nodes that the judge needs. */
+export interface LeaseWatchOptions {
+  readonly nodes: readonly string[];
+  readonly maxLeaseMs: number;
+  readonly clockDriftPpm: number;
+  /** How many acceptors must back an owner, so that the others cannot elect one; default: a majority. */
+  readonly least?: number;
+}
+
 export class LeaseWatch {
   readonly #maxLeaseMs: number;
+  readonly #drift: number;
   readonly #world: World;
   readonly #count: Stage<never>["count"];
   readonly #violated: Stage<never>["violated"];
@@ -50,24 +60,24 @@ export class LeaseWatch {
   readonly #starts = new Map<string, number[]>();
   readonly #cut = new Set<string>();
   readonly #words = new Map<string, Words>();
+  /** By ballot, until when its owner may count on it at the latest, by its own clock. */
+  readonly #limits = new Map<string, number>();
   /** The acceptor that is hearing of something that must not end the lease it holds. */
   #keeper: { readonly agent: string; readonly accepted: AcceptedLease } | undefined;
   /** How often the lease was acquired and renewed. */
   acquired = 0;
   renewed = 0;
 
-  /** @param least How many acceptors must back an owner, so that the others cannot elect one. */
   constructor(
     { world, count, violated }: Stage<never>,
-    nodes: readonly string[],
-    maxLeaseMs: number,
-    least: number = leaseRules.majority(nodes.length),
+    { nodes, maxLeaseMs, clockDriftPpm, least }: LeaseWatchOptions,
   ) {
     this.#maxLeaseMs = maxLeaseMs;
+    this.#drift = clockDriftPpm / 1_000_000;
     this.#world = world;
     this.#count = count;
     this.#violated = violated;
-    this.#least = least;
+    this.#least = least ?? leaseRules.majority(nodes.length);
     this.agents = new Map(nodes.map((agent) => [boxOf(agent), agent]));
     world.observe((event) => this.#see(event));
   }
@@ -142,6 +152,9 @@ export class LeaseWatch {
       this.#beliefs.delete(box);
       return;
     }
+    const overMs = owned.until - (this.#limits.get(keyOf(owned.ballot)) ?? Infinity);
+    // The times of a drifting clock are rounded.
+    if (overMs > 0.01) this.#violated(`${agent} counts on its lease for ${overMs} ms too long`);
     this.#beliefs.set(box, { agent, ballot: owned.ballot, endUs });
     for (const [other, belief] of this.#beliefs) {
       if (other === box || belief.endUs <= nowUs) continue;
@@ -201,7 +214,10 @@ export class LeaseWatch {
       this.#expectKept(to, message.ballot as Ballot, message.type === "released", atUs);
     }
     if (fate === "unsent" || this.agents.get(box) !== from) return;
-    const { ballot, answer, accepted } = message;
+    const { ballot, answer, accepted, leaseMs } = message;
+    if (message.type === "proposeRequest") {
+      return this.#limit(box, ballot as Ballot, Number(leaseMs), atUs);
+    }
     const isOpen = Reflect.get(Object(answer), "kind") === "open";
     if (!isOpen && accepted !== true) return;
     // A lease_node sent this message, so its schema has checked it.
@@ -219,6 +235,15 @@ export class LeaseWatch {
     }
   }
 
+  /**
+   * Section 3, step 3: the owner's timer runs before any acceptor can have started its own. It also ends first if the
+   * owner's clock is as slow as it may be, and the acceptor's as fast.
+   */
+  #limit(box: string, ballot: Ballot, leaseMs: number, atUs: number): void {
+    const countedMs = leaseMs * (1 - this.#drift) / (1 + this.#drift);
+    this.#limits.getOrInsert(keyOf(ballot), this.#world.clock(box).now(atUs) + countedMs);
+  }
+
   /** Section 3: an acceptor that has started says nothing until all leases are over that it may have forgotten. */
   #judgeSilence(agent: string, sinceStartUs: number): void {
     if (sinceStartUs >= 1000 * this.#maxLeaseMs / (1 + driftMax)) return;
@@ -234,10 +259,10 @@ export class LeaseWatch {
     if (agent === undefined) return;
     const accepted = this.lease(agent)?.acceptor.accepted;
     if (accepted === undefined) return;
+    const isOwn = isSameProposer(accepted.ballot, ballot);
     const mustKeep = isReleased
-      ? isHigher(accepted.ballot, ballot)
-      : !isSameProposer(accepted.ballot, ballot) &&
-        this.#world.clock(box).now(atUs) < accepted.until;
+      ? !isOwn || isHigher(accepted.ballot, ballot)
+      : !isOwn && this.#world.clock(box).now(atUs) < accepted.until;
     if (mustKeep) this.#keeper = { agent, accepted };
   }
 
@@ -274,6 +299,8 @@ export class LeaseWatch {
     if (this.#world.clock(box).now(atUs) < votesAt) this.#count("restarted acceptor sat out");
   }
 }
+
+const keyOf = ({ number, node, life }: Ballot) => `${number} ${node} ${life}`;
 
 function describe({ number, node }: Ballot): string {
   return `${number} of ${node}`;

@@ -31,7 +31,7 @@ const sizes = {
   /** By how much the maximum lease is longer than the lease. */
   spare: [0, 50],
   /** When the owner renews, in hundredths of the lease: in some runs that is too late, and all compete each time. */
-  renew: [20, 130],
+  renew: [20, 110],
   round: [10, 300],
   /** Longer than a round on healthy links; otherwise rivals block each other again and again. */
   retry: [8, 30],
@@ -162,7 +162,7 @@ export function leaseScenarioOf(node: AgentDefinition): Scenario {
     play(stage) {
       const { world, sizes } = stage;
       const times = timesOf(sizes);
-      const watch = new LeaseWatch(stage, namesOf("n", sizes.nodes), times.maxLeaseMs);
+      const watch = new LeaseWatch(stage, { ...times, nodes: namesOf("n", sizes.nodes) });
       const { agents } = watch;
       let isTold = () => false;
       drift(stage, times.clockDriftPpm);

@@ -148,6 +148,10 @@ export class VrWatch {
     const chosen = vrRules.primaryOf(durable.replicas, state.view) === agent;
     seen.isElected = chosen && state.status === "viewChange";
     seen.isPrimary = chosen && state.status === "normal";
+    // Section 4.2: a replica that has voted for a view takes no part in earlier ones, also after a restart.
+    if (state.status === "normal" && state.view < durable.view) {
+      this.#violated(`${agent} is back in view ${state.view}, and has voted for ${durable.view}`);
+    }
     this.#logs.look(agent, state);
     // A group of one is its own quorum: a crash may undo what it commits in memory before any other box knows.
     const alone = durable.replicas.length === 1 || durable.old.length === 1;
