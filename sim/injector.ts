@@ -31,6 +31,9 @@ interface InjectedPlay {
   call?(box: string): void;
 }
 
+/** How long a disk that cannot be lost yet waits for the next try. */
+const lossRetryUs = 10_000;
+
 /** Injects the faults of a run. */
 export class Injector {
   readonly #world: World;
@@ -97,8 +100,9 @@ export class Injector {
     switch (act.kind) {
       case "kill":
       case "powerCut":
-      case "lostDisk":
         return this.#crash(step, act.kind, act.box);
+      case "lostDisk":
+        return this.#loseDisk(step, act.box);
       case "stop":
         if (!this.#world.isUp(act.box)) return;
         this.#count("fault.stop");
@@ -135,9 +139,15 @@ export class Injector {
     }
   }
 
+  /** A grid can seldom spare a disk while other faults strike, so the loss waits for the first moment at which it can. */
+  #loseDisk(step: FaultStep, box: string): void {
+    const mayLose = step.byHand || (this.#world.isUp(box) && this.#play.mayLose?.(box) !== false);
+    if (mayLose) this.#crash(step, "lostDisk", box);
+    else this.#at(this.#world.nowUs + lossRetryUs, () => this.#loseDisk(step, box));
+  }
+
   #crash(step: FaultStep, kind: "kill" | "powerCut" | "lostDisk" | "ambush", box: string): void {
     if (!this.#world.isUp(box)) return;
-    if (kind === "lostDisk" && this.#play.mayLose?.(box) === false && !step.byHand) return;
     this.#count(`fault.${kind}`);
     this.#world.crash(box, kind === "kill" ? "written" : "synced");
     if (kind === "lostDisk") this.#world.loseDisk(box);

@@ -74,3 +74,19 @@ Deno.test("Injector: a chase cuts one leader after the other off from its group,
   injector.heal(grid.boxes);
   assertEquals(after(1), []);
 });
+
+Deno.test("Injector: the loss of a disk waits until the grid can spare it, but not past the faults", () => {
+  const lossesUs = (sparedFromMs: number) => {
+    const world = makeWorld();
+    const mayLose = () => world.now >= sparedFromMs;
+    const injector = new Injector(world, { victims: ["b2"] }, () => {}, { mayLose });
+    injector.plan([{ id: 1, atUs: 1000, forUs: 5000, act: { kind: "lostDisk", box: "b2" } }]);
+    const seen: number[] = [];
+    world.observe((event) => void (event.kind === "disk" && seen.push(event.atUs)));
+    world.runFor(100);
+    injector.heal([]);
+    world.runFor(100);
+    return seen;
+  };
+  assertEquals([0, 25, 150].map(lossesUs), [[1000], [31_000], []]);
+});
