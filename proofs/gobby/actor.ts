@@ -2,6 +2,7 @@
 // wants, one thing after another, and starts over when its box restarts.
 
 import { z } from "zod";
+import type { GobbyResult } from "../../agents/gobby/machine/result.ts";
 import { type AskOutcome, gobbyClientProtocol } from "../../agents/gobby/protocol.ts";
 import type { DirectMessage } from "../../core/agent.ts";
 import { agentIdAttr } from "../../agents/group/attrs.ts";
@@ -54,8 +55,16 @@ export interface Asking {
 /** What a script does next. It gets the outcome of its request. */
 export type Move = Asking | { readonly pauseMs: number };
 
+/** A part of a script, and what it returns. */
+export type Steps<T> = Generator<Move, T, AskOutcome | undefined>;
+
+/** The result of a request; undefined if it has failed. */
+export function resultOf(outcome: AskOutcome | undefined): GobbyResult | undefined {
+  return outcome?.kind === "done" ? outcome.result : undefined;
+}
+
 /** What an actor does from one start of its box to the next crash. */
-export type Script = Generator<Move, void, AskOutcome | undefined>;
+export type Script = Steps<void>;
 
 /** Messages that come without a request. */
 export type News = DirectMessage<

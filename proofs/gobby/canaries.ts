@@ -90,6 +90,23 @@ const parts: { readonly [name: string]: GobbyParts } = {
         : operation
     ),
   },
+  "a transaction that ignores the version of a key": {
+    service: mistaking((operation) =>
+      operation.kind === "transaction"
+        ? { ...operation, if: operation.if.filter(({ target }) => target !== "version") }
+        : operation
+    ),
+  },
+  "a write that ignores `ifRevision`": {
+    service: mistaking((operation) =>
+      operation.kind === "put" ? { ...operation, ifRevision: undefined } : operation
+    ),
+  },
+  "a range of which only one key is deleted": {
+    service: mistaking((operation) =>
+      operation.kind === "deleteRange" ? { ...operation, limit: 1 } : operation
+    ),
+  },
   "a lock-delay that is skipped": {
     service: mistaking((operation) =>
       operation.kind === "acquire" ? { ...operation, lockDelayMs: 0 } : operation

@@ -93,7 +93,9 @@ export class GobbyReads {
     const { operation } = asked;
     if (operation.kind === "get" && result.kind === "entry") {
       this.#judgeEntry(user, operation.key, result);
-    } else if (operation.kind === "range" && result.kind === "entries") {
+    } else if (
+      operation.kind === "range" && (result.kind === "entries" || result.kind === "keys")
+    ) {
       this.#judgePage(user, operation, result);
     }
     if (ageMs !== undefined) {
@@ -135,21 +137,27 @@ export class GobbyReads {
   }
 
   /** A page begins right after the key that the user named, leaves out no entry, and says whether there are more. */
-  #judgePage(user: string, asked: Gobby<"range">, page: GobbyOutcome<"entries">): void {
+  #judgePage(user: string, asked: Gobby<"range">, page: GobbyOutcome<"entries" | "keys">): void {
     const { log, violated } = this.#options;
-    const { range, after = "", limit } = asked;
+    const { range, after = "", limit, keysOnly } = asked;
     const prefix = "prefix" in range ? range.prefix : "";
     const present = new Map<string, unknown>();
     for (const event of log.of({ kind: "prefix", prefix, only: "keys" }, 1, page.revision + 1)) {
       if (event.kind === "keyStored") present.set(event.entry.key, event.entry);
       else if (event.kind === "keyDeleted") present.delete(event.key);
     }
+    for (const key of present.keys()) {
+      if ("from" in range && (key < range.from || (range.to !== null && key >= range.to))) {
+        present.delete(key);
+      }
+    }
     const left = [...present].filter(([key]) => key > after).sort(([a], [b]) => a < b ? -1 : 1);
-    const { entries, more, count } = page;
+    const { more, count } = page;
+    const entries = page.kind === "keys" ? page.keys : page.entries;
     const { length } = entries;
     const isWhole = length <= limit && length >= Math.min(1, left.length) &&
       more === length < left.length && count === present.size;
-    const wanted = left.slice(0, length).map(([, entry]) => entry);
+    const wanted = left.slice(0, length).map(([key, entry]) => keysOnly ? key : entry);
     if (isWhole && equalJson(asJson(wanted), asJson(entries))) return;
     violated(
       `${user} reads the page ${JSON.stringify(page)} after "${after}", where there was ` +

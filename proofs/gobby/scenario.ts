@@ -3,6 +3,7 @@
 // that a quorum of the group keeps its disks.
 
 import { boxOf, commonFaults, namesOf } from "../proof.ts";
+import type { GobbyOperation } from "../../agents/gobby/machine/operation.ts";
 import type { GobbyView } from "../../agents/gobby/machine/state.ts";
 import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { GobbyRules } from "../../agents/gobby/rules.ts";
@@ -67,6 +68,12 @@ type GobbySizes = Sizes<keyof typeof sizes>;
 
 /** How many increments each user must get done once the faults are over. */
 const incrementsAfterFaults = 2;
+
+/** What users can ask for. Their clients and the master send the other operations. */
+const operations: readonly GobbyOperation["kind"][] = [
+  ...["get", "range", "put", "delete", "deleteRange", "transaction", "events", "compact"] as const,
+  ...["acquire", "release", "getLock", "getSession", "closeSession", "status"] as const,
+];
 
 /** So few events are kept that slow watches come too late. */
 const limits = { ...serviceLimits, historyEvents: 96 };
@@ -329,6 +336,7 @@ export function gobbyScenarioOf(parts: GobbyParts): Scenario {
     ...groupTimes,
     play: (stage) => play(stage, parts.rules),
     sometimes: [
+      ...operations.map((kind) => ({ mark: `answered.${kind}`, share: 1 / 20 })),
       "master changed",
       "session expired with a lock",
       "wait granted after an expiry",

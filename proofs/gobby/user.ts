@@ -8,13 +8,12 @@ import type { Json } from "../../core/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { equalJson } from "../../sim/linearizable_model.ts";
 import type { Stage } from "../../sim/scenario.ts";
-import { Actor, type Asking, type Move, type News, type Script } from "./actor.ts";
+import { Actor, type Asking, type News, resultOf, type Script, type Steps } from "./actor.ts";
 import type { GobbyJudge } from "./judge.ts";
 import type { GobbyLocks, LockOperation } from "./locks.ts";
 import type { GobbyLog } from "./log.ts";
 import { lockDelayMsOf } from "./order.ts";
-
-type Steps<T> = Generator<Move, T, AskOutcome | undefined>;
+import { changePair, changeSingle } from "./pair.ts";
 
 export interface GobbyUserOptions extends Stage<never> {
   readonly name: string;
@@ -119,7 +118,7 @@ export class GobbyUser {
         if (random() < 0.3) this.#watch();
         if (random() < 0.4) yield* this.#read(1);
       }
-      const turn = randomInteger(random, 0, 9);
+      const turn = randomInteger(random, 0, 10);
       if (this.#turns > 0) this.#turns--;
       if (onlyCounts || this.#wanted > 0 || turn < 4) {
         const number = randomInteger(random, 1, locks);
@@ -127,7 +126,8 @@ export class GobbyUser {
       } else if (turn < 6) yield* this.#callStore();
       else if (turn < 8) yield* this.#share();
       else if (turn === 8) yield* this.#read(randomInteger(random, 1, 10));
-      else yield* this.#passing();
+      else if (turn === 9) yield* this.#passing();
+      else yield* this.#other();
     }
   }
 
@@ -289,15 +289,51 @@ export class GobbyUser {
       // Most reads accept any age, some want a recent value.
       const maxAgeMs = random() < 0.8 ? 1_000_000 : randomInteger(random, 0, 200);
       const how = random() < isOld ? { maxAgeMs } : {};
+      const prefix = key.slice(0, randomInteger(random, 0, 3));
       const ask = random() < 0.8 ? { kind: "get", key } : {
         kind: "range",
-        range: { prefix: key.slice(0, randomInteger(random, 0, 3)) },
+        range: random() < 0.7 ? { prefix } : { from: prefix, to: random() < 0.7 ? key : null },
+        keysOnly: random() < 0.3,
         limit: randomInteger(random, 1, 5),
         ...random() < 0.5 ? { after: key } : {},
       };
       if (resultOf(yield { ask, ...how }) !== undefined) this.committed++;
       if (random() < 0.5) yield { pauseMs: randomInteger(random, 0, 30) };
     }
+  }
+
+  /** Writes on conditions, or asks for past events, for its session and for the status. */
+  *#other(): Steps<void> {
+    const { random, name, log, violated } = this.#options;
+    const turn = random();
+    const value = `${name}.${++this.#values}`;
+    if (turn < 0.5) return yield* changePair(this.#options, value);
+    if (turn < 0.75) return yield* changeSingle(this.#options, value);
+    const from = randomInteger(random, 1, log.revision + 1);
+    const target = { kind: "all" } as const;
+    const past = resultOf(yield { ask: { kind: "events", target, from, limit: 3 } });
+    if (past?.kind === "events") this.#requireEvents(target, from, past);
+    const session = resultOf(yield { ask: { kind: "getSession" }, session: true });
+    if (session?.kind === "session" && !session.client.startsWith(name)) {
+      violated(`${name} has the session of ${session.client}`);
+    }
+    // Like every answer, it must not be of an earlier revision than users know.
+    yield { ask: { kind: "status" } };
+  }
+
+  /** The events that it is told must be all of the target's between two revisions. */
+  #requireEvents(
+    target: EventTarget,
+    from: number,
+    { events, next }: { readonly events: readonly GobbyEvent[]; readonly next: number },
+  ): void {
+    const { name, log, violated } = this.#options;
+    const expected = log.of(target, from, next);
+    if (equalJson(asJson(expected), asJson(events))) return;
+    violated(
+      `${name} is told of revisions ${from} to ${next} ${JSON.stringify(events)}, ` +
+        `but what happened is ${JSON.stringify(expected)}`,
+    );
   }
 
   /** Makes keys that end by themselves. */
@@ -368,11 +404,12 @@ export class GobbyUser {
     this.actor.say({ type: "watch", id, target: { ...target }, from, oneShot });
   }
 
-  /** Counts the outages that were longer than a call's deadline and shorter than a session. */
-  #answered({ maxAgeMs, deadlineMs }: Asking, outcome: AskOutcome): void {
+  /** Counts the operations by kind, and the outages that were longer than a call's deadline and shorter than a session. */
+  #answered({ ask, maxAgeMs, deadlineMs }: Asking, outcome: AskOutcome): void {
+    const { judge, box, count } = this.#options;
+    if (outcome.kind === "done" && outcome.result.kind !== "refused") count(`answered.${ask.kind}`);
     // Old reads are answered during outages, and some calls are given up without one.
     if (maxAgeMs !== undefined || deadlineMs !== undefined) return;
-    const { judge, box, count } = this.#options;
     const session = judge.client(box)?.session.number ?? 0;
     if (outcome.kind === "failed") {
       if (outcome.why === "there was no answer in time") this.#gaveUpIn = session;
@@ -396,13 +433,7 @@ export class GobbyUser {
     } else if (news.type === "events") {
       const { next } = watching;
       if (next === undefined) return violated(`${name} is told events of it knows not when`);
-      const expected = log.of(watching.target, next, news.next);
-      if (!equalJson(asJson(expected), asJson(news.events))) {
-        violated(
-          `${name} is told of revisions ${next} to ${news.next} ${JSON.stringify(news.events)}, ` +
-            `but what happened is ${JSON.stringify(expected)}`,
-        );
-      }
+      this.#requireEvents(watching.target, next, news);
       count("events watched", news.events.length);
       watching.next = news.next;
       watching.told++;
@@ -428,10 +459,6 @@ export class GobbyUser {
         `it is told anything`,
     );
   }
-}
-
-function resultOf(outcome: AskOutcome | undefined): GobbyResult | undefined {
-  return outcome?.kind === "done" ? outcome.result : undefined;
 }
 
 function isCertain(outcome: AskOutcome | undefined): boolean {
