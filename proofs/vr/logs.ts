@@ -63,7 +63,8 @@ export class VrLogs {
     const { epoch, replicas, old } = durable;
     const key = `${epoch} ${view}`;
     if (this.#begun.has(key)) return;
-    this.#begun.set(key, viewOp);
+    // A group of one goes on in its first view after a restart, with whatever it has logged since.
+    this.#begun.set(key, view === 0 ? durable.epochOp : viewOp);
     // An epoch begins without votes. What was a group of one may have lost what it had logged.
     if (view === 0 || old.length === 1) return;
     const own = this.#logs.get(agent)?.before;
