@@ -162,6 +162,14 @@ Deno.test("gobby: a reader that has missed no event of its own goes on after a c
   assertEquals(events(5).kind, "events");
 });
 
+Deno.test("gobby: a reader of a key that no compacted event concerns goes on from the very first of them", () => {
+  const trial = new Trial();
+  for (const key of ["b", "b"]) trial.put(key, "");
+  trial.ask({ kind: "compact", revision: 3 });
+  const asked = { kind: "events", target: { kind: "key", key: "a" }, from: 1, limit: 9 } as const;
+  assertEquals(trial.ask(asked), { kind: "events", events: [], next: 3 });
+});
+
 Deno.test("gobby: a history that is full forgets its oldest revisions, whole ones", () => {
   const trial = new Trial({ historyEvents: 16 });
   const puts = ["b", "c", "d"].map((key) => ({ kind: "put" as const, key, value: "" }));

@@ -147,6 +147,14 @@ Deno.test("gobby: an acquire that is taken back leaves the session a lock that i
   ]);
 });
 
+Deno.test("gobby: an acquire that is repeated with the same number can still be withdrawn", () => {
+  const trial = new Trial();
+  const claim = { session: trial.open(), key: "l", attempt: 1 };
+  const acquire = { kind: "acquire", ...claim, mode: "exclusive", waitMs: 0 } as const;
+  assertEquals(trial.ask(acquire), trial.ask(acquire));
+  assertEquals(trial.ask({ kind: "withdraw", ...claim }).kind, "released");
+});
+
 Deno.test("gobby: an acquire takes over the wait of an earlier one, with its place in the queue", () => {
   const trial = new Trial();
   const [a, b, c] = [trial.open(), trial.open(), trial.open()];
