@@ -176,7 +176,7 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   }
   const valueOf = (flag: string): string | undefined => {
     const given = parsed[flag];
-    if (given === undefined) return undefined;
+    if (given === undefined || given === false) return undefined;
     if (typeof given !== "string" || given === "") {
       const { value } = flags.find(({ name }) => name === flag) ?? {};
       throw new UsageError(`Cannot use --${flag} without a value, expected --${flag} ${value}`);

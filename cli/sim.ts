@@ -7,6 +7,7 @@ import type { Reported } from "../report/page.ts";
 import { type Call as HistoryCall, historyLines } from "../sim/history.ts";
 import { diagramSvg } from "../sim/diagram.ts";
 import { diagramEventsMaxDefault } from "../sim/diagram_layout.ts";
+import { Guide } from "../sim/guide.ts";
 import { mermaidText } from "../sim/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../sim/world_event.ts";
 import { type Changes, repeatCommand } from "../sim/plan.ts";
@@ -18,7 +19,7 @@ import { shrink, type Shrunk } from "../sim/shrink.ts";
 import { sometimesRunsMin, Summary } from "../sim/summary.ts";
 import { type Call, type Command, drawSeed, exitCodes, readSeed, UsageError } from "./command.ts";
 import { writeOutput } from "./file_fault.ts";
-import { type Batch, runBatch, work } from "./sim_batch.ts";
+import { type Batch, runBatch, trialOf, work } from "./sim_batch.ts";
 import { refuseSandbox } from "./sandbox.ts";
 import { changeFlags, findScenario, muteAgents, readChanges, requirePlan } from "./sim_call.ts";
 import { Interruption } from "./signals.ts";
@@ -81,11 +82,12 @@ does not always give the same run, 1 a history is too hard to judge or a batch o
 reached what it should, 2 wrong usage, such as a bad seed.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
-  alternatives: [["json", "mermaid"]],
+  alternatives: [["json", "mermaid"], ["guided", "steps"]],
   flags: {
     "--seed N": "Seed of a comparison; default: random",
     "--runs N": "Run N seeds, counting up from SEED",
     "--seconds S": "Start no new seed after S seconds",
+    "--guided": "Aim more faults at moments that few earlier runs have reached; for long searches",
     "--until-failure": "Stop after the first failure",
     "--jobs N": "Number of processes; default: one per processor",
     "--shrink": "Shorten the schedule of a failure as far as possible",
@@ -107,6 +109,7 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
   examples: {
     "ovid sim kvs": "One run of the key-value store, with a random seed",
     "ovid sim kvs 1 --runs 1000": "The seeds 1 to 1000, on all processors",
+    "ovid sim kvs 1 --guided --seconds 2": "A search that learns where to strike; give it a night",
     "ovid sim examples/guide/03_counter/broken.json 2 --shrink": {
       doc: "The shortest run with this failure",
       code: 10,
@@ -118,7 +121,11 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
   async run(call) {
     const [name = "", seed] = call.operands;
     refuseSandbox(call, "in a simulation, whose steps cannot wait for another process");
-    if (name === "compare") return runComparison(call);
+    if (name === "compare") {
+      refuseFlags(call, notCompared, "in a comparison");
+      return runComparison(call);
+    }
+    refuseFlags(call, ["seed"], "except in a comparison: write the seed after the scenario");
     if (call.operands.length > 2) {
       throw new UsageError(`Cannot use ${call.operands[2]}, expected one SEED`);
     }
@@ -128,6 +135,7 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     const seconds = call.integer("seconds", 1, 1_000_000);
     const jobs = call.integer("jobs", 1, 256) ?? navigator.hardwareConcurrency;
     const interruption = new Interruption();
+    const changes = readChanges(call);
     const batch: Batch = {
       scenario,
       name,
@@ -136,7 +144,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       msMax: seconds === undefined ? Infinity : 1000 * seconds,
       untilFailure: call.has("until-failure"),
       jobs,
-      changes: readChanges(call),
+      changes,
+      guide: call.has("guided") ? new Guide(scenario, { seed: first, changes }) : undefined,
       twice: call.has("check-determinism"),
       interruption,
     };
@@ -144,11 +153,26 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       await work(batch);
       return exitCodes.fine;
     }
-    requirePlan(scenario, first, batch.changes);
+    if (batch.guide !== undefined && batch.runsMax === 1) {
+      throw new UsageError("Cannot use --guided for one run: add --runs N or --seconds S");
+    }
+    requirePlan(scenario, first, changes);
     const code = batch.runsMax === 1 ? await runSeed(batch, call) : await runSeeds(batch, call);
     return interruption.code ?? code;
   },
 };
+
+/** The flags that `ovid sim compare` has no use for. */
+const notCompared = [
+  ...["seconds", "guided", "until-failure", "jobs", "shrink", "check-determinism"],
+  ...["trace", "history", "diagram", "report", "against", "mermaid"],
+];
+
+/** @throws {UsageError} if one of these flags was given. */
+function refuseFlags(call: Call, flags: readonly string[], where: string): void {
+  const given = flags.find((flag) => call.has(flag) || call.value(flag) !== undefined);
+  if (given !== undefined) throw new UsageError(`Cannot use --${given} ${where}`);
+}
 
 /** Waits for `act`, in which agents print nothing by `console.log`: it repeats a run, or it is one of many. */
 async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
@@ -195,13 +219,10 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
 }
 
 async function runSeeds(batch: Batch, call: Call): Promise<number> {
-  const { scenario, name, first, changes } = batch;
-  for (const flag of ["trace", "history", "against", "mermaid"]) {
-    const given = flag === "mermaid" ? call.has(flag) : call.value(flag) !== undefined;
-    if (given) {
-      throw new UsageError(`Cannot use --${flag} for more than one run, expected one SEED`);
-    }
-  }
+  const { scenario, name, first, guide } = batch;
+  const changesOf = (result: Result) => trialOf(batch, result).changes;
+  const single = ["trace", "history", "against", "mermaid"];
+  refuseFlags(call, single, "for more than one run, expected one SEED");
   const json = call.has("json");
   const say = console.log;
   if (!json) console.log(`seed ${first} and up`);
@@ -224,23 +245,27 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
   const shrinks = call.has("shrink") && !batch.interruption.signal.aborted;
   if (!json) {
     for (const each of failures.slice(0, listedFailuresMax)) {
-      console.log(formatHeadline(name, each, changes));
+      console.log(formatHeadline(name, each, changesOf(each)));
     }
     const more = failures.length - listedFailuresMax;
     if (more > 0) console.log(`and ${more} more`);
     if (failure !== undefined && !shrinks) {
-      console.log(`\n${formatFailure(scenario, name, failure, changes)}\n`);
+      console.log(`\n${formatFailure(scenario, name, failure, changesOf(failure))}\n`);
     }
-    console.log(formatSummary(summary, progress.seconds));
+    console.log(formatSummary(summary, progress.seconds, guide?.reached));
   } else if (summary.missed.length > 0) console.error(`ovid: ${formatMissed(summary.missed)}`);
   if (failure === undefined) return summary.missed.length > 0 ? exitCodes.failure : exitCodes.fine;
   const shrunk = shrinks ? await tellShrunk(batch, failure, console.log) : undefined;
-  await draw(call, scenario, shrunk?.seed ?? BigInt(failure.seed), shrunk?.changes ?? changes);
+  const drawn = shrunk ?? trialOf(batch, failure);
+  await draw(call, scenario, drawn.seed, drawn.changes);
   const folder = call.value("report");
-  for (const each of folder === undefined ? [] : failures.slice(0, listedFailuresMax)) {
-    const { seed = BigInt(each.seed), changes: made = changes } = each === failure && shrunk || {};
+  const reported = folder === undefined ? [] : failures.slice(0, listedFailuresMax);
+  for (const [index, each] of reported.entries()) {
+    const { seed, changes } = index === 0 ? drawn : trialOf(batch, each);
+    // Several runs of a guided search may have the same seed.
+    const file = each.script === undefined ? `${each.seed}.html` : `${each.seed}_${index}.html`;
     await Deno.mkdir(`${folder}`, { recursive: true });
-    await quietly(() => writeReport(join(`${folder}`, `${each.seed}.html`), batch, seed, made));
+    await quietly(() => writeReport(join(`${folder}`, file), batch, seed, changes));
   }
   if (folder !== undefined && !json) console.log(`wrote reports to ${folder}`);
   return verdictCodes[failure.verdict];
@@ -248,10 +273,12 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
 
 // The shortest story; undefined if there is nothing to shrink.
 async function tellShrunk(
-  { scenario, name, changes, interruption }: Batch,
+  batch: Batch,
   failed: Result,
   say: (text: string) => void,
 ): Promise<Shrunk | undefined> {
+  const { scenario, name, interruption } = batch;
+  const { seed, changes } = trialOf(batch, failed);
   if (failed.verdict === "fine" || failed.verdict === "determinism") {
     const why = failed.verdict === "fine" ? "fine" : "not the same twice";
     say(`\nThere is nothing to shrink: the run is ${why}`);
@@ -268,9 +295,7 @@ async function tellShrunk(
   };
   const listening = interruption.listen();
   const { signal } = interruption;
-  const shrunk = await quietly(() =>
-    shrink(scenario, BigInt(failed.seed), changes, { tried, signal })
-  );
+  const shrunk = await quietly(() => shrink(scenario, seed, changes, { tried, signal }));
   listening[Symbol.dispose]();
   progress.end();
   const result = runScenario(scenario, shrunk.seed, {

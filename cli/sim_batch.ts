@@ -3,9 +3,11 @@
 
 import { messageOf } from "../core/error.ts";
 import { checkDeterminism, confirmFailure } from "../sim/determinism.ts";
+import { Coverage, type Guide, type Moment, type Trial } from "../sim/guide.ts";
 import { type Changes, formatChanges } from "../sim/plan.ts";
 import { type Result, runScenario } from "../sim/run.ts";
 import type { Scenario } from "../sim/scenario.ts";
+import { formatScript, parseScript } from "../sim/script.ts";
 import { selfCommand } from "./self.ts";
 import { type Interruption, isStopCode } from "./signals.ts";
 import { readSeed } from "./command.ts";
@@ -26,6 +28,8 @@ export interface Batch {
   readonly jobs: number;
   readonly changes: Changes;
   readonly twice: boolean;
+  /** Chooses runs besides the new seeds; default: there are only those. */
+  readonly guide?: Guide | undefined;
   /** Ends the batch early. */
   readonly interruption: Interruption;
 }
@@ -36,31 +40,53 @@ const inFlight = 4;
 /** How many failures of a batch are run again before they are reported: as many as are listed. */
 const confirmedMax = 10;
 
-export function runOne({ scenario, changes, twice }: Batch, seed: bigint): Result {
-  return (twice ? checkDeterminism : runScenario)(scenario, seed, { changes });
+/** A result, and what a guide learns from the run. */
+type Covered = Result & { readonly moments?: readonly Moment[] };
+
+function runOne({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
+  const run = twice ? checkDeterminism : runScenario;
+  if (guide === undefined) return run(scenario, seed, { changes });
+  const coverage = new Coverage();
+  const result = run(scenario, seed, { changes, observer: coverage.see });
+  const script = formatScript(changes.script ?? []);
+  return { ...result, ...script === "" ? {} : { script }, moments: coverage.moments };
+}
+
+/** The run of a batch that has this seed and, if a guide has chosen it, this script. */
+export function trialOf(
+  { changes }: Batch,
+  { seed, script = "" }: { readonly seed: string; readonly script?: string | undefined },
+): Trial {
+  return {
+    seed: readSeed(seed),
+    changes: script === "" ? changes : { ...changes, script: parseScript(script) },
+  };
 }
 
 /** Runs the seeds of a batch and passes on each result as it arrives, in any order. */
 export async function runBatch(batch: Batch, show: (result: Result) => void): Promise<void> {
   const endAt = performance.now() + batch.msMax;
   let count = 0;
+  let seeds = 0;
   let failures = 0;
-  const take = async (result: Result) => {
+  const take = async ({ moments = [], ...result }: Covered) => {
+    if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
     if (result.verdict === "fine" || batch.interruption.signal.aborted) return show(result);
     show(failures++ < confirmedMax ? await confirm(batch, result) : result);
   };
-  const next = () => {
+  const next = (): Trial | undefined => {
     if (
       batch.interruption.signal.aborted || count >= batch.runsMax ||
       (batch.untilFailure && failures > 0)
     ) {
       return undefined;
     }
-    return count === 0 || performance.now() < endAt ? seedAfter(batch.first, count++) : undefined;
+    if (count++ > 0 && performance.now() >= endAt) return undefined;
+    return batch.guide?.next() ?? { seed: seedAfter(batch.first, seeds++), changes: batch.changes };
   };
   if (batch.jobs === 1 || batch.runsMax === 1) {
-    for (let seed = next(); seed !== undefined; seed = next()) {
-      await take(runOne(batch, seed));
+    for (let trial = next(); trial !== undefined; trial = next()) {
+      await take(runOne(batch, trial));
       // Lets timers and signals run.
       await new Promise((resolve) => setTimeout(resolve));
     }
@@ -73,34 +99,39 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
 /** Runs a failed seed again in a fresh process, like a user who reproduces the failure. */
 async function confirm(batch: Batch, failed: Result): Promise<Result> {
   if (failed.verdict === "determinism") return failed;
-  const seeds = [BigInt(failed.seed)];
+  const trials = [trialOf(batch, failed)];
   let confirmed = failed;
-  await runWorker({ ...batch, twice: true }, () => seeds.pop(), (again) => {
+  await runWorker({ ...batch, twice: true }, () => trials.pop(), ({ moments: _, ...again }) => {
     confirmed = confirmFailure(failed, again);
   });
   return confirmed;
 }
 
 async function runWorker(
-  { name, changes, twice, interruption: { signal } }: Batch,
-  next: () => bigint | undefined,
-  take: (result: Result) => Promise<void> | void,
+  { name, changes, twice, guide, interruption: { signal } }: Batch,
+  next: () => Trial | undefined,
+  take: (result: Covered) => Promise<void> | void,
 ): Promise<void> {
-  const flags = [...formatChanges(changes), ...twice ? ["--check-determinism"] : []];
+  const flags = [
+    ...formatChanges(changes),
+    ...twice ? ["--check-determinism"] : [],
+    ...guide ? ["--guided"] : [],
+  ];
   const { command, args } = selfCommand(["sim", name, "--worker", ...flags]);
   const child = new Deno.Command(command, { args, stdin: "piped", stdout: "piped", signal })
     .spawn();
   const seeds = child.stdin.getWriter();
   const encoder = new TextEncoder();
-  const waiting: bigint[] = [];
+  const waiting: string[] = [];
   let closed: Promise<void> | undefined;
   const give = () => {
     if (closed !== undefined) return;
-    const seed = next();
-    if (seed === undefined) {
+    const trial = next();
+    if (trial === undefined) {
       closed = seeds.close();
       return;
     }
+    const seed = `${trial.seed} ${formatScript(trial.changes.script ?? [])}`.trimEnd();
     waiting.push(seed);
     // Writing to an ended child fails; its end is noticed below.
     seeds.write(encoder.encode(`${seed}\n`)).catch(() => {});
@@ -124,13 +155,15 @@ async function runWorker(
   }
 }
 
-/** Runs a process of a batch: reads seeds, one for each line, and writes a result for each. */
+/** Runs a process of a batch: reads seeds, one for each line and perhaps with a script, and writes a result for each. */
 export async function work(batch: Batch): Promise<void> {
   const encoder = new TextEncoder();
   const output = Deno.stdout.writable.getWriter();
   for await (const line of readLines(standardInput())) {
     try {
-      await output.write(encoder.encode(`${JSON.stringify(runOne(batch, readSeed(line)))}\n`));
+      const [seed = "", script] = line.split(" ");
+      const result = runOne(batch, trialOf(batch, { seed, script }));
+      await output.write(encoder.encode(`${JSON.stringify(result)}\n`));
     } catch (error) {
       throw new Error(`Cannot run seed ${line}: ${messageOf(error)}`, { cause: error });
     }

@@ -128,17 +128,20 @@ export function formatMissed(marks: readonly string[]): string {
   return `never reached: ${marks.join(", ")}`;
 }
 
-export function formatSummary(summary: Summary, seconds: number): string {
+/** @param moments How many different ones a guided search has reached. */
+export function formatSummary(summary: Summary, seconds: number, moments?: number): string {
   const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
   const lines = [
-    `${runs} seeds in ${seconds.toFixed(1)} s: ${formatCount(events)} events, ` +
+    `${runs} ${moments === undefined ? "seeds" : "runs"} in ${seconds.toFixed(1)} s: ${
+      formatCount(events)
+    } events, ` +
     `${formatCount(events / seconds)} a second; ${
       (virtualMs / 3_600_000).toFixed(2)
     } virtual hours`,
     `  fine ${verdicts.fine}, safety ${verdicts.safety}, liveness ${verdicts.liveness}` +
     (verdicts.unknown > 0 ? `, unknown ${verdicts.unknown}` : "") +
     (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
-    `; hash ${summary.hash}`,
+    (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
     "",
     `  ${"reached".padEnd(36)} ${"times".padStart(10)} ${"in seeds".padStart(10)}`,
     ...[...tallies].map(([mark, { count, runs }]) =>

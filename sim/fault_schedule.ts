@@ -289,7 +289,7 @@ function timed(
 }
 
 /** Mostly far shorter than the safety phase; sometimes about as long as time-outs, or any length. */
-function drawLength(random: Random, lengthUs: number): number {
+export function drawLength(random: Random, lengthUs: number): number {
   const [minUs, maxUs] = [1_000, Math.max(1_000, lengthUs)];
   switch (randomInteger(random, 0, 2)) {
     case 0:

@@ -48,7 +48,7 @@ export interface Plan {
   readonly isCalm: boolean;
 }
 
-const calmMsDefault = 20;
+export const calmMsDefault = 20;
 const safetyMsDefault = [500, 3000] as const;
 
 /**
@@ -138,7 +138,8 @@ function isAll(without: readonly FaultKind[]): boolean {
   return faultNames.every((kind) => without.includes(kind));
 }
 
-function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
+/** The weather that a grid of these sizes may have. */
+export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
   return {
     ...scenario,
     spares: [

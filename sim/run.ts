@@ -37,6 +37,8 @@ const checkLimits: CheckLimits = {
 export interface Result {
   readonly scenario: string;
   readonly seed: string;
+  /** Only in a guided search, if it has added faults to the seed: the value for `--script` that repeats the run. */
+  readonly script?: string;
   readonly verdict: Verdict;
   readonly events: number;
   readonly virtualMs: number;

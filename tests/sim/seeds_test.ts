@@ -4,6 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { parseSeed } from "../../core/random.ts";
 import { runScenario } from "../../sim/run.ts";
+import { parseScript } from "../../sim/script.ts";
 import { builtInScenarios } from "../../proofs/registry.ts";
 import { ovid } from "../e2e/support.ts";
 
@@ -12,24 +13,26 @@ const newSeeds = 20;
 const seconds = 5;
 const seedsTwice = 10;
 
-/** The lines of seeds.txt: scenario, seed, and what had failed. */
-function readSeeds(text: string): [scenario: string, seed: bigint, what: string][] {
+/** The lines of seeds.txt: scenario, seed, script, and what had failed. */
+function readSeeds(text: string): [scenario: string, seed: bigint, script: string, what: string][] {
   return text.split("\n").filter((line) => !/^\s*(#|$)/.test(line)).map((line) => {
-    const [, scenario = "", seed = "", what = ""] = /^(\S+)\s+(\d+)\s+#\s*(.+)$/.exec(line) ?? [];
+    const [, scenario = "", seed = "", script = "", what = ""] =
+      /^(\S+)\s+(\d+)(?: --script=(\S+))?\s+#\s*(.+)$/.exec(line) ?? [];
     if (what === "") throw new SyntaxError(`Cannot read ${JSON.stringify(line)} of seeds.txt`);
-    return [scenario, parseSeed(seed), what];
+    return [scenario, parseSeed(seed), script, what];
   });
 }
 
 for (
-  const [name, seed, what] of readSeeds(
+  const [name, seed, script, what] of readSeeds(
     Deno.readTextFileSync(new URL("./seeds.txt", import.meta.url)),
   )
 ) {
   Deno.test(`seeds.txt: ${name} ${seed}, once ${what}`, () => {
     const scenario = builtInScenarios.get(name);
     if (scenario === undefined) throw new Error(`There is no scenario ${name}`);
-    const { verdict, failure } = runScenario(scenario, seed);
+    const changes = { script: parseScript(script) };
+    const { verdict, failure } = runScenario(scenario, seed, { changes });
     assertEquals(verdict, "fine", failure);
   });
 }

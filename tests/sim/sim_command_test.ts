@@ -44,6 +44,9 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
     [["kvs", "1", "--without", "los"], "did you mean loss"],
     [["kvs", "1", "--steps", "x"], "expected numbers of steps"],
     [["kvs", "1", "--runs", "0"], "expected a whole number from 1"],
+    [["compare", "vr", "--shrink"], "Cannot use --shrink in a comparison"],
+    [["kvs", "--seed", "1"], "write the seed after the scenario"],
+    [["kvs", "1", "--guided"], "Cannot use --guided for one run"],
     [["kvs", "1", "--runs", "2", "--trace", "x"], "Cannot use --trace for more than one run"],
     [["tests/sim/canaries_test.ts", "1"], "Cannot load scenario tests/sim/canaries_test.ts"],
     [["nothing.ts", "1"], "/nothing.ts: there is no such file"],
@@ -170,4 +173,23 @@ Deno.test("ovid explore completes a small search, and says how far it went", asy
   assertEquals(code, 0, out);
   assertMatch(out, /\d+ states, depth \d+/);
   assertStringIncludes(out, "Complete: within these bounds nothing goes wrong");
+});
+
+Deno.test("ovid sim --guided: finds a deep bug, and prints a command that repeats and shrinks it", async () => {
+  const search = ["--guided", "--runs", "1000", "--until-failure", "--jobs", "1"];
+  const { code, out } = await sim("tests/sim/deep_bug.ts", "1", ...search);
+  assertEquals(code, 10, out);
+  assertMatch(out, /^\d+ runs in .*\n.*; \d+ different moments$/m);
+  const [, command = ""] = /ovid sim (.* --script=.* --shrink)/.exec(out) ?? [];
+  assertMatch((await sim(...command.split(" "))).out, /Shrunk in [^]*interrupted four times/);
+});
+
+Deno.test("ovid sim --guided: learns from several processes, and names the script of each run", async () => {
+  const { out } = await sim("kvs", "1", "--guided", "--runs", "200", "--jobs", "2", "--json");
+  const results = out.trimEnd().split("\n").map((line) => JSON.parse(line));
+  assertEquals(results.length, 200);
+  const aimed = results.find(({ script }) => script !== undefined);
+  const { script, ...result } = aimed;
+  const again = await sim("kvs", result.seed, "--script", script, "--json");
+  assertEquals(JSON.parse(again.out), result);
 });
