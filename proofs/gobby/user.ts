@@ -115,7 +115,7 @@ export class GobbyUser {
       this.#judgeClaims();
       this.judgeEnded();
       if (!onlyCounts) {
-        if (random() < 0.3) this.#watch();
+        if (this.#watches === 0 || random() < 0.3) this.#watch();
         if (random() < 0.4) yield* this.#read(1);
       }
       const turn = randomInteger(random, 0, 10);

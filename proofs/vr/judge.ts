@@ -54,6 +54,10 @@ export class VrWatch {
   readonly #primaries = new Map<string, string>();
   /** By replica, the latest epoch that it has begun. */
   readonly #begun = new Map<string, number>();
+  /** By replica, the epoch and the latest vote that its disk had when it started. */
+  readonly #started = new Map<string, { readonly epoch: number; readonly view: number }>();
+  /** The replica that is being told of this epoch. */
+  #told: { readonly agent: string; readonly epoch: number } | undefined;
   readonly #seen = new Map<string, Seen>();
   readonly #count: Count;
   /** The latest view that any primary has begun. */
@@ -80,6 +84,7 @@ export class VrWatch {
   }
 
   #see(event: WorldEvent): void {
+    this.#judgeTold();
     if (event.kind === "mail") this.#hear(event);
     else if (event.kind === "disk" && event.bytesMax === "lost") {
       this.#promises.forget(this.group.agentOn(event.box) ?? "", event.atUs);
@@ -99,6 +104,9 @@ export class VrWatch {
     if (event.kind === "note") {
       if (event.note.event === "vr.lease_read") this.#judgeRead(agent, event.atUs);
       if (event.note.event === "vr.replaced") this.#judgeRetirement(agent);
+      if (event.note.event === "vr.recovery.completed") {
+        this.#judgeRecovery(agent, event.note.detail);
+      }
       if (event.note.event === "vr.normal") this.#judgeStart(agent, event.note.detail);
       return;
     }
@@ -117,18 +125,41 @@ export class VrWatch {
       }
       seen.unsyncedPlaces = seen.unsyncedPlaces.filter(({ records }) => records > 0);
     }
-    if (state !== undefined) {
-      if (event.kind === "start") this.#promises.starts(agent, state, event.atUs);
-      this.#look(agent, state);
+    if (state !== undefined && event.kind === "start") {
+      const { epoch, view } = state.durable;
+      this.#started.set(agent, { epoch, view });
+      this.#promises.starts(agent, state, event.atUs);
     }
+    if (state !== undefined) this.#look(agent, state);
     this.#leases.look(agent, event.atUs);
   }
 
   #hear(mail: Mail): void {
     this.#promises.hear(mail);
-    const { envelope: { from, message }, fate } = mail;
-    if (message.type !== "doViewChange" || fate !== "delivered") return;
+    const { envelope: { from, to, message }, fate } = mail;
+    if (fate !== "delivered") return;
+    if (message.type === "startEpoch") this.#told = { agent: to, epoch: Number(message.epoch) };
+    if (message.type !== "doViewChange") return;
     this.#logs.voted(from, vrProtocol.doViewChange.parse(message));
+  }
+
+  /** Section 7.1.1: a replica that is told of a later epoch leaves its own. Only the next event shows whether it has. */
+  #judgeTold(): void {
+    if (this.#told === undefined) return;
+    const { agent, epoch } = this.#told;
+    this.#told = undefined;
+    const own = this.group.member(agent)?.durable.epoch ?? epoch;
+    if (own < epoch) {
+      this.#violated(`${agent} is told of epoch ${epoch}, and stays in epoch ${own}`);
+    }
+  }
+
+  /** Section 4.3, with a journal: a replica recovers into no view before the one that it has voted for. */
+  #judgeRecovery(agent: string, detail: unknown): void {
+    const { epoch, view } = Object(detail);
+    const started = this.#started.get(agent);
+    if (started === undefined || started.epoch !== epoch || started.view <= view) return;
+    this.#violated(`${agent} recovers into view ${view}, and has voted for view ${started.view}`);
   }
 
   /** Looks at all replicas as they are now. */
@@ -148,10 +179,6 @@ export class VrWatch {
     const chosen = vrRules.primaryOf(durable.replicas, state.view) === agent;
     seen.isElected = chosen && state.status === "viewChange";
     seen.isPrimary = chosen && state.status === "normal";
-    // Section 4.2: a replica that has voted for a view takes no part in earlier ones, also after a restart.
-    if (state.status === "normal" && state.view < durable.view) {
-      this.#violated(`${agent} is back in view ${state.view}, and has voted for ${durable.view}`);
-    }
     this.#logs.look(agent, state);
     // A group of one is its own quorum: a crash may undo what it commits in memory before any other box knows.
     const alone = durable.replicas.length === 1 || durable.old.length === 1;
