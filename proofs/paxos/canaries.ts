@@ -7,7 +7,7 @@ import { type PaxosRules, paxosRules } from "../../agents/paxos/rules.ts";
 import { paxosScenario, paxosScenarioOf } from "./scenario.ts";
 import { leaseCanaries } from "../group/lease_canaries.ts";
 import { longLines } from "../group/line_watch.ts";
-import type { Scenario } from "../../sim/scenario.ts";
+import { withLargeCheckpoints } from "../group/scenario.ts";
 import type { Canary } from "../proof.ts";
 
 const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
@@ -42,13 +42,6 @@ const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
 
 const breaking = (breach: Partial<PaxosRules>) =>
   paxosScenarioOf(makePaxosMember({ rules: { ...paxosRules, ...breach } }));
-
-/** Large checkpoints in small parts: the next one is due before a member has all of the last one. */
-function withLargeCheckpoints(scenario: Scenario): Scenario {
-  const large = { machine: [0, 0], keys: [3, 3], padding: [2000, 2000], part: [100, 100] } as const;
-  const often = { checkpoint: [1, 3], keep: [0, 0], clients: [8, 10], requests: [60, 60] } as const;
-  return { ...scenario, sizes: { ...scenario.sizes, ...large, ...often } };
-}
 
 export const paxosCanaries: readonly Canary[] = [
   ...Object.entries(breaches).map(([name, breach]) => ({ name, scenario: breaking(breach) })),

@@ -9,6 +9,7 @@ import type { ReplicaContext } from "../../agents/vr/status.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { leaseCanaries, mishearing } from "../group/lease_canaries.ts";
 import { longLines } from "../group/line_watch.ts";
+import { withLargeCheckpoints } from "../group/scenario.ts";
 import type { Canary } from "../proof.ts";
 import { vrScenario, vrScenarioOf } from "./scenario.ts";
 
@@ -26,7 +27,6 @@ const breaches: { readonly [name: string]: Partial<VrRules> } = {
   },
   "state asked for in a view that is over": { requestedView: (_view, lastNormal) => lastNormal },
   "entries taken wherever they begin": { fitting: (_op, { entries }) => [...entries] },
-  "a checkpoint that changes while it is encoded": { mayCheckpoint: () => true },
   "a quorum that is half": { quorum: (size) => Math.ceil(size / 2) },
   "a vote that is not on disk": { voteRecord: () => undefined },
   "a recovered view that forgets the own vote": {
@@ -99,6 +99,12 @@ export const vrCanaries: readonly Canary[] = [
     name,
     scenario: vrScenarioOf(makeVrReplica({ rules: { ...vrRules, ...breach } })),
   })),
+  {
+    name: "a checkpoint that changes while it is encoded",
+    scenario: withLargeCheckpoints(
+      vrScenarioOf(makeVrReplica({ rules: { ...vrRules, mayCheckpoint: () => true } })),
+    ),
+  },
   {
     // The client is part of the mistake: one that checks more than the number asks again, and is answered.
     name: "a reply to any client with the same number",

@@ -16,7 +16,6 @@ const seeds = 200;
 const rare: ReadonlyMap<string, number> = new Map([
   ["gobby: a reconfiguration without state transfer", 25],
   ["paxos: what was accepted in any ballot taken for decided", 41],
-  ["vr: a checkpoint that changes while it is encoded", 144],
   ["vr: a log chosen by its length alone", 125],
   ["vr: a recovered view that forgets the own vote", 45],
 ]);
