@@ -147,10 +147,11 @@ function requireTimes({ client, invokeUs, returnUs, result }: Call): void {
   assert((result === undefined) === (returnUs === undefined), "an answer has a result and a time");
 }
 
-const shownOthersMax = 10;
+/** How many calls each list of an explanation has. */
+const shownMax = 10;
 
 export function shownOthers(verdict: Verdict): readonly Call[] {
-  return verdict.kind === "not linearizable" ? verdict.others.slice(-shownOthersMax) : [];
+  return verdict.kind === "not linearizable" ? verdict.others.slice(-shownMax) : [];
 }
 
 /** Describes a verdict for people, as lines without their ends. */
@@ -168,15 +169,19 @@ export function verdictLines(verdict: Verdict): string[] {
   const lines = [
     `The history is not linearizable: no order of these ${where} gives these answers`,
     `${clashTitle(clash.length, isSmallest)}${isFromAnyState ? ", whatever happened before" : ""}:`,
-    ...clash.map(callLine),
+    ...callLines(clash),
   ];
   if (others.length > 0) {
-    lines.push("The other calls do not explain it, in any order:");
-    lines.push(...shownOthers(verdict).map(callLine));
-    const hidden = others.length - shownOthersMax;
-    if (hidden > 0) lines.push(`  and ${hidden} before them`);
+    lines.push("The other calls do not explain it, in any order:", ...callLines(others));
   }
   return lines;
+}
+
+/** The latest calls of a list. */
+function callLines(calls: readonly Call[]): string[] {
+  const hidden = calls.length - shownMax;
+  const lines = calls.slice(-shownMax).map(callLine);
+  return hidden > 0 ? [...lines, `  and ${hidden} before them`] : lines;
 }
 
 function clashTitle(count: number, isSmallest: boolean): string {

@@ -319,3 +319,10 @@ Deno.test("checkLinearizable() notices a model that changes states in place", ()
     'The model fails at "a": it changed the state in place',
   );
 });
+
+Deno.test("verdictLines() lists only the last ten answers of a contradiction that is not made small", () => {
+  const puts = Array.from({ length: 14 }, (_, at) => put(`${at}`, [10 * at, 10 * at + 5]));
+  const history = [...puts, get("0", [200, 210])];
+  const lines = verdictLines(checkLinearizable(history, kvModel, { shrinkStepsMax: 0 }));
+  assertEquals([lines.length, lines.at(-1)], [13, "  and 5 before them"]);
+});

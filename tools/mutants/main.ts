@@ -29,7 +29,10 @@ const testsElsewhere: { readonly [folder: string]: readonly string[] } = {
   "agents/replicated": ["tests/sim/replicated_test.ts", "tests/sim/moved_agent_test.ts"],
 };
 
-const protocols = ["vr", "paxos", "lease", "gobby", "machine", "group"];
+const pathsDefault = [
+  ...["vr", "paxos", "lease", "gobby", "machine", "group"].map((name) => `agents/${name}`),
+  "core/commit.ts",
+];
 
 /** The mutants that harmless.txt explains, each as {@linkcode nameOf} writes it. */
 async function readHarmless(): Promise<ReadonlySet<string>> {
@@ -109,7 +112,7 @@ const call = readArguments("[--sample N] [--draw SEED] [--seeds N] [PATH ...]");
 const sample = call.integer("sample", 1, 1_000_000_000);
 const draw = parseSeed(call.value("draw") ?? "1");
 const seeds = call.integer("seeds", 0, 1_000_000_000) ?? 100;
-const paths = call.operands.length > 0 ? call.operands : protocols.map((name) => `agents/${name}`);
+const paths = call.operands.length > 0 ? call.operands : pathsDefault;
 // The copy is removed after a Ctrl-C, too.
 const interruption = new Interruption();
 using _listening = interruption.listen();
