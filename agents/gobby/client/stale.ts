@@ -84,8 +84,9 @@ export function onStaleReply(
   const stale = state.stale.get(number);
   if (stale === undefined) return;
   const isLast = serverOf(step, stale) === ctx.from;
-  // The answer has aged on its way, which began after the question was sent.
-  const since = isLast ? stale.sentAt : stale.askedAt;
+  // The answer has aged on its way, which began after the question was sent. A server that was asked twice may be
+  // answering the first question.
+  const since = isLast && stale.tries < ctx.attrs.servers.length ? stale.sentAt : stale.askedAt;
   const totalMs = (ageMs ?? Infinity) + rules.lastedMs(since, ctx, ctx.attrs.clockDriftPpm);
   if (result === null || totalMs > stale.maxAgeMs) {
     stale.refused = true;

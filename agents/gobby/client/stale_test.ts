@@ -85,6 +85,16 @@ Deno.test("gobby_client counts a late answer from when the read was asked first"
   assertEquals(outcomes(agent), [{ kind: "done", result: nothing, ageMs: 160 }]);
 });
 
+Deno.test("gobby_client counts from then as well if it has asked the same server again meanwhile", () => {
+  const agent = client();
+  ask(agent, 1, get, { maxAgeMs: 10_000 });
+  const [askedAt, [first]] = [agent.now, staleReads(agent)];
+  do agent.advance(1); while (staleReads(agent)[0]?.to !== first?.to);
+  answer(agent, first?.to ?? "", first?.number, 10);
+  const ageMs = 10 + agent.now - askedAt;
+  assertEquals(outcomes(agent), [{ kind: "done", result: nothing, ageMs }]);
+});
+
 Deno.test("gobby_client fails an old read that gets no answer in time, or is not a read", () => {
   const agent = client();
   ask(agent, 1, get, { maxAgeMs: 1000, deadlineMs: 80 });
