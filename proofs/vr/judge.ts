@@ -19,12 +19,15 @@ interface Committed {
   readonly entry: string;
   readonly epoch: number;
   readonly view: number;
+  /** The only replica that has committed it so far, and how many records it must sync before others can learn of that. */
+  alone: { readonly seen: Seen; readonly records: number } | undefined;
 }
 
 interface Seen {
   commit: number;
   /** Records that a crash could still lose. */
   unsynced: number;
+  synced: number;
   isPrimary: boolean;
   /** Whether it will be the primary of the view that it is changing to. */
   isElected: boolean;
@@ -96,6 +99,7 @@ export class VrWatch {
     if (event.kind === "crash") {
       if (seen?.isPrimary) this.#count("crash.primary");
       if (seen?.isElected) this.#count("crash.elected primary in a view change");
+      if (seen !== undefined && seen.unsynced > 0) this.#forgetUnsynced(seen);
       this.#seen.delete(agent);
       this.#logs.crashed(agent);
       return;
@@ -119,6 +123,7 @@ export class VrWatch {
     }
     if (seen !== undefined && event.kind === "sync") {
       seen.unsynced -= event.records;
+      seen.synced += event.records;
       for (const unsynced of seen.unsyncedPlaces) {
         unsynced.records -= event.records;
         if (unsynced.records <= 0) this.#promises.takesPart(agent, unsynced.place, event.atUs);
@@ -132,6 +137,20 @@ export class VrWatch {
     }
     if (state !== undefined) this.#look(agent, state);
     this.#leases.look(agent, event.atUs);
+  }
+
+  /**
+   * A primary counts itself into a quorum before its disk has the entry. Nothing that follows from the commit leaves its
+   * box until then, so a crash undoes it unseen.
+   */
+  #forgetUnsynced(seen: Seen): void {
+    const committed = this.#committed;
+    for (const [op, known] of committed.entries()) {
+      if (known?.alone?.seen === seen && known.alone.records > seen.synced) {
+        committed[op] = undefined;
+      }
+    }
+    committed.length = committed.findLastIndex((known) => known !== undefined) + 1;
   }
 
   #hear(mail: Mail): void {
@@ -173,7 +192,7 @@ export class VrWatch {
   #look(agent: string, state: ReplicaState): void {
     const { durable } = state;
     const seen = this.#seen.getOrInsertComputed(agent, () => ({
-      ...{ commit: durable.base, unsynced: 0, isPrimary: false, isElected: false },
+      ...{ commit: durable.base, unsynced: 0, synced: 0, isPrimary: false, isElected: false },
       ...{ place: placeOf(state), unsyncedPlaces: [] },
     }));
     const chosen = vrRules.primaryOf(durable.replicas, state.view) === agent;
@@ -199,10 +218,11 @@ export class VrWatch {
     for (let op = Math.max(seen.commit, durable.base) + 1; op <= commit; op++) {
       const entry = JSON.stringify(entryAt(durable, op));
       const known = this.#committed[op];
-      if (known === undefined) this.#committed[op] = { entry, epoch: durable.epoch, view };
-      else if (known.entry !== entry) {
-        this.#violated(`${agent} commits ${entry} as op ${op}, which was ${known.entry}`);
-      }
+      if (known === undefined) {
+        const alone = { seen, records: seen.synced + seen.unsynced };
+        this.#committed[op] = { entry, epoch: durable.epoch, view, alone };
+      } else if (known.entry === entry) known.alone = undefined;
+      else this.#violated(`${agent} commits ${entry} as op ${op}, which was ${known.entry}`);
     }
     if (commit > seen.commit) this.#judgeCommit(agent, state);
     seen.commit = Math.max(seen.commit, commit);
