@@ -1,7 +1,7 @@
 // The boxes of a simulated world, and lookup of boxes and agents by the names that tests use.
 
 import type { AgentEntry, Grid } from "../core/grid.ts";
-import { agentId, type BoxId } from "../core/id.ts";
+import type { AgentId, BoxId } from "../core/id.ts";
 import type { SimulatedBox } from "./simulated_box.ts";
 
 /** Whether something concerns only one direction of a link; default false. */
@@ -60,7 +60,7 @@ export class Boxes {
 
   /** @throws {RangeError} if the grid has no such agent. */
   entry(name: string): AgentEntry {
-    const entry = this.#grid.agents.get(agentId(name));
+    const entry = this.#grid.agents.get(name as AgentId);
     if (entry !== undefined) return entry;
     const names = [...this.#grid.agents.keys()].join(", ");
     throw new RangeError(`Cannot find agent "${name}", expected one of ${names}`);

@@ -34,6 +34,9 @@ interface Words {
   readonly accepted: Word[];
 }
 
+/** How many promises of an acceptor are kept, and how many acceptances. Each new one is compared with all of these. */
+const wordsMax = 32;
+
 /** How wrong the clock of any node is, at most. */
 const driftMax = 0.1;
 
@@ -172,13 +175,16 @@ export class LeaseWatch {
   #judgeSupport(nowUs: number): void {
     for (const belief of this.#beliefs.values()) {
       if (belief.endUs <= nowUs) continue;
-      const support = [...this.agents].filter(([box, agent]) => this.#supports(box, agent, belief));
-      if (support.length >= this.#least) continue;
+      let support = 0;
+      for (const [box, agent] of this.agents) {
+        if (this.#supports(box, agent, belief) && ++support >= this.#least) break;
+      }
+      if (support >= this.#least) continue;
       this.#violated(
         `${belief.agent} owns the lease for another ${
           (belief.endUs - nowUs) / 1000
         } ms, and only ` +
-          `${support.length} of ${this.agents.size} acceptors hold it for as long`,
+          `${support} of ${this.agents.size} acceptors hold it for as long`,
       );
     }
   }
@@ -229,7 +235,8 @@ export class LeaseWatch {
       `${from} ${life}`,
       () => ({ open: [], accepted: [] }),
     );
-    (isOpen ? words.open : words.accepted).push(word);
+    const alike = isOpen ? words.open : words.accepted;
+    if (alike.push(word) > wordsMax) alike.shift();
     for (const later of isOpen ? words.accepted : [word]) {
       for (const earlier of isOpen ? [word] : words.open) this.#compare(from, earlier, later);
     }
