@@ -76,12 +76,16 @@ async function compete(starts: readonly (() => Promise<Contender>)[], rounds: nu
   return sides.map(({ figures }) => figures);
 }
 
+/** The figures of a contender by round, and their spread. */
+type Summary = Spread & { readonly rounds: readonly number[] };
+const summaryOf = (rounds: readonly number[]): Summary => ({ ...spreadOf(rounds), rounds });
+
 /** A line of the table: Ovid's figures, and their ratio to those of a peer. */
 interface Result {
   readonly row: string;
   readonly unit: string;
-  readonly ovid: Spread;
-  readonly peer?: { readonly name: string } & Spread;
+  readonly ovid: Summary;
+  readonly peer?: { readonly name: string } & Summary;
   /** Ovid's figure divided by the peer's, within rounds. */
   readonly ratio?: Spread;
   readonly wanted?: number;
@@ -89,21 +93,22 @@ interface Result {
 }
 
 async function measure(row: Comparison, peers: readonly Peer[], rounds: number): Promise<Result[]> {
-  const starts = [() => row.ovid(selfOf(built)), ...peers.map(({ start }) => start)];
+  const starts = [row.ovid, ...peers.map(({ start }) => start)]
+    .map((start) => () => start(selfOf(built)));
   const [ours = [], ...others] = await compete(starts, rounds);
-  const result = { row: row.name, unit: row.unit, ovid: spreadOf(ours) };
+  const result = { row: row.name, unit: row.unit, ovid: summaryOf(ours) };
   const judge = (found: number, wanted: number | undefined) =>
     wanted === undefined ? {} : {
       wanted,
       verdict: (row.more ? found >= wanted : found <= wanted) ? "met" : "missed",
     } as const;
-  const own = { ...result, ...judge(result.ovid.median, row.wanted) };
+  const own = { ...result, ...judge((row.more ? Math.min : Math.max)(...ours), row.wanted) };
   const beside = peers.map(({ name, wanted }, index) => {
     const theirs = others[index] ?? [];
     const ratio = spreadOf(ours.map((figure, round) => figure / (theirs[round] ?? 0)));
     return {
       ...result,
-      peer: { name, ...spreadOf(theirs) },
+      peer: { name, ...summaryOf(theirs) },
       ratio,
       ...judge(ratio.median, wanted),
     };

@@ -21,7 +21,8 @@ export interface Peer {
   readonly package?: string;
   /** The target for the ratio of Ovid's figure to the peer's: a minimum, or a maximum if less is better. */
   readonly wanted?: number;
-  start(): Promise<Contender>;
+  /** `self` starts the build of Ovid that is measured. */
+  start(self: Self): Promise<Contender>;
 }
 
 /** A row of the table. */
@@ -31,7 +32,7 @@ export interface Comparison {
   readonly unit: string;
   /** Whether more is better, as for a rate; otherwise less is, as for a time. */
   readonly more: boolean;
-  /** The target for Ovid's own figure, where no peer has one. */
+  /** The target for Ovid's own figure in every round, where no peer has one. */
   readonly wanted?: number;
   ovid(self: Self): Promise<Contender>;
   readonly peers: readonly Peer[];
@@ -40,7 +41,7 @@ export interface Comparison {
 const leadMs = 200;
 const sliceMs = 1000;
 const warmUpMs = 1500;
-const many = 64;
+export const many = 64;
 
 /** A store that is prepared once and then measured. */
 async function measured(
@@ -108,10 +109,10 @@ function rated(
 
 const largeKeys = 50_000;
 const largeLength = 1000;
-const largeWork = () => workOn("put", largeKeys, largeLength);
+export const largeWork = () => workOn("put", largeKeys, largeLength);
 
 /** Puts all keys of a large store. */
-async function fill(store: Store): Promise<void> {
+export async function fill(store: Store): Promise<void> {
   await using load = new Load(store, largeWork(), many);
   await load.reach(largeKeys);
 }
@@ -130,12 +131,15 @@ function longestWaits(store: Store): Promise<Contender> {
   });
 }
 
-const awayMs = 3000;
-const recoveryMs = 10_000;
-const comparedMs = 5000;
+export const awayMs = 3000;
+export const recoveryMs = 10_000;
+export const comparedMs = 5000;
 
-/** Measures which part of its speed a large store regains after one of its boxes was paused: another one each time. */
-function recoveries(self: Self): Contender {
+/**
+ * Measures which part of its speed a large store regains after one of its boxes was paused. Each measurement has a new
+ * store. The control pauses nothing, and shows how much the speed varies anyway.
+ */
+function recoveries(self: Self, kind: "pause" | "control"): Contender {
   return {
     async measure() {
       await using store = new ReplicatedStore(self);
@@ -144,7 +148,7 @@ function recoveries(self: Self): Contender {
       const before = await rateOf(load, comparedMs);
       const backup = store.boxes.processes.at(-1);
       if (backup === undefined) throw new Error("There are no boxes");
-      Deno.kill(backup.pid, "SIGSTOP");
+      if (kind === "pause") Deno.kill(backup.pid, "SIGSTOP");
       await rest(awayMs);
       Deno.kill(backup.pid, "SIGCONT");
       await rest(recoveryMs);
@@ -199,8 +203,8 @@ export const comparisons: readonly Comparison[] = [
     unit: "of before",
     more: true,
     wanted: 0.9,
-    ovid: (self) => Promise.resolve(recoveries(self)),
-    peers: [],
+    ovid: (self) => Promise.resolve(recoveries(self, "pause")),
+    peers: [{ name: "no pause", start: (self) => Promise.resolve(recoveries(self, "control")) }],
   },
   ...rated(
     "put",
