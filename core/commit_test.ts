@@ -19,7 +19,6 @@ function begin(
     alarm: (at) => asked.push(`alarm ${at}`),
     fault: () => {},
     append: (records) => asked.push(`append ${records.length}`),
-    sync: () => asked.push("sync"),
     note: ({ event }) => asked.push(`note ${event}`),
     send: ({ to }) => asked.push(`out ${to}`),
     output: ({ output }) => asked.push(`out ${output.device}`),
@@ -27,6 +26,10 @@ function begin(
     rebuild: (agent) => asked.push(`rebuild ${agent}`),
     compact: () => asked.push("compact"),
     ...duties,
+    sync() {
+      asked.push("sync");
+      duties.sync?.();
+    },
   }, { compactBytes: 100, ...options });
   return { path, journal, asked: () => asked.splice(0) };
 }
@@ -246,7 +249,7 @@ Deno.test("CommitPath rebuilds no agent once a sync has ended its box", () => {
   asked();
   isFull = true;
   path.synced();
-  assertEquals([asked(), path.isBusy], [["out x"], false]);
+  assertEquals([asked(), path.isBusy], [["out x", "sync"], false]);
 });
 
 Deno.test("CommitPath with a broken rule lets out what is not on disk", () => {
