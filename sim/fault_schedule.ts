@@ -314,7 +314,7 @@ function at(
   return box === undefined ? undefined : act(box);
 }
 
-function pick<T>(random: Random, among: readonly T[]): T | undefined {
+export function pick<T>(random: Random, among: readonly T[]): T | undefined {
   return among[randomInteger(random, 0, among.length - 1)];
 }
 

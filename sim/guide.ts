@@ -3,7 +3,7 @@
 // run aims at. Each run is still a seed with a script, which one command repeats.
 
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../core/random.ts";
-import { drawLength, type FaultAct } from "./fault_schedule.ts";
+import { drawLength, type FaultAct, pick } from "./fault_schedule.ts";
 import { calmMsDefault, type Changes, climateOf, exposureOf, makePlan } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
 import type { WorldEvent } from "./world_event.ts";
@@ -142,7 +142,7 @@ export class Guide {
     const acts = actsAt(moment).filter((act) =>
       !spared.some((kind) => kind === act.kind) && (!("box" in act) || victims.includes(act.box))
     );
-    const act = acts[randomInteger(random, 0, acts.length - 1)];
+    const act = pick(random, acts);
     if (act === undefined) return undefined;
     const atUs = moment.atUs + (random() < 0.5 ? 1 : randomInteger(random, 1, delayUsMax));
     const step = { atUs, forUs: drawLength(random, 1000 * safetyMs - atUs), act };
