@@ -143,7 +143,7 @@ export function formatSummary(summary: Summary, seconds: number, moments?: numbe
     (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
     (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
     "",
-    `  ${"reached".padEnd(36)} ${"times".padStart(10)} ${"in seeds".padStart(10)}`,
+    `  ${"reached".padEnd(36)} ${"times".padStart(10)} ${"in runs".padStart(10)}`,
     ...[...tallies].map(([mark, { count, runs }]) =>
       `  ${mark.padEnd(36)} ${String(count).padStart(10)} ${String(runs).padStart(10)}`
     ),

@@ -4,7 +4,7 @@
 
 import { assert } from "../core/error.ts";
 import type { Call } from "./history.ts";
-import { latestClash, smallestClash } from "./linearizable_clash.ts";
+import { type Clash, latestClash, type Premise, smallestClash } from "./linearizable_clash.ts";
 import type { Model } from "./linearizable_model.ts";
 import { preparePart } from "./linearizable_part.ts";
 import { type Budget, explain } from "./linearizable_search.ts";
@@ -29,7 +29,10 @@ export const stepsMaxDefault = 100_000_000;
 /** About half a gigabyte. */
 export const configurationsMaxDefault = 3_000_000;
 
-/** To explain a failure may cost so many steps, and this share of what it has cost to find it. */
+/** An explanation with more answers than this is tried again with a stronger premise. */
+const clashLengthWanted = 3;
+
+/** Each attempt to explain a failure may cost so many steps, and this share of what it has cost to find it. */
 const shrinkStepsMin = 2_000_000;
 const shrinkShare = 0.5;
 
@@ -42,16 +45,16 @@ export type Verdict =
     readonly part: string;
     /** How many calls concern the part. */
     readonly calls: number;
-    /** Whether the answers contradict each other whatever happened before the first of the calls. */
-    readonly isFromAnyState: boolean;
+    /** What the contradiction relies on besides the answers in `clash`. */
+    readonly premise: Premise;
     /**
      * The calls whose answers contradict each other, in the order of invocation. If `isSmallest`, the answers can be
      * explained once any one of them is dropped.
      */
     readonly clash: readonly Call[];
     /**
-     * Other calls that were considered. The contradiction remains even if each of them happened at any time after its
-     * invocation, or never, and whatever it answered.
+     * Other calls that were considered. The contradiction remains whatever they answered. Unless the premise is
+     * "times", it also remains if each of them happened at any time after its invocation, or never.
      */
     readonly others: readonly Call[];
     /** Whether the contradiction was made as small as possible within the limits. */
@@ -110,22 +113,27 @@ export function checkLinearizable<S>(
     const cost = stepsLeft - budget.steps;
     stepsLeft = Math.max(budget.steps, 0);
     if (explained === "yes") continue;
-    const shrinkSteps = Math.min(shrinkStepsLeft, shrinkStepsMin + shrinkShare * cost);
-    const shrinkBudget: Budget = { steps: shrinkSteps, configurations: configurationsMax };
-    const latest = latestClash(calls, model, answers, shrinkBudget);
-    const clash = latest === undefined && explained === "no"
-      ? smallestClash(calls, model, answers, shrinkBudget)
-      : latest;
-    shrinkStepsLeft -= shrinkSteps - Math.max(shrinkBudget.steps, 0);
-    if (clash !== undefined) {
-      const isFromAnyState = latest !== undefined;
-      return { kind: "not linearizable", part, calls: calls.length, isFromAnyState, ...clash };
+    let best: Clash | undefined;
+    const premises = ["nothing", "initial state", "times"] as const;
+    // Only the first of them can turn "unknown" into a verdict.
+    for (const premise of premises.slice(0, explained === "no" ? undefined : 1)) {
+      const steps = Math.min(shrinkStepsLeft, shrinkStepsMin + shrinkShare * cost);
+      const left: Budget = { steps, configurations: configurationsMax };
+      const found = premise === "nothing"
+        ? latestClash(calls, model, answers, left)
+        : smallestClash(calls, model, answers, left, premise);
+      shrinkStepsLeft -= steps - Math.max(left.steps, 0);
+      if (lengthOf(found) < lengthOf(best)) best = found;
+      if (lengthOf(best) <= clashLengthWanted) break;
     }
+    if (best !== undefined) return { kind: "not linearizable", part, calls: calls.length, ...best };
     const limit = stepsLeft === 0 ? "stepsMax" : "configurationsMax";
     unknown ??= { kind: "unknown", part, calls: calls.length, explainedAnswers: answers, limit };
   }
   return unknown ?? { kind: "linearizable" };
 }
+
+const lengthOf = (found: Clash | undefined): number => found?.clash.length ?? Infinity;
 
 /** The parts of a history, the small ones first, so that a hard one does not use up the budget of the others. */
 function partsOf<S>(history: readonly Call[], model: Model<S>): [string, Call[]][] {
@@ -165,14 +173,17 @@ export function verdictLines(verdict: Verdict): string[] {
       `${verdict.limit}; the first ${verdict.explainedAnswers} answers are fine`,
     ];
   }
-  const { clash, others, isSmallest, isFromAnyState } = verdict;
+  const { clash, others, isSmallest, premise } = verdict;
   const lines = [
     `The history is not linearizable: no order of these ${where} gives these answers`,
-    `${clashTitle(clash.length, isSmallest)}${isFromAnyState ? ", whatever happened before" : ""}:`,
+    `${clashTitle(clash.length, isSmallest)}${
+      premise === "nothing" ? ", whatever happened before" : ""
+    }:`,
     ...callLines(clash),
   ];
   if (others.length > 0) {
-    lines.push("The other calls do not explain it, in any order:", ...callLines(others));
+    const how = premise === "times" ? "whatever they answered" : "in any order";
+    lines.push(`The other calls do not explain it, ${how}:`, ...callLines(others));
   }
   return lines;
 }

@@ -7,17 +7,27 @@
 // - a read-only operation: an explanation stays valid without it;
 // - the answer of any other operation: it then may have happened at any time after its invocation, or never. It stays
 //   in view, as one of the others that do not help;
+// - only the result of such an answer: the operation then happened while the call was under way;
 // - everything before some moment, if any state may have come of it. Suppose that the whole history can be explained. All
 //   calls answered before the moment come before all calls invoked after it, and leave some state behind. From that
 //   state, the later calls can be explained.
 
 import type { Call } from "./history.ts";
-import { isInert, type Model } from "./linearizable_model.ts";
+import { anyResult, isInert, type Model } from "./linearizable_model.ts";
 import { preparePart } from "./linearizable_part.ts";
 import { type Budget, explain, type Finding } from "./linearizable_search.ts";
 
+/**
+ * What a contradiction relies on besides its own answers:
+ * - "nothing": it holds from any state, and whenever the other calls happened;
+ * - "initial state": it holds whenever the other calls happened;
+ * - "times": also that the other calls happened while they were under way.
+ */
+export type Premise = "nothing" | "initial state" | "times";
+
 /** What a failure comes down to; see `Verdict`. */
 export interface Clash {
+  readonly premise: Premise;
   readonly clash: readonly Call[];
   readonly others: readonly Call[];
   readonly isSmallest: boolean;
@@ -35,8 +45,9 @@ export function smallestClash<S>(
   model: Model<S>,
   explained: number,
   budget: Budget,
+  premise: Exclude<Premise, "nothing">,
 ): Clash {
-  const shrinking = new Shrinking(calls, model, budget, "initial state");
+  const shrinking = new Shrinking(calls, model, budget, premise);
   const answered = calls.filter(({ returnUs }) => returnUs !== undefined)
     .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
   let end = answered.length;
@@ -79,7 +90,7 @@ export function latestClash<S>(
     const first = middle < 0 ? calls.length - size : middle - size;
     for (const { near, answered } of windowsOf(calls, size, Math.max(0, first))) {
       if (budget.steps <= 0) return undefined;
-      const shrinking = new Shrinking(near, model, budget, "any state");
+      const shrinking = new Shrinking(near, model, budget, "nothing");
       if (shrinking.explain(answered) === "no") return shrinking.shrink(answered);
     }
     if (size >= calls.length) break;
@@ -120,20 +131,19 @@ class Shrinking<S> {
   #calls: readonly Call[];
   readonly #model: Model<S>;
   readonly #budget: Budget;
-  /** What may have come before the first of the answers. */
-  readonly #before: "initial state" | "any state";
+  readonly #premise: Premise;
   #costMax = Infinity;
 
   constructor(
     calls: readonly Call[],
     model: Model<S>,
     budget: Budget,
-    before: "initial state" | "any state",
+    premise: Premise,
   ) {
     this.#calls = calls;
     this.#model = model;
     this.#budget = budget;
-    this.#before = before;
+    this.#premise = premise;
   }
 
   /** Whether there is an explanation if only these answers count. */
@@ -141,7 +151,7 @@ class Shrinking<S> {
     if (this.#budget.steps <= 0) return "unknown";
     const weaker = this.#weaken(answers);
     const part = preparePart([...weaker.keys()], this.#model);
-    const isFromAny = this.#before === "any state";
+    const isFromAny = this.#premise === "nothing";
     if (isFromAny && !part.isTold) return "unknown";
     const steps = Math.min(this.#budget.steps, this.#costMax);
     const budget = { ...this.#budget, steps };
@@ -182,6 +192,7 @@ class Shrinking<S> {
     const useful = new Set(preparePart([...weaker.keys()], this.#model).calls);
     const left = [...weaker].filter(([call]) => useful.has(call));
     return {
+      premise: this.#premise,
       clash: left.flatMap(([call, original]) => call === original ? call : []),
       others: left.flatMap(([call, original]) => call === original ? [] : original),
       isSmallest: isSmallest && this.#budget.steps > 0,
@@ -194,7 +205,7 @@ class Shrinking<S> {
    */
   #weaken(answers: readonly Call[]): Map<Call, Call> {
     const bound = new Set(answers);
-    let from = this.#before === "any state" ? Infinity : 0;
+    let from = this.#premise === "nothing" ? Infinity : 0;
     let until = 0;
     for (const { invokeUs, returnUs = 0 } of answers) {
       from = Math.min(from, invokeUs);
@@ -205,7 +216,9 @@ class Shrinking<S> {
       const { invokeUs, returnUs = from } = call;
       if (bound.has(call)) weaker.set(call, call);
       else if (returnUs >= from && invokeUs <= until && !isInert(call, this.#model)) {
-        weaker.set({ ...call, result: undefined, returnUs: undefined }, call);
+        const isTimed = this.#premise === "times" && (call.returnUs ?? Infinity) <= until;
+        const answer = isTimed ? { result: anyResult } : { result: undefined, returnUs: undefined };
+        weaker.set({ ...call, ...answer }, call);
       }
     }
     return weaker;

@@ -55,8 +55,14 @@ export function findModelFault(value: unknown): string | undefined {
   return undefined;
 }
 
+/** In the place of a result: the call took effect before it returned, and any result is right. */
+export const anyResult: Json = Object.freeze({});
+
 export function passageOf<S>({ operation, result }: Call, model: Model<S>): Passage {
-  return model.passage?.(operation, result) ?? some;
+  if (result !== anyResult) return model.passage?.(operation, result) ?? some;
+  // The passage of a call without an answer leaves out the states that the call would not change.
+  const unanswered = model.passage?.(operation, undefined);
+  return unanswered?.from === "any" ? unanswered : some;
 }
 
 /** The one state that a passage names: the only one from which it leads, or the only one from which it does not. */

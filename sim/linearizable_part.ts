@@ -3,7 +3,14 @@
 
 import type { Json } from "../core/data.ts";
 import type { Call } from "./history.ts";
-import { isInert, type Model, namedBy, type Passage, passageOf } from "./linearizable_model.ts";
+import {
+  anyResult,
+  isInert,
+  type Model,
+  namedBy,
+  type Passage,
+  passageOf,
+} from "./linearizable_model.ts";
 
 /** No state: "unknown", or "none is named". */
 export const nowhere = -1;
@@ -109,7 +116,9 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
     const { operation, result, returnUs } = call;
     const { from } = passage;
     const named = namedBy(passage);
-    const text = JSON.stringify(returnUs === undefined ? [operation] : [operation, result]);
+    const text = JSON.stringify(
+      returnUs === undefined ? [operation] : [operation, result, result === anyResult],
+    );
     const likeness = likenesses.get(text) ?? likenesses.size;
     likenesses.set(text, likeness);
     steps.push({

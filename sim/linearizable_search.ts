@@ -15,7 +15,7 @@
 
 import type { Json } from "../core/data.ts";
 import { assert, OvidError } from "../core/error.ts";
-import { equalJson, type Model } from "./linearizable_model.ts";
+import { anyResult, equalJson, type Model } from "./linearizable_model.ts";
 import { never, nowhere, type Part, type Step } from "./linearizable_part.ts";
 import { thrownWords } from "./thrown.ts";
 
@@ -211,7 +211,8 @@ class Search<S> {
     const present = states.get(state);
     assert(present !== undefined, "a state that was reached is known");
     const applied = applyModel(model, present.state, step.operation);
-    const fits = !step.answered || equalJson(applied.result, step.result);
+    const fits = !step.answered || step.result === anyResult ||
+      equalJson(applied.result, step.result);
     const { size, remembered: rememberedBefore, encoded } = states;
     const next = fits ? states.add(applied.state) : nowhere;
     if (fits && next !== state && applied.state === present.state) {

@@ -95,7 +95,7 @@ Deno.test("checkLinearizable() names the smallest clash, and what else could hav
   assert(verdict.kind === "not linearizable");
   // Whatever was there before, no call brought the old value back between the two reads.
   assertEquals(verdict.clash, [fresh, stale]);
-  assertEquals([verdict.isSmallest, verdict.isFromAnyState, verdict.others], [true, true, []]);
+  assertEquals([verdict.isSmallest, verdict.premise, verdict.others], [true, "nothing", []]);
   assertEquals(kindOf(overwritten, last, stale, early), "linearizable");
 });
 
@@ -135,6 +135,28 @@ Deno.test("checkLinearizable() does not leave a call out that helps once other a
   assertEquals(checkLinearizable([lost, { ...increment, result: 6 }, read], model), {
     kind: "linearizable",
   });
+});
+
+Deno.test("checkLinearizable() begins with the initial state if fewer answers then contradict each other", () => {
+  const lost = [put("1", [2]), put("2", [3])];
+  const reads = [get("1", [10, 11]), get("2", [12, 13]), get("1", [14, 15])];
+  // From any state, the first read is needed too: it shows that "1" was not there from the start.
+  const verdict = checkLinearizable([get(null, [0, 1]), ...lost, ...reads], kvModel);
+  assert(verdict.kind === "not linearizable");
+  assertEquals([verdict.clash, verdict.premise], [reads, "initial state"]);
+});
+
+Deno.test("checkLinearizable() uses the times of the other calls if fewer answers then contradict each other", () => {
+  // The last addition counts twice. To try the 39 others in any order would take too long.
+  let total = 0;
+  const history = Array.from({ length: 40 }, (_, index) => {
+    const amount = 1 + index % 9;
+    total += index < 39 ? amount : 2 * amount;
+    return call({ kind: "add", amount }, { kind: "total", total }, [10 * index, 10 * index + 5]);
+  });
+  const verdict = checkLinearizable(history, counterModel);
+  assert(verdict.kind === "not linearizable");
+  assertEquals([verdict.clash, verdict.premise], [history.slice(-1), "times"]);
 });
 
 Deno.test("checkLinearizable() does not know what it has not the steps for", () => {
@@ -250,7 +272,7 @@ Deno.test("verdictLines() lists the calls of a clash, and the last of the others
     kind: "not linearizable",
     part: "",
     calls: 14,
-    isFromAnyState: false,
+    premise: "initial state",
     clash,
     others,
     isSmallest: true,
@@ -273,6 +295,10 @@ Deno.test("verdictLines() lists the calls of a clash, and the last of the others
   assertEquals(
     verdictLines({ ...verdict, clash: clash.slice(1) })[1],
     "This answer cannot be right:",
+  );
+  assertEquals(
+    verdictLines({ ...verdict, premise: "times" })[4],
+    "The other calls do not explain it, whatever they answered:",
   );
 });
 

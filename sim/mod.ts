@@ -52,6 +52,7 @@ export type { Chase, Climate, Isolation } from "./fault_schedule.ts";
 export type { Count, Quorum } from "./injector.ts";
 export { type Call, History, historyLines, parseHistory } from "./history.ts";
 export { type CheckLimits, checkLinearizable, type Verdict, verdictLines } from "./linearizable.ts";
+export type { Premise } from "./linearizable_clash.ts";
 export {
   counterModel,
   kvModel,

@@ -44,9 +44,9 @@ function isLinearizable<S>(calls: readonly Call[], model: Model<S>): boolean {
     hopeless.add(name);
     return left.some((index) => {
       if (left.some((other) => precedes(calls, other, index))) return false;
-      const { operation, result, returnUs } = calls[index] as Call;
+      const { operation, result } = calls[index] as Call;
       const applied = model.apply(state, operation);
-      if (returnUs !== undefined && !equalJson(applied.result, result)) return false;
+      if (result !== undefined && !equalJson(applied.result, result)) return false;
       return search(applied.state, left.filter((other) => other !== index));
     });
   };
@@ -215,7 +215,8 @@ function requireSmallest<S>(calls: readonly Call[], model: Model<S>, verdict: Ve
 /** Checks with the twin what is said about a failure. */
 function requireClash<S>(calls: readonly Call[], model: Model<S>, verdict: Verdict): void {
   if (verdict.kind !== "not linearizable") return;
-  const { clash, others, isSmallest, isFromAnyState, part } = verdict;
+  const { clash, others, isSmallest, premise, part } = verdict;
+  const isFromAnyState = premise === "nothing";
   const mine = calls.filter(({ operation }) => (model.partition?.(operation) ?? "") === part);
   assertEquals(verdict.calls, mine.length);
   for (const call of [...clash, ...others]) assert(mine.includes(call));
@@ -227,7 +228,12 @@ function requireClash<S>(calls: readonly Call[], model: Model<S>, verdict: Verdi
     const kept = chosen.filter((call) =>
       bound.includes(call) || ((call.returnUs ?? fromUs) >= fromUs && !isInert(call, model))
     );
-    const inOrder = kept.map((call) => bound.includes(call) ? call : forget(call));
+    const untilUs = Math.max(...bound.map(({ returnUs = 0 }) => returnUs));
+    const inOrder = kept.map((call) => {
+      if (bound.includes(call)) return call;
+      const isTimed = premise === "times" && (call.returnUs ?? Infinity) <= untilUs;
+      return isTimed ? { ...call, result: undefined } : forget(call);
+    });
     const beginnings = isFromAnyState ? statesOf(mine, model) : [model.initial()];
     return beginnings.some((state) =>
       isLinearizable(inOrder, { ...withoutHints(model), initial: () => state })
