@@ -29,13 +29,12 @@ interface Word {
   readonly atUs: number;
 }
 
+/** What an acceptor has said in one life, in the order of time. The judge hears it in the order of arrival. */
 interface Words {
+  /** Only promises that are higher than all before them. */
   readonly open: Word[];
   readonly accepted: Word[];
 }
-
-/** How many promises of an acceptor are kept, and how many acceptances. Each new one is compared with all of these. */
-const wordsMax = 32;
 
 /** How wrong the clock of any node is, at most. */
 const driftMax = 0.1;
@@ -235,11 +234,25 @@ export class LeaseWatch {
       `${from} ${life}`,
       () => ({ open: [], accepted: [] }),
     );
-    const alike = isOpen ? words.open : words.accepted;
-    if (alike.push(word) > wordsMax) alike.shift();
-    for (const later of isOpen ? words.accepted : [word]) {
-      for (const earlier of isOpen ? [word] : words.open) this.#compare(from, earlier, later);
+    if (isOpen) this.#hearPromise(from, words, word);
+    else this.#hearAcceptance(from, words, word);
+  }
+
+  #hearPromise(acceptor: string, { open, accepted }: Words, word: Word): void {
+    const index = countBefore(open, word);
+    const before = open[index - 1];
+    if (before !== undefined && !isHigher(word.ballot, before.ballot)) return;
+    const higher = open.splice(index).filter(({ ballot }) => isHigher(ballot, word.ballot));
+    open.push(word, ...higher);
+    for (const later of accepted.slice(countBefore(accepted, word))) {
+      this.#compare(acceptor, word, later);
     }
+  }
+
+  #hearAcceptance(acceptor: string, { open, accepted }: Words, word: Word): void {
+    accepted.splice(countBefore(accepted, word), 0, word);
+    const highest = open[countBefore(open, word) - 1];
+    if (highest !== undefined) this.#compare(acceptor, highest, word);
   }
 
   /**
@@ -305,6 +318,11 @@ export class LeaseWatch {
     const votesAt = this.lease(agent)?.acceptor.votesAt ?? 0;
     if (this.#world.clock(box).now(atUs) < votesAt) this.#count("restarted acceptor sat out");
   }
+}
+
+/** How many of the words were said before `word`. */
+function countBefore(words: readonly Word[], word: Word): number {
+  return words.findLastIndex(({ atUs }) => atUs < word.atUs) + 1;
 }
 
 const keyOf = ({ number, node, life }: Ballot) => `${number} ${node} ${life}`;

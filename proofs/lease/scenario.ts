@@ -102,6 +102,20 @@ function typeRequests(
   }
 }
 
+/** Makes the rivals of a new owner give up and begin again. Their releases reach acceptors that hold its lease. */
+function withdrawRivals({ world, safetyMs }: Stage<keyof LeaseSizes>, watch: LeaseWatch): void {
+  world.observe((event) => {
+    if (event.kind !== "note" || event.note.event !== "lease.acquired") return;
+    if (world.now > safetyMs) return;
+    world.at(world.now, () => {
+      for (const [box, agent] of watch.agents) {
+        if (box === event.box || watch.lease(agent)?.proposer.attempt === undefined) continue;
+        for (const line of ["release", "acquire"]) world.line(agent, line);
+      }
+    });
+  });
+}
+
 /** Lets clocks drift, in half of all runs by as much as they may, and counts when that matters most. */
 function drift({ world, count, random }: Stage<keyof LeaseSizes>, ppmMax: number): void {
   const isAtBound = random() < 0.5;
@@ -167,6 +181,7 @@ export function leaseScenarioOf(node: AgentDefinition): Scenario {
       let isTold = () => false;
       drift(stage, times.clockDriftPpm);
       typeRequests(stage, watch);
+      if (sizes.requests > 0) withdrawRivals(stage, watch);
       return {
         committed: () => watch.acquired,
         done: () => isTold(),
