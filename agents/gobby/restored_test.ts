@@ -2,6 +2,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { DurableImage } from "../../core/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
 import { makeGrid } from "../../tests/rigs/hosts.ts";
+import { OfflineGroup } from "../group/offline.ts";
 import { builtIns } from "../registry.ts";
 import { restoredStore } from "./restored.ts";
 
@@ -16,24 +17,20 @@ for (const type of ["paxos_member", "vr_replica"]) {
       ...makeGrid(Object.fromEntries(names.map((id) => [id, { type, attrs }]))).agents.values(),
     ];
   };
+  const optionsOf = (images: ReadonlyMap<AgentId, DurableImage>) => (
+    { replicas: replicasWith(images.size === 0), definitions: builtIns, images, seed: 1n }
+  );
   const restore = (images: ReadonlyMap<AgentId, DurableImage>, store: string, wallNow: number) =>
-    restoredStore({
-      ...{ replicas: replicasWith(images.size === 0), definitions: builtIns, images },
-      ...{ wallNow, store, seed: 1n },
-    });
+    restoredStore({ ...optionsOf(images), wallNow, store });
 
   Deno.test(`restoredStore() begins a new store, for ${type}s`, () => {
     const first = restore(new Map(), "first", start);
     const second = restore(first, "second", start + day);
     assertEquals(second.size, names.length);
-    // At least a majority has executed the operation, or has it in its log.
-    const told = [...second.values()].filter((image) =>
-      image.snapshot?.durable.join("").includes('"second"')
-    );
-    assert(told.length >= 2);
-    // The third restore executes what was in the logs.
-    const third = restore(second, "third", start + 2 * day);
-    assert([...third.values()].some((image) => image.snapshot?.durable.join("").includes("third")));
+    const group = new OfflineGroup({ ...optionsOf(second), wallNow: start + 2 * day });
+    // A store keeps its name when a master suggests another one.
+    const begun = group.apply({ kind: "beginTerm", master: "s1", store: "third" });
+    assertEquals(Object(begun).store, "second");
   });
 
   Deno.test(`restoredStore() refuses a minority of ${type}s`, () => {

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import type { Json } from "../../core/data.ts";
-import { lengths } from "../../core/lengths.ts";
+import { lengths, lengthsOf } from "../../core/lengths.ts";
 import { builtInMachines } from "../machine/registry.ts";
 import type { GobbyOperation } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
@@ -62,6 +62,7 @@ const stored = (revision: number, version: number, repeated = false): ServiceAns
 Deno.test("gobby_service is a built-in machine", () => {
   assertEquals(builtInMachines.get("gobby_service"), gobbyService);
   assert(gobbyService.isRead({ kind: "deadlines", term: 1, skip: 0 }));
+  assert(gobbyService.isRead({ kind: "events", target: { kind: "all" }, from: 1, limit: 1 }));
   assert(!gobbyService.isRead({ kind: "batch", term: 1, calls: [] }));
 });
 
@@ -216,6 +217,22 @@ Deno.test("gobby_service tells all events of a batch, even compacted ones, unles
   assertEquals(eventsWith({ kind: "raise", revision: 9 }), undefined);
 });
 
+Deno.test("gobby_service tells the events of a batch that are the first in its history", () => {
+  const { batch } = begun();
+  batch(own({ kind: "raise", revision: 9 }));
+  const result = batch(own(put("a", "1")));
+  assertEquals(result.kind === "batch" && result.events?.length, 1);
+});
+
+Deno.test("gobby_service keeps the sessions when another master begins its term", () => {
+  const { apply, batch } = begun();
+  batch(own({ kind: "openSession", client: "c", ttlMs: 5000 }));
+  apply({ kind: "beginTerm", master: "s2" });
+  const calls = [own({ kind: "getSession", session: 2 })];
+  const [answer] = answersOf(apply({ kind: "batch", term: 2, calls }));
+  assertEquals(answer?.kind === "done" && answer.result.kind, "session");
+});
+
 Deno.test("gobby_service lets the revisions of a new store begin above those of an earlier one", () => {
   const service = gobbyService.initial();
   const revisions = [Date.UTC(2026, 0, 1, 0, 0, 1), Date.UTC(2027)].map((wallNow) => {
@@ -248,6 +265,17 @@ Deno.test("gobby_service reads deadlines by pages, each of which fits", () => {
   }
   assertEquals(pages, 2);
   assertEquals(found, keys);
+});
+
+Deno.test("gobby_service counts the commas between the deadlines of a page", () => {
+  const tight = lengthsOf(30_000);
+  const { apply, batch } = begun(makeGobbyService({ lengths: tight }));
+  for (let key = 0; key < 100; key++) {
+    batch(own({ kind: "put", key: `${key}`, value: "", ttlMs: 5 }));
+  }
+  const page = apply({ kind: "deadlines", term: 1, skip: 0 });
+  assert(page.kind === "deadlines" && page.next !== null);
+  assert(JSON.stringify(page.deadlines).length <= tight.page + 1);
 });
 
 Deno.test("gobby_service reads a deadline that is longer than a page by itself", () => {

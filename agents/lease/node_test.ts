@@ -5,6 +5,7 @@ import { validate } from "../../core/schema.ts";
 import { type Rig, rig } from "../../sim/rig.ts";
 import { ownedLease } from "./lease.ts";
 import { leaseNode } from "./node.ts";
+import { pauseMsMax } from "./proposer.ts";
 import type { Ballot } from "./protocol.ts";
 import type { LeaseState } from "./state.ts";
 
@@ -565,4 +566,32 @@ Deno.test("lease_node: its status says whether it owns the lease", () => {
   assertEquals(status(), { owns: false });
   own(node);
   assertEquals(status(), { owns: true });
+});
+
+Deno.test("lease_node: no pause after a refusal is longer than pauseMsMax(), and some are nearly as long", () => {
+  const node = nodeOf();
+  node.line("acquire");
+  let longest = 0;
+  for (let round = 1; round <= 30; round++) {
+    while (leaseOf(node).proposer.attempt === undefined) node.advance(1);
+    for (const rival of ["n2", "n3"]) node.deliver(rival, refused(ballotOf(node), 100));
+    longest = Math.max(longest, node.nextTimerMs ?? 0);
+  }
+  const most = pauseMsMax(times.retryMs);
+  assert(longest > most / 2 && longest <= most, `${longest} of ${most} ms`);
+});
+
+Deno.test("lease_node: an owner does not renew earlier because a rival gives up", () => {
+  const node = nodeOf();
+  own(node);
+  node.deliver("n2", { type: "released", ballot: foreign(1) });
+  assertEquals(node.nextTimerMs, times.renewMs);
+});
+
+Deno.test("lease_node: a node that has just given up its attempt still lets a rival finish", () => {
+  const node = nodeOf();
+  node.line("acquire");
+  node.deliver("n2", prepare(foreign(9)));
+  for (const line of ["release", "acquire"]) node.line(line);
+  assertEquals(leaseOf(node).proposer.attempt, undefined);
 });

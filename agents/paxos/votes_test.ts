@@ -18,6 +18,7 @@ import {
   request,
   sentTo,
 } from "../../tests/rigs/paxos_member.ts";
+import { keptLengthMax } from "../group/protocol.ts";
 import { bottom } from "./ballot.ts";
 
 /** The records since the last call: `decided` for `{ kind: "decided", to: 1 }`. */
@@ -514,4 +515,26 @@ Deno.test("paxos_member: a checkpoint keeps as many operations before it as it s
     { kind: "checkpoint", slot: 8, keep: 2 },
   ]);
   assertEquals(Reflect.get(Object(agent.state.durable), "base"), 6);
+});
+
+Deno.test("paxos_member: long operations make a checkpoint due, however few they are", () => {
+  const agent = leader();
+  const value = "x".repeat(60_000);
+  const due = Math.ceil(keptLengthMax / JSON.stringify([entry(100, put(value))]).length);
+  const checkpoints = Array.from({ length: due }, (_, index) => {
+    agent.deliver("c", request(index + 1, put(value)));
+    agent.deliver("r1", p2b(index + 2));
+    return written(agent).includes("checkpoint");
+  });
+  assertEquals(checkpoints.indexOf(true), due - 1);
+});
+
+Deno.test("paxos_member: a slot that is to be skipped gets an empty value, and the command the next one", () => {
+  const agent = leader({ batch: { prepares: 2 } });
+  Object(agent.state.skipped).add(2);
+  agent.deliver("c", request(1));
+  assertEquals(sentTo(agent, "r1", "p2a").map(({ slot, value }) => [slot, value]), [
+    [2, []],
+    [3, [entry(1)]],
+  ]);
 });

@@ -332,3 +332,23 @@ Deno.test("a replica keeps a checkpoint for others only as long as they ask for 
   agent.advance(11_000);
   assertEquals(offered(), undefined);
 });
+
+Deno.test("a replica that joins a view keeps its old log until all of the new one is here", () => {
+  const agent = replica("r2", patient);
+  agent.deliver("r0", prepare(openings(6)));
+  agent.deliver("r1", commit(9, { view: 1 }));
+  const seen = openings(9, 1).map((entry, after) => {
+    agent.deliver("r1", newState({ view: 1, lastNormal: 1, op: 9, after, entries: [entry] }));
+    return `${stateOf(agent).status} ${opOf(agent)}`;
+  });
+  assertEquals(seen, [...Array(8).fill("viewChange 6"), "normal 9"]);
+});
+
+Deno.test("a replica that fetches the entry that replaces it acknowledges nothing in the next epoch", () => {
+  const agent = replica("r2", patient);
+  agent.deliver("r0", commit(2));
+  agent.take();
+  const change = { client: "c1", session: 1, request: 1, view: 0, command: reconfigure(next) };
+  agent.deliver("r0", newState({ op: 2, commit: 2, entries: [...openings(1), change] }));
+  assertEquals(said(agent), next.map((to) => `${to} startEpoch`));
+});

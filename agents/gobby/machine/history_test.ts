@@ -182,6 +182,14 @@ Deno.test("gobby: a history that is full forgets its oldest revisions, whole one
   assertEquals(trial.state.history.events.length, 12);
 });
 
+Deno.test("gobby: a history that is full forgets its compacted events first, and then perhaps no others", () => {
+  const trial = new Trial({ historyEvents: 8 });
+  for (let count = 0; count < 8; count++) trial.put("a", "");
+  trial.ask({ kind: "compact", revision: 2 });
+  trial.put("a", "");
+  assertEquals(read(trial, all, 2).length, 8);
+});
+
 Deno.test("gobby: a history with one event too many forgets an eighth of them", () => {
   // Each event has 20 characters.
   for (const limits of [{ historyEvents: 8 }, { historyLength: 160 }]) {
@@ -211,6 +219,7 @@ Deno.test("gobby: a history that is too long forgets, even all of it", () => {
   assertEquals(trial.state.history.oldest, 1);
   trial.put("a", "v".repeat(84));
   assertEquals([trial.state.history.oldest, trial.state.history.events.length], [3, 0]);
+  assertEquals(trial.ask({ kind: "events", target: all, from: 2, limit: 9 }).kind, "refused");
   trial.put("a", "");
   assertEquals(brief(read(trial, all, 3)), ["3 keyStored"]);
   assert(trial.state.history.length < 100);

@@ -75,3 +75,17 @@ Deno.test("keysIn() finds what looking at every key finds", () => {
     });
   }));
 });
+
+Deno.test("a block is split when it has a key too many, and joined with the next when both fill half a block", () => {
+  const keys = numbered(blockMax + 1).sort();
+  const order = orderOf(keys.slice(0, blockMax));
+  const sizes = () => order.map(({ length }) => length);
+  assertEquals(sizes(), [blockMax]);
+  insertKey(order, keys[blockMax] ?? "");
+  assertEquals(sizes(), [blockMax / 2, blockMax / 2 + 1]);
+  for (const key of keys.splice(blockMax / 2 + 2)) removeKey(order, key);
+  removeKey(order, keys.shift() ?? "");
+  assertEquals(sizes(), [blockMax / 2 - 1, 2]);
+  removeKey(order, keys.shift() ?? "");
+  assertEquals(order, [keys]);
+});

@@ -15,6 +15,7 @@ import {
 } from "../../../tests/gobby/server_rig.ts";
 import { gobbyService } from "../service.ts";
 import { gobbyServer } from "./server.ts";
+import { batchCallsMax } from "./state.ts";
 
 const calls = (setting: Setting): Fields[] => Object(setting.operation["calls"]);
 
@@ -113,11 +114,17 @@ Deno.test("gobby_server takes an answer only from its group, and to its last que
 Deno.test("gobby_server steps down if its group is one of another machine", () => {
   const batch = { kind: "batch", answers: [], before: 1, after: 1, events: [], place: 3 };
   const wrong = { kind: "events", events: [], next: 1, place: 1 };
-  for (const result of [5, { kind: "stored" }, wrong]) {
+  const begun = { kind: "termBegun", term: 2, revision: 2, place: 2 };
+  for (const result of [5, { kind: "stored" }, wrong, begun]) {
     const setting = new Setting().serve().from("c1", openSeat);
     setting.tell({ kind: "applied", result });
-    assertEquals(isMaster(setting), false, JSON.stringify(result));
+    assertEquals([isMaster(setting), setting.asked], [false, undefined], JSON.stringify(result));
   }
+  const behind = new Setting().serve().from("c1", openSeat);
+  behind.tell({ kind: "applied", result: { ...batch, events: null } });
+  assertEquals(behind.operation["kind"], "events");
+  behind.tell({ kind: "applied", result: batch });
+  assertEquals([isMaster(behind), behind.asked], [false, undefined]);
   const setting = new Setting();
   setting.tell({ kind: "applied", result: batch });
   assertEquals([isMaster(setting), setting.asked], [false, undefined]);
@@ -196,6 +203,29 @@ Deno.test("gobby_server expires no session that was kept alive while its expiry 
   assertEquals(setting.asked, undefined);
   setting.server.advance(1);
   assertEquals(calls(setting).map(({ operation }) => Object(operation).kind), ["expireSession"]);
+});
+
+Deno.test("gobby_server counts an expiry as not asked for if its batch had no room for it", () => {
+  const setting = withSession();
+  setting.server.advance(300);
+  // The events are missing too, so the master does not ask for the expiry again at once.
+  const batch = { kind: "batch", answers: [], before: 2, after: 2, events: null, place: 4 };
+  setting.tell({ kind: "applied", result: batch });
+  const { timed } = Object(setting.server.state).clock;
+  assertEquals([...timed.values()].map(({ askedFor }) => askedFor), [false]);
+});
+
+Deno.test("gobby_server lets keys expire after many others were deleted just when they were due", () => {
+  const setting = new Setting().serve().from("c1", openSeat).serve();
+  const ask = (number: number, operation: Json) => setting.from("c1", request(number, operation));
+  for (let key = 1; key <= batchCallsMax; key++) {
+    ask(key, { ...put(`${key}`, ""), ttlMs: 100 }).serve();
+  }
+  ask(1000, { kind: "deleteRange", range: { prefix: "" }, limit: batchCallsMax });
+  setting.server.advance(100);
+  setting.serve();
+  ask(1001, { ...put("last", ""), ttlMs: 100 }).serve().server.advance(100);
+  assertEquals(Object(setting.serve().state).gobby.entries.size, 0);
 });
 
 Deno.test("gobby_server says that a session has ended if its expiry came before the keep-alive", () => {

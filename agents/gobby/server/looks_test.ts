@@ -213,6 +213,13 @@ Deno.test("gobby_server knows the age of a copy that has long been behind, and o
   assertEquals(beside.age(questions), 10);
 });
 
+Deno.test("gobby_server keeps only the latest moment while the master stays at one place", () => {
+  const beside = new Beside();
+  // The server's own check fails if it keeps more than evidenceMax.
+  for (let count = 0; count <= evidenceMax; count++) beside.answer(beside.ask(), 1);
+  assertEquals(beside.age(1), 10);
+});
+
 Deno.test("gobby_server gives up the oldest of too many reads that its replica does not answer", () => {
   const { setting } = new Beside();
   for (let number = 1; number <= staleReadsMax; number++) {

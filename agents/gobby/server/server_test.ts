@@ -146,6 +146,8 @@ Deno.test("gobby_server rests when the group says that it was deposed, and begin
   setting.sent();
   gobbyService.apply(setting.state, { kind: "beginTerm", master: "s2" });
   setting.carryOut();
+  const rest = setting.server.notes.find(({ event }) => event === "gobby.rests");
+  assertEquals(rest?.detail, { why: "there is another master" });
   assertEquals(setting.types(), ["master"]);
   assertEquals(setting.asked, undefined);
   setting.server.advance(3100);
@@ -370,6 +372,8 @@ Deno.test("gobby_server serves a watch of the past from the history, or says tha
   assertEquals(setting.sent().map(({ message }) => message["end"]), [
     { why: "compacted", oldest: 3 },
   ]);
+  change(setting, 4);
+  assertEquals(setting.sent().filter(({ message }) => message["watch"] === 3), []);
 });
 
 Deno.test("gobby_server stops telling a watch that does not say what has arrived", () => {
