@@ -12,9 +12,11 @@ export interface Mutant {
   readonly id: string;
   readonly file: string;
   readonly line: number;
-  /** The code that is replaced, and what replaces it, each on one line. */
-  readonly original: string;
-  readonly replacement: string;
+  /**
+   * The file, the code that is replaced, and what replaces it; `(2)` if that is the second such change in the file. The
+   * line is no part of it, since it changes too often.
+   */
+  readonly name: string;
   /** The whole file with this change. */
   readonly changed: () => string;
 }
@@ -72,25 +74,33 @@ export async function instrument(
     [...sources].map(([name, content]) => ({ name, content, mutate: true })),
     { excludedMutations, ignorers: [onlyLooks], plugins: null },
   );
+  const counts = new Map<string, number>();
   return {
     files,
     mutants: mutants.filter(({ status }) => status !== "Ignored").map((mutant) => {
       const { id, fileName: file, location: { start, end }, replacement = "" } = mutant;
       const source = sources.get(file) ?? "";
       const [from, to] = [start, end].map((place) => offsetOf(source, place));
-      const [original, brief] = [source.slice(from, to), replacement]
-        .map((text) => text.replaceAll(/\s+/g, " "));
+      const change = `${file}: ${brief(source.slice(from, to))} => ${brief(replacement)}`;
+      const count = (counts.get(change) ?? 0) + 1;
+      counts.set(change, count);
       // An empty statement does not compile everywhere.
       const code = replacement === ";" ? "{}" : replacement;
       return {
-        ...{ id, file, line: start.line + 1, original: original ?? "", replacement: brief ?? "" },
+        ...{ id, file, line: start.line + 1, name: count > 1 ? `${change} (${count})` : change },
         changed: () => source.slice(0, from) + code + source.slice(to),
       };
     }),
   };
 }
 
-function isIn(path: string, file: string): boolean {
+/** Code on one short line. */
+function brief(code: string): string {
+  const text = code.replaceAll(/\s+/g, " ");
+  return text.length > 80 ? `${text.slice(0, 77)}...` : text;
+}
+
+export function isIn(path: string, file: string): boolean {
   return file === path || file.startsWith(`${path}/`);
 }
 

@@ -1,12 +1,13 @@
 // Changes the code of protocols one place at a time, and lists the changes that no test and no simulation notices.
 //
-//   deno task mutants [--sample N] [--draw SEED] [--seeds N] [PATH ...]
+//   deno task mutants [--sample N] [--draw SEED] [--seeds N] [--harmless] [PATH ...]
 //
-// With `--seeds 0` it runs no simulations, and of the tests only the quick ones that are beside the changed files. So it
-// tries a thousand changes in a minute. Begin with that.
+// With `--seeds 0` it runs no simulations, and only the tests that are beside the changed files. So it tries some
+// hundred changes in a minute. Begin with that. A path may end with a line: `core/commit.ts:176`.
 //
 // A survivor shows a rule that nothing defends. Write a story, a harder fault or a stricter judge that notices it, take
-// the rule out, or say in harmless.txt why the change does no harm.
+// the rule out, or say in harmless.txt why the change does no harm. `--harmless` tries just the changes that are
+// explained there: none of them should be noticed.
 
 import { dirname, join } from "@std/path";
 import { linesOf } from "../../bench/process.ts";
@@ -15,12 +16,14 @@ import { parseSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import { readArguments } from "../arguments.ts";
 import { projectFiles, ROOT } from "../files.ts";
 import { compiling } from "./compiling.ts";
-import { instrument, type Mutant } from "./instrument.ts";
+import { instrument, isIn, type Mutant } from "./instrument.ts";
 import type { Verdict } from "./referee.ts";
 
-/** How long one mutant may take before it counts as noticed, also without simulations, and all trials without one. */
-const patienceMs = 120_000;
-const quickPatienceMs = 15_000;
+/** A trial never ends if it takes this long, and so many times as long as without a mutant. */
+const patienceMs = 15_000;
+const patienceFactor = 10;
+
+/** How long all trials may take without a mutant. */
 const rehearsalMs = 900_000;
 
 /** Tests of a folder that are elsewhere, since they simulate whole grids. */
@@ -34,16 +37,10 @@ const pathsDefault = [
   "core/commit.ts",
 ];
 
-/** The mutants that harmless.txt explains, each as {@linkcode nameOf} writes it. */
+/** The mutants that harmless.txt explains, by their names. */
 async function readHarmless(): Promise<ReadonlySet<string>> {
   const text = await Deno.readTextFile(new URL("harmless.txt", import.meta.url));
   return new Set(text.split("\n").filter((line) => line !== "" && !/^[ #]/.test(line)));
-}
-
-/** A mutant without its line number, which changes too often. */
-function nameOf({ file, original, replacement }: Mutant): string {
-  const brief = (text: string) => text.length > 80 ? `${text.slice(0, 77)}...` : text;
-  return `${file}: ${brief(original)} => ${brief(replacement)}`;
 }
 
 /** The folder with the tests of a file or folder: `agents/gobby` for `agents/gobby/machine/locks.ts`. */
@@ -89,8 +86,9 @@ async function* tryIn(
   let isReady = false;
   try {
     for await (const line of linesOf(referee.stdout)) {
-      wait(seeds === 0 ? quickPatienceMs : patienceMs);
-      if (isReady) yield line as Verdict;
+      const ms = Number(line);
+      wait(patienceMs + patienceFactor * (ms || 0));
+      if (isReady && Number.isNaN(ms)) yield line as Verdict;
       isReady = true;
     }
     if (hangs && !isReady) {
@@ -108,11 +106,14 @@ function shuffled<T>(all: readonly T[], seed: bigint): T[] {
     .sort((a, b) => a.at - b.at).map(({ each }) => each);
 }
 
-const call = readArguments("[--sample N] [--draw SEED] [--seeds N] [PATH ...]");
+const call = readArguments("[--sample N] [--draw SEED] [--seeds N] [--harmless] [PATH ...]");
 const sample = call.integer("sample", 1, 1_000_000_000);
 const draw = parseSeed(call.value("draw") ?? "1");
 const seeds = call.integer("seeds", 0, 1_000_000_000) ?? 100;
-const paths = call.operands.length > 0 ? call.operands : pathsDefault;
+const places = call.operands.length > 0 ? call.operands : pathsDefault;
+const paths = places.map((place) => place.replace(/:\d+$/, ""));
+const isAsked = ({ file, line }: Mutant) =>
+  places.some((place) => isIn(place, file) || place === `${file}:${line}`);
 // The copy is removed after a Ctrl-C, too.
 const interruption = new Interruption();
 using _listening = interruption.listen();
@@ -125,8 +126,13 @@ try {
   }
   const { mutants: all, files } = await instrument(paths);
   const harmless = await readHarmless();
-  const drawn = shuffled(all, draw).slice(0, sample)
-    .filter((mutant) => !harmless.has(nameOf(mutant)));
+  const gone = [...harmless.difference(new Set(all.map(({ name }) => name)))]
+    .filter((name) => paths.some((path) => isIn(path, name.split(":")[0] ?? "")));
+  if (gone.length > 0) {
+    throw new RangeError(`harmless.txt explains changes that no longer exist:\n${gone.join("\n")}`);
+  }
+  const drawn = shuffled(all.filter(isAsked), draw).slice(0, sample)
+    .filter(({ name }) => harmless.has(name) === call.has("harmless"));
   let mutants = await compiling(drawn, { copy, signal });
   if (mutants.length === 0) {
     throw new RangeError(`There is nothing to change in ${paths.join(", ")}`);
@@ -141,23 +147,26 @@ try {
     folders.some((folder) => testsElsewhere[folder]?.includes(file)) ||
     file.endsWith("_test.ts") && folders.some((folder) => file.startsWith(`${folder}/`));
   const tests = (await projectFiles(ROOT)).filter(isTest);
+  const shown = call.has("harmless") ? "are noticed" : "survive";
   const broken = drawn.length - mutants.length;
-  console.log(`${mutants.length} of ${all.length} mutants; those that survive:`);
+  console.log(`${mutants.length} of ${all.length} mutants; those that ${shown}:`);
   const counts = { noticed: 0, survived: 0, unreached: 0, loaded: 0 };
+  const report = (mutant: Mutant | undefined, verdict: Verdict) => {
+    counts[verdict]++;
+    if (mutant === undefined || verdict === "loaded") return;
+    if ((verdict === "noticed") !== call.has("harmless")) return;
+    const reason = verdict === "unreached" ? " (no test or simulation runs this line)" : "";
+    console.log(`${mutant.name}\n    at ${mutant.file}:${mutant.line}${reason}`);
+  };
   while (mutants.length > 0) {
     signal.throwIfAborted();
     let tried = 0;
     for await (const verdict of tryIn(copy, { seeds, tests, mutants, signal })) {
-      const mutant = mutants[tried++];
-      counts[verdict]++;
-      if (mutant !== undefined && (verdict === "survived" || verdict === "unreached")) {
-        const reason = verdict === "unreached" ? " (no test or simulation runs this line)" : "";
-        console.log(`${nameOf(mutant)}\n    at ${mutant.file}:${mutant.line}${reason}`);
-      }
+      report(mutants[tried++], verdict);
       if (tried === mutants.length) break;
     }
     // The next one never ended, which is noticed too.
-    if (tried < mutants.length) counts.noticed++;
+    if (tried < mutants.length) report(mutants[tried], "noticed");
     mutants = mutants.slice(tried + 1);
   }
   const { noticed, survived, unreached, loaded } = counts;

@@ -1,6 +1,7 @@
 // Runs inside the copy that instrument.ts makes. It tries the mutants that it reads from its input, one a line, and
-// writes for each whether a test or a seed of a scenario notices it. Tests run in this very process, without Deno's
-// runner, since a process for each mutant would take a hundred times as long.
+// writes for each whether a test or a seed of a scenario notices it. Before each trial, it writes how many milliseconds
+// that took without a mutant. Tests run in this very process, without Deno's runner, since a process for each mutant
+// would take a hundred times as long.
 
 import process from "node:process";
 import { toFileUrl } from "@std/path";
@@ -39,7 +40,7 @@ const [root = "", seedsMax = "100", ...testFiles] = Deno.args;
 const board: Switchboard = Reflect.get(globalThis, "__stryker__") ?? {};
 Reflect.set(globalThis, "__stryker__", board);
 
-// Only verdicts go to standard output, whatever tests print.
+// Only times and verdicts go to standard output, whatever tests print.
 const log = console.log;
 console.log = console.error = console.warn = () => {};
 
@@ -85,13 +86,9 @@ async function rehearse(trials: readonly Trial[]): Promise<Trial[]> {
   return passed.sort((a, b) => a.ms - b.ms);
 }
 
-/** Without simulations, tests that take longer are left out, too. */
-const quickMs = 600;
-
 const simulates = seedsMax !== "0";
 const cases = [...caseScenarios.values()].map((scenario) => seedOf(scenario, 1));
-const quick = (await rehearse([...tests, ...simulates ? cases : []]))
-  .filter(({ ms }) => simulates || ms < quickMs);
+const rehearsed = await rehearse([...tests, ...simulates ? cases : []]);
 const scenarios = simulates ? [...builtInScenarios.values()] : [];
 const firstSeeds = new Map(
   scenarios.map((scenario) => [scenario, [1, 2, 3].map((seed) => seedOf(scenario, seed))]),
@@ -108,14 +105,15 @@ async function judge(id: string): Promise<Verdict> {
   const hits = (trial: Trial) => reached[trial.name]?.[id] ?? 0;
   // The quickest scenario in which the mutant takes part.
   const scenario = scenarios.find((each) => firstSeeds.get(each)?.some(hits));
-  const trials = quick.filter(hits);
+  const trials = rehearsed.filter(hits);
   const most = Math.max(0, ...Object.values(reached).map((counts) => counts[id] ?? 0));
   for (let seed = 1; scenario !== undefined && seed <= Number(seedsMax); seed++) {
-    trials.push(seedOf(scenario, seed));
+    trials.push({ ...seedOf(scenario, seed), ms: msOf(scenario) });
   }
   board.activeMutant = id;
   try {
     for (const trial of trials) {
+      log(Math.ceil(trial.ms));
       // What loops for ever because of the mutant is ended by an error.
       Object.assign(board, { hitCount: 0, hitLimit: 1000 + 100 * most });
       if (!await passes(trial)) return "noticed";
