@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { counter } from "../machine/counter.ts";
 import type { Sessions } from "../machine/sessions.ts";
-import { checkpointIfDue, executeOnce } from "./execute.ts";
+import { checkpointIfDue, copyCheckpoint, executeOnce } from "./execute.ts";
 import { type Entry, keptLengthMax } from "./protocol.ts";
 import { groupRules } from "./rules.ts";
 import type { Step } from "./step.ts";
@@ -61,4 +61,13 @@ Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so 
   const readers = new Map([...["r1"]].map((agent) => [agent, { op: 3, askedAt: 0 }]));
   assertEquals(made(10, 1, { offer, readers } as Partial<Supply>), [0, 0, false]);
   assertEquals(made(10, 1, { offer }), [5, 1, true]);
+});
+
+Deno.test("copyCheckpoint() copies a large checkpoint with pauses", () => {
+  const application = new Map(Array.from({ length: 50_000 }, (_, key) => [key, { key }]));
+  const state = { checkpointCopy: undefined, durable: { checkpoint: { application } } };
+  const pauses = [...copyCheckpoint(Object(state))];
+  assert(pauses.length > 1);
+  const copy = Object(state.checkpointCopy);
+  assert(copy !== application && copy.size === application.size);
 });

@@ -111,7 +111,9 @@ Deno.test("takePart() takes the parts of one text from any replica, in any order
   assertEquals(taken(begun, { length: unknown }), same);
   assertEquals(taken(fetchedOf([0], unknown), {}), same);
   assertEquals(taken(fetchedOf([0, 10]), {}), useless);
-  for (const other of [{ offset: 5 }, { length: 26 }, { text: "k" }, { offset: 20 }]) {
+  for (
+    const other of [{ offset: 5 }, { offset: 11 }, { length: 26 }, { text: "k" }, { offset: 20 }]
+  ) {
     assertEquals(taken(begun, other), useless);
   }
   // Its sender is still encoding this part, and will be asked again for it alone.

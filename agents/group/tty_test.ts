@@ -87,3 +87,10 @@ Deno.test("vr_tty lets so many commands wait, and refuses the next", () => {
   assertEquals(lines.length, linesMax);
   assertEquals(tty.printed, ['{"kind":"failed","certain":true,"why":"too many commands wait"}']);
 });
+
+Deno.test("vr_tty skips blank lines, and takes a command between blanks", () => {
+  const tty = terminal();
+  tty.take();
+  for (const line of ["", "  ", "  GET a "]) tty.line(line);
+  assertEquals([tty.printed, tty.sent.length], [[], 1]);
+});

@@ -176,6 +176,14 @@ Deno.test("paxos_member: the first member of the next configuration does not lea
   assertEquals(agent.sent, [{ to: "r0", message: { type: "learn", epoch: 0, after: 3 } }]);
 });
 
+Deno.test("paxos_member: the only member of the next configuration tries to lead when its patience ends", () => {
+  const agent = member("r1", { window: 2 });
+  agent.deliver("r0", { type: "handOver", epoch: 1, decided: 5 });
+  agent.deliver("r0", decisions(5, "r1"));
+  agent.advance(180);
+  assertEquals(agent.state.ballot, ballot(1, "r1"));
+});
+
 Deno.test("paxos_member: a new member misses a silent leader like the others", () => {
   const agent = member("r3", { window: 2 });
   agent.deliver("r0", { type: "handOver", epoch: 1, decided: 3 });

@@ -103,6 +103,18 @@ Deno.test("paxos_member: a leader whose box stops ends when another one leads, a
   assertEquals(sentTo(agent, "c", "group").map(({ primary }) => primary), ["r1"]);
 });
 
+Deno.test("paxos_member: a leader whose box stops gives its successor a whole wait to take over", () => {
+  const agent = member();
+  agent.deliver("r1", p1b());
+  agent.advance(100);
+  agent.stop();
+  const stopped = [119, 61].map((ms) => {
+    agent.advance(ms);
+    return agent.stopped;
+  });
+  assertEquals(stopped, [false, true]);
+});
+
 Deno.test("status() says that a member is not ready while it lacks what its leader has decided", () => {
   const statusOf = (agent: Member) => {
     const ctx = { now: agent.now, self: agentId(agent.id) };

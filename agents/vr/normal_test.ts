@@ -157,3 +157,22 @@ Deno.test("PREPARE alone may leave before the disk is synced, and clients may on
   assertEquals(early, ["prepare"]);
   assertEquals(fromClients, ["request", "locate", "look", "getState"]);
 });
+
+Deno.test("another request of a client does not change where the primary sends the answer to the first", () => {
+  const agent = replica("r0");
+  agent.deliver("r1", request("c"));
+  for (const other of [{ request: 2 }, { session: 1 }]) {
+    agent.deliver("c", { ...request("c"), ...other });
+  }
+  agent.take();
+  agent.deliver("r2", says.prepareOk(1));
+  assertEquals(said(agent), ["r1 reply"]);
+});
+
+Deno.test("without leases, even the only replica of a group logs its reads", () => {
+  const agent = replica("r0", { replicas: ["r0"], leaseMs: 0 });
+  agent.deliver("c", request("c"));
+  const get = { kind: "apply", operation: { kind: "get", key: "a" } };
+  agent.deliver("c", { ...request("c", 1, get), session: 1 });
+  assertEquals(opOf(agent), 2);
+});

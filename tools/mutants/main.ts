@@ -26,9 +26,9 @@ const patienceFactor = 10;
 /** How long all trials may take without a mutant. */
 const rehearsalMs = 900_000;
 
-/** Tests of a folder that are elsewhere, since they simulate whole grids. */
+/** Files and folders with further tests of a folder: of the protocols that use it, or of whole grids. */
 const testsElsewhere: { readonly [folder: string]: readonly string[] } = {
-  "agents/group": ["agents/replicated/resized_test.ts"],
+  "agents/group": ["agents/vr", "agents/paxos", "agents/replicated/resized_test.ts"],
   "agents/replicated": ["tests/sim/replicated_test.ts", "tests/sim/moved_agent_test.ts"],
 };
 
@@ -144,8 +144,9 @@ try {
     : ["agents/group", ...paths.map(protocolOf)];
   const isTest = (file: string) =>
     seeds > 0 && file === "tests/golden/golden_test.ts" ||
-    folders.some((folder) => testsElsewhere[folder]?.includes(file)) ||
-    file.endsWith("_test.ts") && folders.some((folder) => file.startsWith(`${folder}/`));
+    file.endsWith("_test.ts") &&
+      folders.flatMap((folder) => [folder, ...testsElsewhere[folder] ?? []])
+        .some((path) => isIn(path, file));
   const tests = (await projectFiles(ROOT)).filter(isTest);
   const shown = call.has("harmless") ? "are noticed" : "survive";
   const broken = drawn.length - mutants.length;
