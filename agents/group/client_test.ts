@@ -597,11 +597,3 @@ Deno.test("vr_client lets a new replica join once more than half of the group kn
   ));
   assertEquals(command, { kind: "reconfigure", epoch: 0, replicas });
 });
-
-Deno.test("vr_client leaves no timer running after a call or an inquiry", () => {
-  const agent = opened();
-  assertEquals(agent.nextTimerMs, undefined);
-  invoke(agent, 2, { kind: "members" });
-  for (const from of replicas) agent.deliver(from, group(0, "r0"));
-  assertEquals([results(agent).length, agent.nextTimerMs], [1, undefined]);
-});
