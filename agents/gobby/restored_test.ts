@@ -27,6 +27,14 @@ for (const type of ["paxos_member", "vr_replica"]) {
     const first = restore(new Map(), "first", start);
     const second = restore(first, "second", start + day);
     assertEquals(second.size, names.length);
+    // At least a majority has executed the operation, or has it in its log.
+    const told = [...second.values()].filter((image) =>
+      image.snapshot?.durable.join("").includes('"second"')
+    );
+    assert(told.length >= 2);
+    // The third restore executes what was in the logs.
+    const third = restore(second, "third", start + 2 * day);
+    assert([...third.values()].some((image) => image.snapshot?.durable.join("").includes("third")));
     const group = new OfflineGroup({ ...optionsOf(second), wallNow: start + 2 * day });
     // A store keeps its name when a master suggests another one.
     const begun = group.apply({ kind: "beginTerm", master: "s1", store: "third" });

@@ -91,6 +91,6 @@ Deno.test("gobby_client ends only the watch of the user that asks for it", () =>
 Deno.test("gobby_client tells how far a watch is when it has passed revisions without events", () => {
   const agent = client();
   watch(agent, 3, { from: 2 });
-  for (const next of [2, 5, 4, 5, 6]) toWatch(agent, "following", 1, { next });
+  for (const next of [2, 5, 5, 4, 5, 6]) toWatch(agent, "following", 1, { next });
   assertEquals(sent(agent, "watching").map(({ message }) => message["from"]), [2, 5, 6]);
 });
