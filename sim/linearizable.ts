@@ -4,7 +4,7 @@
 
 import { assert } from "../core/error.ts";
 import type { Call } from "./history.ts";
-import { type Clash, latestClash, type Premise, smallestClash } from "./linearizable_clash.ts";
+import { findClash, type Premise } from "./linearizable_clash.ts";
 import type { Model } from "./linearizable_model.ts";
 import { preparePart } from "./linearizable_part.ts";
 import { type Budget, explain } from "./linearizable_search.ts";
@@ -28,9 +28,6 @@ export const stepsMaxDefault = 100_000_000;
 
 /** About half a gigabyte. */
 export const configurationsMaxDefault = 3_000_000;
-
-/** An explanation with more answers than this is tried again with a stronger premise. */
-const clashLengthWanted = 3;
 
 /** Each attempt to explain a failure may cost so many steps, and this share of what it has cost to find it. */
 const shrinkStepsMin = 2_000_000;
@@ -105,35 +102,33 @@ export function checkLinearizable<S>(
   const { stepsMax = stepsMaxDefault, configurationsMax = configurationsMaxDefault } = limits;
   // One budget for all parts: with one for each, many hard parts could take many times as long.
   let stepsLeft = stepsMax;
-  let shrinkStepsLeft = limits.shrinkStepsMax ?? stepsMax;
+  const shrinkBudget = {
+    steps: limits.shrinkStepsMax ?? stepsMax,
+    configurations: configurationsMax,
+  };
   let unknown: Verdict | undefined;
   for (const [part, calls] of partsOf(history, model)) {
     const budget: Budget = { steps: stepsLeft, configurations: configurationsMax };
-    const { explained, answers } = explain(preparePart(calls, model), budget);
+    const finding = explain(preparePart(calls, model), budget);
     const cost = stepsLeft - budget.steps;
     stepsLeft = Math.max(budget.steps, 0);
-    if (explained === "yes") continue;
-    let best: Clash | undefined;
-    const premises = ["nothing", "initial state", "times"] as const;
-    // Only the first of them can turn "unknown" into a verdict.
-    for (const premise of premises.slice(0, explained === "no" ? undefined : 1)) {
-      const steps = Math.min(shrinkStepsLeft, shrinkStepsMin + shrinkShare * cost);
-      const left: Budget = { steps, configurations: configurationsMax };
-      const found = premise === "nothing"
-        ? latestClash(calls, model, answers, left)
-        : smallestClash(calls, model, answers, left, premise);
-      shrinkStepsLeft -= steps - Math.max(left.steps, 0);
-      if (lengthOf(found) < lengthOf(best)) best = found;
-      if (lengthOf(best) <= clashLengthWanted) break;
+    if (finding.explained === "yes") continue;
+    const found = findClash(
+      calls,
+      model,
+      finding,
+      shrinkBudget,
+      shrinkStepsMin + shrinkShare * cost,
+    );
+    if (found !== undefined) {
+      return { kind: "not linearizable", part, calls: calls.length, ...found };
     }
-    if (best !== undefined) return { kind: "not linearizable", part, calls: calls.length, ...best };
+    const explainedAnswers = finding.answers;
     const limit = stepsLeft === 0 ? "stepsMax" : "configurationsMax";
-    unknown ??= { kind: "unknown", part, calls: calls.length, explainedAnswers: answers, limit };
+    unknown ??= { kind: "unknown", part, calls: calls.length, explainedAnswers, limit };
   }
   return unknown ?? { kind: "linearizable" };
 }
-
-const lengthOf = (found: Clash | undefined): number => found?.clash.length ?? Infinity;
 
 /** The parts of a history, the small ones first, so that a hard one does not use up the budget of the others. */
 function partsOf<S>(history: readonly Call[], model: Model<S>): [string, Call[]][] {

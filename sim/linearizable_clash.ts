@@ -33,6 +33,40 @@ export interface Clash {
   readonly isSmallest: boolean;
 }
 
+/** An explanation with more answers than this is tried again with a stronger premise. */
+const clashLengthWanted = 3;
+
+/**
+ * Finds a short contradiction in a part of a history that the search could not explain, with the weakest premise that
+ * gives one. Returns undefined only if the finding was "unknown", and stays so.
+ *
+ * @param budget Its steps are counted down.
+ * @param attemptStepsMax How many of them each premise may take.
+ */
+export function findClash<S>(
+  calls: readonly Call[],
+  model: Model<S>,
+  { explained, answers }: Finding,
+  budget: Budget,
+  attemptStepsMax: number,
+): Clash | undefined {
+  let best: Clash | undefined;
+  for (const premise of ["nothing", "initial state", "times"] as const) {
+    const steps = Math.min(budget.steps, attemptStepsMax);
+    const left = { ...budget, steps };
+    const found = premise === "nothing"
+      ? latestClash(calls, model, answers, left)
+      : smallestClash(calls, model, answers, left, premise);
+    budget.steps -= steps - Math.max(left.steps, 0);
+    if (lengthOf(found) < lengthOf(best)) best = found;
+    // The other premises need a history that is known to have no explanation.
+    if (explained === "unknown" || lengthOf(best) <= clashLengthWanted) break;
+  }
+  return best;
+}
+
+const lengthOf = (found: Clash | undefined): number => found?.clash.length ?? Infinity;
+
 /**
  * Makes an unexplainable part of a history small.
  *
@@ -40,7 +74,7 @@ export interface Clash {
  * @param explained How many answers, in the order in which they came, can be explained together.
  * @param budget All searches share its steps, which are counted down; its configurations are for each search.
  */
-export function smallestClash<S>(
+function smallestClash<S>(
   calls: readonly Call[],
   model: Model<S>,
   explained: number,
@@ -76,7 +110,7 @@ const windowSizes = [32, 128];
  * @param calls In the order of invocation.
  * @param explained How many answers, in the order in which they came, can be explained together. The search begins there.
  */
-export function latestClash<S>(
+function latestClash<S>(
   calls: readonly Call[],
   model: Model<S>,
   explained: number,
