@@ -2,10 +2,7 @@
 // them to another. The copy shares its strings with the original, which makes it much cheaper than a copy by text.
 
 import { type Data, fromJsonValue, type Json, toJsonValue } from "./data.ts";
-import { countDown } from "./data_slices.ts";
-
-/** Values with fewer parts than this are copied in one step. */
-const partsAtOnceMax = 100;
+import { countDown, partsAtOnceMax } from "./data_slices.ts";
 
 const empty = { map: () => new Map(), set: () => new Set(), array: () => [], object: () => ({}) };
 

@@ -3,8 +3,8 @@
 
 import { encodeData } from "./data.ts";
 
-/** Values with fewer parts than this are written in one go, which is faster. */
-const partsAtOnceMax = 100;
+/** Values with fewer parts than this are written or copied in one go, which is faster. */
+export const partsAtOnceMax = 100;
 
 /** A collection whose first `next` items are written. */
 interface Open {

@@ -115,6 +115,8 @@ interface Actor {
   ledAt: number;
 }
 
+const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
+
 const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol };
 
 const parts = { attrs, protocol, timers: ["look", "wake"] } as const;
@@ -164,17 +166,12 @@ export function actorOf(
       if (next?.done) state.host = next.value;
     }
     if (state.host === undefined) return pause(state, ctx);
-    const wasBusy = state.busyAt !== undefined;
     // Another replica may have begun to lead meanwhile, and its actor would soon take over.
-    if (wasBusy) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+    if (state.busyAt !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
     state.building = undefined;
     state.status = "acting";
     state.wallNow = ctx.wallNow;
-    for (
-      const to of [...doorsIn(grid, ctx.attrs.name), ...wasBusy ? rivalsIn(grid, ctx.self) : []]
-    ) {
-      ctx.sendTo(to, { type: "ovid.acting", term: state.term });
-    }
+    announce("ovid.acting", state, ctx);
     take(state, state.host.boot(ctx.now), ctx);
   }
 
@@ -186,8 +183,14 @@ export function actorOf(
     ctx.setTimer("look", 0);
     if (state.busyAt !== undefined && ctx.now < state.busyAt + busyMs) return;
     state.busyAt = ctx.now;
-    for (const to of [...doorsIn(grid, ctx.attrs.name), ...rivalsIn(grid, ctx.self)]) {
-      ctx.sendTo(to, { type: "ovid.busy", term: state.term });
+    announce("ovid.busy", state, ctx);
+  }
+
+  /** Tells the doors, and the other actors too if this one has asked them to wait. */
+  function announce(type: "ovid.busy" | "ovid.acting", state: Actor, ctx: ActorContext): void {
+    const rivals = state.busyAt === undefined ? [] : rivalsIn(grid, ctx.self);
+    for (const to of [...doorsIn(grid, ctx.attrs.name), ...rivals]) {
+      ctx.sendTo(to, { type, term: state.term });
     }
   }
 
@@ -278,7 +281,7 @@ export function actorOf(
       ...{ status: "idle", term: 0, host: undefined, held: [], committing: undefined },
       ...{ request: 0, doors: new Map(), faultsAt: [], wallNow: 0, reads: 0, ledAt: 0 },
       ...{ busyAt: undefined, waitsUntil: 0 },
-      ...{ copied: { copy: [[]], slices: 0 }, building: undefined, adopted: { length: 0, of: 0 } },
+      ...{ copied: nothingCopied(), building: undefined, adopted: { length: 0, of: 0 } },
     }),
     start(state: Actor, ctx) {
       state.ledAt = ctx.now;
@@ -340,7 +343,7 @@ export function actorOf(
           state.reads = 0;
           return pause(state, ctx);
         }
-        state.copied = { copy: [[]], slices: 0 };
+        state.copied = nothingCopied();
         begin(state, { copy: { version: slice.version, durable: copy[0][0] }, records: [] }, ctx);
       },
       "ovid.oldPart"(state: Actor, part, ctx) {
@@ -475,7 +478,7 @@ function commit(state: Actor, ctx: ActorContext): void {
 function resign(state: Actor, ctx: ActorContext): void {
   state.status = "idle";
   state.host = state.building = undefined;
-  state.copied = { copy: [[]], slices: 0 };
+  state.copied = nothingCopied();
   // What the group is committing comes first.
   if (state.committing === undefined) giveBack(state, ctx);
   state.request++;
