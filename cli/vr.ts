@@ -1,7 +1,8 @@
 // `ovid vr`: a replicated key-value server and its client, with go-vsr's commands and flags.
 
 import { join } from "@std/path";
-import { GroupClient, OperationError } from "../client/group_client.ts";
+import { GroupClient } from "../client/group_client.ts";
+import { OperationError } from "../client/operation_error.ts";
 import { isLoopback, parseBox } from "../core/config/address.ts";
 import { crc32c } from "../core/crc.ts";
 import type { AgentEntry, Grid } from "../core/grid.ts";

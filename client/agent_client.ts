@@ -9,7 +9,7 @@ import { lengths, sizeFault } from "../core/lengths.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { possibleMs } from "./gobby_channel.ts";
-import { OperationError } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 import { ClientLink } from "./link.ts";
 
 /** A question of type `K` for an agent with protocol `P`, without the `id` that the client fills in. */

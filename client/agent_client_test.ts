@@ -4,7 +4,7 @@ import type { BoxId } from "../core/id.ts";
 import { Grounds } from "../tests/rigs/boxes.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { AgentClient, type AgentClientOptions } from "./agent_client.ts";
-import { OperationError } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 
 const box = "box-1" as BoxId;
 

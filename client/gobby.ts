@@ -44,9 +44,9 @@ import {
   GroupClient,
   type GroupMembers,
   type InvokeOptions,
-  OperationError,
   type ReconfigureOptions,
 } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 import { nameOf } from "./guest.ts";
 
 /** A client that holds a lock. */

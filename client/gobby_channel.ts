@@ -8,9 +8,10 @@ import type { AnyMessage } from "../core/agent.ts";
 import type { Json } from "../core/data.ts";
 import { quickParse } from "../core/quick_check.ts";
 import type { Transport } from "../transport/transport.ts";
+import { Calls } from "./calls.ts";
 import { RefusedError, SessionError } from "./gobby_error.ts";
 import { type GobbySession, SafeSession, type SessionRecord } from "./gobby_session.ts";
-import { OperationError } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 import { Guest } from "./guest.ts";
 
 export interface ChannelOptions {
@@ -61,7 +62,7 @@ export type WatchMessage =
 /** An operation in the agent's format, without the session's number. */
 export type Operation = { readonly kind: string; readonly [field: string]: Json | undefined };
 
-type Settle = (outcome: AskOutcome) => void;
+type Done = Extract<AskOutcome, { kind: "done" }>;
 
 const readAnswer = quickParse(gobbyClientProtocol.answer);
 const readSession = quickParse(gobbyClientProtocol.session);
@@ -71,7 +72,7 @@ export class GobbyChannel {
   readonly id: string;
   readonly #guest: Guest;
   readonly #sessionTtlMs: number;
-  readonly #waiting = new Map<number, Settle>();
+  readonly #calls: Calls<Done>;
   readonly #watches = new Map<number, WatchListener>();
   #numbers = 0;
   #record: SessionRecord | undefined;
@@ -98,6 +99,7 @@ export class GobbyChannel {
       silent: (why) => warn(`No server of Gobby answers yet: ${why}`),
     });
     this.id = this.#guest.id;
+    this.#calls = new Calls(this.#guest);
   }
 
   /** The current session, if the client has one. */
@@ -196,14 +198,12 @@ export class GobbyChannel {
 
   async #close(): Promise<void> {
     if (this.#ended === undefined) {
-      const others = [...this.#waiting];
+      const others = this.#calls.ids;
       // If no server gets the request, the session expires.
       const closing = this.#ask({ kind: "closeSession" }, true, { deadlineMs: 1000 });
       this.#ended = closedWhy;
-      for (const [id, settle] of others) {
-        settle({ kind: "failed", certain: false, why: closedWhy });
-        this.#guest.tell({ type: "cancel", id });
-      }
+      this.#calls.fail(closedWhy, others);
+      for (const id of others) this.#guest.tell({ type: "cancel", id });
       await closing.catch(() => {});
       for (const watch of this.#watches.values()) watch.end();
     }
@@ -215,38 +215,18 @@ export class GobbyChannel {
     operation: Operation,
     session: boolean,
     { signal, deadlineMs: wantedMs, maxAgeMs, untilDone }: AskOptions,
-  ): Promise<Extract<AskOutcome, { kind: "done" }>> {
+  ): Promise<Done> {
     if (this.#ended !== undefined) throw new OperationError(true, this.#ended);
-    signal?.throwIfAborted();
-    const id = ++this.#numbers;
-    let abort = () => {};
-    try {
-      const outcome = await new Promise<AskOutcome>((done, fail) => {
-        abort = () => {
-          fail(signal?.reason);
-          this.#guest.tell({ type: "cancel", id });
-        };
-        signal?.addEventListener("abort", abort);
-        this.#waiting.set(id, done);
-        const deadlineMs = wantedMs === undefined ? undefined : possibleMs(wantedMs);
-        const message = { type: "ask", id, operation, session };
-        this.#guest.tell({ ...message, deadlineMs, maxAgeMs, untilDone });
-      });
-      if (outcome.kind === "failed") {
-        throw new OperationError(outcome.certain, this.#guest.explain(outcome.why));
-      }
-      return outcome;
-    } finally {
-      this.#waiting.delete(id);
-      signal?.removeEventListener("abort", abort);
-    }
+    const deadlineMs = wantedMs === undefined ? undefined : possibleMs(wantedMs);
+    const request = { type: "ask", id: ++this.#numbers, operation, session };
+    return await this.#calls.make({ ...request, deadlineMs, maxAgeMs, untilDone }, signal);
   }
 
   #receive(message: AnyMessage): void {
     const { type } = message;
     if (type === "answer") {
       const { id, outcome } = readAnswer(message);
-      this.#waiting.get(id)?.(outcome);
+      this.#calls.settle(id, outcome);
     } else if (type === "session") this.#hear(readSession(message));
     else if (type === "watching" || type === "events" || type === "watchEnded") {
       if (typeof message.id !== "number") return;
@@ -278,7 +258,7 @@ export class GobbyChannel {
 
   #end(why: string): void {
     this.#ended ??= why;
-    for (const settle of this.#waiting.values()) settle({ kind: "failed", certain: false, why });
+    this.#calls.fail(why);
     for (const watch of this.#watches.values()) watch.end(new OperationError(true, why));
     this.#watches.clear();
     if (this.#record !== undefined && this.#session !== undefined) {

@@ -6,7 +6,7 @@ import { gobbyLimits } from "../agents/gobby/machine/limits.ts";
 import { type GobbyChannel, possibleMs } from "./gobby_channel.ts";
 import { NotFreeError } from "./gobby_error.ts";
 import type { GobbySession } from "./gobby_session.ts";
-import { OperationError } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 
 /** The options of a lock. */
 export interface LockOptions {

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { eventually } from "../tests/rigs/boxes.ts";
 import type { GobbyClient } from "./gobby.ts";
 import { isTaken, RefusedError, SessionError } from "./gobby_error.ts";
-import { OperationError } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 import { barrier, type GobbyPermit } from "./gobby_recipes.ts";
 import { Place } from "../tests/gobby/place.ts";
 import type { Connection, Listener, Transport } from "../transport/transport.ts";

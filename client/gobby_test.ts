@@ -2,7 +2,7 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { eventually } from "../tests/rigs/boxes.ts";
 import { GobbyClient } from "./gobby.ts";
 import { CompactedError, RefusedError, SessionError } from "./gobby_error.ts";
-import { OperationError } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 import { Place } from "../tests/gobby/place.ts";
 
 Deno.test("GobbyClient puts, gets, swaps, deletes and lists keys", async () => {

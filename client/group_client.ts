@@ -8,7 +8,9 @@ import type { CallOutcome } from "../agents/group/protocol.ts";
 import { vrClient } from "../agents/group/client.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
+import { Calls } from "./calls.ts";
 import { Guest } from "./guest.ts";
+import { OperationError } from "./operation_error.ts";
 
 /** The options of a client. */
 export interface GroupClientOptions {
@@ -57,24 +59,7 @@ export interface GroupMembers {
   readonly replicas: readonly GroupReplica[];
 }
 
-/** An operation without a result. */
-export class OperationError extends Error {
-  /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
-  override readonly name = "OperationError";
-
-  /** Made by the client, when an operation has failed or taken too long. */
-  constructor(
-    /** Whether it certainly did not happen, and will not. Otherwise it may have happened, or may still happen. */
-    readonly certain: boolean,
-    why: string,
-  ) {
-    super(
-      `${why}; the operation ${certain ? "did not happen" : "may have happened, or may still"}`,
-    );
-  }
-}
-
-type Settle = (outcome: CallOutcome) => void;
+type Done = Exclude<CallOutcome, { kind: "failed" }>;
 
 /**
  * A client of a replicated group. Operations are carried out one at a time, each at most once, even if replicas, links
@@ -96,8 +81,8 @@ export class GroupClient implements AsyncDisposable {
   readonly id: AgentId;
   readonly #guest: Guest;
   readonly #names: readonly string[];
-  readonly #waiting = new Map<number, Settle>();
-  #calls = 0;
+  readonly #calls: Calls<Done>;
+  #numbers = 0;
   #closed = false;
 
   /** Connects to the replicas at once. */
@@ -119,6 +104,7 @@ export class GroupClient implements AsyncDisposable {
       silent: (why) => warn(`No replica answers: ${why}`),
     });
     this.id = this.#guest.id;
+    this.#calls = new Calls(this.#guest);
   }
 
   /**
@@ -175,42 +161,19 @@ export class GroupClient implements AsyncDisposable {
     await this.close();
   }
 
-  async #call(
-    command: Json,
-    { signal }: InvokeOptions,
-  ): Promise<Exclude<CallOutcome, { kind: "failed" }>> {
+  async #call(command: Json, { signal }: InvokeOptions): Promise<Done> {
     if (this.#closed) throw new OperationError(true, "The client is closed");
-    signal?.throwIfAborted();
-    const id = ++this.#calls;
-    let abort = () => {};
-    try {
-      const outcome = await new Promise<CallOutcome>((done, fail) => {
-        abort = () => {
-          fail(signal?.reason);
-          this.#guest.tell({ type: "cancel", id });
-        };
-        signal?.addEventListener("abort", abort);
-        this.#waiting.set(id, done);
-        this.#guest.tell({ type: "invoke", id, command });
-      });
-      if (outcome.kind === "failed") {
-        throw new OperationError(outcome.certain, this.#guest.explain(outcome.why));
-      }
-      return outcome;
-    } finally {
-      this.#waiting.delete(id);
-      signal?.removeEventListener("abort", abort);
-    }
+    return await this.#calls.make({ type: "invoke", id: ++this.#numbers, command }, signal);
   }
 
   #end(why: string): void {
     this.#closed = true;
-    for (const settle of this.#waiting.values()) settle({ kind: "failed", certain: false, why });
+    this.#calls.fail(why);
   }
 
   #answer(message: AnyMessage): void {
     const { id, outcome } = message;
     // Comes from the client's own agent, which has checked it with its own schema.
-    if (typeof id === "number") this.#waiting.get(id)?.(outcome as CallOutcome);
+    if (typeof id === "number") this.#calls.settle(id, outcome as CallOutcome);
   }
 }

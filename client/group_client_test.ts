@@ -3,7 +3,8 @@ import { makeVrReplica } from "../agents/vr/replica.ts";
 import { Grounds, type Watched } from "../tests/rigs/boxes.ts";
 import type { BoxId } from "../core/id.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
-import { GroupClient, OperationError } from "./group_client.ts";
+import { GroupClient } from "./group_client.ts";
+import { OperationError } from "./operation_error.ts";
 import { KvClient } from "./kv.ts";
 
 const names = ["r0", "r1", "r2"];

@@ -33,9 +33,9 @@ export {
   type GroupMembers,
   type GroupReplica,
   type InvokeOptions,
-  OperationError,
   type ReconfigureOptions,
 } from "./group_client.ts";
+export { OperationError } from "./operation_error.ts";
 export { KvClient } from "./kv.ts";
 export type {
   Comparison,
