@@ -3,62 +3,20 @@ import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
 import { lengths } from "../../core/lengths.ts";
 import { rig } from "../../sim/rig.ts";
+import {
+  type Client,
+  client,
+  get,
+  group,
+  invoke,
+  noMessage,
+  opened,
+  replicas,
+  reply,
+  requests,
+  results,
+} from "../../tests/rigs/group_client.ts";
 import { callsMax, vrClient } from "./client.ts";
-
-const replicas = ["r0", "r1", "r2"];
-
-function client(more: { readonly [name: string]: Json } = {}) {
-  const peers = [...replicas, "r3", "t", "u"];
-  const agent = rig(vrClient, { id: "c", attrs: { replicas, ...more }, peers });
-  agent.take();
-  return agent;
-}
-
-type Client = ReturnType<typeof client>;
-
-const noMessage: AnyMessage = { type: "none" };
-
-const get = { kind: "apply", operation: { kind: "get", key: "a" } };
-
-function invoke(agent: Client, id: number, command: Json = get, from = "t"): void {
-  agent.deliver(from, { type: "invoke", id, command });
-}
-
-function reply(agent: Client, to: AnyMessage | undefined, outcome: Json, view = 0): void {
-  const { client, session, request } = to ?? noMessage;
-  const from = replicas[view % 3] ?? "";
-  agent.deliver(from, { type: "reply", client, session, request, epoch: 0, view, outcome });
-}
-
-/** The requests that were sent since the last call, with their receivers. */
-function requests(agent: Client): { to: string; message: AnyMessage }[] {
-  return agent.take().sent.filter(({ message }) => message.type === "request");
-}
-
-/** The results that were sent since the last call. */
-function results(agent: Client): (Json | undefined)[] {
-  return agent.take().sent.filter(({ message }) => message.type === "result")
-    .map(({ message }) => message.outcome);
-}
-
-/** A client with an open session. */
-function opened(more?: { readonly [name: string]: Json }): Client {
-  const agent = client(more);
-  invoke(agent, 1);
-  reply(agent, requests(agent)[0]?.message, { kind: "opened", session: 7 });
-  reply(agent, requests(agent)[0]?.message, { kind: "applied", result: null });
-  agent.take();
-  return agent;
-}
-
-const group = (view: number, primary: string, members = replicas, epoch = 0) => ({
-  type: "group",
-  epoch,
-  view,
-  primary,
-  replicas: members.map((agent) => ({ agent, incarnation: 0 })),
-  incarnation: 0,
-});
 
 Deno.test("vr_client asks all replicas at once for what is urgent", () => {
   const agent = client();
@@ -596,4 +554,16 @@ Deno.test("vr_client lets a new replica join once more than half of the group kn
     { agent, incarnation: agent === "r3" ? 9 : 0 }
   ));
   assertEquals(command, { kind: "reconfigure", epoch: 0, replicas });
+});
+
+Deno.test("vr_client leaves no timer running after a call or an inquiry", () => {
+  const agent = client({ replicas: ["r0"] });
+  const last = () => [agent.sent.at(-1)?.message.type, agent.nextTimerMs];
+  invoke(agent, 1);
+  reply(agent, agent.sent.at(-1)?.message, { kind: "opened", session: 7 });
+  reply(agent, agent.sent.at(-1)?.message, { kind: "applied", result: null });
+  assertEquals(last(), ["result", undefined]);
+  invoke(agent, 2, { kind: "members" });
+  agent.deliver("r0", group(0, "r0", ["r0"]));
+  assertEquals(last(), ["result", undefined]);
 });

@@ -17,87 +17,10 @@ import { Host } from "../../core/host.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";
+import { Proxy } from "../rigs/proxy.ts";
 import { freePorts, Running, Workspace } from "./support.ts";
 
 const replicaName = (id: number): AgentId => agentId(`r${id}`);
-
-/** A part of the link between two boxes that can be blocked: what is sent then arrives when it is open again. */
-class Proxy implements AsyncDisposable {
-  readonly port: number;
-  readonly #target: number;
-  readonly #listener: Deno.TcpListener;
-  readonly #connections = new Set<Deno.TcpConn>();
-  readonly #tasks: Promise<void>[] = [];
-  #closed = false;
-  #opened: PromiseWithResolvers<void> | undefined;
-
-  constructor(target: number) {
-    this.#target = target;
-    this.#listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-    this.port = this.#listener.addr.port;
-    this.#tasks.push(this.#accept());
-  }
-
-  block(): void {
-    this.#opened ??= Promise.withResolvers();
-  }
-
-  open(): void {
-    this.#opened?.resolve();
-    this.#opened = undefined;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#closed = true;
-    this.open();
-    this.#listener.close();
-    for (const connection of this.#connections) this.#close(connection);
-    while (this.#tasks.length > 0) await this.#tasks.pop();
-  }
-
-  #close(connection: Deno.TcpConn): void {
-    if (this.#connections.delete(connection)) connection.close();
-  }
-
-  async #accept(): Promise<void> {
-    while (!this.#closed) {
-      const near = await this.#listener.accept().catch(() => undefined);
-      if (near === undefined) return;
-      this.#connections.add(near);
-      this.#tasks.push(this.#join(near));
-    }
-  }
-
-  async #join(near: Deno.TcpConn): Promise<void> {
-    await this.#opened?.promise;
-    const far = await Deno.connect({ hostname: "127.0.0.1", port: this.#target })
-      .catch(() => undefined);
-    if (far === undefined || this.#closed) {
-      far?.close();
-      return this.#close(near);
-    }
-    far.setNoDelay(true);
-    near.setNoDelay(true);
-    this.#connections.add(far);
-    await Promise.all([this.#carry(near, far), this.#carry(far, near)]);
-  }
-
-  async #carry(from: Deno.TcpConn, to: Deno.TcpConn): Promise<void> {
-    const buffer = new Uint8Array(1 << 16);
-    try {
-      while (true) {
-        const count = await from.read(buffer);
-        await this.#opened?.promise;
-        if (count === null) break;
-        for (let done = 0; done < count;) done += await to.write(buffer.subarray(done, count));
-      }
-    } catch {
-      // One end has gone; the other end must notice.
-    }
-    this.#close(from);
-    this.#close(to);
-  }
-}
 
 /** What a replica reports about itself. */
 export interface Glimpse {

@@ -13,7 +13,7 @@ import { seededRandom } from "../../core/random.ts";
 import { freePorts } from "../e2e/support.ts";
 import { Asker } from "./asker.ts";
 import { judge, type Observed, reportLines } from "./judge.ts";
-import { Proxy } from "./proxy.ts";
+import { Proxy } from "../rigs/proxy.ts";
 import { SoakBox } from "./soak_box.ts";
 
 const boxCount = 3;
@@ -64,7 +64,9 @@ async function soak({ seconds, canary }: Options): Promise<Observed> {
       ...{ data: join(folder, `data${index}`), canary, sampleMs },
     });
   let boxes = ids.map((_, index) => start(index));
-  const proxies = ids.map((_, index) => new Proxy(ports[index] ?? 0, ports[boxCount + index] ?? 0));
+  const proxies = ids.map((_, index) =>
+    new Proxy(ports[boxCount + index] ?? 0, { port: ports[index] ?? 0 })
+  );
   const asker = new Asker(ids);
   try {
     await asker.linked(30_000);
@@ -90,7 +92,7 @@ async function soak({ seconds, canary }: Options): Promise<Observed> {
   } finally {
     await asker.close();
     for (const box of boxes) await box.kill();
-    for (const proxy of proxies) await proxy.close();
+    for (const proxy of proxies) await proxy[Symbol.asyncDispose]();
     await Deno.remove(folder, { recursive: true });
   }
 }
