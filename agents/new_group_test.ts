@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import type { AgentDefinition } from "../core/define.ts";
 import { defineAgent } from "../core/define.ts";
-import { type PlainAgent, plainGrid } from "../sim/plain_grid.ts";
+import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
 import { asNew, strangersIn } from "./new_group.ts";
 import { makePaxosMember } from "./paxos/member.ts";
 import { paxosReplica } from "./paxos_chatroom/replica.ts";

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { Json } from "../core/data.ts";
 import { agentId } from "../core/id.ts";
-import { plainGrid } from "../sim/plain_grid.ts";
+import { plainGrid } from "../sim/world/plain_grid.ts";
 import { Folder } from "../tests/rigs/boxes.ts";
 import { makeGrid } from "../tests/rigs/hosts.ts";
 import { BoxWords, silent } from "./box_words.ts";

@@ -1,9 +1,9 @@
 // `ovid explore`: tries everything that can happen to a small grid, and shows the shortest path to a violation.
 
-import { type Bounds, type Exploration, exploring, type Subject } from "../sim/explore.ts";
+import { type Bounds, type Exploration, exploring, type Subject } from "../sim/explore/explore.ts";
 import { subjects } from "../proofs/registry.ts";
 import { simulationLimits } from "../core/config/simulation.ts";
-import { gridSubject } from "../sim/explore_grid.ts";
+import { gridSubject } from "../sim/explore/grid.ts";
 import {
   type Call,
   type Command,
@@ -12,7 +12,7 @@ import {
   unknownWord,
   UsageError,
 } from "./command.ts";
-import { diagramSvg } from "../sim/diagram.ts";
+import { diagramSvg } from "../sim/diagram/svg.ts";
 import { writeOutput } from "./file_fault.ts";
 import { readGridSimulation } from "./grid_scenario.ts";
 import { Interruption } from "./signals.ts";

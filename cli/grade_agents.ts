@@ -2,8 +2,8 @@
 // process, or never return.
 
 import { basename, dirname, join } from "@std/path";
-import { repeatCommand } from "../sim/plan.ts";
-import type { Result } from "../sim/run.ts";
+import { repeatCommand } from "../sim/runs/plan.ts";
+import type { Result } from "../sim/runs/run.ts";
 import { gradeTests, type Grading, readTests } from "../master/grader.ts";
 import { timeoutMsDefault } from "../master/master.ts";
 import type { Report, TestRun, Verdict } from "../master/report.ts";

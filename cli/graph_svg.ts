@@ -3,7 +3,7 @@
 import { escapeXml } from "../core/xml.ts";
 import type { GraphLink, GridGraph } from "./graph_model.ts";
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from "elkjs";
-import { shorten } from "../sim/mermaid.ts";
+import { shorten } from "../sim/diagram/mermaid.ts";
 
 /** A rectangle, from the upper left corner of the picture. */
 export interface Area {

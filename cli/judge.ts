@@ -3,12 +3,12 @@
 import { resolve } from "@std/path";
 import { importDefault } from "../box/plugins/load.ts";
 import { count } from "../core/config/wording.ts";
-import { clashSvg } from "../sim/clash_svg.ts";
-import { type Call as HistoryCall, parseHistory } from "../sim/history.ts";
-import { hasJsonEvents, parseJepsen } from "../sim/jepsen.ts";
-import { inOriginal, knownModels, translate, type Translation } from "../sim/known_models.ts";
-import { checkLinearizable, verdictLines } from "../sim/linearizable.ts";
-import { findModelFault, type Model } from "../sim/linearizable_model.ts";
+import { clashSvg } from "../sim/checker/clash_svg.ts";
+import { type Call as HistoryCall, parseHistory } from "../sim/checker/history.ts";
+import { hasJsonEvents, parseJepsen } from "../sim/checker/jepsen.ts";
+import { inOriginal, knownModels, translate, type Translation } from "../sim/checker/known_models.ts";
+import { checkLinearizable, verdictLines } from "../sim/checker/linearizable.ts";
+import { findModelFault, type Model } from "../sim/checker/model.ts";
 import { blameUser, type Command, exitCodes, givenByUser, UsageError } from "./command.ts";
 import { readText, writeOutput } from "./file_fault.ts";
 

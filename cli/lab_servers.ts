@@ -10,7 +10,7 @@ import type { AgentDefinition } from "../core/define.ts";
 import type { Grid } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import type { LabLaunch } from "../master/script.ts";
-import { type PlainAgent, plainGrid } from "../sim/plain_grid.ts";
+import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
 
 /** How many servers a script may start. */
 const serversMax = 1000;

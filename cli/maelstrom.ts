@@ -9,7 +9,7 @@ import { type Report, run, type RunOptions } from "../maelstrom/run.ts";
 import { arrange, consistencies, fateOf, topologies } from "../maelstrom/workload.ts";
 import { workloads } from "../maelstrom/workloads/all.ts";
 import { whyNotRunnable } from "../master/foreign.ts";
-import { History, historyLines } from "../sim/history.ts";
+import { History, historyLines } from "../sim/checker/history.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "./command.ts";
 import { writeOutput } from "./file_fault.ts";
 import { isProgram } from "./guarded_command.ts";

@@ -8,11 +8,11 @@ import type { AgentDefinition } from "../core/define.ts";
 import type { Grid } from "../core/grid.ts";
 import { caseScenarios, proofs } from "../proofs/registry.ts";
 import type { Show } from "../report/play.ts";
-import { gridScenario } from "../sim/grid_scenario.ts";
-import type { Invariant } from "../sim/invariant.ts";
-import type { Model } from "../sim/linearizable_model.ts";
-import type { Scenario } from "../sim/scenario.ts";
-import type { Workload } from "../sim/workloads/workload.ts";
+import { gridScenario } from "../sim/grid/scenario.ts";
+import type { Invariant } from "../sim/grid/invariant.ts";
+import type { Model } from "../sim/checker/model.ts";
+import type { Scenario } from "../sim/runs/scenario.ts";
+import type { Workload } from "../sim/grid/workload.ts";
 
 /** The show of a built-in scenario, or of a case. */
 export function builtInShow(name: string): Show[] {

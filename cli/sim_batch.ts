@@ -2,12 +2,12 @@
 // result does not depend on the process that ran it.
 
 import { messageOf } from "../core/error.ts";
-import { checkDeterminism, confirmFailure } from "../sim/determinism.ts";
-import { Coverage, type Guide, type Moment, type Trial } from "../sim/guide.ts";
-import { type Changes, formatChanges } from "../sim/plan.ts";
-import { type Result, runScenario } from "../sim/run.ts";
-import type { Scenario } from "../sim/scenario.ts";
-import { formatScript, parseScript } from "../sim/script.ts";
+import { checkDeterminism, confirmFailure } from "../sim/runs/determinism.ts";
+import { Coverage, type Guide, type Moment, type Trial } from "../sim/runs/guide.ts";
+import { type Changes, formatChanges } from "../sim/runs/plan.ts";
+import { type Result, runScenario } from "../sim/runs/run.ts";
+import type { Scenario } from "../sim/runs/scenario.ts";
+import { formatScript, parseScript } from "../sim/faults/script.ts";
 import { selfCommand } from "./self.ts";
 import { type Interruption, isStopCode } from "./signals.ts";
 import { readSeed } from "./command.ts";

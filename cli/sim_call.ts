@@ -5,9 +5,9 @@ import { importDefault } from "../box/plugins/load.ts";
 import { type FaultKind, faultNames } from "../core/config/fault_kinds.ts";
 import { type AgentDefinition, isAgentDefinition } from "../core/define.ts";
 import { seedMax } from "../core/random.ts";
-import { type Changes, makePlan, requireScript } from "../sim/plan.ts";
-import { findScenarioFault, type Scenario } from "../sim/scenario.ts";
-import { parseScript, scriptActs } from "../sim/script.ts";
+import { type Changes, makePlan, requireScript } from "../sim/runs/plan.ts";
+import { findScenarioFault, type Scenario } from "../sim/runs/scenario.ts";
+import { parseScript, scriptActs } from "../sim/faults/script.ts";
 import { builtInScenarios, caseScenarios, scenarioOfVariant } from "../proofs/registry.ts";
 import {
   blameUser,

@@ -2,9 +2,9 @@
 
 import { comparedScenario, type Steps, stepsOf } from "../proofs/group/compare.ts";
 import { comparable } from "../proofs/registry.ts";
-import { measure, type Measured } from "../sim/measure.ts";
-import { type Changes, makePlan } from "../sim/plan.ts";
-import type { Scenario } from "../sim/scenario.ts";
+import { measure, type Measured } from "../sim/runs/measure.ts";
+import { type Changes, makePlan } from "../sim/runs/plan.ts";
+import type { Scenario } from "../sim/runs/scenario.ts";
 import { type Call, drawSeed, exitCodes, readSeed, UsageError } from "./command.ts";
 import { findScenario, findVariant, readChanges, requirePlan, seedAfter } from "./sim_call.ts";
 import { Progress } from "./sim_report.ts";

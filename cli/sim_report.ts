@@ -1,12 +1,12 @@
 // The output of `ovid sim`: a progress line, failures with the commands that reproduce them, and the summary of a
 // batch.
 
-import { type Changes, makePlan, repeatCommand } from "../sim/plan.ts";
+import { type Changes, makePlan, repeatCommand } from "../sim/runs/plan.ts";
 import { faultNames } from "../core/config/fault_kinds.ts";
-import { formatStep } from "../sim/fault_schedule.ts";
-import type { Result } from "../sim/run.ts";
-import type { Scenario } from "../sim/scenario.ts";
-import type { Summary } from "../sim/summary.ts";
+import { formatStep } from "../sim/faults/schedule.ts";
+import type { Result } from "../sim/runs/run.ts";
+import type { Scenario } from "../sim/runs/scenario.ts";
+import type { Summary } from "../sim/runs/summary.ts";
 
 /** A line that is overwritten in place on a terminal. */
 export class Progress {

@@ -8,11 +8,11 @@ import type { GradeOptions } from "../master/grader.ts";
 import type { Platform } from "../master/platform.ts";
 import type { LaunchCommand, ServerProcess } from "../master/process.ts";
 import type { Dialect } from "../master/script.ts";
-import { SimulatedChatroom } from "../sim/chatroom.ts";
+import { SimulatedChatroom } from "../sim/world/chatroom.ts";
 import { serversMax } from "./chatroom.ts";
 import { type LabServer, labServer, ownArgs, type OwnLabs, ownLabs } from "./lab_servers.ts";
 import type { BoxId } from "../core/id.ts";
-import { World } from "../sim/world.ts";
+import { World } from "../sim/world/world.ts";
 import { RawLines } from "../master/answers.ts";
 import type { Clock } from "../master/wait.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Json } from "../core/data.ts";
 import { quote, show } from "../core/config/wording.ts";
-import { isObject, type JsonObject } from "../sim/history.ts";
+import { isObject, type JsonObject } from "../sim/checker/history.ts";
 
 /** What a message says. Between nodes, a body may be any object. */
 export type Body = JsonObject;

@@ -3,10 +3,10 @@
 
 import type { Json } from "../core/data.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { callsSvg } from "../sim/clash_svg.ts";
-import { diagramSvg } from "../sim/diagram.ts";
-import { equalJson } from "../sim/linearizable_model.ts";
-import type { WorldEvent } from "../sim/world_event.ts";
+import { callsSvg } from "../sim/checker/clash_svg.ts";
+import { diagramSvg } from "../sim/diagram/svg.ts";
+import { equalJson } from "../sim/checker/model.ts";
+import type { WorldEvent } from "../sim/world/event.ts";
 import type { Body } from "./message.ts";
 import type { NetworkEvent } from "./network.ts";
 import { type Finding, nodeOf } from "./workload.ts";

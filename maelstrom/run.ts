@@ -5,7 +5,7 @@ import { quote, show } from "../core/config/wording.ts";
 import type { Json } from "../core/data.ts";
 import { assert } from "../core/error.ts";
 import { randomInteger } from "../core/random.ts";
-import { type Call, callsMaxDefault, History } from "../sim/history.ts";
+import { type Call, callsMaxDefault, History } from "../sim/checker/history.ts";
 import { pause } from "../transport/pause.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { type Body, isDefinite } from "./message.ts";

@@ -3,7 +3,7 @@
 
 import type { Json } from "../core/data.ts";
 import { type Random, randomInteger } from "../core/random.ts";
-import { equalJson } from "../sim/linearizable_model.ts";
+import { equalJson } from "../sim/checker/model.ts";
 import { type Body, errorCodes } from "./message.ts";
 
 /** Answers the request of a node. */

@@ -2,11 +2,11 @@
 
 import type { Json } from "../core/data.ts";
 import type { Random } from "../core/random.ts";
-import { type Call, isObject } from "../sim/history.ts";
-import { inOriginal } from "../sim/known_models.ts";
-import { checkLinearizable, verdictLines } from "../sim/linearizable.ts";
-import type { Model } from "../sim/linearizable_model.ts";
-import { formatMs } from "../sim/world_event.ts";
+import { type Call, isObject } from "../sim/checker/history.ts";
+import { inOriginal } from "../sim/checker/known_models.ts";
+import { checkLinearizable, verdictLines } from "../sim/checker/linearizable.ts";
+import type { Model } from "../sim/checker/model.ts";
+import { formatMs } from "../sim/world/event.ts";
 import type { Body } from "./message.ts";
 
 export interface Workload {

@@ -1,11 +1,11 @@
 // What proves a protocol. Each folder beside this file has one, in its proof.ts; registry.ts lists them.
 
 import type { AgentDefinition } from "../core/define.ts";
-import type { Cast } from "../sim/cast.ts";
-import { checkDeterminism } from "../sim/determinism.ts";
-import type { Subject } from "../sim/explore.ts";
-import { type Result, runScenario, type Verdict } from "../sim/run.ts";
-import type { Scenario } from "../sim/scenario.ts";
+import type { Cast } from "../sim/stories/cast.ts";
+import { checkDeterminism } from "../sim/runs/determinism.ts";
+import type { Subject } from "../sim/explore/explore.ts";
+import { type Result, runScenario, type Verdict } from "../sim/runs/run.ts";
+import type { Scenario } from "../sim/runs/scenario.ts";
 
 /** The proof of a protocol; its name is that of the scenario. */
 export interface Proof {

@@ -1,9 +1,9 @@
 // The proofs of all protocols. A new one needs its folder, and its line here.
 
 import type { AgentDefinition } from "../core/define.ts";
-import type { Cast } from "../sim/cast.ts";
-import type { Subject } from "../sim/explore.ts";
-import type { Scenario } from "../sim/scenario.ts";
+import type { Cast } from "../sim/stories/cast.ts";
+import type { Subject } from "../sim/explore/explore.ts";
+import type { Scenario } from "../sim/runs/scenario.ts";
 import { chat } from "./chat/proof.ts";
 import { gobby } from "./gobby/proof.ts";
 import { kvs } from "./kvs/proof.ts";

@@ -2,7 +2,7 @@
 // time.
 
 import { OvidError } from "../core/error.ts";
-import type { World } from "../sim/world.ts";
+import type { World } from "../sim/world/world.ts";
 
 /** Something that has to come about within so many virtual milliseconds. */
 export interface Awaited {

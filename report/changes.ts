@@ -2,7 +2,7 @@
 
 import type { Json } from "../core/data.ts";
 import { isShown, keysOf, nameOf, outline, partOf, wholeState } from "../core/outline.ts";
-import { isObject, type JsonObject } from "../sim/history.ts";
+import { isObject, type JsonObject } from "../sim/checker/history.ts";
 
 /** A change at a path. Without a value, what was there is gone; a change of `length` cuts a list short. */
 export type Change = readonly [path: readonly (string | number)[], value?: Json];

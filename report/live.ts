@@ -3,7 +3,7 @@
 
 import type { Json } from "../core/data.ts";
 import { type Change, followState } from "./changes.ts";
-import { spansIn } from "../sim/diagram_layout.ts";
+import { spansIn } from "../sim/diagram/layout.ts";
 import { States } from "./replay.ts";
 import { readRun, type Run, stepMin } from "./run.ts";
 import type { TraceEvent, TraceHead } from "./trace.ts";

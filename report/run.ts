@@ -1,8 +1,8 @@
 // A run as the page looks at it: a trace, and what can be read from it.
 
 import type { Json } from "../core/data.ts";
-import { isObject } from "../sim/history.ts";
-import { type Span, spansIn } from "../sim/diagram_layout.ts";
+import { isObject } from "../sim/checker/history.ts";
+import { type Span, spansIn } from "../sim/diagram/layout.ts";
 import { firstIndex, States } from "./replay.ts";
 import type { Trace, TraceCall, TraceEvent } from "./trace.ts";
 

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { faultNames } from "../core/config/fault_kinds.ts";
 import { proofs } from "../proofs/registry.ts";
-import { boxesOf } from "../sim/fault_schedule.ts";
-import { parseScript } from "../sim/script.ts";
+import { boxesOf } from "../sim/faults/schedule.ts";
+import { parseScript } from "../sim/faults/script.ts";
 import { eventAt, eventsWith, readRun, subjectOf } from "./run.ts";
 import { rolesOf } from "./stage.ts";
 import { type TraceHead, traceRun } from "./trace.ts";

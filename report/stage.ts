@@ -2,7 +2,7 @@
 // nothing has to be measured.
 
 import { type ComponentChild, h } from "preact";
-import type { Span } from "../sim/diagram_layout.ts";
+import type { Span } from "../sim/diagram/layout.ts";
 import { briefly } from "./replay.ts";
 import {
   isLost,

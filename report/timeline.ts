@@ -1,7 +1,7 @@
 // The picture: clients' calls above, boxes below, time to the right, one column for each event.
 
 import { type ComponentChild, h } from "preact";
-import type { Span } from "../sim/diagram_layout.ts";
+import type { Span } from "../sim/diagram/layout.ts";
 import { briefly } from "./replay.ts";
 import { eventAt, isLost, nameOf, personOf, type Run, sentIn, timeOf } from "./run.ts";
 import type { TraceCall, TraceEvent } from "./trace.ts";

@@ -1,17 +1,17 @@
 // A run as data that other programs can read: JSON lines, one for the run, one for each call of a client, and one for
 // each event. The page of a report reads them, too.
 
-import type { Odds } from "../sim/inevitable.ts";
+import type { Odds } from "../sim/runs/inevitable.ts";
 import type { Json } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { AgentId } from "../core/id.ts";
-import { Causes, causesOf } from "../sim/causes.ts";
-import type { Call } from "../sim/history.ts";
-import { type Result, runScenario } from "../sim/run.ts";
-import type { Changes } from "../sim/plan.ts";
-import type { Definitions, Scenario } from "../sim/scenario.ts";
-import type { World } from "../sim/world.ts";
-import { formatEvent, type WorldEvent } from "../sim/world_event.ts";
+import { Causes, causesOf } from "../sim/runs/causes.ts";
+import type { Call } from "../sim/checker/history.ts";
+import { type Result, runScenario } from "../sim/runs/run.ts";
+import type { Changes } from "../sim/runs/plan.ts";
+import type { Definitions, Scenario } from "../sim/runs/scenario.ts";
+import type { World } from "../sim/world/world.ts";
+import { formatEvent, type WorldEvent } from "../sim/world/event.ts";
 import { type Change, followState } from "./changes.ts";
 
 /** The version of the format. A reader refuses others. */

@@ -3,9 +3,9 @@ import { z } from "zod";
 import { defineAgent } from "../core/define.ts";
 import { agentId } from "../core/id.ts";
 import { builtInScenarios } from "../proofs/registry.ts";
-import { plainGrid } from "../sim/plain_grid.ts";
-import { runScenario } from "../sim/run.ts";
-import { defineScenario } from "../sim/scenario.ts";
+import { plainGrid } from "../sim/world/plain_grid.ts";
+import { runScenario } from "../sim/runs/run.ts";
+import { defineScenario } from "../sim/runs/scenario.ts";
 import { traceRun } from "./trace.ts";
 
 Deno.test("traceRun() has all events of the run, its calls, and what led to each answer", () => {

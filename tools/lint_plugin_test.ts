@@ -88,16 +88,16 @@ Deno.test("ovid/pure: each thing that a step must not touch is found in core/ an
 
 Deno.test("ovid/pure: names of properties, types, and constants are left alone", () => {
   assertEquals(lint("core/host.ts", PURE), []);
-  assertEquals(lint("sim/world.ts", PURE), []);
+  assertEquals(lint("sim/world/world.ts", PURE), []);
 });
 
 Deno.test("ovid/virtual: sim/ and proofs/ have no clock and no chance of their own, but may wait", () => {
   for (const [source, found] of IMPURE) {
-    for (const path of ["sim/world.ts", "proofs/vr/judge.ts"]) {
+    for (const path of ["sim/world/world.ts", "proofs/vr/judge.ts"]) {
       assertEquals(lint(path, source).includes(`ovid/virtual ${found}`), true, source);
     }
   }
-  for (const [source] of UNSTEPLIKE) assertEquals(lint("sim/world.ts", source), [], source);
+  for (const [source] of UNSTEPLIKE) assertEquals(lint("sim/world/world.ts", source), [], source);
 });
 
 Deno.test("ovid/pure and ovid/virtual keep to their folders, and out of tests and benchmarks", () => {

@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { World } from "../../sim/world.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { World } from "../../sim/world/world.ts";
 import { paxosMember } from "../paxos/member.ts";
 import type { PaxosState } from "../paxos/state.ts";
 import { agentIdAttr } from "./attrs.ts";

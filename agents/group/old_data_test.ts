@@ -7,7 +7,7 @@ import { encodeData, type Json } from "../../core/data.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
-import { rig } from "../../sim/rig.ts";
+import { rig } from "../../sim/stories/rig.ts";
 import { makeHost } from "../../tests/rigs/hosts.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
 import { builtInMachines } from "../machine/registry.ts";

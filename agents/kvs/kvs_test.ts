@@ -3,8 +3,8 @@
 
 import { assert, assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import type { AgentDefinition } from "../../core/define.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { World, type WorldOptions } from "../../sim/world.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { World, type WorldOptions } from "../../sim/world/world.ts";
 import { kvsClient } from "./client.ts";
 import { kvsReplica } from "./replica.ts";
 import { kvsTty } from "./tty.ts";

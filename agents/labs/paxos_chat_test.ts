@@ -1,8 +1,8 @@
 // The Paxos chat under crashes at random moments: no script can try enough of them.
 
 import { assert, assertEquals } from "@std/assert";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { World } from "../../sim/world.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { World } from "../../sim/world/world.ts";
 import { paxosChat } from "./paxos_chat.ts";
 
 const servers = ["0", "1", "2"];

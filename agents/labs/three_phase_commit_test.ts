@@ -1,8 +1,8 @@
 // Three-phase commit with a crash at a random moment of each change: no script can try enough of them.
 
 import { assert, assertEquals } from "@std/assert";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { World } from "../../sim/world.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { World } from "../../sim/world/world.ts";
 import { threePhaseCommit } from "./three_phase_commit.ts";
 
 const servers = ["0", "1", "2"];

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { AnyMessage } from "../../core/agent.ts";
 import { agentId } from "../../core/id.ts";
-import { rig } from "../../sim/rig.ts";
+import { rig } from "../../sim/stories/rig.ts";
 import {
   ballot,
   type Member,

@@ -3,10 +3,10 @@
 
 import type { Json } from "../../core/data.ts";
 import { encodeData } from "../../core/data.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import type { GroupJudge } from "../../sim/replicated.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import type { GroupJudge } from "../../sim/grid/replicated.ts";
 import { PaxosWatch } from "../../proofs/paxos/judge.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 import { vrClient } from "../group/client.ts";
 import type { CallOutcome } from "../group/protocol.ts";
 import { administrator, asker } from "../group/sim_agents_test.ts";

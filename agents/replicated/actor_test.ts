@@ -8,7 +8,7 @@ import type { Json } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
 import { lengths } from "../../core/lengths.ts";
-import { type Rig, rig } from "../../sim/rig.ts";
+import { type Rig, rig } from "../../sim/stories/rig.ts";
 import { actorOf, agentIn } from "./actor.ts";
 
 const till = defineAgent({

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import { shardOf } from "../../core/shard.ts";
-import { type Rig, rig } from "../../sim/rig.ts";
+import { type Rig, rig } from "../../sim/stories/rig.ts";
 import { doorOf } from "./door.ts";
 
 const till = defineAgent({

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
-import { rig } from "../../sim/rig.ts";
+import { rig } from "../../sim/stories/rig.ts";
 import { makeVrReplica } from "./replica.ts";
 import type { ReplicaState } from "./state.ts";
 

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
-import { rig } from "../../sim/rig.ts";
+import { rig } from "../../sim/stories/rig.ts";
 import { defineMachine } from "../machine/machine.ts";
 import { makeVrClient, vrClientRules } from "../group/client.ts";
 import { operationLengthMax, replicasMax, waitingMax } from "../group/protocol.ts";

@@ -10,8 +10,8 @@ import { makeVrReplica, vrReplica } from "./replica.ts";
 import { administrator, asker } from "../group/sim_agents_test.ts";
 import { type VrRules, vrRules } from "./rules.ts";
 import { entryAt, opNumber, type ReplicaState } from "./state.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import { World, type WorldOptions } from "../../sim/world.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import { World, type WorldOptions } from "../../sim/world/world.ts";
 
 /** The options of a simulated group. */
 export interface GroupOptions extends Omit<WorldOptions, "grid" | "definitions"> {

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Json } from "../../core/data.ts";
-import { rig } from "../../sim/rig.ts";
+import { rig } from "../../sim/stories/rig.ts";
 import { lengths } from "../../core/lengths.ts";
 import { keptLengthMax } from "../group/protocol.ts";
 import {

@@ -6,9 +6,9 @@ import { broadcast, gSet } from "./gathering.ts";
 import { kafka } from "./kafka.ts";
 import { linKv } from "./lin_kv.ts";
 import { txnRwRegister } from "./txn_rw_register.ts";
-import { equalJson } from "../../sim/linearizable_model.ts";
+import { equalJson } from "../../sim/checker/model.ts";
 import { randomInteger } from "../../core/random.ts";
-import type { Call } from "../../sim/history.ts";
+import type { Call } from "../../sim/checker/history.ts";
 
 export const echo: Workload = {
   doc: "Answer with the text that was sent",

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import type { Call } from "../../sim/history.ts";
+import type { Call } from "../../sim/checker/history.ts";
 import type { Body } from "../message.ts";
 import { clientName, type Consistency } from "../workload.ts";
 import { workloads } from "./all.ts";

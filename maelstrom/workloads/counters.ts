@@ -1,7 +1,7 @@
 // Nodes keep a sum, and clients add to it at any of them. In the end each node must have the whole sum.
 
 import { randomInteger } from "../../core/random.ts";
-import type { Call } from "../../sim/history.ts";
+import type { Call } from "../../sim/checker/history.ts";
 import {
   answered,
   asked,

@@ -3,7 +3,7 @@
 
 import { count } from "../../core/config/wording.ts";
 import type { Json } from "../../core/data.ts";
-import type { Call } from "../../sim/history.ts";
+import type { Call } from "../../sim/checker/history.ts";
 import {
   asked,
   type Context,

@@ -2,7 +2,7 @@
 
 import type { Json } from "../../core/data.ts";
 import { randomInteger } from "../../core/random.ts";
-import { type Call, isObject } from "../../sim/history.ts";
+import { type Call, isObject } from "../../sim/checker/history.ts";
 import {
   answered,
   asked,

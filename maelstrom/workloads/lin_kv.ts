@@ -2,7 +2,7 @@
 
 import type { Json } from "../../core/data.ts";
 import { randomInteger } from "../../core/random.ts";
-import { translate } from "../../sim/known_models.ts";
+import { translate } from "../../sim/checker/known_models.ts";
 import type { Body } from "../message.ts";
 import { findDisorder, type Workload } from "../workload.ts";
 

@@ -3,8 +3,8 @@
 
 import type { Json } from "../../core/data.ts";
 import { randomInteger } from "../../core/random.ts";
-import type { Call } from "../../sim/history.ts";
-import { equalJson, type Model } from "../../sim/linearizable_model.ts";
+import type { Call } from "../../sim/checker/history.ts";
+import { equalJson, type Model } from "../../sim/checker/model.ts";
 import { fateOf, findDisorder, type Finding, finding, listed, type Workload } from "../workload.ts";
 
 const keysMax = 4;

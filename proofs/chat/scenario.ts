@@ -3,8 +3,8 @@
 
 import { chat } from "../../agents/chat.ts";
 import { boxOf, namesOf } from "../proof.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { defineScenario, type Sizes } from "../../sim/scenario.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { defineScenario, type Sizes } from "../../sim/runs/scenario.ts";
 
 type ChatSizes = Sizes<"people" | "lines">;
 

@@ -8,8 +8,8 @@ import type { DirectMessage } from "../../core/agent.ts";
 import { agentIdAttr } from "../../agents/group/attrs.ts";
 import type { Json } from "../../core/data.ts";
 import { defineAgent } from "../../core/define.ts";
-import type { World } from "../../sim/world.ts";
-import type { WorldEvent } from "../../sim/world_event.ts";
+import type { World } from "../../sim/world/world.ts";
+import type { WorldEvent } from "../../sim/world/event.ts";
 
 const { ask, watch, unwatch } = gobbyClientProtocol;
 

@@ -6,7 +6,7 @@ import { type GobbyRules, gobbyRules } from "../../agents/gobby/rules.ts";
 import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { AskOutcome } from "../../agents/gobby/protocol.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { defineScenario, type Play, type Scenario, type Stage } from "../../sim/scenario.ts";
+import { defineScenario, type Play, type Scenario, type Stage } from "../../sim/runs/scenario.ts";
 import { Actor, type News, type Script } from "./actor.ts";
 import { boxOf, namesOf } from "../proof.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";

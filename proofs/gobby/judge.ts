@@ -5,8 +5,8 @@ import type { ClientSession, ClientState } from "../../agents/gobby/client/state
 import { type GobbyRules, gobbyRules } from "../../agents/gobby/rules.ts";
 import { sessionName } from "../../agents/gobby/server/clock.ts";
 import type { ServerState } from "../../agents/gobby/server/state.ts";
-import type { Stage } from "../../sim/scenario.ts";
-import type { WorldEvent } from "../../sim/world_event.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
+import type { WorldEvent } from "../../sim/world/event.ts";
 import type { GobbyView } from "../../agents/gobby/machine/state.ts";
 import { LeaseWatch } from "../lease/judge.ts";
 import type { GobbyLog, Happened } from "./log.ts";

@@ -4,8 +4,8 @@
 
 import type { GobbyResult } from "../../agents/gobby/machine/result.ts";
 import type { Json } from "../../core/data.ts";
-import type { Call } from "../../sim/history.ts";
-import type { Model } from "../../sim/linearizable_model.ts";
+import type { Call } from "../../sim/checker/history.ts";
+import type { Model } from "../../sim/checker/model.ts";
 import type { Happened } from "./log.ts";
 
 /** A user's request about a lock, and its answer. */

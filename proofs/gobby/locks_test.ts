@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { GobbyEvent } from "../../agents/gobby/machine/event.ts";
 import type { GobbyResult } from "../../agents/gobby/machine/result.ts";
-import { checkLinearizable } from "../../sim/linearizable.ts";
+import { checkLinearizable } from "../../sim/checker/linearizable.ts";
 import { GobbyLocks, lockModel, type LockOperation } from "./locks.ts";
 
 /** A history of one lock, and whether it is linearizable. */

@@ -6,7 +6,7 @@ import { isOf } from "../../agents/gobby/machine/history.ts";
 import type { EventTarget } from "../../agents/gobby/machine/operation.ts";
 import { type GobbyView, initialState } from "../../agents/gobby/machine/state.ts";
 import type { ServiceState } from "../../agents/gobby/service.ts";
-import type { Stage } from "../../sim/scenario.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
 
 /** An event of Gobby, and when it happened: not before `sinceUs`, and not after `atUs`. */
 export interface Happened {

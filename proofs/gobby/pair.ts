@@ -6,7 +6,7 @@ import type { KeyEntry } from "../../agents/gobby/machine/event.ts";
 import type { Comparison } from "../../agents/gobby/machine/operation.ts";
 import type { StepResult } from "../../agents/gobby/machine/result.ts";
 import { randomInteger } from "../../core/random.ts";
-import type { Stage } from "../../sim/scenario.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
 import { resultOf, type Steps } from "./actor.ts";
 
 const prefix = "pair.";

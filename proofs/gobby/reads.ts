@@ -6,9 +6,9 @@ import type { Evidence, ServerState } from "../../agents/gobby/server/state.ts";
 import type { Json } from "../../core/data.ts";
 import type { Gobby, GobbyOperation } from "../../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../../agents/gobby/machine/result.ts";
-import { equalJson } from "../../sim/linearizable_model.ts";
-import type { Stage } from "../../sim/scenario.ts";
-import type { WorldEvent } from "../../sim/world_event.ts";
+import { equalJson } from "../../sim/checker/model.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
+import type { WorldEvent } from "../../sim/world/event.ts";
 import type { Told } from "./actor.ts";
 import type { GobbyLog } from "./log.ts";
 

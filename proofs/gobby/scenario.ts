@@ -8,15 +8,15 @@ import type { GobbyView } from "../../agents/gobby/machine/state.ts";
 import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { GobbyRules } from "../../agents/gobby/rules.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { checkLinearizable, verdictLines } from "../../sim/linearizable.ts";
-import { kvModel } from "../../sim/linearizable_model.ts";
+import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
+import { kvModel } from "../../sim/checker/model.ts";
 import {
   defineScenario,
   type Exposure,
   type Scenario,
   type Sizes,
   type Stage,
-} from "../../sim/scenario.ts";
+} from "../../sim/runs/scenario.ts";
 import { foundersOf, gobbyAgents, gobbyGrid, gobbyGroup, type GobbyParts } from "./grid.ts";
 import { GobbyJudge } from "./judge.ts";
 import { GobbyLocks, lockModel } from "./locks.ts";
@@ -27,7 +27,7 @@ import { GobbyTimes } from "./times.ts";
 import { GobbyUser } from "./user.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "../group/line_watch.ts";
 import { groupTimes } from "../group/scenario.ts";
-import { paceOf } from "../../sim/typist.ts";
+import { paceOf } from "../../sim/grid/typist.ts";
 
 /** How wrong clocks may be, by the size `drift`. */
 const driftsPpm = [0, 10_000, 50_000, 100_000] as const;

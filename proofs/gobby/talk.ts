@@ -3,8 +3,8 @@
 
 import type { ClientMessage } from "../../agents/gobby/protocol.ts";
 import type { ClientState } from "../../agents/gobby/client/state.ts";
-import type { Stage } from "../../sim/scenario.ts";
-import type { Mail, WorldEvent } from "../../sim/world_event.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
+import type { Mail, WorldEvent } from "../../sim/world/event.ts";
 import type { GobbyLog } from "./log.ts";
 
 export interface GobbyTalkOptions extends Stage<never> {

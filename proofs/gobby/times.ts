@@ -2,8 +2,8 @@
 // expires while its user takes it for safe. A box that was suspended, slow or down meanwhile is excused.
 
 import type { ClientState } from "../../agents/gobby/client/state.ts";
-import type { Stage } from "../../sim/scenario.ts";
-import type { WorldEvent } from "../../sim/world_event.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
+import type { WorldEvent } from "../../sim/world/event.ts";
 import type { Told } from "./actor.ts";
 
 export interface GobbyTimesOptions extends Stage<never> {

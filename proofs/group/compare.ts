@@ -2,15 +2,15 @@
 
 import type { AgentDefinition } from "../../core/define.ts";
 import { vrClient } from "../../agents/group/client.ts";
-import { counterModel, kvModel } from "../../sim/linearizable_model.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import { defineScenario, type Scenario } from "../../sim/scenario.ts";
-import { majorityOf } from "../../sim/replicated.ts";
+import { counterModel, kvModel } from "../../sim/checker/model.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import { defineScenario, type Scenario } from "../../sim/runs/scenario.ts";
+import { majorityOf } from "../../sim/grid/replicated.ts";
 import { boxOf, namesOf } from "../proof.ts";
 import { callerOf, groupSizes, groupTimes } from "./scenario.ts";
-import { playOf } from "../../sim/workloads/workload.ts";
+import { playOf } from "../../sim/grid/workload.ts";
 import { vrAsker } from "./asker.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 
 /** Sequential messages, and sequential syncs, between a request and its answer without faults. */
 export interface Steps {

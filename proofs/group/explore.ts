@@ -2,8 +2,8 @@
 
 import { vrClient } from "../../agents/group/client.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Subject } from "../../sim/explore.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
+import type { Subject } from "../../sim/explore/explore.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import { vrAsker } from "./asker.ts";
 
 export const replicas: readonly string[] = ["r1", "r2", "r3"];

@@ -3,7 +3,7 @@
 
 import type { GroupContext, GroupState } from "../../agents/group/step.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Scenario } from "../../sim/scenario.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
 import type { Canary } from "../proof.ts";
 
 type Heard = { readonly [field: string]: unknown };

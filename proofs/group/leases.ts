@@ -5,8 +5,8 @@
 import { promisedMs } from "../../agents/group/lease.ts";
 import { groupRules } from "../../agents/group/rules.ts";
 import type { Grant, GroupState } from "../../agents/group/step.ts";
-import type { Configuration } from "../../sim/replicated.ts";
-import type { World } from "../../sim/world.ts";
+import type { Configuration } from "../../sim/grid/replicated.ts";
+import type { World } from "../../sim/world/world.ts";
 
 /** What the judge asks a protocol about the state of a replica. */
 export interface Leadership<S> {

@@ -2,7 +2,7 @@
 // often reach their limits. Every message is then measured, as a link would.
 
 import { jsonLength, type Lengths, lengths, lengthsOf } from "../../core/lengths.ts";
-import type { Scenario, Stage } from "../../sim/scenario.ts";
+import type { Scenario, Stage } from "../../sim/runs/scenario.ts";
 import type { Canary } from "../proof.ts";
 
 /** The range of the size `line`: 1 for short lines. */

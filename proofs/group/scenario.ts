@@ -8,16 +8,16 @@ import { kv } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import type { Json } from "../../core/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
-import { drawSome } from "../../sim/chance.ts";
-import { drawCore, type Quorum } from "../../sim/injector.ts";
+import { drawSome } from "../../sim/world/chance.ts";
+import { drawCore, type Quorum } from "../../sim/faults/injector.ts";
 import { lineSizes, watchLines } from "./line_watch.ts";
-import { modelOf } from "../../sim/linearizable_model.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import type { Exposure, Play, Scenario, Sizes, Stage } from "../../sim/scenario.ts";
-import { type Judge, majorityOf } from "../../sim/replicated.ts";
-import { Caller, Typist } from "../../sim/typist.ts";
-import type { World } from "../../sim/world.ts";
-import { playOf } from "../../sim/workloads/workload.ts";
+import { modelOf } from "../../sim/checker/model.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import type { Exposure, Play, Scenario, Sizes, Stage } from "../../sim/runs/scenario.ts";
+import { type Judge, majorityOf } from "../../sim/grid/replicated.ts";
+import { Caller, Typist } from "../../sim/grid/typist.ts";
+import type { World } from "../../sim/world/world.ts";
+import { playOf } from "../../sim/grid/workload.ts";
 
 export const groupSizes = {
   replicas: [1, 5],

@@ -2,7 +2,7 @@
 
 import { kvsReplica } from "../../agents/kvs/replica.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Verdict } from "../../sim/run.ts";
+import type { Verdict } from "../../sim/runs/run.ts";
 import type { Canary } from "../proof.ts";
 import { kvsScenario, kvsScenarioOf } from "./scenario.ts";
 

@@ -6,7 +6,7 @@ import { kvsReplica } from "../../agents/kvs/replica.ts";
 import { kvsTty } from "../../agents/kvs/tty.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
-import { type Cast, defineCast, fieldsOf, kindWords } from "../../sim/cast.ts";
+import { type Cast, defineCast, fieldsOf, kindWords } from "../../sim/stories/cast.ts";
 import { namesOf } from "../proof.ts";
 import { kvsGrid } from "./scenario.ts";
 

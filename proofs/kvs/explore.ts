@@ -4,7 +4,7 @@ import { kvsClient } from "../../agents/kvs/client.ts";
 import { kvsReplica } from "../../agents/kvs/replica.ts";
 import { kvsTty } from "../../agents/kvs/tty.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Subject } from "../../sim/explore.ts";
+import type { Subject } from "../../sim/explore/explore.ts";
 import { kvsGrid } from "./scenario.ts";
 
 /**

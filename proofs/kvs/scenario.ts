@@ -9,12 +9,12 @@ import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
 import { randomInteger } from "../../core/random.ts";
-import { excessIn } from "../../sim/at_most_once.ts";
-import { kvModel } from "../../sim/linearizable_model.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import { defineScenario, type Scenario } from "../../sim/scenario.ts";
-import { Caller } from "../../sim/typist.ts";
-import { playOf } from "../../sim/workloads/workload.ts";
+import { excessIn } from "../../sim/checker/at_most_once.ts";
+import { kvModel } from "../../sim/checker/model.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import { defineScenario, type Scenario } from "../../sim/runs/scenario.ts";
+import { Caller } from "../../sim/grid/typist.ts";
+import { playOf } from "../../sim/grid/workload.ts";
 
 /** Someone who uses the store: the agents `tty` and `client` on `box`, by an id that the store has for them. */
 interface KvsUser {

@@ -7,8 +7,8 @@ import { leaseRules } from "../../agents/lease/rules.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { boxOf, namesOf } from "../proof.ts";
 import { type Story, tell } from "../story.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import { defineScenario, type Scenario, type Stage } from "../../sim/scenario.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import { defineScenario, type Scenario, type Stage } from "../../sim/runs/scenario.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { LeaseWatch } from "./judge.ts";
 

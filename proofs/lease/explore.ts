@@ -4,10 +4,10 @@
 import { leaseNode } from "../../agents/lease/node.ts";
 import type { LeaseState } from "../../agents/lease/state.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Subject } from "../../sim/explore.ts";
-import { Clock } from "../../sim/clock.ts";
-import type { BoxStep } from "../../sim/explore_state.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
+import type { Subject } from "../../sim/explore/explore.ts";
+import { Clock } from "../../sim/world/clock.ts";
+import type { BoxStep } from "../../sim/explore/state.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 
 /** When each node that believes it owns the lease will stop believing so, in microseconds of true time. */
 type LeaseSeen = Readonly<Record<string, number>>;

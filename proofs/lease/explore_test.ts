@@ -1,10 +1,10 @@
 import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import { leaseNode, makeLeaseNode } from "../../agents/lease/node.ts";
 import { type LeaseRules, leaseRules } from "../../agents/lease/rules.ts";
-import { explore } from "../../sim/explore.ts";
-import { type BoxState, choicesOf } from "../../sim/explore_state.ts";
+import { explore } from "../../sim/explore/explore.ts";
+import { type BoxState, choicesOf } from "../../sim/explore/state.ts";
 import { leaseSubjectOf } from "./explore.ts";
-import { boxId } from "../../sim/plain_grid.ts";
+import { boxId } from "../../sim/world/plain_grid.ts";
 
 function broken(rules: Partial<LeaseRules>) {
   return leaseSubjectOf(makeLeaseNode({ ...leaseRules, ...rules }));

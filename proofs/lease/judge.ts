@@ -10,9 +10,9 @@ import {
   type LeaseState,
 } from "../../agents/lease/state.ts";
 import { leaseRules } from "../../agents/lease/rules.ts";
-import type { Stage } from "../../sim/scenario.ts";
-import type { World } from "../../sim/world.ts";
-import type { Mail, WorldEvent } from "../../sim/world_event.ts";
+import type { Stage } from "../../sim/runs/scenario.ts";
+import type { World } from "../../sim/world/world.ts";
+import type { Mail, WorldEvent } from "../../sim/world/event.ts";
 import { boxOf } from "../proof.ts";
 
 /** A node that believes it owns the lease. */

@@ -6,16 +6,16 @@ import { leaseNode } from "../../agents/lease/node.ts";
 import { leaseRules } from "../../agents/lease/rules.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { randomInteger } from "../../core/random.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import {
   defineScenario,
   type Exposure,
   type Scenario,
   type Sizes,
   type Stage,
-} from "../../sim/scenario.ts";
-import type { World } from "../../sim/world.ts";
-import type { WorldEvent } from "../../sim/world_event.ts";
+} from "../../sim/runs/scenario.ts";
+import type { World } from "../../sim/world/world.ts";
+import type { WorldEvent } from "../../sim/world/event.ts";
 import { LeaseWatch } from "./judge.ts";
 import { pauseMsMax } from "../../agents/lease/proposer.ts";
 import { type Awaited, late, type Story } from "../story.ts";

@@ -1,7 +1,7 @@
 // The contents of the members' disks, by what they append and what of that is synced: the acceptors of the paper,
 // without anything that a crash could undo. This shows which value was chosen in a slot, even if no member knows it.
 
-import type { Count } from "../../sim/injector.ts";
+import type { Count } from "../../sim/faults/injector.ts";
 import { type Ballot, bottom, compareBallots } from "../../agents/paxos/ballot.ts";
 import { type Value, valueSchema } from "../../agents/paxos/protocol.ts";
 import {

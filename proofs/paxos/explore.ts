@@ -5,8 +5,8 @@ import { makePaxosMember } from "../../agents/paxos/member.ts";
 import { type PaxosRules, paxosRules } from "../../agents/paxos/rules.ts";
 import { type PaxosState, recordSchema } from "../../agents/paxos/state.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Subject } from "../../sim/explore.ts";
-import type { BoxStep } from "../../sim/explore_state.ts";
+import type { Subject } from "../../sim/explore/explore.ts";
+import type { BoxStep } from "../../sim/explore/state.ts";
 import { groupSubject, replicas as members } from "../group/explore.ts";
 
 /** What the judge of `paxos` remembers: the contents of the disks, which the state of a box may have forgotten. */

@@ -1,7 +1,7 @@
 import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import { makePaxosMember } from "../../agents/paxos/member.ts";
 import type { PaxosRules } from "../../agents/paxos/rules.ts";
-import { explore } from "../../sim/explore.ts";
+import { explore } from "../../sim/explore/explore.ts";
 import { impatientPaxos, paxosSubject as subject, paxosSubjectOf } from "./explore.ts";
 
 const short = Deno.env.has("OVID_SHORT");

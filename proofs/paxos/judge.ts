@@ -12,12 +12,12 @@ import { type Application, type PaxosState, recordSchema } from "../../agents/pa
 import { type DeepReadonly, encodeData, type Json } from "../../core/data.ts";
 import type { Note } from "../../core/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import type { Count } from "../../sim/injector.ts";
-import type { World } from "../../sim/world.ts";
-import type { Mail, WorldEvent } from "../../sim/world_event.ts";
+import type { Count } from "../../sim/faults/injector.ts";
+import type { World } from "../../sim/world/world.ts";
+import type { Mail, WorldEvent } from "../../sim/world/event.ts";
 import { z } from "zod";
 import { type Paxos, paxosProtocol } from "../../agents/paxos/protocol.ts";
-import { GroupJudge, paxosGroup } from "../../sim/replicated.ts";
+import { GroupJudge, paxosGroup } from "../../sim/grid/replicated.ts";
 import { type Leadership, LeaseWatch } from "../group/leases.ts";
 import { PaxosDisks, show } from "./disks.ts";
 

@@ -5,9 +5,9 @@ import { makePaxosMember, paxosMember } from "../../agents/paxos/member.ts";
 import { vrClient } from "../../agents/group/client.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { randomInteger } from "../../core/random.ts";
-import { drawSome } from "../../sim/chance.ts";
-import type { Judge } from "../../sim/replicated.ts";
-import { defineScenario, type Scenario, type Sizes, type Stage } from "../../sim/scenario.ts";
+import { drawSome } from "../../sim/world/chance.ts";
+import type { Judge } from "../../sim/grid/replicated.ts";
+import { defineScenario, type Scenario, type Sizes, type Stage } from "../../sim/runs/scenario.ts";
 import {
   callToLead,
   type Engine,

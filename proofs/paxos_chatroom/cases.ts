@@ -9,9 +9,9 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { type Story, tell } from "../story.ts";
 import type { Json } from "../../core/data.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import { defineScenario, type Scenario, type Stage } from "../../sim/scenario.ts";
-import type { Climate } from "../../sim/fault_schedule.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import { defineScenario, type Scenario, type Stage } from "../../sim/runs/scenario.ts";
+import type { Climate } from "../../sim/faults/schedule.ts";
 import { commandsOf, committedOf, type DumpPlace, findDumpFault, readDumps } from "./scenario.ts";
 
 /** A case, with so many nodes. */

@@ -10,16 +10,16 @@ import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { agentsOf, type Grid } from "../../core/grid.ts";
 import { randomInteger } from "../../core/random.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
-import type { Judge } from "../../sim/replicated.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
+import type { Judge } from "../../sim/grid/replicated.ts";
 import {
   defineScenario,
   type Exposure,
   type Scenario,
   type Sizes,
   type Stage,
-} from "../../sim/scenario.ts";
-import type { World } from "../../sim/world.ts";
+} from "../../sim/runs/scenario.ts";
+import type { World } from "../../sim/world/world.ts";
 import { groupTimes } from "../group/scenario.ts";
 import { PaxosWatch } from "../paxos/judge.ts";
 import { type Dump, findDifference } from "../../agents/paxos_chatroom/consistency.ts";

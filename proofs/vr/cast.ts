@@ -18,8 +18,8 @@ import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { type Cast, defineCast, fieldsOf, kindWords, type Typed } from "../../sim/cast.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
+import { type Cast, defineCast, fieldsOf, kindWords, type Typed } from "../../sim/stories/cast.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import { vrAsker } from "../group/asker.ts";
 
 const options = {

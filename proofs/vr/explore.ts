@@ -4,8 +4,8 @@ import { makeVrReplica } from "../../agents/vr/replica.ts";
 import { type VrRules, vrRules } from "../../agents/vr/rules.ts";
 import type { ReplicaState } from "../../agents/vr/state.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { Subject } from "../../sim/explore.ts";
-import type { BoxStep } from "../../sim/explore_state.ts";
+import type { Subject } from "../../sim/explore/explore.ts";
+import type { BoxStep } from "../../sim/explore/state.ts";
 import { groupSubject } from "../group/explore.ts";
 
 /**

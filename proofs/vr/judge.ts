@@ -5,13 +5,13 @@ import type { AnyMachine } from "../../agents/machine/machine.ts";
 import { type Entry, entrySchema, vrProtocol } from "../../agents/vr/protocol.ts";
 import { vrRules } from "../../agents/vr/rules.ts";
 import { type Application, entryAt, opNumber, type ReplicaState } from "../../agents/vr/state.ts";
-import { GroupJudge, vrGroup } from "../../sim/replicated.ts";
-import type { Count } from "../../sim/injector.ts";
-import type { World } from "../../sim/world.ts";
-import type { Mail, WorldEvent } from "../../sim/world_event.ts";
+import { GroupJudge, vrGroup } from "../../sim/grid/replicated.ts";
+import type { Count } from "../../sim/faults/injector.ts";
+import type { World } from "../../sim/world/world.ts";
+import type { Mail, WorldEvent } from "../../sim/world/event.ts";
 import { execute } from "../../agents/vr/records.ts";
 import { encodeData } from "../../core/data.ts";
-import { excessIn } from "../../sim/at_most_once.ts";
+import { excessIn } from "../../sim/checker/at_most_once.ts";
 import { type Leadership, LeaseWatch } from "../group/leases.ts";
 import { nameOf, VrLogs } from "./logs.ts";
 

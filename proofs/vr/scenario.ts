@@ -4,7 +4,7 @@
 import { vrClient } from "../../agents/group/client.ts";
 import { makeVrReplica, vrReplica } from "../../agents/vr/replica.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { defineScenario, type Scenario } from "../../sim/scenario.ts";
+import { defineScenario, type Scenario } from "../../sim/runs/scenario.ts";
 import {
   groupExposure,
   groupGrid,

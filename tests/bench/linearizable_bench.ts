@@ -2,9 +2,9 @@
 // stale read near the end. `deno bench -A tests/bench/linearizable_bench.ts`; each iteration takes another seed.
 
 import { longHistory, plantStaleRead } from "../property/long_history.ts";
-import type { Call } from "../../sim/history.ts";
-import { checkLinearizable } from "../../sim/linearizable.ts";
-import { kvModel } from "../../sim/linearizable_model.ts";
+import type { Call } from "../../sim/checker/history.ts";
+import { checkLinearizable } from "../../sim/checker/linearizable.ts";
+import { kvModel } from "../../sim/checker/model.ts";
 
 const calls = 100_000;
 const clients = 50;

@@ -6,10 +6,10 @@ import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import { copyJson } from "../../core/data.ts";
 import { seededRandom } from "../../core/random.ts";
-import { drawDelay } from "../../sim/chance.ts";
-import { Timeline } from "../../sim/timeline.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { World } from "../../sim/world.ts";
+import { drawDelay } from "../../sim/world/chance.ts";
+import { Timeline } from "../../sim/world/timeline.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { World } from "../../sim/world/world.ts";
 import { median, percent, quantile, round } from "./support.ts";
 
 const messages = 10_000;

@@ -3,9 +3,9 @@
 
 import { vrClient } from "../../agents/group/client.ts";
 import { vrReplica } from "../../agents/vr/replica.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import { vrAsker } from "../../proofs/group/asker.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 
 /** Three replicas, and clients that each send the next request as soon as the last one is answered. */
 function busyStore(clients: number): { world: World; answers: () => number } {

@@ -4,8 +4,8 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { fromFileUrl, toFileUrl } from "@std/path";
 import type { Page } from "playwright-core";
 import { builtInScenarios } from "../../proofs/registry.ts";
-import { runScenario } from "../../sim/run.ts";
-import { formatScript, parseScript } from "../../sim/script.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { shown, sitePage } from "../../tools/site.ts";
 import { browserTest as test, withPage } from "./browser.ts";
 

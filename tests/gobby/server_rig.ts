@@ -3,7 +3,7 @@
 import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
 import { lengths } from "../../core/lengths.ts";
-import { type Rig, rig } from "../../sim/rig.ts";
+import { type Rig, rig } from "../../sim/stories/rig.ts";
 import { gobbyServer } from "../../agents/gobby/server/server.ts";
 import { gobbyService } from "../../agents/gobby/service.ts";
 import { findFault } from "../../agents/group/requests.ts";

@@ -1,12 +1,12 @@
 // Checks the golden transcripts themselves: a protocol with one broken rule must change at least one of them.
 
 import { assert, assertEquals } from "@std/assert";
-import type { Cast } from "../../sim/cast.ts";
+import type { Cast } from "../../sim/stories/cast.ts";
 import { kvsCast, kvsCastOf } from "../../proofs/kvs/cast.ts";
 import { vrCast, vrCastOf } from "../../proofs/vr/cast.ts";
-import { retell } from "../../sim/golden.ts";
-import type { Scenario } from "../../sim/scenario.ts";
-import { storyOf } from "../../sim/story.ts";
+import { retell } from "../../sim/stories/golden.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import { storyOf } from "../../sim/stories/story.ts";
 import { vrCanaries } from "../../proofs/vr/canaries.ts";
 import { names, read } from "./files.ts";
 

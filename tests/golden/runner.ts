@@ -2,8 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { builtInCasts } from "../../proofs/registry.ts";
-import { retell } from "../../sim/golden.ts";
-import { storyOf } from "../../sim/story.ts";
+import { retell } from "../../sim/stories/golden.ts";
+import { storyOf } from "../../sim/stories/story.ts";
 
 /** A golden transcript, and what to do if it is stale. */
 export interface StoryFile {

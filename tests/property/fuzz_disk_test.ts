@@ -12,7 +12,7 @@ import {
   encodeJournalHeader,
   encodeSnapshot,
 } from "../../core/journal_format.ts";
-import { historyLines, parseHistory } from "../../sim/history.ts";
+import { historyLines, parseHistory } from "../../sim/checker/history.ts";
 import { bytesOf, fuzz, type Reading, refusing, type Subject, textOf } from "./fuzz.ts";
 
 const agent = fc.constantFrom(...["1", "kv/acceptor/1", "group", "ovid"].map(agentId));

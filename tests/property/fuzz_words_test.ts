@@ -15,9 +15,9 @@ import { parseSeed } from "../../core/random.ts";
 import { diffLines } from "../../master/diff.ts";
 import { type Command, type Dialect, parseLine, recogniseDialect } from "../../master/script.ts";
 import { kvsCast } from "../../proofs/kvs/cast.ts";
-import { retell } from "../../sim/golden.ts";
-import { formatChanges } from "../../sim/plan.ts";
-import { storyOf } from "../../sim/story.ts";
+import { retell } from "../../sim/stories/golden.ts";
+import { formatChanges } from "../../sim/runs/plan.ts";
+import { storyOf } from "../../sim/stories/story.ts";
 import { fuzz, type Reading, refusing, type Subject } from "./fuzz.ts";
 
 const word = fc.stringMatching(/^[!-~]{1,8}$/);

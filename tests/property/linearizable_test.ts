@@ -8,8 +8,8 @@ import { counter } from "../../agents/machine/counter.ts";
 import { kv } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import type { Json } from "../../core/data.ts";
-import type { Call } from "../../sim/history.ts";
-import { checkLinearizable, type Verdict } from "../../sim/linearizable.ts";
+import type { Call } from "../../sim/checker/history.ts";
+import { checkLinearizable, type Verdict } from "../../sim/checker/linearizable.ts";
 import {
   counterModel,
   equalJson,
@@ -19,7 +19,7 @@ import {
   type Model,
   modelOf,
   type Passage,
-} from "../../sim/linearizable_model.ts";
+} from "../../sim/checker/model.ts";
 
 /** Whether one call must come before another: it had ended, or its client had moved on. */
 function precedes(calls: readonly Call[], a: number, b: number): boolean {

@@ -4,7 +4,7 @@
 import { kv } from "../../agents/machine/kv.ts";
 import { copyJson, type Json } from "../../core/data.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import type { Call } from "../../sim/history.ts";
+import type { Call } from "../../sim/checker/history.ts";
 
 /** The length and the difficulty of a history. */
 export interface LongHistory {

@@ -2,8 +2,8 @@
 // stale read. `tests/bench/linearizable_bench.ts` measures how long that takes.
 
 import { assert, assertEquals } from "@std/assert";
-import { checkLinearizable } from "../../sim/linearizable.ts";
-import { kvModel } from "../../sim/linearizable_model.ts";
+import { checkLinearizable } from "../../sim/checker/linearizable.ts";
+import { kvModel } from "../../sim/checker/model.ts";
 import { longHistory, plantStaleRead } from "./long_history.ts";
 
 const short = Deno.env.has("OVID_SHORT");

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
-import { rig } from "../../sim/rig.ts";
+import { rig } from "../../sim/stories/rig.ts";
 import { paxosMember } from "../../agents/paxos/member.ts";
 
 export const attrs = { replicas: ["r0", "r1", "r2"], machine: "kv", bootstrap: true, leaseMs: 0 };

@@ -11,8 +11,8 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import counted from "../../examples/own_agent/counted_once.ts";
 import counter from "../../examples/own_agent/my_counter.ts";
 import till from "../../examples/own_agent/till.ts";
-import { gridScenario } from "../../sim/grid_scenario.ts";
-import { type Result, runScenario } from "../../sim/run.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
+import { type Result, runScenario } from "../../sim/runs/run.ts";
 
 const tillGrid = Deno.readTextFileSync(
   new URL("../../examples/own_agent/till.json", import.meta.url),

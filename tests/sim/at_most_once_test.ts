@@ -1,8 +1,8 @@
 // A store that executes a request twice is caught by what it executed, even if the history is not checked.
 
 import { assertMatch } from "@std/assert";
-import { runScenario } from "../../sim/run.ts";
-import type { Scenario } from "../../sim/scenario.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
 import { kvsCanaries } from "../../proofs/kvs/canaries.ts";
 import { vrCanaries } from "../../proofs/vr/canaries.ts";
 

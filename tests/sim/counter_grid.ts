@@ -4,7 +4,7 @@ import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
-import { type PlainAgent, plainGrid } from "../../sim/plain_grid.ts";
+import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 
 const protocol = {
   /** Counts `number` of a client, once: a repeated number is only acknowledged again. */

@@ -2,8 +2,8 @@
 
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { defineScenario } from "../../sim/scenario.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { defineScenario } from "../../sim/runs/scenario.ts";
 
 /** Does a short job after each start. If crashes have interrupted the job four times, it has no way out. */
 const worker = defineAgent({

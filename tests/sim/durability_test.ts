@@ -2,8 +2,8 @@
 // seeds could have found a loss.
 
 import { assert, assertGreater, assertLess } from "@std/assert";
-import { World, type WorldOptions } from "../../sim/world.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
+import { World, type WorldOptions } from "../../sim/world/world.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { herald, tally, witness } from "../rigs/tally.ts";
 import { counterGrid, definitions } from "./counter_grid.ts";
 

@@ -3,11 +3,11 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { makeVrReplica } from "../../agents/vr/replica.ts";
-import { explore } from "../../sim/explore.ts";
+import { explore } from "../../sim/explore/explore.ts";
 import { impatientVr, vrSubjectOf } from "../../proofs/vr/explore.ts";
-import { runScenario } from "../../sim/run.ts";
+import { runScenario } from "../../sim/runs/run.ts";
 import { vrScenarioOf } from "../../proofs/vr/scenario.ts";
-import { shrink } from "../../sim/shrink.ts";
+import { shrink } from "../../sim/runs/shrink.ts";
 
 const broken = makeVrReplica({
   rules: {

@@ -5,7 +5,7 @@ import { assert } from "@std/assert";
 import { serviceLimits } from "../../agents/gobby/service.ts";
 import { gobbyAgents, gobbyGrid } from "../../proofs/gobby/grid.ts";
 import { boxOf, namesOf } from "../../proofs/proof.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 
 const pauseMs = 50;
 const leaseMs = 1000;

@@ -6,7 +6,7 @@ import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { Json } from "../../core/data.ts";
 import { gobbyAgents, gobbyGrid } from "../../proofs/gobby/grid.ts";
 import { boxOf } from "../../proofs/proof.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 
 const isShort = Deno.env.has("OVID_SHORT");
 const kills = isShort ? 8 : 60;

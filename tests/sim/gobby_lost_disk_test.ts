@@ -7,7 +7,7 @@ import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { Json } from "../../core/data.ts";
 import { gobbyAgents, gobbyGrid, type GobbyParts } from "../../proofs/gobby/grid.ts";
 import { boxOf, namesOf } from "../../proofs/proof.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 
 const leaseMs = 1000;
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
-import { parseHistory } from "../../sim/history.ts";
+import { parseHistory } from "../../sim/checker/history.ts";
 
 const root = fromFileUrl(new URL("../..", import.meta.url));
 const short = Deno.env.has("OVID_SHORT");

@@ -3,8 +3,8 @@
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
-import { plainGrid } from "../../sim/plain_grid.ts";
-import { World, type WorldOptions } from "../../sim/world.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { World, type WorldOptions } from "../../sim/world/world.ts";
 
 const protocol = {
   say: z.object({ word: z.string() }),

@@ -8,8 +8,8 @@ import { asNew } from "../../agents/new_group.ts";
 import { agentIn } from "../../agents/replicated/actor.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workloads/mail.ts";
-import { World } from "../../sim/world.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
+import { World } from "../../sim/world/world.ts";
 
 /** Keeps all numbers in the order in which they came. Throws at a negative one. */
 const list = defineAgent({

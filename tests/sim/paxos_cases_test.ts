@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { makePaxosReplica } from "../../agents/paxos_chatroom/replica.ts";
 import { chatroomRules } from "../../agents/paxos_chatroom/rules.ts";
-import { runScenario } from "../../sim/run.ts";
+import { runScenario } from "../../sim/runs/run.ts";
 import { paxosCaseOf, paxosCases } from "../../proofs/paxos_chatroom/cases.ts";
 import { caseScenarios } from "../../proofs/registry.ts";
 

@@ -13,9 +13,9 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { type Sharding, shardOf } from "../../core/shard.ts";
 import counter from "../../examples/survivor/counter.ts";
-import { gridScenario } from "../../sim/grid_scenario.ts";
-import { defineInvariant, type Invariant } from "../../sim/invariant.ts";
-import { runScenario } from "../../sim/run.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
+import { defineInvariant, type Invariant } from "../../sim/grid/invariant.ts";
+import { runScenario } from "../../sim/runs/run.ts";
 
 /** Keeps one value. A request to read it appends nothing. */
 const register = defineAgent({

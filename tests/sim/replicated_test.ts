@@ -12,11 +12,11 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
 import { text } from "../../core/text.ts";
-import { gridScenario } from "../../sim/grid_scenario.ts";
-import { defineInvariant, InvariantWatch } from "../../sim/invariant.ts";
-import { runScenario } from "../../sim/run.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workloads/mail.ts";
-import { World } from "../../sim/world.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
+import { defineInvariant, InvariantWatch } from "../../sim/grid/invariant.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
+import { World } from "../../sim/world/world.ts";
 
 const file = new URL("../../examples/survivor/grid.json", import.meta.url);
 

@@ -3,8 +3,8 @@
 
 import { assertEquals } from "@std/assert";
 import { parseSeed } from "../../core/random.ts";
-import { runScenario } from "../../sim/run.ts";
-import { parseScript } from "../../sim/script.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import { parseScript } from "../../sim/faults/script.ts";
 import { builtInScenarios } from "../../proofs/registry.ts";
 import { ovid } from "../e2e/support.ts";
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { parseHistory } from "../../sim/history.ts";
+import { parseHistory } from "../../sim/checker/history.ts";
 import { ovid } from "../e2e/support.ts";
 
 interface Run {

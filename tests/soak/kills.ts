@@ -16,9 +16,9 @@ import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { GroupClient } from "../../client/group_client.ts";
 import { ClientLink } from "../../client/link.ts";
-import { History } from "../../sim/history.ts";
-import { checkLinearizable } from "../../sim/linearizable.ts";
-import { counterModel } from "../../sim/linearizable_model.ts";
+import { History } from "../../sim/checker/history.ts";
+import { checkLinearizable } from "../../sim/checker/linearizable.ts";
+import { counterModel } from "../../sim/checker/model.ts";
 import { tcp } from "../../transport/tcp.ts";
 import { eventually, freePorts, ovidCommand, Running, Workspace } from "../e2e/support.ts";
 

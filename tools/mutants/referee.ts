@@ -5,8 +5,8 @@
 
 import process from "node:process";
 import { toFileUrl } from "@std/path";
-import { runScenario } from "../../sim/run.ts";
-import type { Scenario } from "../../sim/scenario.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
 
 /** Stryker's switchboard, which the instrumented code reads. */
 interface Switchboard {

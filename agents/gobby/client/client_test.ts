@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data.ts";
-import type { Rig } from "../../../sim/rig.ts";
+import type { Rig } from "../../../sim/stories/rig.ts";
 import { asksMax } from "./state.ts";
 import {
   acquire,

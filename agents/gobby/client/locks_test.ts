@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data.ts";
-import type { Rig } from "../../../sim/rig.ts";
+import type { Rig } from "../../../sim/stories/rig.ts";
 import {
   acquire,
   ask,

@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Json } from "../../../core/data.ts";
-import { SimulatedHttp } from "../../../sim/http.ts";
-import { plainGrid } from "../../../sim/plain_grid.ts";
-import { World } from "../../../sim/world.ts";
+import { SimulatedHttp } from "../../../sim/world/http.ts";
+import { plainGrid } from "../../../sim/world/plain_grid.ts";
+import { World } from "../../../sim/world/world.ts";
 import { builtIns } from "../../registry.ts";
 
 const token = "correct-horse-battery";

@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data.ts";
 import { defineAgent } from "../../../core/define.ts";
-import { type PlainAgent, plainGrid } from "../../../sim/plain_grid.ts";
-import { World } from "../../../sim/world.ts";
+import { type PlainAgent, plainGrid } from "../../../sim/world/plain_grid.ts";
+import { World } from "../../../sim/world/world.ts";
 import { z } from "zod";
 import { builtIns } from "../../registry.ts";
 import { agentIdAttr } from "../../group/attrs.ts";

@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import type { AnyMessage } from "../../../core/agent.ts";
 import type { Json } from "../../../core/data.ts";
-import { rig } from "../../../sim/rig.ts";
+import { rig } from "../../../sim/stories/rig.ts";
 import { gobbyServer } from "./server.ts";
 import { gobbyService } from "../service.ts";
 

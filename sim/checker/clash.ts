@@ -1,0 +1,260 @@
+// Why a history is not linearizable: a few calls whose answers contradict each other.
+//
+// Not every part of such a history proves anything: without the write, a read of what it wrote cannot be explained
+// either. Only things whose removal makes the history easier to explain may be removed. Then, if the rest has no
+// explanation, the whole has none:
+// - everything after some answer: the beginning of a linearizable history is linearizable;
+// - a read-only operation: an explanation stays valid without it;
+// - the answer of any other operation: it then may have happened at any time after its invocation, or never. It stays
+//   in view, as one of the others that do not help;
+// - only the result of such an answer: the operation then happened while the call was under way;
+// - everything before some moment, if any state may have come of it. Suppose that the whole history can be explained. All
+//   calls answered before the moment come before all calls invoked after it, and leave some state behind. From that
+//   state, the later calls can be explained.
+
+import type { Call } from "./history.ts";
+import { anyResult, isInert, type Model } from "./model.ts";
+import { preparePart } from "./part.ts";
+import { type Budget, explain, type Finding } from "./search.ts";
+
+/**
+ * What a contradiction relies on besides its own answers:
+ * - "nothing": it holds from any state, and whenever the other calls happened;
+ * - "initial state": it holds whenever the other calls happened;
+ * - "times": also that the other calls happened while they were under way.
+ */
+export type Premise = "nothing" | "initial state" | "times";
+
+/** What a failure comes down to; see `Verdict`. */
+export interface Clash {
+  readonly premise: Premise;
+  readonly clash: readonly Call[];
+  readonly others: readonly Call[];
+  readonly isSmallest: boolean;
+}
+
+/** An explanation with more answers than this is tried again with a stronger premise. */
+const clashLengthWanted = 3;
+
+/**
+ * Finds a short contradiction in a part of a history that the search could not explain, with the weakest premise that
+ * gives one. Returns undefined only if the finding was "unknown", and stays so.
+ *
+ * @param budget Its steps are counted down.
+ * @param attemptStepsMax How many of them each premise may take.
+ */
+export function findClash<S>(
+  calls: readonly Call[],
+  model: Model<S>,
+  { explained, answers }: Finding,
+  budget: Budget,
+  attemptStepsMax: number,
+): Clash | undefined {
+  let best: Clash | undefined;
+  for (const premise of ["nothing", "initial state", "times"] as const) {
+    const steps = Math.min(budget.steps, attemptStepsMax);
+    const left = { ...budget, steps };
+    const found = premise === "nothing"
+      ? latestClash(calls, model, answers, left)
+      : smallestClash(calls, model, answers, left, premise);
+    budget.steps -= steps - Math.max(left.steps, 0);
+    if (lengthOf(found) < lengthOf(best)) best = found;
+    // The other premises need a history that is known to have no explanation.
+    if (explained === "unknown" || lengthOf(best) <= clashLengthWanted) break;
+  }
+  return best;
+}
+
+const lengthOf = (found: Clash | undefined): number => found?.clash.length ?? Infinity;
+
+/**
+ * Makes an unexplainable part of a history small.
+ *
+ * @param calls In the order of invocation.
+ * @param explained How many answers, in the order in which they came, can be explained together.
+ * @param budget All searches share its steps, which are counted down; its configurations are for each search.
+ */
+function smallestClash<S>(
+  calls: readonly Call[],
+  model: Model<S>,
+  explained: number,
+  budget: Budget,
+  premise: Exclude<Premise, "nothing">,
+): Clash {
+  const shrinking = new Shrinking(calls, model, budget, premise);
+  const answered = calls.filter(({ returnUs }) => returnUs !== undefined)
+    .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
+  let end = answered.length;
+  for (let start = explained; end - start > 1;) {
+    const middle = (start + end) >> 1;
+    if (shrinking.explain(answered.slice(0, middle)) === "no") end = middle;
+    else start = middle;
+  }
+  // Read-only calls go first: without them, everything that follows is quicker.
+  const { read = [], write = [] } = Object.groupBy(
+    answered.slice(0, end),
+    (call) => isInert(call, model) ? "read" : "write",
+  );
+  return shrinking.shrink([...read, ...write]);
+}
+
+/** How many answers a search for a contradiction from any state looks at. */
+const windowSizes = [32, 128];
+
+/**
+ * Looks for calls that contradict each other whatever happened before them. Such a contradiction is easy to understand
+ * and easy to find, because the search looks only at these calls, and not at everything that led to them. Returns
+ * undefined if it finds none: within the budget, in windows of limited size, and only for models that tell which states
+ * each call leads from and to.
+ *
+ * @param calls In the order of invocation.
+ * @param explained How many answers, in the order in which they came, can be explained together. The search begins there.
+ */
+function latestClash<S>(
+  calls: readonly Call[],
+  model: Model<S>,
+  explained: number,
+  budget: Budget,
+): Clash | undefined {
+  if (!calls.every((call) => isInert(call, model) || isToldWithoutAnswer(call, model))) return;
+  const returns = calls.flatMap(({ returnUs = [] }) => returnUs).sort((a, b) => a - b);
+  const fromUs = returns[explained] ?? 0;
+  const middle = calls.findIndex(({ invokeUs }) => invokeUs >= fromUs);
+  for (const size of windowSizes) {
+    const first = middle < 0 ? calls.length - size : middle - size;
+    for (const { near, answered } of windowsOf(calls, size, Math.max(0, first))) {
+      if (budget.steps <= 0) return undefined;
+      const shrinking = new Shrinking(near, model, budget, "nothing");
+      if (shrinking.explain(answered) === "no") return shrinking.shrink(answered);
+    }
+    if (size >= calls.length) break;
+  }
+  return undefined;
+}
+
+/** The answers of most calls are left out, and then the model must still tell what the calls do. */
+function isToldWithoutAnswer<S>({ operation }: Call, model: Model<S>): boolean {
+  const { from, to } = model.passage?.(operation, undefined) ?? { from: "some" };
+  return from !== "some" && to !== undefined;
+}
+
+/** Calls that follow each other, and those near them that may have taken effect among them. */
+function* windowsOf(calls: readonly Call[], size: number, first: number) {
+  let pending = calls.slice(0, first);
+  for (let start = first; start < calls.length; start += size / 2) {
+    const from = calls[start]?.invokeUs ?? 0;
+    pending = pending.filter(({ returnUs = from }) => returnUs >= from);
+    const inside = calls.slice(start, start + size);
+    // Calls after the window may have taken effect before an answer that comes later.
+    const until = calls[start + size]?.invokeUs ?? Infinity;
+    const answered = inside.filter(({ returnUs = Infinity }) => returnUs < until);
+    if (answered.length > 0) yield { near: [...pending, ...inside], answered };
+    pending.push(...calls.slice(start, start + size / 2));
+  }
+}
+
+/**
+ * A search may cost this many times as much as the last one that found no explanation, plus this many steps. Some
+ * histories with few answers left are far harder than the full one; they are not worth the time.
+ */
+const costFactor = 8;
+const costMin = 100_000;
+
+class Shrinking<S> {
+  /** The calls that matter for the last answers without an explanation, and for fewer. */
+  #calls: readonly Call[];
+  readonly #model: Model<S>;
+  readonly #budget: Budget;
+  readonly #premise: Premise;
+  #costMax = Infinity;
+
+  constructor(
+    calls: readonly Call[],
+    model: Model<S>,
+    budget: Budget,
+    premise: Premise,
+  ) {
+    this.#calls = calls;
+    this.#model = model;
+    this.#budget = budget;
+    this.#premise = premise;
+  }
+
+  /** Whether there is an explanation if only these answers count. */
+  explain(answers: readonly Call[]): Finding["explained"] {
+    if (this.#budget.steps <= 0) return "unknown";
+    const weaker = this.#weaken(answers);
+    const part = preparePart([...weaker.keys()], this.#model);
+    const isFromAny = this.#premise === "nothing";
+    if (isFromAny && !part.isTold) return "unknown";
+    const steps = Math.min(this.#budget.steps, this.#costMax);
+    const budget = { ...this.#budget, steps };
+    let explained: Finding["explained"] = "no";
+    for (const initial of isFromAny ? part.beginnings() : [part.initial]) {
+      budget.configurations = this.#budget.configurations;
+      ({ explained } = explain({ ...part, initial }, budget));
+      if (explained !== "no") break;
+    }
+    const cost = steps - Math.max(budget.steps, 0);
+    this.#budget.steps -= cost + weaker.size;
+    if (explained === "no") {
+      this.#calls = [...weaker.values()];
+      this.#costMax = cost * costFactor + costMin;
+    }
+    return explained;
+  }
+
+  /** Removes answers that are not needed, the first ones if there is a choice. The given ones have no explanation. */
+  shrink(answers: readonly Call[]): Clash {
+    let clash = answers;
+    let isSmallest = true;
+    // Many at a time first. Once a later call is the first, fewer of the others may have taken effect after it, and an
+    // answer that was needed before may not be any more. So the single answers are tried until all are needed.
+    for (let size = (clash.length + 1) >> 1; size >= 1;) {
+      const { length } = clash;
+      isSmallest = true;
+      for (let start = 0; start < clash.length && this.#budget.steps > 0;) {
+        const fewer = clash.toSpliced(start, size);
+        const explained = this.explain(fewer);
+        if (explained === "no") clash = fewer;
+        else start += size;
+        if (explained === "unknown") isSmallest = false;
+      }
+      if (size > 1 || clash.length === length) size >>= 1;
+    }
+    const weaker = this.#weaken(clash);
+    const useful = new Set(preparePart([...weaker.keys()], this.#model).calls);
+    const left = [...weaker].filter(([call]) => useful.has(call));
+    return {
+      premise: this.#premise,
+      clash: left.flatMap(([call, original]) => call === original ? call : []),
+      others: left.flatMap(([call, original]) => call === original ? [] : original),
+      isSmallest: isSmallest && this.#budget.steps > 0,
+    };
+  }
+
+  /**
+   * The given answers, and without theirs all other calls that may have taken effect among them; each with its
+   * original.
+   */
+  #weaken(answers: readonly Call[]): Map<Call, Call> {
+    const bound = new Set(answers);
+    let from = this.#premise === "nothing" ? Infinity : 0;
+    let until = 0;
+    for (const { invokeUs, returnUs = 0 } of answers) {
+      from = Math.min(from, invokeUs);
+      until = Math.max(until, returnUs);
+    }
+    const weaker = new Map<Call, Call>();
+    for (const call of this.#calls) {
+      const { invokeUs, returnUs = from } = call;
+      if (bound.has(call)) weaker.set(call, call);
+      else if (returnUs >= from && invokeUs <= until && !isInert(call, this.#model)) {
+        const isTimed = this.#premise === "times" && (call.returnUs ?? Infinity) <= until;
+        const answer = isTimed ? { result: anyResult } : { result: undefined, returnUs: undefined };
+        weaker.set({ ...call, ...answer }, call);
+      }
+    }
+    return weaker;
+  }
+}

@@ -1,0 +1,546 @@
+// Whether one part of a history can be explained: the search of Wing and Gong, "Testing and Verifying Concurrent
+// Objects" (1993), with the memory that Lowe gave it in "Testing for Linearizability" (2017), and without recursion.
+//
+// A configuration is the steps that are placed and the state that they lead to. The next step must have been invoked
+// before the first answer to a step that is not placed. Configurations that were seen are not tried again. That alone
+// is exponential in the number of steps that overlap. The rules that keep it small are explained where they are, each
+// with the reason why it hides no explanation.
+//
+// Together, the rules hide no explanation either, although one rule may cut off a branch that another relies on. Some
+// rules cut off only branches without an explanation. The others cut off a branch only if there is a lesser explanation:
+// one with fewer unanswered steps; or with as many, from a configuration with fewer of them placed; or with as many from
+// here, by a step that comes earlier in a fixed order. Suppose that all explanations were cut off. Of the expanded
+// configurations that have one, take the one with the fewest answers left, then the fewest unanswered steps to come, then
+// the fewest placed. The rule that cut off its explanation points to a lesser one: a contradiction.
+
+import type { Json } from "../../core/data.ts";
+import { assert, OvidError } from "../../core/error.ts";
+import { anyResult, equalJson, type Model } from "./model.ts";
+import { never, nowhere, type Part, type Step } from "./part.ts";
+import { thrownWords } from "../world/thrown.ts";
+
+/** The remaining budget, which the search counts down. */
+export interface Budget {
+  /** How often the search may still look at a step in a configuration. */
+  steps: number;
+  /** How many configurations and states may still be remembered: they take nearly all of the memory. */
+  configurations: number;
+}
+
+/** The result of a search. */
+export interface Finding {
+  readonly explained: "yes" | "no" | "unknown";
+  /** How many answers, in the order in which they came, the best attempt could explain. */
+  readonly answers: number;
+}
+
+/** How many transitions are cached. When the cache is full, it is cleared, and the model is asked again. */
+const transitionsMax = 1_000_000;
+
+/** A configuration costs one more for each so many steps that it records, since a long one takes more memory. */
+const stepsInConfiguration = 1024;
+
+/** A state costs as much as a configuration for each so many characters, and its encoding as much as a step for each. */
+const charactersInConfiguration = 64;
+const charactersInStep = 8;
+
+/** Searches for an order of the part's steps that explains all answers. */
+export function explain<S>(part: Part<S>, budget: Budget): Finding {
+  return new Search(part, budget).run();
+}
+
+/** A configuration on the way to the current one, and what is still to be tried from it. */
+interface Frame {
+  readonly state: number;
+  /** How many steps were placed. */
+  readonly placed: number;
+  readonly children: readonly number[];
+  next: number;
+}
+
+class Search<S> {
+  readonly #part: Part<S>;
+  readonly #steps: readonly Step[];
+  readonly #budget: Budget;
+  readonly #needs: Needs;
+  readonly #ring: EventRing;
+  readonly #slots: Int32Array;
+  /** The key of a configuration: the state, the first return, and the window's bits. */
+  readonly #key: Uint16Array;
+  readonly #window: number[] = [];
+  /** For a state, how many read-only steps in the window look for it, and where the first of them returns. */
+  readonly #ready = new Map<number, { count: number; returnedAt: number }>();
+  readonly #unanswered: readonly number[];
+  /** The cost of a configuration. */
+  readonly #weight: number;
+  readonly #bits = new Map<number, bigint>();
+  readonly #isPlaced: Uint8Array;
+  readonly #isAwaited: Uint8Array;
+  readonly #placed: number[] = [];
+  readonly #frames: Frame[] = [];
+  readonly #seen = new Map<string, bigint[]>();
+  readonly #transitions = new Map<number, number>();
+  #state: number;
+  #answersLeft = 0;
+  /** The unanswered steps that are placed. */
+  #taken = 0n;
+  #firstReturn = 0;
+  #farthestReturn = 0;
+
+  constructor(part: Part<S>, budget: Budget) {
+    const { steps, places } = part;
+    this.#part = part;
+    this.#steps = steps;
+    this.#budget = budget;
+    this.#needs = new Needs(part);
+    this.#state = part.initial;
+    this.#isPlaced = new Uint8Array(steps.length);
+    this.#isAwaited = new Uint8Array(steps.length);
+    this.#ring = new EventRing(steps, places);
+    const unanswered: number[] = [];
+    steps.forEach((step, index) => {
+      for (const other of step.awaits) this.#isAwaited[other] = 1;
+      if (step.answered) this.#answersLeft++;
+      else this.#bits.set(index, 1n << BigInt(unanswered.push(index) - 1));
+    });
+    this.#unanswered = unanswered;
+    this.#slots = new Int32Array(steps.length);
+    this.#key = new Uint16Array(4 + this.#assignSlots());
+    const told = unanswered.length + 16 * this.#key.length;
+    this.#weight = 1 + Math.floor(told / stepsInConfiguration);
+  }
+
+  /** Gives each answered step its own slot while it is under way, so that a few bits identify the steps in a window. */
+  #assignSlots(): number {
+    const free: number[] = [];
+    let slots = 0;
+    const ring = this.#ring;
+    for (let place = ring.after(ring.end); place !== ring.end; place = ring.after(place)) {
+      const index = ring.stepAt(place);
+      if (this.#stepOf(index).returnedAt === place) free.push(this.#slots[index] ?? 0);
+      else this.#slots[index] = free.pop() ?? slots++;
+    }
+    return (slots + 15) >> 4;
+  }
+
+  run(): Finding {
+    const isImpossible = this.#steps.some(({ answered, from }) => answered && from === "none");
+    if (isImpossible || this.#needs.areHopeless(this.#part.initial)) return this.#conclude("no");
+    while (true) {
+      this.#placeInert();
+      if (this.#answersLeft === 0) return this.#conclude("yes");
+      if (this.#budget.steps <= 0 || this.#budget.configurations <= 0) {
+        return this.#conclude("unknown");
+      }
+      const children = this.#isNew() ? this.#children() : [];
+      this.#frames.push({
+        state: this.#state,
+        placed: this.#placed.length,
+        children,
+        next: 0,
+      });
+      if (!this.#advance()) return this.#conclude("no");
+    }
+  }
+
+  #conclude(explained: Finding["explained"]): Finding {
+    const end = explained === "yes" ? never : this.#farthestReturn;
+    return { explained, answers: this.#steps.filter((step) => step.returnedAt < end).length };
+  }
+
+  /** Moves to the next configuration to try. Returns whether there is one. */
+  #advance(): boolean {
+    for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
+      while (this.#placed.length > frame.placed) this.#takeBack();
+      this.#state = frame.state;
+      const child = frame.children[frame.next++];
+      if (child !== undefined) {
+        this.#place(child, this.#follow(child, frame.state));
+        return true;
+      }
+      this.#frames.pop();
+    }
+    return false;
+  }
+
+  #stepOf(index: number): Step {
+    const step = this.#steps[index];
+    assert(step !== undefined, "the search speaks of steps of its part");
+    return step;
+  }
+
+  #place(index: number, state: number): void {
+    const step = this.#stepOf(index);
+    this.#isPlaced[index] = 1;
+    this.#placed.push(index);
+    this.#needs.count(step, -1);
+    this.#state = state;
+    if (!step.answered) {
+      this.#taken |= this.#bits.get(index) ?? 0n;
+      return;
+    }
+    this.#answersLeft--;
+    this.#ring.remove(step);
+  }
+
+  #takeBack(): void {
+    const index = this.#placed.pop() ?? nowhere;
+    const step = this.#stepOf(index);
+    this.#isPlaced[index] = 0;
+    this.#needs.count(step, 1);
+    if (!step.answered) {
+      this.#taken ^= this.#bits.get(index) ?? 0n;
+      return;
+    }
+    this.#answersLeft++;
+    this.#ring.restore(step);
+  }
+
+  /** The state that the step leads to from `state`; {@linkcode nowhere} if it cannot have had its result there. */
+  #follow(index: number, state: number): number {
+    const step = this.#stepOf(index);
+    const { from, named, to, likeness } = step;
+    if (from === "none") return nowhere;
+    if (from === "only" && state !== named) return nowhere;
+    if (from === "but" && state === named) return nowhere;
+    const { model, states, isTold } = this.#part;
+    if (isTold || (from !== "some" && to !== nowhere && states.get(to) !== undefined)) return to;
+    const key = likeness * 2 ** 32 + state;
+    const remembered = this.#transitions.get(key);
+    if (remembered !== undefined) return remembered;
+    const present = states.get(state);
+    assert(present !== undefined, "a state that was reached is known");
+    const applied = applyModel(model, present.state, step.operation);
+    const fits = !step.answered || step.result === anyResult ||
+      equalJson(applied.result, step.result);
+    const { size, remembered: rememberedBefore, encoded } = states;
+    const next = fits ? states.add(applied.state) : nowhere;
+    if (fits && next !== state && applied.state === present.state) {
+      throw modelFault(step.operation, "it changed the state in place\nIt must return a new one");
+    }
+    this.#budget.configurations -= states.size - size +
+      (states.remembered - rememberedBefore) / charactersInConfiguration;
+    this.#budget.steps -= (states.encoded - encoded) / charactersInStep;
+    if (this.#transitions.size >= transitionsMax) this.#transitions.clear();
+    this.#transitions.set(key, next);
+    return next;
+  }
+
+  #isAvailable(step: Step): boolean {
+    return step.awaits.every((other) =>
+      this.#isPlaced[other] === 1 || !this.#stepOf(other).answered
+    );
+  }
+
+  /**
+   * Places all steps that are possible now and never change a state. No alternative needs to be tried: in an
+   * explanation that has such a step later, it may as well stand here.
+   */
+  #placeInert(): void {
+    const ring = this.#ring;
+    for (let place = ring.after(ring.end); place !== ring.end; place = ring.after(place)) {
+      const index = ring.stepAt(place);
+      const step = this.#stepOf(index);
+      if (step.returnedAt === place) break;
+      if (!step.inert || !this.#isAvailable(step)) continue;
+      this.#budget.steps--;
+      if (this.#follow(index, this.#state) !== nowhere) this.#place(index, this.#state);
+    }
+  }
+
+  /**
+   * Fills the window with the answered steps that may come next. Returns whether it is worthwhile to continue from
+   * here: not if the same state with the same answered steps was seen before, with the same or fewer of the unanswered
+   * ones placed. Unanswered steps that are left are optional, so more of them can only help.
+   */
+  #isNew(): boolean {
+    const key = this.#key.fill(0);
+    this.#window.length = 0;
+    this.#ready.clear();
+    const ring = this.#ring;
+    let place = ring.after(ring.end);
+    for (; place !== ring.end; place = ring.after(place)) {
+      const index = ring.stepAt(place);
+      const step = this.#stepOf(index);
+      if (step.returnedAt === place) break;
+      if (step.inert && step.from === "only" && this.#isAvailable(step)) {
+        const none = () => ({ count: 0, returnedAt: never });
+        const ready = this.#ready.getOrInsertComputed(step.named, none);
+        ready.count++;
+        ready.returnedAt = Math.min(ready.returnedAt, step.returnedAt);
+      }
+      this.#budget.steps--;
+      const slot = this.#slots[index] ?? 0;
+      const word = 4 + (slot >> 4);
+      key[word] = (key[word] ?? 0) | (1 << (slot & 15));
+      this.#window.push(index);
+    }
+    this.#firstReturn = place;
+    this.#farthestReturn = Math.max(this.#farthestReturn, place);
+    const state = this.#needs.isForgotten(this.#state) ? nowhere : this.#state;
+    key.set([state & 0xffff, state >>> 16, place & 0xffff, place >>> 16]);
+    const name = String.fromCharCode(...key);
+    const takenBefore = this.#seen.get(name);
+    this.#budget.configurations -= this.#weight;
+    if (takenBefore === undefined) {
+      this.#seen.set(name, [this.#taken]);
+      return true;
+    }
+    this.#budget.steps -= takenBefore.length * this.#weight;
+    if (takenBefore.some((taken) => (taken & this.#taken) === taken)) return false;
+    takenBefore.push(this.#taken);
+    return true;
+  }
+
+  /** What to try next from here, the most promising first. */
+  #children(): number[] {
+    const needs = this.#needs;
+    let answered = this.#window.filter((index) => this.#isOffered(index));
+    answered.sort((a, b) => this.#stepOf(a).returnedAt - this.#stepOf(b).returnedAt);
+    const missed = needs.areTold ? this.#missedStates() : undefined;
+    let unanswered = this.#unanswered.filter((index) => this.#isOffered(index, missed));
+    this.#budget.steps -= this.#unanswered.length;
+    if (needs.letOverwrittenGoFirst) {
+      // A step that follows all states may as well be preceded by a step that it overwrites. So among the steps that
+      // follow all states, this one is the only choice.
+      const first = answered.find((index) => {
+        const step = this.#stepOf(index);
+        return needs.isOverwritten(step, this.#ready.get(step.to)?.count);
+      });
+      const isChoice = (index: number) =>
+        first === undefined || index === first || this.#stepOf(index).from !== "any";
+      answered = answered.filter(isChoice);
+      unanswered = unanswered.filter(isChoice);
+    }
+    const children = [...this.#withoutTwins(answered), ...this.#withoutTwins(unanswered)];
+    const deadlines = new Map(
+      children.map((index) => [index, this.#deadlineOf(this.#stepOf(index))]),
+    );
+    return children.sort((a, b) => (deadlines.get(a) ?? never) - (deadlines.get(b) ?? never));
+  }
+
+  /** The place by which the step should be placed: where it returns, or where a read of its state returns. */
+  #deadlineOf({ to, returnedAt }: Step): number {
+    return Math.min(returnedAt, this.#ready.get(to)?.returnedAt ?? never);
+  }
+
+  /**
+   * The states in which some step could come next that cannot come here; {@linkcode nowhere} stands for all states but
+   * this one.
+   */
+  #missedStates(): ReadonlySet<number> {
+    const missed = new Set<number>();
+    const look = (index: number) => {
+      const step = this.#stepOf(index);
+      if (step.from === "only") missed.add(step.named);
+      else if (step.from === "but" && step.named === this.#state) missed.add(nowhere);
+    };
+    this.#window.forEach(look);
+    this.#unanswered.forEach(look);
+    return missed;
+  }
+
+  /** @param missed If it is known, the result of {@linkcode Search.#missedStates}. */
+  #isOffered(index: number, missed?: ReadonlySet<number>): boolean {
+    const step = this.#stepOf(index);
+    if (this.#isPlaced[index] === 1 || step.invokedAt > this.#firstReturn) return false;
+    if (!this.#isAvailable(step)) return false;
+    this.#budget.steps--;
+    const next = this.#follow(index, this.#state);
+    if (next === nowhere) return false;
+    const needs = this.#needs;
+    if (next !== this.#state && needs.forbidLeaving(this.#state, step)) return false;
+    if (step.answered) return true;
+    // Without an answer and without an effect there is no reason to place it.
+    if (next === this.#state) return false;
+    // In an explanation with the fewest unanswered steps, each is followed by a step that needs it.
+    return missed === undefined || missed.has(next) || missed.has(nowhere);
+  }
+
+  /**
+   * Of steps that do the same, keeps the one that returns first: if an explanation has another one here and that one
+   * later, they can change places. Only a step that awaits the other one may stand in between and prevent that.
+   */
+  #withoutTwins(indexes: readonly number[]): number[] {
+    const firsts = new Map<number, Step>();
+    return indexes.filter((index) => {
+      const step = this.#stepOf(index);
+      const likeness = this.#needs.isOverwritten(step) ? nowhere : step.likeness;
+      const first = firsts.getOrInsertComputed(likeness, () => step);
+      return first === step ||
+        (this.#isAwaited[index] === 1 && first.returnUs === step.returnUs);
+    });
+  }
+}
+
+/** Counts over the steps that are not placed yet. The search removes steps and puts them back. */
+class Needs {
+  /** For each state, the answered steps that must find it, and those among them that then leave it. */
+  readonly #finders: Int32Array;
+  readonly #leavers: Int32Array;
+  /** For each state, all steps that have an effect in it alone, and those that have one in all states but it. */
+  readonly #friends: Int32Array;
+  readonly #strangers: Int32Array;
+  /** For each state, the steps that can leave it behind. */
+  readonly #makers: Int32Array;
+  /** Steps that can leave an unknown state behind. */
+  #anyMakers = 0;
+  /** Steps for which the model does not tell in which states they are possible, or what they leave behind. */
+  #vague = 0;
+  #allStrangers = 0;
+
+  constructor(part: Part<unknown>) {
+    const { size } = part.states;
+    this.#finders = new Int32Array(size);
+    this.#leavers = new Int32Array(size);
+    this.#friends = new Int32Array(size);
+    this.#strangers = new Int32Array(size);
+    this.#makers = new Int32Array(size);
+    for (const step of part.steps) this.count(step, 1);
+  }
+
+  /** Adds a step with 1, removes it with -1. */
+  count(step: Step, by: 1 | -1): void {
+    const { from, named, to, answered, inert } = step;
+    if (from === "only") {
+      add(this.#friends, named, by);
+      if (answered) {
+        add(this.#finders, named, by);
+        if (!inert) add(this.#leavers, named, by);
+      }
+    } else if (from === "but") {
+      add(this.#strangers, named, by);
+      this.#allStrangers += by;
+    }
+    if (!inert) {
+      if (to === nowhere) this.#anyMakers += by;
+      else add(this.#makers, to, by);
+    }
+    if (from === "some" || to === nowhere) this.#vague += by;
+  }
+
+  /** Whether some state must be found more often than it can occur, so that a search is pointless. */
+  areHopeless(initial: number): boolean {
+    return this.#finders.some((finders, state) => {
+      const visits = (this.#makers[state] ?? 0) + this.#anyMakers + (state === initial ? 1 : 0);
+      return (this.#leavers[state] ?? 0) > visits || (finders > 0 && visits === 0);
+    });
+  }
+
+  /** Whether the search is hopeless once `step` leaves `state`: a later step must find it, and it cannot come again. */
+  forbidLeaving(state: number, step: Step): boolean {
+    const mine = step.answered && step.from === "only" && step.named === state ? 1 : 0;
+    const makers = (this.#makers[state] ?? 0) + this.#anyMakers - (step.to === nowhere ? 1 : 0);
+    // Each step that leaves the state needs it to be made once more.
+    if ((this.#leavers[state] ?? 0) - mine > makers) return true;
+    return makers === 0 && (this.#finders[state] ?? 0) - mine > 0;
+  }
+
+  /**
+   * Whether no step looks for this state, and none has an effect in all states but it. All such states are equivalent:
+   * the same steps lead from them to the same states from here on.
+   */
+  isForgotten(state: number): boolean {
+    return this.#vague === 0 && (this.#friends[state] ?? 0) === 0 &&
+      (this.#strangers[state] ?? 0) === 0;
+  }
+
+  /**
+   * Whether the step can follow all states, and only `ready` read-only steps look for the state that it leaves behind.
+   * If these can be placed right after it, the state is forgotten then.
+   */
+  isOverwritten(step: Step, ready = 0): boolean {
+    return step.from === "any" && step.to !== nowhere && this.#vague === 0 &&
+      (this.#friends[step.to] ?? 0) === ready && (this.#strangers[step.to] ?? 0) === 0;
+  }
+
+  /** Whether the model tells for each step in which states it is possible, and what it leaves behind. */
+  get areTold(): boolean {
+    return this.#vague === 0;
+  }
+
+  /**
+   * Whether an overwritten step, with the reads that are ready for it, can move before any other step that follows all
+   * states. Where it stood, only such a step can come next.
+   */
+  get letOverwrittenGoFirst(): boolean {
+    return this.#vague === 0 && this.#allStrangers === 0;
+  }
+}
+
+function add(counts: Int32Array, index: number, by: number): void {
+  counts[index] = (counts[index] ?? 0) + by;
+}
+
+/** Invocations and returns by their places; `end` stands before the first and after the last. */
+class EventRing {
+  readonly end: number;
+  readonly #following: Int32Array;
+  readonly #preceding: Int32Array;
+  readonly #stepAt: Int32Array;
+
+  constructor(steps: readonly Step[], places: number) {
+    this.end = places;
+    this.#following = new Int32Array(places + 1);
+    this.#preceding = new Int32Array(places + 1);
+    this.#stepAt = new Int32Array(places + 1).fill(nowhere);
+    steps.forEach((step, index) => {
+      if (!step.answered) return;
+      this.#stepAt[step.invokedAt] = index;
+      this.#stepAt[step.returnedAt] = index;
+    });
+    let last = this.end;
+    for (let place = 0; place <= this.end; place++) {
+      if (place < this.end && this.stepAt(place) === nowhere) continue;
+      this.#join(last, place);
+      last = place;
+    }
+  }
+
+  /** The place after this one; after the end the first one. */
+  after(place: number): number {
+    return this.#following[place] ?? this.end;
+  }
+
+  /** The number of the step that is invoked or returns here. */
+  stepAt(place: number): number {
+    return this.#stepAt[place] ?? nowhere;
+  }
+
+  /** Removes a step. An iteration that stands at its invocation can still continue. */
+  remove({ invokedAt, returnedAt }: Step): void {
+    for (const place of [returnedAt, invokedAt]) {
+      this.#join(this.#preceding[place] ?? this.end, this.after(place));
+    }
+  }
+
+  /** Puts back the step that was removed last. */
+  restore({ invokedAt, returnedAt }: Step): void {
+    for (const place of [invokedAt, returnedAt]) {
+      this.#following[this.#preceding[place] ?? this.end] = place;
+      this.#preceding[this.after(place)] = place;
+    }
+  }
+
+  #join(preceding: number, following: number): void {
+    this.#following[preceding] = following;
+    this.#preceding[following] = preceding;
+  }
+}
+
+/** Names the model in its errors, which would otherwise look like errors of what it judges. */
+function applyModel<S>(model: Model<S>, state: S, operation: Json): ReturnType<Model<S>["apply"]> {
+  try {
+    return model.apply(state, operation);
+  } catch (error) {
+    throw modelFault(
+      operation,
+      `${thrownWords(error)}\n` +
+        "It must have a result for each operation in every state, since many orders are tried",
+    );
+  }
+}
+
+function modelFault(operation: Json, fault: string): OvidError {
+  return new OvidError("sim.model", `The model fails at ${JSON.stringify(operation)}: ${fault}`);
+}

@@ -1,0 +1,248 @@
+// The agents of a grid file, with a few fixed requests of its clients, as something to explore: every order in which
+// messages arrive or are lost, timers fire and boxes crash. Its model must explain the answers on each way, and its
+// invariants must hold in each state.
+
+import { asNew } from "../../agents/new_group.ts";
+import { copyData, type Json } from "../../core/data.ts";
+import { agentId } from "../../core/id.ts";
+import type { Subject } from "./explore.ts";
+import type { BoxState, BoxStep } from "./state.ts";
+import {
+  exposureOf,
+  type GridSimulation,
+  modelOf,
+  withAskers,
+  workloadOf,
+} from "../grid/scenario.ts";
+import type { Call } from "../checker/history.ts";
+import { InvariantWatch, type Watched } from "../grid/invariant.ts";
+import { checkLinearizable } from "../checker/linearizable.ts";
+import type { Asked } from "../grid/workload.ts";
+import { typesIn } from "../world/definitions.ts";
+
+interface SeenCall {
+  /** How many calls of each client had ended when it began. This tells which calls came before which. */
+  readonly since: readonly number[];
+  /** Whether its client has an answer, needs none, or has crashed. */
+  readonly ended: boolean;
+  /** Which of the possible requests it is. */
+  readonly choice: number;
+  readonly result?: Json;
+}
+
+/** What the judge remembers. */
+interface GridSeen {
+  /** The calls of each client so far. */
+  readonly calls: readonly (readonly SeenCall[])[];
+  readonly memories: readonly unknown[];
+  /** What each agent has printed; empty unless there are invariants, which may ask for it. */
+  readonly printed: Readonly<Record<string, readonly string[]>>;
+}
+
+/** How many requests are made. */
+export interface ScriptSizes {
+  readonly clients: number;
+  readonly requests: number;
+}
+
+const calm = { losses: 0, timers: 0, crashes: 0 };
+
+/**
+ * What to explore of a grid file with a "simulation".
+ *
+ * @throws {TypeError} if that cannot be explored.
+ */
+export function gridSubject(parts: GridSimulation, { clients, requests }: ScriptSizes): Subject {
+  const { name, grid: own, definitions, simulation: { faults, doc = "" } } = parts;
+  const workload = workloadOf(parts);
+  const refuse = (why: string): never => {
+    throw new TypeError(`Cannot explore grid ${name}: ${why}`);
+  };
+  const sizes = { clients, requests, keys: 1 };
+  if (workload.asks === undefined) {
+    refuse("its workload is a module without `asks`, expected one that has it");
+  }
+  const script = Array.from(
+    { length: clients },
+    (_, client) =>
+      Array.from({ length: requests }, (_, turn) => workload.asks?.(client, turn, sizes) ?? []),
+  );
+  const several = [...own.agents.values()].find(({ type }) => type.endsWith("#actor"));
+  if (several !== undefined) {
+    refuse(`${several.attrs.name} has "boxes", expected agents on one box each`);
+  }
+  const laterGrid = withAskers(own, workload, sizes);
+  const grid = withAskers(asNew(own, definitions), workload, sizes);
+  const model = modelOf(parts);
+  const { victims = [] } = exposureOf(parts);
+  const homes = script.map(([first = []]) => {
+    const [asked] = first;
+    return asked && grid.agents.get(agentId(asked.agent))?.box;
+  });
+  const losses = faults.spares.includes("loss") ? 0 : 1;
+  const crashes = faults.spares.includes("kill") || victims.length === 0 ? 0 : 1;
+  const simple = [
+    calm,
+    ...faults.spares.includes("reorder") ? [] : [{ ...calm, reorder: true }],
+    ...losses === 0 ? [] : [{ ...calm, losses }],
+    ...crashes === 0 ? [] : [{ ...calm, crashes }],
+  ];
+  const repeats = script.flat(2).some(({ again = [] }) => again.length > 0);
+  const kept = parts.invariants.filter(({ invariant }) => invariant.always !== undefined);
+
+  function judge(
+    seen: GridSeen,
+    step: BoxStep,
+    violated: (what: string) => never,
+    boxes: readonly BoxState[] = [],
+  ): GridSeen {
+    const calls = proceed(seen.calls, step);
+    if (model !== undefined && calls !== seen.calls) {
+      const verdict = checkLinearizable(historyOf(script, calls), model);
+      if (verdict.kind === "not linearizable") {
+        const { clash, others } = verdict;
+        // What is wrong with a single answer shows only beside the other calls.
+        const lines = [...clash.length === 1 ? others : [], ...clash].map((
+          { client, operation, result },
+        ) =>
+          `  ${client}  ${JSON.stringify(operation)}  ${
+            result === undefined ? "no answer" : JSON.stringify(result)
+          }`
+        );
+        violated(["No order of these calls gives these answers:", ...lines].join("\n"));
+      }
+    }
+    if (kept.length === 0) return { ...seen, calls };
+    const printed = { ...seen.printed };
+    for (const { agent, text } of printedIn(step)) printed[agent] = [...printed[agent] ?? [], text];
+    const memories = copyData(seen.memories);
+    const watched = watchedIn(boxes, { grid: own, printed, definitions });
+    new InvariantWatch(watched, kept, violated, own, memories).look();
+    return { calls, memories, printed };
+  }
+
+  /** The calls after a step of a box: some may have ended. */
+  function proceed(before: GridSeen["calls"], step: BoxStep) {
+    const { box, up } = step.to;
+    const here = homes.flatMap((home, client) => home === box ? [client] : []);
+    let calls = before;
+    for (const client of here) {
+      const own = before[client] ?? [];
+      const last = own.at(-1);
+      const asked = last && script[client]?.[own.length - 1]?.[last.choice];
+      if (asked === undefined || last?.ended !== false) continue;
+      const printed = printedIn(step).filter(({ agent }) => agent === asked.agent);
+      const result = printed.map(({ text }) => asked.resultOf?.(text)).find((each) =>
+        each !== undefined
+      );
+      if (up && result === undefined) continue;
+      const end = { ...last, ended: true, ...result === undefined ? {} : { result } };
+      calls = calls.with(client, own.with(-1, end));
+    }
+    return calls;
+  }
+
+  return {
+    name,
+    doc,
+    grid,
+    laterGrid,
+    definitions: new Map([
+      ...definitions,
+      ...(workload.definitions ?? []).map((each) => [each.type, each] as const),
+    ]),
+    victims,
+    lines: [],
+    bounds: { losses, timers: 2, crashes, depth: 100, states: 500_000 },
+    rounds: [
+      // Repeated requests multiply the states, and most failures need none.
+      ...repeats ? simple.map((bounds) => ({ ...bounds, once: true })) : [],
+      ...simple,
+      { ...calm, timers: 3 },
+      { ...calm, crashes, draws: 1 },
+    ],
+    looksAtAll: kept.length > 0,
+    seen: {
+      calls: script.map(() => []),
+      memories: kept.map(({ invariant }) => invariant.memory?.() ?? null),
+      printed: {},
+    },
+    judge,
+    missing({ calls }) {
+      for (const [client, own] of calls.entries()) {
+        const last = own.at(-1);
+        if (last === undefined || last.ended) continue;
+        const { operation } = script[client]?.[own.length - 1]?.[last.choice] ?? {};
+        return `client${client + 1} gets no answer to ${
+          JSON.stringify(operation)
+        }, and nothing is under way`;
+      }
+    },
+    acts: ({ calls, ...seen }, boxes) =>
+      script.flatMap((own, client) => {
+        const told = calls[client] ?? [];
+        const next = own[told.length] ?? [];
+        const isUp = boxes.some(({ box, up }) => up && box === homes[client]);
+        if (!isUp || told.some(({ ended }) => !ended)) return [];
+        const since = calls.map((all) => all.filter(({ ended }) => ended).length);
+        return next.map((asked, choice) => {
+          const begun = { since, choice, ended: asked.operation === undefined };
+          return { ...asked, seen: { ...seen, calls: calls.with(client, [...told, begun]) } };
+        });
+      }),
+  } satisfies Subject<GridSeen> as Subject;
+}
+
+function printedIn({ outputs }: BoxStep): { agent: string; text: string }[] {
+  return outputs.flatMap(({ agent, output }) =>
+    output.device === "terminal" && output.output.type === "print"
+      ? [{ agent, text: output.output.text }]
+      : []
+  );
+}
+
+/** The calls with times that put them in the order that they had. */
+function historyOf(
+  script: readonly (readonly (readonly Asked[])[])[],
+  calls: GridSeen["calls"],
+): Call[] {
+  const all = calls.flat();
+  const sumOf = ({ since }: SeenCall) => since.reduce((sum, count) => sum + count, 0);
+  return calls.flatMap((own, client) =>
+    own.flatMap((told, turn): Call[] => {
+      const operation = script[client]?.[turn]?.[told.choice]?.operation;
+      if (operation === undefined) return [];
+      const later = all.filter(({ since }) => (since[client] ?? 0) > turn).map(sumOf);
+      return [{
+        client: `client${client + 1}`,
+        operation,
+        result: told.result,
+        invokeUs: 2 * sumOf(told) + 1,
+        returnUs: told.result === undefined ? undefined : 2 * Math.min(all.length + 1, ...later),
+      }];
+    })
+  );
+}
+
+/** The states of all boxes, as invariants look at them. */
+function watchedIn(
+  boxes: readonly BoxState[],
+  { grid, printed, definitions }:
+    & Pick<GridSimulation, "grid" | "definitions">
+    & Pick<GridSeen, "printed">,
+): Watched {
+  return {
+    grid,
+    types: typesIn(grid, definitions),
+    now: Math.max(...boxes.map(({ now }) => now)),
+    printed: (agent) => printed[agent] ?? [],
+    observe: () => {},
+    inspect(agent) {
+      const { type = "", box } = grid.agents.get(agentId(agent)) ?? {};
+      const definition = definitions.get(type);
+      const found = boxes.find((each) => each.box === box)?.agents.get(agentId(agent));
+      if (found === undefined || definition === undefined) return undefined;
+      return { ...found, definition, tainted: false } as ReturnType<Watched["inspect"]>;
+    },
+  };
+}

@@ -1,0 +1,352 @@
+// Applies a schedule of faults to a world, heals it at the end, and counts the faults that had an effect. A crash of a
+// box that is already down, or a cut that no message tried to cross, proves nothing.
+
+import { type Random, randomInteger } from "../../core/random.ts";
+import { drawSome } from "../world/chance.ts";
+import { boxesOf, type FaultAct, type FaultStep } from "./schedule.ts";
+import type { World } from "../world/world.ts";
+import type { WorldEvent } from "../world/event.ts";
+
+/** A set of boxes, of which this many must be up and connected. */
+export interface Quorum {
+  /** The boxes to choose from. */
+  readonly boxes: readonly string[];
+  /** How many of them must be up and connected. */
+  readonly size: number;
+}
+
+/** Counts an event by name. */
+export type Count = (mark: string, by?: number) => void;
+
+interface Ambush {
+  readonly step: FaultStep;
+  readonly act: Extract<FaultAct, { kind: "ambush" }>;
+  /** The box whose next sync it waits for, as for `sync after NOTE`. */
+  box?: string;
+}
+
+/** What an injector asks of a play: see `Play`. */
+interface InjectedPlay {
+  mayLose?(box: string): boolean;
+  call?(box: string): void;
+}
+
+/** How long a disk that cannot be lost yet waits for the next try. */
+const lossRetryUs = 10_000;
+
+/** Injects the faults of a run. */
+export class Injector {
+  readonly #world: World;
+  readonly #count: Count;
+  readonly #victims: ReadonlySet<string>;
+  /** How many current steps cut each link. It heals when the last of them ends. */
+  readonly #cuts = new Map<string, number>();
+  /** The step that keeps a box down or paused. */
+  readonly #downFor = new Map<string, number>();
+  readonly #pausedFor = new Map<string, number>();
+  /** The step that stops a box whose agents have not ended yet. */
+  readonly #stopping = new Map<string, FaultStep>();
+  /** The current partitions: the links that each cuts, and how much mail had been cut off before. */
+  readonly #partings = new Map<FaultStep, { links: [string, string][]; cutBefore: number }>();
+  #ambushes: Ambush[] = [];
+  #chases: Ambush[] = [];
+  #over = false;
+  readonly #play: InjectedPlay;
+
+  /** @param victims The boxes that may fail on their own. */
+  constructor(
+    world: World,
+    { victims, quorum }: { readonly victims: readonly string[]; readonly quorum?: Quorum },
+    count: Count,
+    play: InjectedPlay = {},
+  ) {
+    this.#world = world;
+    this.#play = play;
+    this.#victims = new Set(victims);
+    this.#count = count;
+    world.observe((event) => this.#see(event));
+    if (quorum !== undefined) {
+      const watch = new QuorumWatch(quorum, () => count("quorum.gone"));
+      world.observe((event) => watch.see(event));
+    }
+  }
+
+  /** Schedules the beginning and end of each step. Skips steps for boxes that the world does not have. */
+  plan(steps: readonly FaultStep[]): void {
+    for (const step of steps) {
+      if (boxesOf(step.act).every((box) => this.#has(box))) {
+        this.#at(step.atUs, () => this.#begin(step));
+      }
+    }
+  }
+
+  #has(box: string): boolean {
+    return this.#world.grid.boxes.some((each) => each === box);
+  }
+
+  #at(us: number, act: () => void): void {
+    this.#world.at(Math.max(us / 1000, this.#world.now), () => {
+      if (!this.#over) act();
+    });
+  }
+
+  #end(step: FaultStep, undo: () => void): void {
+    if (step.forUs === Infinity) return;
+    this.#at(1000 * this.#world.now + step.forUs, undo);
+  }
+
+  #begin(step: FaultStep): void {
+    const { act } = step;
+    switch (act.kind) {
+      case "kill":
+      case "powerCut":
+        return this.#crash(step, act.kind, act.box);
+      case "lostDisk":
+        return this.#loseDisk(step, act.box);
+      case "stop":
+        if (!this.#world.isUp(act.box)) return;
+        this.#count("fault.stop");
+        this.#stopping.set(act.box, step);
+        return this.#world.stop(act.box);
+      case "ambush":
+        (act.chasedFrom === undefined ? this.#ambushes : this.#chases).push({ step, act });
+        return;
+      case "fullDisk":
+        this.#world.limitDisk(act.box, act.roomBytes);
+        return this.#end(step, () => {
+          this.#world.limitDisk(act.box, Infinity);
+          if (!this.#downFor.has(act.box)) this.#restart(act.box);
+        });
+      case "pause":
+        return this.#pause(step, act.box, act.isSuspended);
+      case "slow":
+        this.#count("fault.slow");
+        this.#world.slow(act.box, act.stepUs / 1000, act.diskSlowness);
+        return this.#end(step, () => this.#world.slow(act.box, 0));
+      case "partition":
+        return this.#part(step, act.boxes, "both", act.from);
+      case "oneWay":
+        return this.#part(step, act.boxes, act.way);
+      case "clog":
+        this.#count("fault.clog");
+        this.#world.clog(act.from, act.to, act.intervalUs / 1000);
+        return this.#end(step, () => this.#world.clog(act.from, act.to, 0));
+      case "jump":
+        this.#count("fault.jump");
+        return this.#world.jumpClock(act.box, act.byUs / 1000);
+      case "call":
+        return this.#play.call?.(act.box);
+    }
+  }
+
+  /** A grid can seldom spare a disk while other faults strike, so the loss waits for the first moment at which it can. */
+  #loseDisk(step: FaultStep, box: string): void {
+    const mayLose = step.byHand || (this.#world.isUp(box) && this.#play.mayLose?.(box) !== false);
+    if (mayLose) this.#crash(step, "lostDisk", box);
+    else this.#at(this.#world.nowUs + lossRetryUs, () => this.#loseDisk(step, box));
+  }
+
+  #crash(step: FaultStep, kind: "kill" | "powerCut" | "lostDisk" | "ambush", box: string): void {
+    if (!this.#world.isUp(box)) return;
+    this.#count(`fault.${kind}`);
+    this.#world.crash(box, kind === "kill" ? "written" : "synced");
+    if (kind === "lostDisk") this.#world.loseDisk(box);
+    this.#stayDown(step, box);
+  }
+
+  #stayDown(step: FaultStep, box: string): void {
+    this.#downFor.set(box, step.id);
+    this.#end(step, () => {
+      if (this.#downFor.get(box) === step.id) this.#restart(box);
+    });
+  }
+
+  #restart(box: string): void {
+    this.#downFor.delete(box);
+    if (!this.#world.isUp(box)) this.#world.start(box);
+  }
+
+  #pause(step: FaultStep, box: string, isSuspended = false): void {
+    if (!this.#world.isUp(box) || this.#world.isPaused(box)) return;
+    this.#count(isSuspended ? "fault.pause.suspended" : "fault.pause");
+    if (isSuspended) this.#world.suspend(box);
+    else this.#world.pause(box);
+    this.#pausedFor.set(box, step.id);
+    this.#end(step, () => {
+      // A crash may have ended the pause meanwhile, and another one may have begun.
+      if (this.#pausedFor.get(box) === step.id && this.#world.isPaused(box)) {
+        this.#world.resume(box);
+      }
+    });
+  }
+
+  #part(
+    step: FaultStep,
+    inside: readonly string[],
+    way: "both" | "in" | "out" = "both",
+    from: readonly string[] = this.#world.grid.boxes,
+  ): void {
+    const outside = from.filter((box) => !inside.includes(box));
+    const links: [string, string][] = [];
+    for (const a of inside) {
+      for (const b of outside) {
+        if (way !== "in") links.push([a, b]);
+        if (way !== "out") links.push([b, a]);
+      }
+    }
+    this.#partings.set(step, { links, cutBefore: this.#world.mail.cut });
+    for (const [from, to] of links) this.#cut(from, to, 1);
+    this.#end(step, () => this.#rejoin(step));
+  }
+
+  #rejoin(step: FaultStep): void {
+    const { links = [] } = this.#partings.get(step) ?? {};
+    this.#countParting(step);
+    for (const [from, to] of links) this.#cut(from, to, -1);
+  }
+
+  /** A cut counts only if a message tried to cross it. */
+  #countParting(step: FaultStep): void {
+    const { cutBefore = Infinity } = this.#partings.get(step) ?? {};
+    if (this.#world.mail.cut > cutBefore) {
+      this.#count(step.act.kind === "ambush" ? "fault.ambush.cut" : `fault.${step.act.kind}`);
+    }
+    this.#partings.delete(step);
+  }
+
+  #cut(from: string, to: string, by: number): void {
+    const key = `${from} ${to}`;
+    const count = (this.#cuts.get(key) ?? 0) + by;
+    this.#cuts.set(key, count);
+    if (count > 0) this.#world.cut(from, to, { oneWay: true });
+    else this.#world.heal(from, to, { oneWay: true });
+  }
+
+  #see(event: WorldEvent): void {
+    if (event.kind === "crash") {
+      const stop = this.#stopping.get(event.box);
+      this.#stopping.delete(event.box);
+      if (event.why === "its disk is full") this.#count("fault.fullDisk");
+      if (event.why === "stopped" && stop !== undefined) this.#stayDown(stop, event.box);
+    }
+    if (this.#ambushes.length + this.#chases.length === 0 || this.#over) return;
+    if (!("box" in event) || !this.#victims.has(event.box)) return;
+    const { box } = event;
+    const name = event.kind === "note" ? event.note.event : event.kind;
+    for (const { step, act: { at, delayUs, chasedFrom = [] } } of this.#chases) {
+      if (at !== name) continue;
+      this.#at(this.#world.nowUs + delayUs, () => {
+        this.#rejoin(step);
+        this.#part(step, [box], "both", chasedFrom.filter((each) => this.#has(each)));
+      });
+    }
+    if (event.kind === "note") {
+      const next = this.#ambushes.find(({ act }) => act.at === `sync after ${name}`);
+      if (next !== undefined) next.box ??= box;
+    }
+    const index = this.#ambushes.findIndex((ambush) =>
+      ambush.act.at === name || (name === "sync" && ambush.box === box)
+    );
+    const ambush = this.#ambushes[index];
+    if (ambush === undefined) return;
+    this.#ambushes.splice(index, 1);
+    const atUs = this.#world.nowUs + ambush.act.delayUs;
+    const { step, act: { boxes } } = ambush;
+    this.#at(atUs, () => {
+      if (boxes === undefined) this.#crash(step, "ambush", box);
+      else this.#part(step, [...new Set([box, ...boxes.filter((each) => this.#has(each))])]);
+    });
+  }
+
+  /**
+   * Ends all faults among `core`. The other boxes are cut off from it forever; those that are down or paused stay so.
+   */
+  heal(core: readonly string[]): void {
+    this.#over = true;
+    for (const step of [...this.#partings.keys()]) this.#countParting(step);
+    const world = this.#world;
+    for (const a of core) {
+      for (const b of core) {
+        if (a === b) continue;
+        world.heal(a, b, { oneWay: true });
+        world.clog(a, b, 0);
+        world.calm(a, b);
+      }
+    }
+    for (const box of world.grid.boxes) {
+      if (!core.includes(box)) { for (const other of core) world.cut(box, other); }
+    }
+    for (const box of core) {
+      world.limitDisk(box, Infinity);
+      world.slow(box, 0);
+      if (!world.isUp(box)) world.start(box);
+      else if (this.#stopping.has(box)) world.restart(box);
+      else if (world.isPaused(box)) world.resume(box);
+    }
+  }
+}
+
+/** A random set of boxes that holds a quorum, and every box that is not one of its voters. */
+export function drawCore(
+  random: Random,
+  boxes: readonly string[],
+  quorum: Quorum | undefined,
+): string[] {
+  if (quorum === undefined) return [...boxes];
+  const voters = quorum.boxes.filter((box) => boxes.includes(box));
+  const spared = drawSome(random, voters, randomInteger(random, 0, voters.length - quorum.size));
+  return boxes.filter((box) => !spared.includes(box));
+}
+
+/** Tracks which boxes are up, and which links are cut. */
+class QuorumWatch {
+  readonly #boxes: readonly string[];
+  readonly #size: number;
+  readonly #lost: () => void;
+  readonly #absent = new Set<string>();
+  readonly #cut = new Set<string>();
+  #has = true;
+
+  /** @param lost Called whenever the last quorum is gone. */
+  constructor(
+    { boxes, size }: Quorum,
+    lost: () => void,
+  ) {
+    this.#boxes = boxes;
+    this.#size = size;
+    this.#lost = lost;
+  }
+
+  see(event: WorldEvent): void {
+    switch (event.kind) {
+      case "crash":
+      case "pause":
+        this.#absent.add(event.box);
+        break;
+      case "start":
+      case "resume":
+        this.#absent.delete(event.box);
+        break;
+      case "cut":
+        this.#cut.add(`${event.from} ${event.to}`);
+        break;
+      case "heal":
+        this.#cut.delete(`${event.from} ${event.to}`);
+        break;
+      default:
+        return;
+    }
+    const had = this.#has;
+    this.#has = this.#boxes.some((box) => this.#reaches(box) >= this.#size);
+    if (had && !this.#has) this.#lost();
+  }
+
+  /** How many voters a box can reach in both directions, itself included. */
+  #reaches(box: string): number {
+    if (this.#absent.has(box)) return 0;
+    const connected = (other: string) =>
+      other === box || !(this.#absent.has(other) || this.#cut.has(`${box} ${other}`) ||
+        this.#cut.has(`${other} ${box}`));
+    return this.#boxes.filter(connected).length;
+  }
+}

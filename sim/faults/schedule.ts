@@ -1,0 +1,385 @@
+// The faults of a run that have a beginning and an end, as data. A run can then be repeated without some of them, and
+// the story of a failure shows only those that it needs.
+
+import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
+import { formatMs } from "../world/event.ts";
+import type { DiskOptions } from "../world/disk.ts";
+import type { Late, NetworkOptions } from "../world/network.ts";
+
+/** The permanent disturbances of a run, and the kinds of faults that may happen in it. */
+export interface Weather {
+  /** The kinds of faults that this run has, in the order of {@linkcode faultNames}. */
+  readonly faults: readonly FaultKind[];
+  readonly network: NetworkOptions;
+  readonly disk: DiskOptions;
+  /** The highest drift of any clock, fast or slow, in parts per million. */
+  readonly driftPpm: number;
+}
+
+/** What a scenario defines about its weather. */
+export interface Climate {
+  /** Faults that it never has. */
+  readonly spares?: readonly FaultKind[];
+  /** The highest drift of clocks, in parts per million; default 10,000, which is 1 %. */
+  readonly driftPpmMax?: number;
+  /** The share of mail between boxes that is lost in every run; default: depends on the seed, and may be 0. */
+  readonly loss?: number;
+  /** Mail that is late in every run; default: none. */
+  readonly late?: Late;
+}
+
+/** The random stream of one kind of fault: it does not depend on which other kinds there are. */
+export function faultRandom(seed: bigint, kind: FaultKind): Random {
+  return seededRandom(deriveSeed(seed, `fault ${kind}`));
+}
+
+export function drawWeather(seed: bigint, climate: Climate = {}): Weather {
+  const { spares = [], loss } = climate;
+  const faults = faultNames.filter((kind) => {
+    if (kind === "loss" && loss !== undefined) return true;
+    return seededRandom(deriveSeed(seed, `whether ${kind}`))() < 0.5 && !spares.includes(kind);
+  });
+  return weatherOf(seed, faults, climate);
+}
+
+/** The weather of a seed without some kinds of faults; the others stay as severe as they were. */
+export function withoutFaults(
+  seed: bigint,
+  weather: Weather,
+  kinds: readonly FaultKind[],
+  climate: Climate = {},
+): Weather {
+  const faults = weather.faults.filter((kind) => !kinds.includes(kind));
+  const { late: _, ...others } = climate;
+  // Late mail is a delay as well, although each run has it.
+  return weatherOf(seed, faults, kinds.includes("delay") ? others : climate);
+}
+
+function weatherOf(
+  seed: bigint,
+  faults: readonly FaultKind[],
+  { driftPpmMax = 10_000, loss, late }: Climate,
+): Weather {
+  const has = (kind: FaultKind) => faults.includes(kind);
+  const draw = (kind: FaultKind, min: number, max: number) =>
+    has(kind) ? randomInteger(faultRandom(seed, kind), min, max) : 0;
+  return {
+    faults,
+    network: {
+      latency: latencyOf(seed, has),
+      loss: has("loss") && loss !== undefined ? loss : draw("loss", 1, 20) / 100,
+      duplicate: draw("duplicate", 1, 30) / 100,
+      reorder: draw("reorder", 1, 50) / 100,
+      ...late === undefined ? {} : { late },
+    },
+    disk: {
+      sync: has("slowDisk")
+        ? { minUs: 50, maxUs: draw("slowDisk", 2_000, 50_000), heavyTail: true }
+        : { minUs: 50, maxUs: 500 },
+      tornTails: has("tornTail"),
+      // Small, so that journals of short runs are compacted too.
+      compactBytes: 1 << randomInteger(seededRandom(deriveSeed(seed, "compact")), 9, 15),
+    },
+    driftPpm: has("drift") ? draw("drift", 1, driftPpmMax) : 0,
+  };
+}
+
+// (measured) A lease broken on purpose was never found with uniform delays alone, and in one of 200 seeds once half
+// of them had heavy tails.
+function latencyOf(seed: bigint, has: (kind: FaultKind) => boolean): Delay {
+  const uniformMaxUs = has("delay")
+    ? randomInteger(faultRandom(seed, "delay"), 1_000, 40_000)
+    : 1_000;
+  if (!has("heavyTail")) return { minUs: 100, maxUs: uniformMaxUs };
+  const times = randomInteger(faultRandom(seed, "heavyTail"), 10, 100);
+  return { minUs: 100, maxUs: uniformMaxUs * times, heavyTail: true };
+}
+
+/** What happens at a step of a schedule. */
+export type FaultAct =
+  /** A crash, with a restart at the end of the step. */
+  | { readonly kind: "kill" | "powerCut" | "lostDisk"; readonly box: string }
+  /** The length of the step begins once the box is down. */
+  | { readonly kind: "stop"; readonly box: string }
+  /**
+   * Crashes the first box that appends a record, syncs, or makes a note after the step begins, `delayUs` later. The box
+   * restarts after the length of the step. With `boxes` it does not crash, but is cut off together with them.
+   * `sync after NOTE` is the moment at which what belongs to the note is on the disk, and others begin to hear of it.
+   */
+  | {
+    readonly kind: "ambush";
+    readonly at: string;
+    readonly delayUs: number;
+    readonly boxes?: readonly string[];
+    /** Until all faults end, each box that makes the note is cut off from these boxes, until another one makes it. */
+    readonly chasedFrom?: readonly string[];
+  }
+  | { readonly kind: "fullDisk"; readonly box: string; readonly roomBytes: number }
+  /** `isSuspended`: its monotonic clock stands still, too. */
+  | { readonly kind: "pause"; readonly box: string; readonly isSuspended?: boolean }
+  | {
+    readonly kind: "slow";
+    readonly box: string;
+    readonly stepUs: number;
+    readonly diskSlowness: number;
+  }
+  /** Cut off from the others, or only from the boxes of `from`. */
+  | {
+    readonly kind: "partition";
+    readonly boxes: readonly string[];
+    readonly from?: readonly string[];
+  }
+  /** `in`: the others cannot reach these boxes; `out`: these boxes cannot reach the others. */
+  | { readonly kind: "oneWay"; readonly boxes: readonly string[]; readonly way: "in" | "out" }
+  | {
+    readonly kind: "clog";
+    readonly from: string;
+    readonly to: string;
+    readonly intervalUs: number;
+  }
+  | { readonly kind: "jump"; readonly box: string; readonly byUs: number }
+  /** Not a fault: the client on this box makes its next call now. Only scripts have it. */
+  | { readonly kind: "call"; readonly box: string };
+
+/** A fault with a beginning and an end. */
+export interface FaultStep {
+  /** From 1, in the order of beginning. */
+  readonly id: number;
+  readonly atUs: number;
+  /** Infinity: until all faults end. */
+  readonly forUs: number;
+  readonly act: FaultAct;
+  /** Whether it comes from a script. Such a step happens even if the grid does not promise to survive it. */
+  readonly byHand?: true;
+}
+
+/** An ambush that cuts a box off from all others, instead of crashing it. */
+export interface Isolation {
+  /** When it happens: as a box makes a note with this name. */
+  readonly isolatedAt: string;
+}
+
+/** A partition that follows the leader of a group. Clients still reach each leader, so its log may grow alone. */
+export interface Chase {
+  /** The note that each new leader makes. */
+  readonly at: string;
+  /** The boxes of the group. */
+  readonly from: readonly string[];
+}
+
+/** Where and when faults may happen. */
+export interface FaultScene {
+  readonly fromUs: number;
+  readonly untilUs: number;
+  readonly boxes: readonly string[];
+  /** The boxes that may fail on their own; default: all. */
+  readonly victims: readonly string[];
+  /** The boxes that may lose their disks, and how many of them in one run. */
+  readonly disks: { readonly boxes: readonly string[]; readonly max: number };
+  /** What triggers a crash: see `Exposure.ambushes`. */
+  readonly ambushes: readonly (string | Isolation)[];
+  /** The leaders that some runs with ambushes cut off, one after the other; default: none. */
+  readonly chase?: Chase;
+  /** Whether no box may be cut off from others; default false. */
+  readonly isWhole?: boolean;
+  /** Whether pauses suspend machines; default false. */
+  readonly suspends?: boolean;
+}
+
+type Draw = (random: Random, scene: FaultScene) => FaultAct | undefined;
+
+/** How many steps of one kind a run has, at most: some runs are stormy. */
+const stepsMax = 5;
+const stormyStepsMax = 20;
+
+const drawActs: { readonly [K in FaultKind]?: Draw } = {
+  clog(random, { boxes }) {
+    const [from, to] = [pick(random, boxes), pick(random, boxes)];
+    if (from === undefined || to === undefined || from === to) return undefined;
+    return { kind: "clog", from, to, intervalUs: randomInteger(random, 500, 50_000) };
+  },
+  partition(random, { boxes }) {
+    const some = pickSome(random, boxes);
+    return some && { kind: "partition", boxes: some };
+  },
+  oneWay(random, { boxes }) {
+    const some = pickSome(random, boxes);
+    return some && { kind: "oneWay", boxes: some, way: random() < 0.5 ? "in" : "out" };
+  },
+  pause: (random, scene) =>
+    at(random, scene, (box) => ({
+      kind: "pause",
+      box,
+      ...scene.suspends ? { isSuspended: true } : {},
+    })),
+  slow: (random, scene) =>
+    at(random, scene, (box) => ({
+      kind: "slow",
+      box,
+      stepUs: drawDelay(random, { minUs: 100, maxUs: 20_000, heavyTail: true }),
+      diskSlowness: randomInteger(random, 1, 50),
+    })),
+  kill: (random, scene) => at(random, scene, (box) => ({ kind: "kill", box })),
+  stop: (random, scene) => at(random, scene, (box) => ({ kind: "stop", box })),
+  powerCut: (random, scene) => at(random, scene, (box) => ({ kind: "powerCut", box })),
+  fullDisk: (random, scene) =>
+    at(random, scene, (box) => ({
+      kind: "fullDisk",
+      box,
+      roomBytes: random() < 0.5 ? 0 : randomInteger(random, 1, 1000),
+    })),
+  jump: (random, scene) =>
+    at(random, scene, (box) => ({
+      kind: "jump",
+      box,
+      byUs: drawDelay(random, { minUs: 1_000, maxUs: 10_000_000, heavyTail: true }),
+    })),
+  ambush(random, { ambushes, boxes: all, isWhole = false }) {
+    const at = pick(random, ambushes);
+    if (at === undefined) return undefined;
+    const delayUs = random() < 0.5 ? 0 : randomInteger(random, 1, 3_000);
+    if (typeof at !== "string") return { kind: "ambush", at: at.isolatedAt, delayUs, boxes: [] };
+    const boxes = random() < 0.5 ? pickSome(random, all) : undefined;
+    return { kind: "ambush", at, delayUs, ...boxes === undefined || isWhole ? {} : { boxes } };
+  },
+};
+
+/** The schedule that a seed draws for its weather, in order of time. */
+export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene): FaultStep[] {
+  const steps: Omit<FaultStep, "id">[] = [];
+  const lengthUs = scene.untilUs - scene.fromUs;
+  for (const kind of weather.faults) {
+    const random = faultRandom(seed, kind);
+    const draw = drawActs[kind];
+    const most = random() < 0.25 ? stormyStepsMax : stepsMax;
+    const count = draw === undefined ? 0 : randomInteger(random, 1, most);
+    for (let step = 0; step < count; step++) {
+      const act = draw?.(random, scene);
+      if (act !== undefined) steps.push(timed(random, scene, lengthUs, act));
+    }
+    if (kind === "lostDisk") {
+      for (const box of drawLosses(random, scene)) {
+        steps.push(timed(random, scene, lengthUs, { kind, box }));
+      }
+    }
+    if (kind === "ambush" && scene.chase !== undefined && !scene.isWhole && random() < 0.5) {
+      const { at, from: chasedFrom } = scene.chase;
+      // A leader that serves no request is not missed.
+      const delayUs = randomInteger(random, 0, 100_000);
+      steps.push({ atUs: scene.fromUs, forUs: Infinity, act: { kind, at, delayUs, chasedFrom } });
+    }
+  }
+  steps.sort((a, b) => a.atUs - b.atUs);
+  return steps.map((step, index) => ({ id: index + 1, ...step }));
+}
+
+function timed(
+  random: Random,
+  { fromUs, untilUs }: FaultScene,
+  lengthUs: number,
+  act: FaultAct,
+): Omit<FaultStep, "id"> {
+  return {
+    atUs: randomInteger(random, fromUs, untilUs),
+    forUs: drawLength(random, lengthUs),
+    act,
+  };
+}
+
+/** Mostly far shorter than the safety phase; sometimes about as long as time-outs, or any length. */
+export function drawLength(random: Random, lengthUs: number): number {
+  const [minUs, maxUs] = [1_000, Math.max(1_000, lengthUs)];
+  switch (randomInteger(random, 0, 2)) {
+    case 0:
+      return drawDelay(random, { minUs, maxUs, heavyTail: true });
+    case 1:
+      return randomInteger(random, minUs, Math.max(minUs, Math.floor(lengthUs / 8)));
+    default:
+      return randomInteger(random, minUs, maxUs);
+  }
+}
+
+function drawLosses(random: Random, { disks }: FaultScene): string[] {
+  return disks.max > 0 ? drawSome(random, disks.boxes, randomInteger(random, 1, disks.max)) : [];
+}
+
+function at(
+  random: Random,
+  { victims }: FaultScene,
+  act: (box: string) => FaultAct,
+): FaultAct | undefined {
+  const box = pick(random, victims);
+  return box === undefined ? undefined : act(box);
+}
+
+export function pick<T>(random: Random, among: readonly T[]): T | undefined {
+  return among[randomInteger(random, 0, among.length - 1)];
+}
+
+/** Some but not all of the boxes; each number of them is equally likely. */
+function pickSome(random: Random, boxes: readonly string[]): string[] | undefined {
+  if (boxes.length < 2) return undefined;
+  return drawSome(random, boxes, randomInteger(random, 1, boxes.length - 1)).sort();
+}
+
+/** The boxes that a step names. */
+export function boxesOf(act: FaultAct): readonly string[] {
+  if (act.kind === "clog") return [act.from, act.to];
+  if (act.kind === "partition") return [...act.boxes, ...act.from ?? []];
+  if (act.kind === "oneWay") return act.boxes;
+  return act.kind === "ambush" ? [] : [act.box];
+}
+
+export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
+  const hasLength = forUs < Infinity && act.kind !== "jump" && act.kind !== "call";
+  return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
+    hasLength ? `, for ${formatMs(forUs)} ms` : ""
+  }`;
+}
+
+/** What a step does, in words. */
+export function describeAct(act: FaultAct): string {
+  switch (act.kind) {
+    case "kill":
+      return `${act.box} is killed`;
+    case "stop":
+      return `${act.box} stops gracefully`;
+    case "powerCut":
+      return `${act.box} loses its power`;
+    case "lostDisk":
+      return `${act.box} loses its disk`;
+    case "ambush":
+      if (act.chasedFrom !== undefined) {
+        return `each box to reach "${act.at}" is cut off from ${
+          act.chasedFrom.join(", ")
+        } ${act.delayUs} us later, until the next one does`;
+      }
+      return `the next box to reach "${act.at}" ${
+        act.boxes === undefined
+          ? "loses its power"
+          : `is cut off from everyone${
+            act.boxes.length === 0 ? "" : ` but ${act.boxes.join(", ")}`
+          }`
+      } ${act.delayUs} us later`;
+    case "fullDisk":
+      return `the disk of ${act.box} has room for ${act.roomBytes} bytes`;
+    case "pause":
+      return `${act.box} ${act.isSuspended ? "is suspended" : "stands still"}`;
+    case "slow":
+      return `${act.box} takes ${act.stepUs} us a step`;
+    case "partition":
+      return `${act.boxes.join(", ")} cut off from ${act.from?.join(", ") ?? "the others"}`;
+    case "oneWay":
+      return act.way === "in"
+        ? `${act.boxes.join(", ")} not reached by the others`
+        : `the others not reached by ${act.boxes.join(", ")}`;
+    case "clog":
+      return `the link ${act.from} -> ${act.to} takes ${act.intervalUs} us a message`;
+    case "jump":
+      return `the clock of ${act.box} jumps by ${formatMs(act.byUs)} ms`;
+    case "call":
+      return `the client on ${act.box} makes a call`;
+  }
+}

@@ -1,0 +1,149 @@
+import {
+  assert,
+  assertEquals,
+  assertGreater,
+  assertLess,
+  assertMatch,
+  assertNotEquals,
+  assertStringIncludes,
+} from "@std/assert";
+import {
+  drawSchedule,
+  drawWeather,
+  type FaultScene,
+  type FaultStep,
+  formatStep,
+  withoutFaults,
+} from "./schedule.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+
+const scene: FaultScene = {
+  fromUs: 1000,
+  untilUs: 500_000,
+  boxes: ["a", "b", "c"],
+  victims: ["a", "b"],
+  disks: { boxes: ["a", "b"], max: 1 },
+  ambushes: ["append", "sync"],
+};
+
+const schedules = Array.from(
+  { length: 300 },
+  (_, seed) => drawSchedule(BigInt(seed), drawWeather(BigInt(seed)), scene),
+);
+
+Deno.test("drawSchedule(): steps have numbers in the order of time, and fall into the safety phase", () => {
+  for (const steps of schedules) {
+    assertEquals(steps.map(({ id }) => id), steps.map((_, index) => index + 1));
+    for (const [index, { atUs, forUs }] of steps.entries()) {
+      assert(atUs >= scene.fromUs && atUs <= scene.untilUs && forUs >= 1000);
+      assert(atUs >= (steps[index - 1]?.atUs ?? 0));
+    }
+  }
+});
+
+Deno.test("drawSchedule(): only victims fail, at most so many disks are lost, and all kinds occur", () => {
+  const kinds = new Set<string>();
+  for (const steps of schedules) {
+    for (const { act } of steps) {
+      kinds.add(act.kind);
+      if ("box" in act) assert(scene.victims.includes(act.box));
+      if (act.kind === "partition") assert(act.boxes.length > 0 && act.boxes.length < 3);
+    }
+    assert(steps.filter(({ act }) => act.kind === "lostDisk").length <= 1);
+  }
+  const timed = ["clog", "partition", "oneWay", "pause", "slow", "kill", "stop", "ambush"];
+  for (const kind of [...timed, "powerCut", "fullDisk", "lostDisk", "jump"]) {
+    assert(kinds.has(kind), kind);
+  }
+});
+
+Deno.test("drawSchedule(): some runs with ambushes cut off each leader, unless none may be cut off", () => {
+  const seeds = Array.from({ length: 40 }, (_, seed) => BigInt(seed));
+  const chases = (isWhole: boolean) =>
+    seeds.flatMap((seed) => {
+      const weather = { ...drawWeather(seed), faults: ["ambush"] as const };
+      const chase = { at: "leads", from: ["a", "b"] };
+      return drawSchedule(seed, weather, { ...scene, chase, isWhole }).filter(({ act }) =>
+        act.kind === "ambush" && act.chasedFrom !== undefined
+      );
+    });
+  const all = chases(false);
+  assert(all.length > 8 && all.length < 32, `${all.length} chases`);
+  assertMatch(formatStep(all[0] as FaultStep), / each box to reach "leads" is cut off from a, b /);
+  assertEquals(chases(true), []);
+});
+
+Deno.test("drawSchedule(): a weather without faults has no steps, and one box cannot be cut off", () => {
+  const calm = { ...drawWeather(1n), faults: [] };
+  assertEquals(drawSchedule(1n, calm, scene), []);
+  const stormy = { ...drawWeather(1n), faults: faultNames };
+  const alone = drawSchedule(1n, stormy, { ...scene, boxes: ["a"], victims: ["a"] });
+  assert(!alone.some(({ act }) => act.kind === "partition" || act.kind === "clog"));
+});
+
+Deno.test("formatStep(): says when, what, to whom and for how long", () => {
+  const step = { id: 7, atUs: 1500, forUs: 2000, act: { kind: "kill", box: "a" } } as const;
+  assertEquals(formatStep(step), "  7       1.500 ms  a is killed, for 2.000 ms");
+  for (const steps of schedules) {
+    for (const step of steps) assertStringIncludes(formatStep(step), " ms  ");
+  }
+});
+
+const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
+
+Deno.test("drawWeather(): each kind of fault is there in about half of the seeds", () => {
+  for (const kind of faultNames) {
+    const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
+    assertGreater(count, 150, kind);
+    assertLess(count, 250, kind);
+  }
+});
+
+Deno.test("drawWeather(): a fault that is not there does nothing, one that is does something", () => {
+  for (const seed of seeds) {
+    const { faults, network, disk, driftPpm } = drawWeather(seed);
+    assertEquals((network.loss ?? 0) > 0, faults.includes("loss"));
+    assertEquals((network.duplicate ?? 0) > 0, faults.includes("duplicate"));
+    assertEquals((network.reorder ?? 0) > 0, faults.includes("reorder"));
+    assertEquals(network.latency?.heavyTail ?? false, faults.includes("heavyTail"));
+    assertEquals(disk.tornTails, faults.includes("tornTail"));
+    assertEquals(driftPpm > 0, faults.includes("drift"));
+    assert(driftPpm <= 10_000);
+  }
+});
+
+Deno.test("drawWeather(): spares what a scenario does not promise to survive", () => {
+  for (const seed of seeds) {
+    const all = drawWeather(seed);
+    const { faults } = drawWeather(seed, { spares: ["loss", "jump"], driftPpmMax: 5 });
+    assertEquals(faults, all.faults.filter((kind) => kind !== "loss" && kind !== "jump"));
+  }
+});
+
+Deno.test("drawWeather(): loses as much mail as a climate says, unless that is left out", () => {
+  for (const seed of seeds) {
+    const climate = { spares: faultNames, loss: 0.2 };
+    const weather = drawWeather(seed, climate);
+    assertEquals([weather.faults, weather.network.loss], [["loss"], 0.2]);
+    assertEquals(withoutFaults(seed, weather, ["loss"], climate).network.loss, 0);
+  }
+});
+
+Deno.test("withoutFaults(): without delays, no mail is late either", () => {
+  const climate = { late: { share: 0.1, minUs: 1, maxUs: 2 } };
+  const weather = drawWeather(1n, climate);
+  assertEquals(withoutFaults(1n, weather, ["loss"], climate).network.late, climate.late);
+  assertEquals(withoutFaults(1n, weather, ["delay"], climate).network.late, undefined);
+});
+
+Deno.test("withoutFaults(): leaves the others as hard as they were", () => {
+  for (const seed of seeds) {
+    const weather = drawWeather(seed);
+    const less = withoutFaults(seed, weather, ["loss", "drift"]);
+    assertEquals([less.network.loss, less.driftPpm], [0, 0]);
+    assertEquals(less.network.latency, weather.network.latency);
+    assertEquals(less.network.duplicate, weather.network.duplicate);
+    assertEquals(less.disk, weather.disk);
+  }
+  assertNotEquals(drawWeather(1n), drawWeather(2n));
+});

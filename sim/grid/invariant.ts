@@ -1,0 +1,344 @@
+// What must always be true of a simulated grid: a user's own checks on the states of agents, run after
+// every event. They only read.
+
+import { agentIn } from "../../agents/replicated/actor.ts";
+import type { Done } from "../../core/agent.ts";
+import type { DeepReadonly } from "../../core/data.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { messageOf } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { World } from "../world/world.ts";
+import type { WorldEvent } from "../world/event.ts";
+
+/** An agent as an invariant sees it. */
+export interface AgentView<S> {
+  /** The agent's name in the grid file. */
+  readonly id: string;
+  /** The box that runs it now. */
+  readonly box: string;
+  /** The `type` of its definition, whatever the grid file calls it. */
+  readonly type: string;
+  /** Its state in memory. While `synced` is false, a crash may still undo some of it. */
+  readonly state: DeepReadonly<S>;
+  /** Whether everything that its box has appended is on disk. */
+  readonly synced: boolean;
+}
+
+/** A grid as an invariant sees it. */
+export interface View {
+  /** Virtual milliseconds since the run began. */
+  readonly now: number;
+  /** The agents of the file that run, in its order; those of boxes that are down have no state. */
+  readonly agents: readonly AgentView<unknown>[];
+  /**
+   * The agents of one type, by its definition, which gives their states their types.
+   *
+   * @throws {TypeError} if the grid has none.
+   */
+  of<S>(definition: AgentDefinition<S>): readonly AgentView<S>[];
+  /** The lines that an agent has printed so far, across all crashes. They cannot be taken back. */
+  printed(agent: string): readonly string[];
+}
+
+/** Something that must be true. Give it to {@linkcode defineInvariant}. */
+export interface Invariant<M = unknown> {
+  /** What must be true, as a sentence. */
+  readonly doc: string;
+  /** What it remembers from one check to the next; new for each run. */
+  memory?(): M;
+  /** Checks the grid after every event, and throws an error if it finds something that must never happen. */
+  always?(view: View, memory: M): Done;
+  /**
+   * True once everything that must happen has; before that false, or what is missing, in words. Called after every event
+   * once the faults are over and all is answered.
+   */
+  eventually?(view: View, memory: M): boolean | string;
+  /** Checks the grid for the last time, and throws as `always` does. */
+  atEnd?(view: View, memory: M): Done;
+}
+
+/**
+ * Makes an invariant from its definition, for a module that the "simulation" of a grid names.
+ *
+ * @example Two agents never hold the same lock.
+ * ```ts
+ * import { defineAgent } from "ovid";
+ * import { defineInvariant } from "ovid/sim";
+ * import { z } from "zod";
+ *
+ * const worker = defineAgent({
+ *   type: "worker",
+ *   doc: "Works while it holds the lock.",
+ *   protocol: { grant: z.object({}) },
+ *   init: () => ({ holds: false }),
+ *   on: { grant: (state) => void (state.holds = true) },
+ * });
+ *
+ * const exclusion = defineInvariant({ // To be the default export of a file.
+ *   doc: "One worker at a time holds the lock.",
+ *   always(view) {
+ *     const holders = view.of(worker).filter(({ state }) => state.holds);
+ *     if (holders.length > 1) throw new Error(`${holders.map(({ id }) => id)} hold the lock`);
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if the definition contradicts itself.
+ */
+export function defineInvariant<M = undefined>(invariant: Invariant<M>): Invariant {
+  const fault = findInvariantFault(invariant);
+  if (fault !== undefined) throw new TypeError(`Cannot define an invariant: ${fault}`);
+  return Object.freeze(invariant);
+}
+
+export function findInvariantFault(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null) return "it is not an object";
+  const { doc, memory, always, eventually, atEnd } = value as Partial<Invariant>;
+  if (typeof doc !== "string" || doc === "") {
+    return "doc is empty, expected a sentence on what must be true";
+  }
+  for (const [name, part] of Object.entries({ memory, always, eventually, atEnd })) {
+    if (part !== undefined && typeof part !== "function") return `${name} is not a function`;
+  }
+  return always === undefined && eventually === undefined && atEnd === undefined
+    ? "it looks at nothing, expected always, eventually or atEnd"
+    : undefined;
+}
+
+/** An invariant, and its name in reports. */
+export interface NamedInvariant {
+  /** The name that failures are reported under. */
+  readonly name: string;
+  /** What must be true. */
+  readonly invariant: Invariant;
+}
+
+/** What the invariants of a run look at. */
+export type Watched = Pick<
+  World,
+  "grid" | "types" | "now" | "inspect" | "printed" | "observe"
+>;
+
+/** Checks the invariants of one run. */
+export class InvariantWatch {
+  readonly #world: Watched;
+  readonly #grid: Grid;
+  readonly #violated: (what: string) => never;
+  readonly #kept: readonly (NamedInvariant & { readonly memory: unknown })[];
+  readonly #readOnly = new ReadOnly();
+  /** The latest term of each agent on several boxes, by shard. An actor of an earlier one may not know that it is over. */
+  readonly #terms = new Map<string, number>();
+  /** How many records of each box a crash could still take. */
+  readonly #unsynced = new Map<string, number>();
+
+  /**
+   * @param grid The agents to check: those of the file, without the clients.
+   * @param memories What the invariants remember from before; default: nothing.
+   */
+  constructor(
+    world: Watched,
+    invariants: readonly NamedInvariant[],
+    violated: (what: string) => never,
+    grid: Grid = world.grid,
+    memories: readonly unknown[] = invariants.map(({ invariant }) => invariant.memory?.()),
+  ) {
+    this.#world = world;
+    this.#grid = grid;
+    this.#violated = violated;
+    this.#kept = invariants.map((each, index) => ({ ...each, memory: memories[index] }));
+    if (invariants.length > 0) world.observe((event) => this.#see(event));
+  }
+
+  /** Checks the grid after an event. */
+  look(): void {
+    this.#ask("always");
+  }
+
+  /** Checks the grid for the last time. */
+  end(): void {
+    this.#ask("always");
+    this.#ask("atEnd");
+  }
+
+  /** The first invariant whose `eventually` is not true yet; undefined if all are true. */
+  waitsFor(): string | undefined {
+    if (!this.#kept.some(({ invariant }) => invariant.eventually)) return undefined;
+    const view = this.#view();
+    for (const { name, invariant, memory } of this.#kept) {
+      if (invariant.eventually === undefined) continue;
+      const found = this.#run(name, () => invariant.eventually?.(view, memory));
+      if (found !== true) return `${name}: ${typeof found === "string" ? found : invariant.doc}`;
+    }
+    return undefined;
+  }
+
+  #ask(when: "always" | "atEnd"): void {
+    if (this.#kept.length === 0) return;
+    const view = this.#view();
+    for (const { name, invariant, memory } of this.#kept) {
+      this.#run(name, () => invariant[when]?.(view, memory));
+    }
+  }
+
+  #run(name: string, look: () => unknown): unknown {
+    let broken: string;
+    try {
+      const answer = look();
+      if (!(answer instanceof Promise)) return answer;
+      answer.catch(() => {});
+      broken = "it returned a promise; it must finish at once";
+    } catch (error) {
+      // An error of another kind is probably a bug in the invariant itself.
+      broken = error instanceof Error && error.name !== "Error"
+        ? `${error.name}: ${error.message}`
+        : messageOf(error);
+    }
+    return this.#violated(`Invariant ${name} is broken: ${broken}`);
+  }
+
+  #view(): View {
+    const world = this.#world;
+    let agents: readonly AgentView<unknown>[] | undefined;
+    const all = () => agents ??= this.#agents();
+    return {
+      now: world.now,
+      get agents() {
+        return all();
+      },
+      of<S>({ type }: AgentDefinition<S>): readonly AgentView<S>[] {
+        const found = all().filter((each) => each.type === type);
+        // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
+        if (found.length === 0 && !world.types.has(type)) {
+          throw new TypeError(`the grid has no agent whose definition has the type "${type}"`);
+        }
+        // A definition's type names its states.
+        return found as readonly AgentView<S>[];
+      },
+      printed: (agent) => [...world.printed(agent)],
+    };
+  }
+
+  #agents(): AgentView<unknown>[] {
+    const views: AgentView<unknown>[] = [];
+    for (const { id, box } of this.#grid.agents.values()) {
+      const view = this.#agent(id, box);
+      if (view !== undefined) views.push(view);
+    }
+    return [...views, ...this.#replicated()];
+  }
+
+  /** The agents that live on several boxes, by their own names, as the latest actor of each shard has them. */
+  #replicated(): AgentView<unknown>[] {
+    const views = new Map<string, AgentView<unknown>>();
+    for (const { id: actor, type, box } of this.#grid.agents.values()) {
+      const state = type.endsWith("#actor") ? this.#world.inspect(actor)?.state : undefined;
+      const running = state && agentIn(state);
+      const shard = actor.slice(0, actor.lastIndexOf("/"));
+      if (running === undefined || (this.#terms.get(shard) ?? 0) > running.term) continue;
+      const { id, term, definition, isCommitted: synced } = running;
+      const shown = this.#readOnly.show(running.state);
+      this.#terms.set(shard, term);
+      views.set(shard, { id, box, type: definition.type, state: shown, synced });
+    }
+    return [...views.values()];
+  }
+
+  #agent(id: AgentId, box: string): AgentView<unknown> | undefined {
+    const inspected = this.#world.inspect(id);
+    if (inspected?.status !== "running") return undefined;
+    return {
+      id,
+      box,
+      type: inspected.definition.type,
+      state: this.#readOnly.show(inspected.state),
+      synced: (this.#unsynced.get(box) ?? 0) === 0,
+    };
+  }
+
+  #see(event: WorldEvent): void {
+    if (event.kind === "append") this.#add(event.box, 1);
+    else if (event.kind === "sync") this.#add(event.box, -event.records);
+    else if (event.kind === "crash" || event.kind === "start") this.#unsynced.delete(event.box);
+  }
+
+  #add(box: string, records: number): void {
+    this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
+  }
+}
+
+// Read-only views of data, for code that is shown the states of running agents. Types alone would not do, since a
+// plugin may be JavaScript.
+
+const wrapped = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+/** The read-only methods of Maps and Sets, which return parts of them. */
+const readers: ReadonlySet<PropertyKey> = new Set([
+  ...["get", "has", "keys", "values", "entries", "forEach"],
+  Symbol.iterator,
+]);
+
+/** A proxy must return the very parts of a frozen target, so it gets a copy, which never goes stale. */
+function thawed(data: object): object {
+  if (!Object.isFrozen(data) || data instanceof Map || data instanceof Set) return data;
+  return Array.isArray(data) ? [...data] : { ...data };
+}
+
+/** Shows plain data, and refuses changes. One for each run: it remembers what it has shown. */
+export class ReadOnly {
+  readonly #shown = new WeakMap<object, object>();
+
+  /** A view of `data`: any change throws a TypeError. The same part always gives the same object. */
+  show<T>(data: T): DeepReadonly<T>;
+  show(data: unknown): unknown {
+    if (!wrapped(data)) return data;
+    const known = this.#shown.get(data);
+    if (known !== undefined) return known;
+    const proxy = new Proxy(thawed(data), this.#traps());
+    this.#shown.set(data, proxy);
+    return proxy;
+  }
+
+  #traps(): ProxyHandler<object> {
+    const refuse = (): never => {
+      throw new TypeError("Cannot change the state of an agent: it is here to be looked at");
+    };
+    return {
+      get: (target, key) => this.#get(target, key, refuse),
+      set: refuse,
+      defineProperty: refuse,
+      deleteProperty: refuse,
+      setPrototypeOf: refuse,
+      preventExtensions: refuse,
+    };
+  }
+
+  #get(target: object, key: PropertyKey, refuse: () => never): unknown {
+    // The methods of Maps, Sets and bytes work only on the object itself, not on its proxy.
+    const value: unknown = Reflect.get(target, key, target);
+    if (target instanceof Map || target instanceof Set) {
+      if (typeof value !== "function") return value;
+      return readers.has(key) ? this.#reader(target, key) : refuse;
+    }
+    if (target instanceof Uint8Array) {
+      return typeof value === "function" ? value.bind(target.slice()) : value;
+    }
+    return typeof value === "function" ? value : this.show(value);
+  }
+
+  #reader(target: Map<unknown, unknown> | Set<unknown>, key: PropertyKey): unknown {
+    const show = (part: unknown) => this.show(part);
+    if (key === "has") return (part: unknown) => target.has(part);
+    if (key === "get") return (part: unknown) => target instanceof Map ? show(target.get(part)) : 0;
+    if (key === "forEach") {
+      return (act: (value: unknown, key: unknown) => void) =>
+        target.forEach((value: unknown, key: unknown) => act(show(value), show(key)));
+    }
+    const isPairs = target instanceof Map ? key !== "keys" && key !== "values" : key === "entries";
+    const parts = key === "keys" ? target.keys() : key === "values" ? target.values() : target;
+    return function* () {
+      const each = isPairs ? target.entries() : parts;
+      for (const part of each) yield isPairs && Array.isArray(part) ? part.map(show) : show(part);
+    };
+  }
+}

@@ -1,0 +1,330 @@
+// What the simulator does for agents on several boxes, so that their "simulation" can be the one they had on one box:
+// disks are lost as long as the agent can do without them, and replicas that have executed the same must be equal.
+
+import type { Entry } from "../../agents/group/protocol.ts";
+import type { PaxosState } from "../../agents/paxos/state.ts";
+import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { type AgentEntry, type Grid, isReplica } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import type { Random } from "../../core/random.ts";
+import { drawCore, type Quorum } from "../faults/injector.ts";
+import type { World } from "../world/world.ts";
+import { encodeData } from "../../core/data.ts";
+
+// What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
+// survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.
+
+/** The members of a group in an epoch. */
+export interface Configuration {
+  readonly epoch: number;
+  readonly members: readonly { readonly agent: string; readonly incarnation: number }[];
+}
+
+/** What the state of every replica has. */
+interface JudgedState {
+  readonly durable: { readonly incarnation: number };
+  readonly application?: unknown;
+}
+
+/** What the judge asks a protocol about the state of a replica. */
+export interface GroupProtocol<S> {
+  /** The latest configuration that the replica knows; undefined if it knows none. */
+  configurationOf(state: S): Configuration | undefined;
+  /** Whether these replicas have decided the same, and nothing is under way. The latest epoch is `epoch`. */
+  agree(states: readonly S[], epoch: number | undefined): boolean;
+  /** How much the replica has executed. */
+  executed(state: S): number;
+  /** Whether the disk of the replica has all that was decided before its configuration. */
+  isWhole(state: S): boolean;
+  /** Whether the replica knows of a change that is on its way to replace the configuration of this epoch. */
+  isChanging(state: S, epoch: number): boolean;
+}
+
+export class GroupJudge<S extends JudgedState> {
+  readonly #protocol: GroupProtocol<S>;
+  readonly #world: World;
+  readonly #agentOn: ReadonlyMap<string, string>;
+  readonly #violated: (what: string) => never;
+
+  /** @param boxes The box of each replica and spare. */
+  constructor(
+    protocol: GroupProtocol<S>,
+    world: World,
+    boxes: ReadonlyMap<string, string>,
+    violated: (what: string) => never,
+  ) {
+    this.#protocol = protocol;
+    this.#world = world;
+    this.#agentOn = new Map([...boxes].map(([agent, box]) => [box, agent]));
+    this.#violated = violated;
+  }
+
+  /** All replicas and spares. */
+  get agents(): readonly string[] {
+    return [...this.#agentOn.values()];
+  }
+
+  /** The replica or spare on a box. */
+  agentOn(box: string): string | undefined {
+    return this.#agentOn.get(box);
+  }
+
+  /** The state of a replica that runs. */
+  member(agent: string): S | undefined {
+    return this.#world.stateOf(agent) as S | undefined;
+  }
+
+  /**
+   * The configuration of the latest epoch that any running replica knows, without replicas that have lost their disks
+   * since.
+   */
+  members(): readonly string[] {
+    return this.#latest()?.members.filter(({ agent, incarnation }) =>
+      (this.member(agent)?.durable.incarnation ?? incarnation) === incarnation
+    ).map(({ agent }) => agent) ?? [];
+  }
+
+  #latest(): Configuration | undefined {
+    let latest: Configuration | undefined;
+    for (const agent of this.agents) {
+      const state = this.member(agent);
+      const configuration = state && this.#protocol.configurationOf(state);
+      if (configuration && configuration.epoch >= (latest?.epoch ?? 0)) latest = configuration;
+    }
+    return latest;
+  }
+
+  /** Whether these replicas take part, and have executed the same operations. */
+  agree(agents: readonly string[]): boolean {
+    const states = agents.flatMap((agent) => this.member(agent) ?? []);
+    return agents.length > 0 && states.length === agents.length &&
+      this.#protocol.agree(states, this.#latest()?.epoch);
+  }
+
+  /** Fails if two members have executed the same, and have different states. */
+  requireAlike(): void {
+    const alike = Map.groupBy(this.members(), (agent) => {
+      const state = this.member(agent);
+      return state && this.#protocol.executed(state);
+    });
+    for (const [executed, agents] of alike) {
+      if (executed !== undefined) this.requireEqual(agents);
+    }
+  }
+
+  /** Fails unless these replicas have the same replicated state. */
+  requireEqual(agents: readonly string[]): void {
+    const [first, ...others] = agents.map((agent) => encodeData(this.member(agent)?.application));
+    const index = others.findIndex((state) => state !== first);
+    if (index < 0) return;
+    const other = agents[index + 1];
+    this.#violated(`${agents[0]} and ${other} have executed the same, and have different states`);
+  }
+
+  /**
+   * Whether the group can do without the disk of an agent: a majority of the latest configuration is whole, and no
+   * other is on its way. The disk of a box that is down cannot be seen, so all must be up.
+   */
+  mayLose(agent: string): boolean {
+    const latest = this.#latest();
+    if (latest === undefined) return false;
+    const { configurationOf, isChanging, isWhole } = this.#protocol;
+    const states = this.agents.map((each) => this.member(each));
+    if (states.some((state) => state === undefined || isChanging(state, latest.epoch))) {
+      return false;
+    }
+    const whole = latest.members.filter((member) => {
+      const state = this.member(member.agent);
+      return member.agent !== agent && state?.durable.incarnation === member.incarnation &&
+        configurationOf(state)?.epoch === latest.epoch && isWhole(state);
+    });
+    return 2 * whole.length > latest.members.length;
+  }
+}
+
+/** What a judge asks the state of a `vr_replica`. */
+export const vrGroup: GroupProtocol<ReplicaState> = {
+  configurationOf: ({ durable: { epoch, replicas } }) => ({ epoch, members: replicas }),
+  agree: (states) =>
+    states.every(({ status, commit, durable }) =>
+      status === "normal" && commit === opNumber(durable) && commit === states[0]?.commit &&
+      durable.epoch === states[0].durable.epoch
+    ),
+  executed: ({ commit }) => commit,
+  isWhole: ({ durable }) => durable.complete,
+  isChanging: ({ durable }, epoch) =>
+    durable.log.some(({ command }) => command.kind === "reconfigure" && command.epoch >= epoch),
+};
+
+/** What a judge asks the state of a `paxos_member`. */
+export const paxosGroup: GroupProtocol<PaxosState> = {
+  configurationOf: ({ application }) => application?.configuration,
+  agree: (states, epoch) =>
+    states.every(({ decided, application }) =>
+      decided === states[0]?.decided && application?.configuration.epoch === epoch
+    ) && states.some(({ leader }) => leader !== undefined && leader.scout === undefined),
+  executed: ({ executed }) => executed,
+  isWhole: () => true,
+  isChanging({ application, queue, durable }) {
+    const isChange = ({ command }: Entry) => command.kind === "reconfigure";
+    return application?.next !== null || queue.some(({ entry }) => isChange(entry)) ||
+      [...durable.accepted.values()].some(({ value }) => value.some(isChange));
+  },
+};
+
+/** An agent that lives on several boxes, with the box of each replica of its journal. */
+interface Home {
+  readonly agent: string;
+  readonly isPaxos: boolean;
+  readonly boxes: ReadonlyMap<string, BoxId>;
+}
+
+function homesIn({ agents }: Grid): Home[] {
+  const journals = [...agents.values()].filter(({ type }) => isReplica(type));
+  const homes = Map.groupBy(journals, ({ id }) => id.slice(0, id.lastIndexOf("/")));
+  return Array.from(homes, ([agent, replicas]) => (
+    {
+      agent,
+      isPaxos: replicas.every(({ type }) => type.endsWith("#paxos")),
+      boxes: new Map(replicas.map(({ id, box }) => [id, box])),
+    }
+  ));
+}
+
+/** The boxes of which a majority must run; undefined unless exactly one agent lives on several. */
+export function quorumIn(grid: Grid): Quorum | undefined {
+  const [home, ...others] = homesIn(grid);
+  return home === undefined || others.length > 0 ? undefined : quorumOf(home);
+}
+
+/** While an agent has just got more boxes, its members may be any of them, so all must run in the end. */
+function quorumOf({ boxes: homes }: Home): Quorum {
+  const boxes = [...homes.values()];
+  const hasGrown = [...homes.keys()].some((id) => !id.endsWith(`of${boxes.length}`));
+  return hasGrown ? { boxes, size: boxes.length } : majorityOf(boxes);
+}
+
+/** Most of these boxes. */
+export function majorityOf(boxes: readonly string[]): Quorum {
+  return { boxes, size: Math.floor(boxes.length / 2) + 1 };
+}
+
+/** The boxes whose disks have only data of replicas. */
+export function sparableDisks(
+  grid: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): readonly BoxId[] {
+  const homes = homesIn(grid);
+  const needed = new Set(
+    plainAgents(grid, homes).filter(({ type }) => definitions.get(type)?.record !== undefined)
+      .map(({ box }) => box),
+  );
+  const boxes = new Set(homes.flatMap((home) => [...home.boxes.values()]));
+  return [...boxes].filter((box) => !needed.has(box));
+}
+
+/** The agents that live on one box, and are no parts of others; and old data, which can be on one box alone. */
+function plainAgents({ agents }: Grid, homes: readonly Home[]): AgentEntry[] {
+  return [...agents.values()].filter(({ id, type }) =>
+    type.endsWith("#former") ||
+    !type.endsWith("#door") && !homes.some(({ agent }) => id.startsWith(`${agent}/`))
+  );
+}
+
+/** The part of a {@linkcode GroupJudge} that does not depend on the protocol. */
+export type Judge = Omit<GroupJudge<never>, "member">;
+
+/** The groups of a run that keep the records of agents on several boxes. */
+export class Replicated {
+  readonly #homes: readonly Home[];
+  readonly #judges: readonly Judge[];
+  readonly #world: World;
+  readonly #grid: Grid;
+  #lost = false;
+
+  constructor(world: World, grid: Grid, violated: (what: string) => never) {
+    this.#world = world;
+    this.#grid = grid;
+    this.#homes = homesIn(grid);
+    this.#judges = this.#homes.map(({ isPaxos, boxes }) =>
+      isPaxos
+        ? new GroupJudge(paxosGroup, world, boxes, violated)
+        : new GroupJudge(vrGroup, world, boxes, violated)
+    );
+  }
+
+  /** Whether any agent lives on several boxes. */
+  get isAny(): boolean {
+    return this.#homes.length > 0;
+  }
+
+  /** Whether all agents can do without the disk of a box. */
+  mayLose(box: string): boolean {
+    const isSpare = this.#judges.every((judge) => {
+      const replica = judge.agentOn(box);
+      return replica === undefined || judge.mayLose(replica);
+    });
+    this.#lost ||= isSpare;
+    return isSpare;
+  }
+
+  /**
+   * The boxes to heal: a majority of those of each agent. After a lost disk all are needed, since the replicas that are
+   * left may be no majority without the new one.
+   *
+   * @param quorum Agents of which only so many are needed.
+   */
+  core(
+    random: Random,
+    quorum?: { readonly agents: readonly string[]; readonly size: number },
+  ): readonly string[] {
+    const { boxes } = this.#world.grid;
+    if (this.#lost) return boxes;
+    const core = new Set<string>(boxes);
+    const { agents = [], size = 0 } = quorum ?? {};
+    const kept = drawCore(random, agents, { boxes: agents, size });
+    const isSpare = (agent: string) => agents.includes(agent) && !kept.includes(agent);
+    const needed = [
+      ...this.#homes.filter(({ agent }) => !isSpare(agent))
+        .map(quorumOf),
+      ...plainAgents(this.#world.grid, this.#homes).filter(({ id }) => !isSpare(id))
+        .map(({ box }) => majorityOf([box])),
+    ];
+    for (const box of boxes) {
+      if (random() < 0.5) continue;
+      core.delete(box);
+      const isEnough = needed.every((quorum) =>
+        quorum.boxes.filter((each) => core.has(each)).length >= quorum.size
+      );
+      if (!isEnough) core.add(box);
+    }
+    return boxes.filter((box) => core.has(box));
+  }
+
+  /**
+   * Boxes of the core of which two may lose their link for good: those of a grid in which every agent lives on several,
+   * and one of those who ask.
+   */
+  bridged(core: readonly string[]): readonly string[] {
+    const isUp = (box: string) => core.includes(box);
+    const canSpareLink = this.isWhole && this.isAny &&
+      plainAgents(this.#grid, this.#homes).length === 0 &&
+      this.#homes.every(({ boxes }) => [...boxes.values()].filter(isUp).length >= 3);
+    if (!canSpareLink) return [];
+    const own: readonly string[] = this.#grid.boxes;
+    const asker = core.find((box) => !own.includes(box));
+    return [...own.filter(isUp), ...asker === undefined ? [] : [asker]];
+  }
+
+  /** Whether every replica that has lost its disk belongs to its group again. */
+  get isWhole(): boolean {
+    return !this.#lost ||
+      this.#judges.every((judge) => judge.members().length === judge.agents.length);
+  }
+
+  /** Fails if two replicas have executed the same, and have different states. */
+  conclude(): void {
+    for (const judge of this.#judges) judge.requireAlike();
+  }
+}

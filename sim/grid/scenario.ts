@@ -1,0 +1,173 @@
+// The scenario that the "simulation" of a grid file describes: the grid's own agents, its
+// clients, and what must be true.
+
+import { asNew } from "../../agents/new_group.ts";
+import type { Simulation } from "../../core/config/simulation.ts";
+import { doorsOf } from "../../core/doors.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
+import { validate } from "../../core/schema.ts";
+import { InvariantWatch, type NamedInvariant } from "./invariant.ts";
+import { counterModel, kvModel, type Model } from "../checker/model.ts";
+import { plainGrid } from "../world/plain_grid.ts";
+import { quorumIn, Replicated, sparableDisks } from "./replicated.ts";
+import { defineScenario, type Exposure, type Play, type Scenario, type Sizes } from "../runs/scenario.ts";
+import type { StackOf } from "../world/thrown.ts";
+import { mailWorkload } from "./mail.ts";
+import { terminalWorkload } from "./terminal.ts";
+import type { Workload } from "./workload.ts";
+
+/** A grid with the "simulation" of its file, and the modules that it names. */
+export interface GridSimulation {
+  /** What the scenario is called: a token, such as the name of the file. */
+  readonly name: string;
+  /** The grid that each run simulates. */
+  readonly grid: Grid;
+  /** The definitions by the names that the grid has for them. */
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  /** What `checkSimulation` read from the grid file. */
+  readonly simulation: Simulation;
+  /** The module that `workload` names, if it names one. */
+  readonly workload?: Workload;
+  /** The module that `model` names, if it names one. */
+  readonly model?: Model<unknown>;
+  /** The modules that `invariants` names. */
+  readonly invariants: readonly NamedInvariant[];
+  /** See `WorldOptions.stackOf`. */
+  readonly stackOf?: StackOf;
+}
+
+/** The scenario of a grid. */
+export function gridScenario(parts: GridSimulation): Scenario {
+  const { name, grid, definitions, simulation, stackOf } = parts;
+  const workload = workloadOf(parts);
+  const model = modelOf(parts);
+  const types = new Map(definitions);
+  for (const definition of workload.definitions ?? []) types.set(definition.type, definition);
+  return defineScenario({
+    name,
+    doc: simulation.doc ?? `The grid ${name}`,
+    sizes: workload.sizes,
+    // The first start is that of `ovid box --new`, later ones are not: an empty disk then means that it was lost.
+    grid: (sizes) => withAskers(asNew(grid, definitions), workload, sizes),
+    laterGrid: (sizes) => withAskers(grid, workload, sizes),
+    definitions: types,
+    // No lease survives a clock that jumps forward.
+    spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
+    exposure: () => exposureOf(parts),
+    sometimes: [...simulation.sometimes, ...workload.sometimes ?? []],
+    // We cannot know what the agents of a grid file do on their own.
+    writesByItself: true,
+    ...stackOf === undefined ? {} : { stackOf },
+    play(stage) {
+      const play = workload.play(stage);
+      const watch = new InvariantWatch(stage.world, parts.invariants, stage.violated, grid);
+      const replicated = new Replicated(stage.world, grid, stage.violated);
+      const judging = model ?? play.model;
+      return {
+        ...watched(play, watch, replicated),
+        ...play.core === undefined && !replicated.isAny ? {} : {
+          core: (random) =>
+            play.core?.(random) ?? replicated.core(random, simulation.faults.quorum),
+        },
+        ...judging === undefined ? {} : { model: judging },
+      };
+    },
+  });
+}
+
+/** Whether any agent has a `leaseMs` other than 0 among its attrs, set or by default. */
+function hasLeases({ grid, definitions }: GridSimulation): boolean {
+  return [...grid.agents.values()].some(({ type, attrs }) => {
+    const definition = definitions.get(type);
+    const read = definition === undefined ? undefined : validate(definition.attrs, attrs);
+    return read?.ok === true && (Reflect.get(Object(read.value), "leaseMs") ?? 0) !== 0;
+  });
+}
+
+export function workloadOf(
+  { simulation: { workload }, grid, workload: own }: GridSimulation,
+): Workload {
+  if (own !== undefined) return own;
+  if (typeof workload === "string") throw new TypeError(`Cannot simulate: no ${workload} is given`);
+  return workload.type === "terminal" ? terminalWorkload(workload, grid) : mailWorkload(workload);
+}
+
+/** The model that judges the answers; undefined if none does. */
+export function modelOf({ simulation, model }: GridSimulation): Model<unknown> | undefined {
+  if (model !== undefined) return model;
+  if (simulation.model === "kv") return kvModel;
+  return simulation.model === "counter" ? counterModel : undefined;
+}
+
+/** The grid and the agents that make requests, on boxes of their own. */
+export function withAskers(grid: Grid, { agents }: Workload, sizes: Sizes<string>): Grid {
+  if (agents === undefined) return grid;
+  const askers = plainGrid(agents(sizes));
+  const all = new Map<AgentId, AgentEntry>(grid.agents);
+  for (const [id, entry] of askers.agents) {
+    if (all.has(id)) throw new RangeError(`Cannot put agent "${id}" into the grid: it has one`);
+    all.set(id, entry);
+  }
+  const boxes = [...grid.boxes, ...askers.boxes].sort(compareBytes);
+  return { ...grid, agents: new Map([...all, ...doorsOf(all, askers.boxes)]), boxes };
+}
+
+/** Which boxes faults hit: only the grid's own boxes fail on their own; clients keep running. */
+export function exposureOf(
+  { grid, definitions, simulation: { faults } }: GridSimulation,
+): Exposure {
+  const { victims, disks, quorum } = faults;
+  const boxesOf = (
+    agents: readonly string[],
+  ) => [...new Set(agents.flatMap((id) => homesOf(id, grid)))];
+  const spare = sparableDisks(grid, definitions);
+  const needed = quorum === undefined
+    ? quorumIn(grid)
+    : { boxes: boxesOf(quorum.agents), size: quorum.size };
+  return {
+    victims: victims === undefined ? grid.boxes : boxesOf(victims),
+    disks: disks === undefined
+      ? { boxes: spare, max: spare.length }
+      : { boxes: boxesOf(disks.agents), max: disks.max },
+    ...needed === undefined ? {} : { quorum: needed },
+  };
+}
+
+/** The boxes of an agent, or of a service. */
+function homesOf(name: string, { agents }: Grid): BoxId[] {
+  const own = agents.get(agentId(name));
+  if (own !== undefined) return [own.box];
+  return [...agents.values()].filter(({ id, type }) =>
+    id.startsWith(`${name}/`) && !type.endsWith("#door")
+  ).map(({ box }) => box);
+}
+
+/** A play with its invariants. `done` is called after every event, so they are checked there. */
+function watched(play: Play, watch: InvariantWatch, replicated: Replicated): Play {
+  let core: readonly string[] = [];
+  return {
+    bridged: () => replicated.bridged(core),
+    committed: () => play.committed(),
+    done() {
+      watch.look();
+      return play.done();
+    },
+    waitsFor: () => play.waitsFor?.() ?? watch.waitsFor(),
+    healed(healed) {
+      core = healed;
+      play.healed?.(healed);
+    },
+    mayLose: (box) => (play.mayLose?.(box) ?? true) && replicated.mayLose(box),
+    converged() {
+      watch.look();
+      return (play.converged?.() ?? true) && watch.waitsFor() === undefined && replicated.isWhole;
+    },
+    conclude() {
+      watch.end();
+      replicated.conclude();
+      play.conclude?.();
+    },
+  };
+}

@@ -1,0 +1,98 @@
+// Lines typed at terminals: each terminal has a person who types a line, waits for its answer, and types the next.
+
+import type { TerminalSettings } from "../../core/config/simulation.ts";
+import type { Json } from "../../core/data.ts";
+import { assert } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
+import { agentId } from "../../core/id.ts";
+import { randomInteger } from "../../core/random.ts";
+import { Caller } from "./typist.ts";
+import { playOf, type Workload } from "./workload.ts";
+import {
+  type Answers,
+  answersOf,
+  drawHoles,
+  fill,
+  fixedHoles,
+  type Holes,
+  match,
+} from "./template.ts";
+
+type TerminalSizes = "clients" | "requests" | "keys";
+
+interface Line {
+  readonly line: string;
+  readonly operation: unknown;
+  /** Undefined if any printed line answers it. */
+  readonly answers: Answers | undefined;
+}
+
+/** The line that was typed last. */
+interface Typed {
+  readonly line: Line;
+  readonly holes: Holes;
+}
+
+export function terminalWorkload(settings: TerminalSettings, grid: Grid): Workload<TerminalSizes> {
+  const { agents, requests, keys } = settings;
+  const lines = settings.lines.map(lineOf);
+  return {
+    sizes: { clients: [1, agents.length], requests, keys },
+    asks(client, turn, { requests, keys }) {
+      const holes = fixedHoles(client * requests + turn, keys);
+      const agent = agents[client];
+      return agent === undefined ? [] : lines.map((line) => ({
+        agent,
+        lines: [String(fill(line.line, holes))],
+        operation: operationOf({ line, holes }),
+        resultOf: (printed) => resultIn({ line, holes }, printed),
+      }));
+    },
+    play(stage) {
+      const { random, sizes } = stage;
+      let values = 0;
+      return playOf(
+        agents.slice(0, sizes.clients).map((agent) => {
+          let typed: Typed | undefined;
+          return new Caller({
+            ...{ ...stage, name: agent, agent, calls: sizes.requests },
+            box: grid.agents.get(agentId(agent))?.box ?? "",
+            next() {
+              const line = lines[randomInteger(random, 0, lines.length - 1)];
+              assert(line !== undefined, "a workload has lines");
+              const holes = drawHoles(random, sizes.keys, ++values);
+              typed = { line, holes };
+              const text = String(fill(line.line, holes));
+              return { text, operation: operationOf(typed) };
+            },
+            answerIn(text) {
+              const result = typed && resultIn(typed, text);
+              return result === undefined ? undefined : { result };
+            },
+          });
+        }),
+      );
+    },
+  };
+}
+
+function lineOf(each: TerminalSettings["lines"][number]): Line {
+  if (typeof each === "string") return { line: each, operation: each, answers: undefined };
+  const { line, operation = line, answers } = each;
+  return { line, operation, answers: answers === undefined ? undefined : answersOf(answers) };
+}
+
+/** What the model knows it as; undefined for a line that gets no answer. */
+function operationOf({ line: { operation, answers }, holes }: Typed): Json | undefined {
+  return answers?.size === 0 ? undefined : fill(operation, holes);
+}
+
+/** Translates an answer for the model; undefined if the text does not answer what was typed. */
+function resultIn({ line: { answers }, holes }: Typed, text: string): Json | undefined {
+  if (answers === undefined) return text;
+  for (const [pattern, result] of answers) {
+    const found = match(pattern, text, holes);
+    if (found !== undefined) return result === undefined ? text : fill(result, found);
+  }
+  return undefined;
+}

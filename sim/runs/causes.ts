@@ -1,0 +1,203 @@
+// How answers came about: follows events back from the client that got an answer, box by box, to the request, and every
+// request to what it changed, also if its answer was lost. A history is judged at the end of a run, when its last events
+// have long been about something else.
+
+import type { BoxId } from "../../core/id.ts";
+import type { Call } from "../checker/history.ts";
+import type { Mail, WorldEvent } from "../world/event.ts";
+
+type Input = Extract<WorldEvent, { readonly kind: "input" }>;
+
+/** How many events may explain one answer. */
+const causesMax = 20;
+
+/** How many crashes and starts are shown between them. */
+const crashesMax = 16;
+
+/**
+ * The events that led to the answers of `calls`, in order; none for calls that were neither typed at a terminal nor
+ * printed.
+ *
+ * @param others Calls that may have changed what was answered.
+ * @param events All events of the run.
+ * @param boxOf Where an agent lives.
+ */
+export function causesOf(
+  calls: readonly Call[],
+  others: readonly Call[],
+  events: readonly WorldEvent[],
+  boxOf: (agent: string) => BoxId | undefined,
+): WorldEvent[] {
+  const causes = new Causes(events, boxOf);
+  const found = new Set<number>();
+  for (const call of calls) for (const index of causes.of(call)) found.add(index);
+  for (const call of [...calls, ...others]) {
+    for (const index of causes.effectsOf(call)) found.add(index);
+  }
+  for (const index of crashesAmong(found, events)) found.add(index);
+  return [...found].sort((a, b) => a - b).flatMap((index) => events[index] ?? []);
+}
+
+/** The last crashes and starts of the boxes that took part: they show when a box forgot something. */
+function crashesAmong(found: ReadonlySet<number>, events: readonly WorldEvent[]): number[] {
+  const [first = 0, last = 0] = [Math.min(...found), Math.max(...found)];
+  const boxes = new Set([...found].flatMap((index) => {
+    const event = events[index];
+    return event === undefined
+      ? []
+      : event.kind === "mail"
+      ? event.to
+      : "box" in event
+      ? event.box
+      : [];
+  }));
+  const crashes: number[] = [];
+  for (let index = last - 1; index > first && crashes.length < crashesMax; index--) {
+    const event = events[index];
+    const isCrash = event?.kind === "crash" || event?.kind === "start";
+    if (isCrash && boxes.has(event.box)) crashes.push(index);
+  }
+  return crashes;
+}
+
+/** What was typed. A client may repeat a message to another agent, so the receiver does not count. */
+function requestIn({ event: { event } }: Input): string {
+  return event.type === "line" ? event.text.replace(/^\S+ (?=\S+ \{)/, "") : JSON.stringify(event);
+}
+
+/** Finds for each event those that caused it. */
+export class Causes {
+  readonly #events: readonly WorldEvent[];
+  readonly #boxOf: (agent: string) => BoxId | undefined;
+  /** The events of each moment. */
+  readonly #moments: ReadonlyMap<number, readonly number[]>;
+  /** The agents that ever appended a record. */
+  readonly #durable = new Set<string>();
+
+  constructor(events: readonly WorldEvent[], boxOf: (agent: string) => BoxId | undefined) {
+    this.#events = events;
+    this.#boxOf = boxOf;
+    this.#moments = Map.groupBy(events.keys(), (index) => events[index]?.atUs ?? 0);
+    for (const event of events) if (event.kind === "append") this.#durable.add(event.append.agent);
+  }
+
+  of({ invokeUs, returnUs }: Call): Set<number> {
+    const found = new Set(this.#at(invokeUs, (event) => event.kind === "input"));
+    if (returnUs === undefined) return found;
+    const printed = this.#at(returnUs, (event) => event.kind === "output");
+    for (const index of printed) found.add(index);
+    const open = printed.flatMap((index) => this.before(index));
+    // Latest first, so that the events farthest from the answer are dropped.
+    for (
+      let next = open.shift();
+      next !== undefined && found.size < causesMax;
+      next = open.shift()
+    ) {
+      if (found.has(next)) continue;
+      found.add(next);
+      open.push(...this.before(next));
+      open.sort((a, b) => b - a);
+    }
+    return found;
+  }
+
+  /** The deliveries of a request that may have changed something, each with its records and the fate of its answer. */
+  effectsOf({ invokeUs, returnUs = Infinity }: Call): number[] {
+    return this.#at(invokeUs, (event) => event.kind === "input")
+      .flatMap((index) => this.#sendings(index, returnUs))
+      .flatMap((index) => this.#effects(index));
+  }
+
+  /** A request, and each time when its client sent it again. */
+  #sendings(first: number, untilUs: number): number[] {
+    const request = this.#events[first];
+    if (request?.kind !== "input") return [];
+    const sendings: number[] = [];
+    const text = requestIn(request);
+    for (let index = first; index < this.#events.length; index++) {
+      const event = this.#events[index];
+      if (event === undefined || event.atUs > untilUs) break;
+      if (event.kind !== "input" || event.agent !== request.agent) continue;
+      if (requestIn(event) !== text) break;
+      sendings.push(index);
+    }
+    return sendings;
+  }
+
+  #effects(sending: number): number[] {
+    const request = this.#events[sending];
+    if (request?.kind !== "input") return [];
+    const { box, atUs } = request;
+    return this.#events.flatMap((mail, index) => {
+      if (mail.kind !== "mail" || mail.fate !== "delivered") return [];
+      if (mail.from !== box || mail.sentAtUs !== atUs) return [];
+      const records = this.#recordsOf(mail, index);
+      // An agent with records changes its state by them alone.
+      if (records.length === 0 && this.#durable.has(mail.envelope.to)) return [];
+      return [sending, index, ...records, ...this.#answerTo(mail, index)];
+    });
+  }
+
+  /** What the receiver of a message appended before it got another one. */
+  #recordsOf({ to, atUs }: Mail, delivery: number): number[] {
+    const records: number[] = [];
+    for (let index = delivery + 1; index < this.#events.length; index++) {
+      const event = this.#events[index];
+      if (event?.atUs !== atUs || (event.kind === "mail" && event.to === to)) break;
+      if (event.kind === "append" && event.box === to) records.push(index);
+    }
+    return records;
+  }
+
+  /** What the receiver of a message sent back before it got the next one from there. */
+  #answerTo({ from, to, envelope, atUs }: Mail, delivery: number): number[] {
+    for (let index = delivery + 1; index < this.#events.length; index++) {
+      const event = this.#events[index];
+      if (event?.kind !== "mail") continue;
+      if (event.from === from && event.envelope.to === envelope.to) return [];
+      const isAnswer = event.to === from && event.envelope.from === envelope.to;
+      if (event.from === to && isAnswer && event.sentAtUs >= atUs) return [index];
+    }
+    return [];
+  }
+
+  #at(atUs: number, is: (event: WorldEvent) => boolean): number[] {
+    return (this.#moments.get(atUs) ?? []).filter((index) => {
+      const event = this.#events[index];
+      return event !== undefined && is(event);
+    });
+  }
+
+  before(index: number): number[] {
+    const event = this.#events[index];
+    if (event === undefined) return [];
+    if (event.kind === "mail") {
+      return this.#heardBy(this.#boxOf(event.envelope.from), event.sentAtUs, index);
+    }
+    if (event.kind === "output") return this.#heardBy(event.box, event.atUs, index);
+    if (event.kind === "append") return this.#heardBy(event.box, event.atUs, index);
+    return event.kind === "sync" ? this.#synced(event.box, index) : [];
+  }
+
+  /** What a box received or completed in a step. */
+  #heardBy(box: BoxId | undefined, atUs: number, before: number): number[] {
+    const heard = this.#at(
+      atUs,
+      (event) =>
+        event.kind === "mail"
+          ? event.fate === "delivered" && event.to === box
+          : (event.kind === "input" || event.kind === "sync") && event.box === box,
+    );
+    return heard.filter((index) => index < before);
+  }
+
+  /** The last record that a sync made durable. */
+  #synced(box: BoxId, before: number): number[] {
+    const { atUs = 0 } = this.#events[before] ?? {};
+    for (let index = before - 1; index >= 0; index--) {
+      const event = this.#events[index];
+      if (event?.kind === "append" && event.box === box && event.atUs < atUs) return [index];
+    }
+    return [];
+  }
+}

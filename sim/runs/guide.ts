@@ -1,0 +1,180 @@
+// Coverage-guided search, as in fuzzers. New seeds soon reach only what earlier ones have reached. So the search repeats
+// a run up to a moment that few runs had, and adds a fault right there. That may lead to a rarer moment, which a later
+// run aims at. Each run is still a seed with a script, which one command repeats.
+
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { drawLength, type FaultAct, pick } from "../faults/schedule.ts";
+import { calmMsDefault, type Changes, climateOf, exposureOf, makePlan } from "./plan.ts";
+import type { Scenario } from "./scenario.ts";
+import type { WorldEvent } from "../world/event.ts";
+
+/** A run to make. */
+export interface Trial {
+  readonly seed: bigint;
+  readonly changes: Changes;
+}
+
+/** Something that happened on a box: a start, a note, a record or a message. */
+export interface Moment {
+  /** What it was, after the two latest changes on that box. Runs have the same moment if its name is the same. */
+  readonly name: string;
+  readonly atUs: number;
+  readonly box: string;
+  /** The sender of the box's latest message; the box itself if it has had none. */
+  readonly peer: string;
+}
+
+/** The latest two changes on a box, which differ, and whom it has heard from. */
+interface Past {
+  earlier: string;
+  later: string;
+  peer: string;
+}
+
+/** Collects the moments of a run, each the first time that it happens. */
+export class Coverage {
+  readonly #moments = new Map<string, Moment>();
+  readonly #pasts = new Map<string, Past>();
+
+  get moments(): Moment[] {
+    return [...this.#moments.values()];
+  }
+
+  /** An observer for the run. */
+  readonly see = (event: WorldEvent): void => {
+    const label = labelOf(event);
+    if (label === undefined) return;
+    const box = "box" in event ? event.box : event.to;
+    const past = this.#pasts.getOrInsertComputed(
+      box,
+      () => ({ earlier: "", later: "", peer: box }),
+    );
+    const name = `${past.earlier} ${past.later} ${label}`;
+    if (event.kind === "mail") past.peer = event.from;
+    else if (event.kind !== "append" && label !== past.later && label !== past.earlier) {
+      [past.earlier, past.later] = [past.later, label];
+    }
+    if (this.#moments.has(name)) return;
+    this.#moments.set(name, { name, atUs: event.atUs, box, peer: past.peer });
+  };
+}
+
+function labelOf(event: WorldEvent): string | undefined {
+  if (event.kind === "note") return event.note.event;
+  if (event.kind === "start" || event.kind === "append") return event.kind;
+  if (event.kind !== "mail" || event.fate !== "delivered") return undefined;
+  return event.envelope.message.type;
+}
+
+/** A moment that runs have reached. */
+interface Target {
+  runs: number;
+  /** One of these runs in which a fault may strike at that moment. */
+  example?: { readonly trial: Trial; readonly moment: Moment };
+}
+
+/** Bounds the memory if an agent puts data into the names of its notes. */
+const targetsMax = 100_000;
+/** The longest script of a run that is aimed at again. */
+const stepsMax = 12;
+/** How long after its moment a fault strikes, at most. */
+const delayUsMax = 3000;
+/** Over about how many runs the yield of new seeds, and that of aimed faults, is averaged. */
+const yieldRuns = 50;
+/** The least share of the runs that each of the two gets, so that its yield stays known. */
+const shareMin = 0.1;
+
+/** Chooses the runs of a search by what earlier ones have reached. */
+export class Guide {
+  readonly #scenario: Scenario;
+  readonly #random: Random;
+  /** How many steps the user's own script has. */
+  readonly #ownSteps: number;
+  readonly #targets = new Map<string, Target>();
+  /** How many new moments a run has lately found. */
+  readonly #yields = { fresh: 1, aimed: 1 };
+
+  /** @param first The first run of the search. Its seed decides the guide's choices. */
+  constructor(scenario: Scenario, first: Trial) {
+    this.#scenario = scenario;
+    this.#random = seededRandom(deriveSeed(first.seed, "guide"));
+    this.#ownSteps = first.changes.script?.length ?? 0;
+  }
+
+  /** How many different moments the runs have reached. */
+  get reached(): number {
+    return this.#targets.size;
+  }
+
+  /** Takes in a run that was fine. To aim at one that has failed would only find that failure again. */
+  learn(trial: Trial, moments: readonly Moment[]): void {
+    const { safetyMs } = makePlan(this.#scenario, trial.seed, trial.changes);
+    const { calmMs = calmMsDefault } = this.#scenario;
+    const steps = (trial.changes.script?.length ?? 0) - this.#ownSteps;
+    const before = this.reached;
+    for (const moment of moments) {
+      if (this.reached >= targetsMax && !this.#targets.has(moment.name)) continue;
+      const target = this.#targets.getOrInsert(moment.name, { runs: 0 });
+      target.runs++;
+      const mayStrike = moment.atUs >= 1000 * calmMs && moment.atUs + delayUsMax < 1000 * safetyMs;
+      if (!mayStrike || steps >= stepsMax) continue;
+      if (target.example === undefined || this.#random() * target.runs < 1) {
+        target.example = { trial, moment };
+      }
+    }
+    const kind = steps === 0 ? "fresh" : "aimed";
+    this.#yields[kind] += (this.reached - before - this.#yields[kind]) / yieldRuns;
+  }
+
+  /** The next run; undefined if a new seed is due. The kind of run that has lately found more gets most turns. */
+  next(): Trial | undefined {
+    const random = this.#random;
+    const { fresh, aimed } = this.#yields;
+    // Once neither finds anything, they take turns.
+    const share = (aimed * aimed + 1e-6) / (aimed * aimed + fresh * fresh + 2e-6);
+    if (random() >= Math.min(1 - shareMin, Math.max(shareMin, share))) return undefined;
+    const example = this.#drawExample();
+    if (example === undefined) return undefined;
+    const { trial: { seed, changes }, moment } = example;
+    const { sizes, safetyMs } = makePlan(this.#scenario, seed, changes);
+    const { victims } = exposureOf(this.#scenario, sizes, this.#scenario.grid(sizes).boxes);
+    const spared = [...climateOf(this.#scenario, sizes).spares ?? [], ...changes.without ?? []];
+    const acts = actsAt(moment).filter((act) =>
+      !spared.some((kind) => kind === act.kind) && (!("box" in act) || victims.includes(act.box))
+    );
+    const act = pick(random, acts);
+    if (act === undefined) return undefined;
+    const atUs = moment.atUs + (random() < 0.5 ? 1 : randomInteger(random, 1, delayUsMax));
+    const step = { atUs, forUs: drawLength(random, 1000 * safetyMs - atUs), act };
+    return { seed, changes: { ...changes, script: [...changes.script ?? [], step] } };
+  }
+
+  /** Prefers rare moments by far. A run that aims at one reaches it again, and so makes it less rare. */
+  #drawExample(): Target["example"] {
+    let drawn: Target["example"];
+    let total = 0;
+    for (const { runs, example } of this.#targets.values()) {
+      if (example === undefined) continue;
+      const weight = 1 / (runs * runs);
+      total += weight;
+      if (this.#random() * total < weight) drawn = example;
+    }
+    return drawn;
+  }
+}
+
+/** The faults that may hit the box of a moment, or the one that it has heard from. */
+function actsAt({ box, peer }: Moment): FaultAct[] {
+  const own: FaultAct[] = [
+    { kind: "kill", box },
+    { kind: "powerCut", box },
+    { kind: "pause", box },
+    { kind: "partition", boxes: [box] },
+  ];
+  return peer === box ? own : [
+    ...own,
+    { kind: "powerCut", box: peer },
+    { kind: "partition", boxes: [peer] },
+    { kind: "partition", boxes: [box], from: [peer] },
+  ];
+}

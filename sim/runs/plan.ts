@@ -1,0 +1,205 @@
+// What a run consists of: a seed, and everything drawn from it. All of it is data, and can be derived again from the
+// scenario, the seed and the changes.
+
+import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
+import { shellWord } from "../../core/config/wording.ts";
+import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
+import {
+  boxesOf,
+  type Climate,
+  drawSchedule,
+  drawWeather,
+  type FaultStep,
+  type Weather,
+  withoutFaults,
+} from "../faults/schedule.ts";
+import { formatScript, type ScriptStep } from "../faults/script.ts";
+import type { Exposure, Scenario, Sizes } from "./scenario.ts";
+import { definitionsOf } from "../world/definitions.ts";
+
+/** How a run differs from the one that its seed draws. */
+export interface Changes {
+  readonly sizes?: { readonly [name: string]: number };
+  /** Kinds of faults to omit. Without all of them nothing goes wrong but what the script says. */
+  readonly without?: readonly FaultKind[];
+  /** What happens besides, at these very moments. */
+  readonly script?: readonly ScriptStep[];
+  /** The only steps of the schedule that happen; default: all. */
+  readonly steps?: readonly number[];
+  /** From a moment on, the network and the clients go by another seed. The schedule stays. */
+  readonly fork?: Fork;
+}
+
+export interface Fork {
+  readonly atUs: number;
+  readonly seed: bigint;
+}
+
+/** Everything that a run depends on, besides the scenario. */
+export interface Plan {
+  readonly seed: bigint;
+  readonly sizes: Sizes<string>;
+  readonly weather: Weather;
+  readonly schedule: readonly FaultStep[];
+  /** When the faults end, in virtual milliseconds. */
+  readonly safetyMs: number;
+  readonly fork: Fork | undefined;
+  /** Whether the seed has no faults, so that all boxes and links are whole in the end. */
+  readonly isCalm: boolean;
+}
+
+export const calmMsDefault = 20;
+const safetyMsDefault = [500, 3000] as const;
+
+/**
+ * Draws the run of a seed in a scenario, with changes.
+ *
+ * @throws {RangeError} if a change names a size that the scenario does not have, or one out of its range.
+ */
+export function makePlan(scenario: Scenario, seed: bigint, changes: Changes = {}): Plan {
+  const drawn = drawSizes(scenario, seed);
+  const climate = climateOf(scenario, drawn);
+  const weather = drawWeather(seed, climate);
+  const { calmMs = calmMsDefault, safetyMs: [least, most] = safetyMsDefault } = scenario;
+  const { without = [], steps, script = [] } = changes;
+  const isCalm = isAll(without);
+  const drawnMs = randomInteger(seededRandom(deriveSeed(seed, "safety phase")), least, most);
+  // The user of `ovid play` gets as much time as there can be.
+  const safetyMs = calmMs + (isCalm ? most : drawnMs);
+  // Use the sizes as drawn, so that a step keeps its number in a smaller grid.
+  const { boxes } = scenario.grid(drawn);
+  const scene = {
+    ...{ fromUs: 1000 * calmMs, untilUs: 1000 * safetyMs, boxes },
+    ...exposureOf(scenario, drawn, boxes),
+    isWhole: climate.spares?.includes("partition") ?? false,
+  };
+  const sizes = { ...drawn, ...checkSizes(scenario, changes.sizes ?? {}) };
+  const drawnSteps = drawSchedule(seed, weather, scene);
+  const ownSteps = script.map((step, index): FaultStep => ({
+    ...{ id: drawnSteps.length + index + 1, ...step, byHand: true },
+  }));
+  const schedule = [
+    ...drawnSteps.filter(({ act }) => !without.some((kind) => kind === act.kind)),
+    ...ownSteps,
+  ].filter(({ id }) => steps === undefined || steps.includes(id));
+  return {
+    seed,
+    sizes,
+    weather: withoutFaults(seed, weather, without, climate),
+    schedule,
+    safetyMs,
+    fork: changes.fork,
+    isCalm,
+  };
+}
+
+/**
+ * Checks a script that somebody has written. A run leaves out what its grid has no box for, so that it can be shrunk.
+ *
+ * @throws {RangeError} if it names a box that the run does not have, or a moment at which the faults are over.
+ */
+export function requireScript(
+  scenario: Scenario,
+  { sizes, safetyMs }: Plan,
+  { script = [] }: Changes,
+): void {
+  const late = script.find(({ atUs }) => atUs >= 1000 * safetyMs);
+  if (late !== undefined) {
+    throw new RangeError(
+      `Cannot use "${formatScript([late])}" in a script, expected a moment before ${safetyMs} ms`,
+    );
+  }
+  const { boxes } = scenario.grid(sizes);
+  for (const box of script.flatMap(({ act }) => boxesOf(act))) {
+    if (boxes.some((each) => each === box)) continue;
+    throw new RangeError(
+      `Cannot use box "${box}" in a script, expected one of ${boxes.join(", ")}`,
+    );
+  }
+}
+
+/** The flags of `ovid sim` for these changes. */
+export function formatChanges({ sizes = {}, without = [], steps, script = [] }: Changes): string[] {
+  const set = Object.entries(sizes).map(([name, value]) => `${name}=${value}`);
+  const omitted = isAll(without) ? "all" : without.join(",");
+  return [
+    ...set.length === 0 ? [] : [`--set=${set.join(",")}`],
+    ...omitted === "" ? [] : [`--without=${omitted}`],
+    ...steps === undefined ? [] : [`--steps=${steps.length === 0 ? "none" : steps.join(",")}`],
+    ...script.length === 0 ? [] : [`--script=${formatScript(script)}`],
+  ];
+}
+
+export function repeatCommand(name: string, seed: string, changes: Changes): string {
+  return ["ovid", "sim", shellWord(name), seed, ...formatChanges(changes)].join(" ");
+}
+
+function isAll(without: readonly FaultKind[]): boolean {
+  return faultNames.every((kind) => without.includes(kind));
+}
+
+/** The weather that a grid of these sizes may have. */
+export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
+  return {
+    ...scenario,
+    spares: [
+      ...scenario.spares ?? [],
+      ...scenario.exposure?.(sizes).spares ?? [],
+      ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
+    ],
+  };
+}
+
+/** Whether any agent does something when its box stops. If not, stopping a box is the same as killing it. */
+function handsOver(scenario: Scenario, sizes: Sizes<string>): boolean {
+  const grid = scenario.grid(sizes);
+  const definitions = definitionsOf({
+    grid,
+    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+  });
+  return [...grid.agents.values()].some(({ type }) => definitions.get(type)?.onStop !== undefined);
+}
+
+function drawSizes({ sizes }: Scenario, seed: bigint): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(sizes).map(([name, [least, most]]) => {
+      // Each size has its own stream, so that a new size does not change what existing seeds draw.
+      const random = seededRandom(deriveSeed(seed, `size ${name}`));
+      return [name, randomInteger(random, least, most)];
+    }),
+  );
+}
+
+function checkSizes(
+  { name: scenario, sizes }: Scenario,
+  changed: { readonly [name: string]: number },
+): { readonly [name: string]: number } {
+  for (const [name, value] of Object.entries(changed)) {
+    const range = Object.hasOwn(sizes, name) ? sizes[name] : undefined;
+    if (range === undefined) {
+      const names = Object.keys(sizes).join(", ");
+      throw new RangeError(`Cannot set ${name} of scenario ${scenario}, expected one of ${names}`);
+    }
+    const [least, most] = range;
+    if (!Number.isSafeInteger(value) || value < least || value > most) {
+      throw new RangeError(
+        `Cannot set ${name} of scenario ${scenario} to ${value}, expected ${least} to ${most}`,
+      );
+    }
+  }
+  return changed;
+}
+
+/** Where faults may strike, with defaults filled in. */
+export function exposureOf(
+  scenario: Scenario,
+  sizes: Sizes<string>,
+  boxes: readonly string[],
+): Exposure & Required<Pick<Exposure, "victims" | "disks" | "ambushes">> {
+  return {
+    victims: boxes,
+    disks: { boxes: [], max: 0 },
+    ambushes: ["append", "sync"],
+    ...scenario.exposure?.(sizes),
+  };
+}

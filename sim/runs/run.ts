@@ -1,0 +1,391 @@
+// One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
+
+import { standingBy } from "../../agents/new_group.ts";
+import type { Note } from "../../core/envelope.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import { agentId } from "../../core/id.ts";
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { AmbientError } from "../world/ambient.ts";
+import { causesOf } from "./causes.ts";
+import { strokeAt } from "../diagram/layout.ts";
+import { type Call, History } from "../checker/history.ts";
+import { drawCore, Injector } from "../faults/injector.ts";
+import { linksText, shorten } from "../diagram/mermaid.ts";
+import { type Changes, exposureOf, makePlan, type Plan } from "./plan.ts";
+import { type CheckLimits, checkLinearizable, shownOthers, verdictLines } from "../checker/linearizable.ts";
+import type { Model } from "../checker/model.ts";
+import type { Play, Scenario } from "./scenario.ts";
+import { thrownWords } from "../world/thrown.ts";
+import type { Observer } from "../world/transcript.ts";
+import { World } from "../world/world.ts";
+import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
+
+/**
+ * How a run ended. `safety`: something happened that must not. `liveness`: something did not happen that must.
+ * `determinism`: a second run differed, or no seed decides the run. `unknown`: its history is too hard to judge.
+ */
+export type Verdict = "fine" | "safety" | "liveness" | "determinism" | "unknown";
+
+/** Limits for judging the history of one run: it takes much less than a second. */
+const checkLimits: CheckLimits = {
+  stepsMax: 5_000_000,
+  configurationsMax: 200_000,
+  shrinkStepsMax: 5_000_000,
+};
+
+/** The result of a run, as JSON. */
+export interface Result {
+  readonly scenario: string;
+  readonly seed: string;
+  /** Only in a guided search, if it has added faults to the seed: the value for `--script` that repeats the run. */
+  readonly script?: string;
+  readonly verdict: Verdict;
+  readonly events: number;
+  readonly virtualMs: number;
+  /** Hash of all events: equal runs have equal hashes. */
+  readonly hash: string;
+  /**
+   * How often each mark was counted: `note.<name>`, `fault.<kind>`, `mail.<fate>.<type>`, and those of the scenario.
+   */
+  readonly counters: { readonly [mark: string]: number };
+  /** What was wrong, in a line or a few; undefined if the run was fine. */
+  readonly failure?: string;
+  readonly storyTitle?: string;
+  /** The events that led to a failure: the last ones, or those behind contradictory answers. */
+  readonly story?: readonly string[];
+}
+
+/** The longest line of a story: a message may carry a whole store. */
+const storyLineLengthMax = 500;
+
+/** The longest list of links in a story. */
+const linksColumnsMax = 160;
+
+/** How many events are kept for each line of a story: many links may change at once. */
+const eventsOfLine = 8;
+
+/** How many messages are shown that were on their way when a run failed: the latest. */
+const flyingMax = 10;
+
+export interface RunOptions {
+  readonly changes?: Changes;
+  readonly observer?: Observer;
+  /** Called with the world before anything happens. */
+  readonly world?: (world: World) => void;
+  /**
+   * Called with the history when the run is over, with those of its calls that contradict each other, and with the
+   * others that the failure names.
+   */
+  readonly history?: (
+    calls: readonly Call[],
+    clash: readonly Call[],
+    others: readonly Call[],
+  ) => void;
+  /** Called for each message that was on its way when the run failed, and may have come too late. */
+  readonly flying?: (mail: Mail) => void;
+  /** Called with the events behind answers that contradict each other, if the run has more than `storyLines`. */
+  readonly story?: (events: readonly WorldEvent[]) => void;
+  /** How many events the story of a failure has; default 40. */
+  readonly storyLines?: number;
+  /** Whether to skip shrinking a history that cannot be explained: faster when only the number of failures matters. */
+  readonly brief?: boolean;
+}
+
+const livenessMsDefault = 60_000;
+
+/** How long no journal may grow at the end of a run. */
+const quietMs = 1000;
+
+const verdicts: ReadonlyMap<string, Verdict> = new Map([
+  ["sim.determinism", "determinism"],
+  ["sim.liveness", "liveness"],
+  ["sim.unknown", "unknown"],
+]);
+
+/** Runs a scenario once. The same scenario, seed and changes give the same result, on every machine. */
+export function runScenario(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
+  const plan = makePlan(scenario, seed, options.changes);
+  const run = new Run(scenario, plan, options);
+  if (options.observer !== undefined) run.world.observe(options.observer);
+  options.world?.(run.world);
+  const result = run.result();
+  for (const mail of run.flying) options.flying?.(mail);
+  const { clash, others } = run;
+  options.history?.(run.calls, clash, others);
+  if (clash.length === 0 || options.brief || result.events <= run.storyLines) return result;
+  const story = explainClash(clash, others, new Run(scenario, plan, { ...options, brief: true }));
+  if (story.length === 0) return result;
+  options.story?.(story);
+  return { ...result, storyTitle: clashTitle, story: story.map(storyLine) };
+}
+
+const clashTitle = "How these answers came about";
+
+/** Runs a seed again, and collects the events that led to contradictory answers. */
+function explainClash(clash: readonly Call[], others: readonly Call[], run: Run): WorldEvent[] {
+  const events: WorldEvent[] = [];
+  run.world.observe((event) => events.push(event));
+  run.result();
+  const boxOf = (agent: string) => run.world.grid.agents.get(agentId(agent))?.box;
+  return causesOf(clash, others, events, boxOf);
+}
+
+/** The last events, a line each. What happened to several links at once is one line. */
+function lastLines(events: readonly WorldEvent[], linesMax: number): string[] {
+  const lines = events.flatMap((event, index) => {
+    if (!isLink(event)) return storyLine(event);
+    const stroke = strokeAt(events, index);
+    if (stroke.length < 2) return stroke.map(storyLine);
+    const text = shorten(linksText(stroke), linksColumnsMax);
+    return `${formatMs(event.atUs).padStart(12)}  links ${text}`;
+  });
+  return lines.slice(-linesMax);
+}
+
+function storyLine(event: WorldEvent): string {
+  const line = formatEvent(event);
+  return line.length > storyLineLengthMax ? `${line.slice(0, storyLineLengthMax)} ...` : line;
+}
+
+class Run {
+  readonly world: World;
+  readonly history = new History();
+  readonly storyLines: number;
+  /** The history once it is judged, and those of its answers that contradict each other. */
+  calls: readonly Call[] = [];
+  clash: readonly Call[] = [];
+  /** The other calls that the failure names. */
+  others: readonly Call[] = [];
+  /** What was on its way when the run failed, unless its answers were judged at the end. */
+  flying: readonly Mail[] = [];
+  readonly #scenario: Scenario;
+  readonly #plan: Plan;
+  readonly #limits: CheckLimits;
+  readonly #random: Random;
+  readonly #counters = new Map<string, number>();
+  /** For each box whose replica may not act since it started, a note for the failure. */
+  readonly #standingBy = new Map<string, string>();
+
+  constructor(scenario: Scenario, plan: Plan, { storyLines = 40, brief = false }: RunOptions) {
+    this.#scenario = scenario;
+    this.#plan = plan;
+    this.storyLines = storyLines;
+    this.#limits = brief ? { ...checkLimits, shrinkStepsMax: 0 } : checkLimits;
+    const { seed, sizes, weather: { network, disk } } = plan;
+    this.#random = seededRandom(deriveSeed(seed, "run"));
+    this.world = new World({
+      grid: scenario.grid(sizes),
+      ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
+      definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+      seed,
+      network,
+      disk,
+      sendBeforeSync: scenario.sendBeforeSync ?? false,
+      ...scenario.stackOf === undefined ? {} : { stackOf: scenario.stackOf },
+      transcriptLines: eventsOfLine * storyLines,
+    });
+    this.world.observe((event) => this.#countEvent(event));
+  }
+
+  result(): Result {
+    let verdict: Verdict = "fine";
+    let failure: string | undefined;
+    try {
+      this.#perform();
+    } catch (error) {
+      verdict = verdictOf(error);
+      failure = whatOf(error);
+      if (verdict === "liveness") failure += [...this.#standingBy.values()].join("");
+      if (verdict === "safety" && this.calls.length === 0) {
+        this.flying = this.world.flying().slice(-flyingMax);
+      }
+    }
+    const { world } = this;
+    if (this.calls.length === 0) this.calls = this.history.calls();
+    this.#countDisks();
+    const story = () => {
+      const events = world.transcript.latest(eventsOfLine * this.storyLines);
+      return [...lastLines(events, this.storyLines), ...this.flying.map(storyLine)];
+    };
+    return {
+      scenario: this.#scenario.name,
+      seed: String(this.#plan.seed),
+      verdict,
+      events: world.transcript.events,
+      virtualMs: world.now,
+      hash: world.transcript.hash,
+      counters: Object.fromEntries([...this.#counters].sort(([a], [b]) => a < b ? -1 : 1)),
+      ...failure === undefined ? {} : { failure, story: story() },
+    };
+  }
+
+  #perform(): void {
+    const { world } = this;
+    const { sizes, schedule, safetyMs } = this.#plan;
+    const { boxes } = world.grid;
+    const exposure = exposureOf(this.#scenario, sizes, boxes);
+    this.#setClocks();
+    let random = seededRandom(deriveSeed(this.#plan.seed, "play"));
+    const { fork } = this.#plan;
+    if (fork !== undefined) {
+      world.at(fork.atUs / 1000, () => {
+        world.reseedNetwork(fork.seed);
+        random = seededRandom(deriveSeed(fork.seed, "play"));
+      });
+    }
+    const play = this.#scenario.play({
+      world,
+      sizes,
+      safetyMs,
+      random: () => random(),
+      history: this.history,
+      count: this.#count,
+      violated,
+    });
+    const injector = new Injector(world, exposure, this.#count, play);
+    injector.plan(schedule);
+    world.start();
+    world.runUntil(() => play.done() || world.now >= safetyMs, { withinMs: safetyMs });
+    const core = this.#plan.isCalm
+      ? boxes
+      : play.core?.(this.#random) ?? drawCore(this.#random, boxes, exposure.quorum);
+    play.healed?.(core);
+    injector.heal(core);
+    if (!this.#plan.isCalm) this.#cutLink(play);
+    this.#awaitAnswers(play);
+    if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
+    play.conclude?.();
+    if (play.model !== undefined) this.#explain(play.model);
+  }
+
+  /** Cuts one link for good, as long as there is a way around it. */
+  #cutLink(play: Play): void {
+    const random = seededRandom(deriveSeed(this.#plan.seed, "broken link"));
+    const boxes = random() < 0.5 ? play.bridged?.() ?? [] : [];
+    if (boxes.length < 3) return;
+    const first = randomInteger(random, 0, boxes.length - 1);
+    const second = (first + randomInteger(random, 1, boxes.length - 1)) % boxes.length;
+    const [a, b] = [boxes[first], boxes[second]];
+    if (a === undefined || b === undefined) return;
+    this.world.cut(a, b);
+    this.#count("broken link");
+  }
+
+  #explain(model: Model<unknown>): void {
+    this.calls = this.history.calls();
+    const verdict = checkLinearizable(this.calls, model, this.#limits);
+    if (verdict.kind === "linearizable") return;
+    if (verdict.kind === "not linearizable") this.clash = verdict.clash;
+    this.others = shownOthers(verdict);
+    const code = verdict.kind === "unknown" ? "sim.unknown" : "sim.safety";
+    throw new OvidError(code, verdictLines(verdict).join("\n"));
+  }
+
+  #awaitAnswers(play: Play): void {
+    const { livenessMs: withinMs = livenessMsDefault } = this.#scenario;
+    const over = (what: string) => {
+      const open = play.waitsFor?.();
+      return `${what} after the last fault${open === undefined ? "" : `: ${open}`}`;
+    };
+    this.world.runUntil(() => play.done(), {
+      withinMs,
+      get what() {
+        return over("all answers");
+      },
+    });
+    if (play.committed() === 0) throw new OvidError("sim.liveness", "Nothing was ever answered");
+    this.world.runUntil(() => play.converged?.() ?? true, {
+      withinMs,
+      get what() {
+        return over(
+          play.waitsFor?.() === undefined ? "all boxes to agree" : "an invariant",
+        );
+      },
+    });
+  }
+
+  /**
+   * Once all is answered and healed, nothing should be written to disk any more. An agent that goes on writing keeps
+   * repeating a request, at the expense of all others.
+   */
+  #awaitQuiet(core: readonly string[]): void {
+    const { world } = this;
+    const { livenessMs = livenessMsDefault } = this.#scenario;
+    let writtenAt = world.now;
+    let writer = "";
+    world.observe((event) => {
+      if (event.kind !== "append" || !core.includes(event.box)) return;
+      writtenAt = world.now;
+      writer = event.append.agent;
+    });
+    world.runUntil(() => world.now >= writtenAt + quietMs, {
+      withinMs: livenessMs + quietMs,
+      get what() {
+        return `the journals to stop growing: ${writer} keeps writing, though it gets no requests`;
+      },
+    });
+  }
+
+  #setClocks(): void {
+    const { driftPpm } = this.#plan.weather;
+    if (driftPpm === 0) return;
+    for (const box of this.world.grid.boxes) {
+      this.world.driftClock(box, randomInteger(this.#random, -driftPpm, driftPpm));
+    }
+  }
+
+  readonly #count = (mark: string, by = 1): void => {
+    this.#counters.set(mark, (this.#counters.get(mark) ?? 0) + by);
+  };
+
+  #countEvent(event: WorldEvent): void {
+    if (event.kind === "note") this.#countNote(event.box, event.note);
+    else if (event.kind === "mail" && event.fate !== "delivered") {
+      const { type, message } = event.envelope.message;
+      this.#count(`mail.${event.fate}.${type}`);
+      // Between the parts of an agent on several boxes a message travels inside another.
+      const inner: unknown = Object(message).type;
+      if (type.startsWith("ovid.") && typeof inner === "string") {
+        this.#count(`mail.${event.fate}.${inner}`);
+      }
+    } else if (event.kind === "start") {
+      this.#count("start");
+      this.#standingBy.delete(event.box);
+    } else if (event.kind === "snapshot") this.#count("compaction");
+  }
+
+  #countNote(box: string, { event, agent }: Note): void {
+    this.#count(`note.${event}`);
+    const meaning = standingBy.get(event);
+    if (meaning === undefined) return;
+    this.#standingBy.set(box, `${this.#standingBy.get(box) ?? ""}\n${agent} stands by: ${meaning}`);
+  }
+
+  #countDisks(): void {
+    const { duplicated, reordered } = this.world.mail;
+    if (duplicated > 0) this.#count("fault.duplicate", duplicated);
+    if (reordered > 0) this.#count("fault.reorder", reordered);
+    for (const box of this.world.grid.boxes) {
+      const { droppedBytes, tornTails } = this.world.disk(box);
+      if (droppedBytes > 0) this.#count("fault.unsyncedBytes", droppedBytes);
+      if (tornTails > 0) this.#count("fault.tornTail", tornTails);
+    }
+  }
+}
+
+function violated(what: string): never {
+  throw new OvidError("sim.safety", what);
+}
+
+function verdictOf(error: unknown): Verdict {
+  if (error instanceof AmbientError) return "determinism";
+  return error instanceof OvidError ? verdicts.get(error.code) ?? "safety" : "safety";
+}
+
+// The error of a world ends with its story, which a result has in its own field.
+function whatOf(error: unknown): string {
+  if (!(error instanceof Error)) return messageOf(error);
+  if (!(error instanceof OvidError)) return `${error.name}: ${thrownWords(error)}`;
+  const text = error.message;
+  return text.split("; the last ", 1)[0] ?? text;
+}

@@ -1,0 +1,234 @@
+// A scenario: a grid of some size, a workload for it, and what must be true of the answers. It does not choose the
+// faults; it only says which ones it does not promise to survive.
+
+import type { FaultKind } from "../../core/config/fault_kinds.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { isToken } from "../../core/id.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { Random } from "../../core/random.ts";
+import type { History } from "../checker/history.ts";
+import type { Model } from "../checker/model.ts";
+import type { Count, Quorum } from "../faults/injector.ts";
+import type { Chase, Climate, Isolation } from "../faults/schedule.ts";
+import type { StackOf } from "../world/thrown.ts";
+import type { World } from "../world/world.ts";
+
+/** The numbers that set the size of a run, by name. */
+export type Sizes<S extends string> = { readonly [K in S]: number };
+
+/** Where faults may strike. */
+export interface Exposure {
+  /** Boxes that may crash, pause and so on; default: all. */
+  readonly victims?: readonly string[];
+  /** Boxes whose disks may be lost, and how many in one run; default: none. */
+  readonly disks?: { readonly boxes: readonly string[]; readonly max: number };
+  /** The quorum that is needed: after the safety phase a random set of boxes with one is healed. Default: all. */
+  readonly quorum?: Quorum;
+  /**
+   * Moments for a crash: `append`, `sync`, names of notes, and `sync after NOTE`, when what belongs to the note is on
+   * the disk; default: `append` and `sync`. At an `Isolation` the box does not crash, but is cut off.
+   */
+  readonly ambushes?: readonly (string | Isolation)[];
+  /** The leaders that some runs cut off, one after the other; default: none. */
+  readonly chase?: Chase;
+  /**
+   * Whether each pause suspends a machine, so that its monotonic clock stands still and its wall clock goes on; default
+   * false.
+   */
+  readonly suspends?: boolean;
+  /** Faults that a grid of these sizes does not promise to survive, besides those of the scenario. */
+  readonly spares?: readonly FaultKind[];
+}
+
+/** What a play has to work with. */
+export interface Stage<S extends string> {
+  /** The world of this run: send requests to it, and watch it. */
+  readonly world: World;
+  /** The sizes that the seed has drawn. */
+  readonly sizes: Sizes<S>;
+  /** How long the faults last, from the start of the run, in virtual milliseconds. */
+  readonly safetyMs: number;
+  /** Randomness for the play alone. */
+  readonly random: Random;
+  /** Where the play records what the clients saw. */
+  readonly history: History;
+  /** Counts something that the run has reached, or a fault that had an effect. */
+  readonly count: Count;
+  /**
+   * Ends the run: something happened that must never happen. May be called at any time, also by an observer.
+   *
+   * @throws {Error} always.
+   */
+  violated(what: string): never;
+}
+
+/** The workload of one run, and its checks. */
+export interface Play {
+  /** How many operations were answered; a run that ends with none has failed. */
+  committed(): number;
+  /** Whether all requests are answered; called after every event. */
+  done(): boolean;
+  /** The answers that are still missing, for the error when they do not come in time. */
+  waitsFor?(): string | undefined;
+  /** Called when the faults are over for `core`. For other boxes they never end: stop waiting for those. */
+  healed?(core: readonly string[]): void;
+  /** Whether a box may lose its disk now without losing data that the grid promises to keep; default: always. */
+  mayLose?(box: string): boolean;
+  /** Makes the client on this box ask something now, unless it is down or awaits an answer. */
+  call?(box: string): void;
+  /** Which boxes to heal; default: any that hold a quorum. */
+  core?(random: Random): readonly string[];
+  /**
+   * Called in half of all runs, once the core is healed: boxes of the core of which any two may stay cut off from each
+   * other for good. The play must request nothing more that would not survive it. Default: none.
+   */
+  bridged?(): readonly string[];
+  /** Whether all of the core has caught up and agrees; called after every event once all is answered. */
+  converged?(): boolean;
+  /** The model that must explain the history; without it the history is not checked. */
+  readonly model?: Model<unknown>;
+  /** Judges the whole run, by throwing or by `violated`. */
+  conclude?(): void;
+}
+
+/** Types of agents, by name or as a list. */
+export type Definitions = readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
+
+/** What a run is about. Give it to {@linkcode defineScenario}. */
+export interface Scenario<S extends string = string> extends Climate {
+  /** A name without white space, for reports and `ovid sim`. */
+  readonly name: string;
+  /** What it shows, a sentence or two. */
+  readonly doc: string;
+  /** The minimum and maximum of each size; a seed draws from this range, and shrinking goes towards the minimum. */
+  readonly sizes: { readonly [K in S]: readonly [least: number, most: number] };
+  /** The grid for a run of these sizes. */
+  grid(sizes: Sizes<S>): Grid;
+  /** See `WorldOptions.laterGrid`. */
+  laterGrid?(sizes: Sizes<S>): Grid;
+  /** The types of all agents. */
+  readonly definitions: Definitions;
+  /** Replaces `definitions` where the agents depend on the sizes. */
+  definitionsFor?(sizes: Sizes<S>): Definitions;
+  /** Faults that it does not promise to survive. */
+  readonly spares?: readonly FaultKind[];
+  /** Where faults may strike a grid of these sizes; default: everywhere. */
+  exposure?(sizes: Sizes<S>): Exposure;
+  /** How long the run stays free of faults at first, in virtual milliseconds; default 20. */
+  readonly calmMs?: number;
+  /** How long the faults last, minimum and maximum; default 500 to 3000. */
+  readonly safetyMs?: readonly [least: number, most: number];
+  /** How long everything may take after the faults; default 60,000. */
+  readonly livenessMs?: number;
+  /** Begins the workload of one run. The world has started, and no time has passed. */
+  play(stage: Stage<S>): Play;
+  /**
+   * Whether agents write to their journals without a request, by a timer for example. Otherwise a run fails if the
+   * journals go on growing after all is answered and the faults are over.
+   */
+  readonly writesByItself?: boolean;
+  /** Lets boxes send before they sync, which is wrong: for tests that must detect it. */
+  readonly sendBeforeSync?: boolean;
+  /** See `WorldOptions.stackOf`. */
+  readonly stackOf?: StackOf;
+  /**
+   * Marks that must be counted at least once over a batch of runs: those of `count`, `note.` and `fault.`. A mark that
+   * fewer than one in eight seeds reach comes with its share, and is required only of batches that are large enough.
+   */
+  readonly sometimes?: readonly (string | Seldom)[];
+}
+
+/** A mark that only few seeds reach. */
+export interface Seldom {
+  /** The name under which it is counted, such as `fault.tornTail`. */
+  readonly mark: string;
+  /** At least this share of all seeds, above 0 and below 1. */
+  readonly share: number;
+}
+
+/**
+ * Defines a scenario for `ovid sim FILE`, where FILE has it as its default export.
+ *
+ * @example An agent of one's own under every fault.
+ * ```ts
+ * import { defineAgent, plainGrid } from "ovid";
+ * import { defineScenario } from "ovid/sim";
+ *
+ * const echo = defineAgent({
+ *   type: "echo",
+ *   doc: "Prints what is typed.",
+ *   protocol: {},
+ *   devices: ["terminal"],
+ *   on: {},
+ *   onDevice: {
+ *     terminal(_state, event, ctx) {
+ *       if (event.type === "line") ctx.output("terminal", { type: "print", text: event.text });
+ *     },
+ *   },
+ * });
+ *
+ * const scenario = defineScenario({ // To be the default export of a file.
+ *   name: "echo",
+ *   doc: "Types lines, and reads them again.",
+ *   sizes: { lines: [1, 9] },
+ *   grid: () => plainGrid({ echo: { type: "echo", box: "b1" } }),
+ *   definitions: [echo],
+ *   // What is typed while the box is down is lost.
+ *   spares: ["kill", "powerCut", "ambush", "fullDisk"],
+ *   play({ world, sizes, violated }) {
+ *     for (let i = 1; i <= sizes.lines; i++) world.at(10 * i, () => world.line("echo", `${i}`));
+ *     const answers = () => world.printed("echo");
+ *     return {
+ *       committed: () => answers().length,
+ *       done: () => answers().length >= sizes.lines,
+ *       conclude() {
+ *         if (answers().some((line, index) => line !== `${index + 1}`)) violated("out of order");
+ *       },
+ *     };
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if the definition contradicts itself.
+ */
+export function defineScenario<const S extends string>(scenario: Scenario<S>): Scenario {
+  const fault = findScenarioFault(scenario);
+  if (fault !== undefined) {
+    throw new TypeError(`Cannot define scenario ${JSON.stringify(scenario.name)}: ${fault}`);
+  }
+  return Object.freeze(scenario);
+}
+
+export function findScenarioFault(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null) return "it is not an object";
+  const { name, doc, sizes, grid, definitions, play, sometimes } = value as Partial<Scenario>;
+  if (typeof name !== "string" || !isToken(name)) return "name is not a name without white space";
+  if (typeof doc !== "string" || doc === "") {
+    return "doc is empty, expected a sentence on what it shows";
+  }
+  const fault = findSizesFault(sizes);
+  if (fault !== undefined) return fault;
+  if (typeof grid !== "function") return "grid is not a function";
+  if (typeof definitions !== "object" || definitions === null) return "definitions is not a list";
+  if (typeof play !== "function") return "play is not a function";
+  const wrong = sometimes?.find((wanted) =>
+    typeof wanted !== "string" && !(wanted.share > 0 && wanted.share < 1)
+  );
+  if (wrong === undefined) return undefined;
+  return `sometimes has ${JSON.stringify(wrong)}, expected a share above 0 and below 1`;
+}
+
+export function findSizesFault(sizes: unknown): string | undefined {
+  if (typeof sizes !== "object" || sizes === null) return "sizes is not an object of ranges";
+  for (const [size, range] of Object.entries(sizes)) {
+    const [least, most]: unknown[] = Array.isArray(range) ? range : [];
+    if (!isSize(least) || !isSize(most) || least > most) {
+      return `sizes.${size} is not a range of whole numbers, expected [least, most]`;
+    }
+  }
+  return undefined;
+}
+
+function isSize(value: unknown): value is number {
+  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
+}

@@ -1,0 +1,145 @@
+// A cast: the agents in the stories of a protocol, and how their messages and records are put into words.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import type { Json } from "../../core/data.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Grid } from "../../core/grid.ts";
+
+/** The options that a story may set for its grid, with their defaults. */
+export type CastOptions = { readonly [name: string]: number | string };
+
+/** A line to be typed at an agent's terminal. */
+export interface Typed {
+  /** The agent that has the terminal. */
+  readonly agent: string;
+  /** The line, without a line feed. */
+  readonly line: string;
+}
+
+/** The grid of a protocol for golden transcripts. Give it to {@linkcode defineCast}. */
+export interface Cast<O extends CastOptions = CastOptions> {
+  /** What `grid` calls it. */
+  readonly name: string;
+  /** Options of `grid` besides `seed`, `latency` and `sync`. The defaults also determine their types. */
+  readonly options: O;
+  /**
+   * The grid for these options.
+   *
+   * @param isFirst Whether a box starts with this grid for the first time, see `WorldOptions.laterGrid`.
+   */
+  grid(options: O, isFirst: boolean): Grid;
+  /** The types of all agents in that grid. */
+  readonly definitions: readonly AgentDefinition[];
+  /**
+   * What `client NAME WORDS...` types, and where. Default: the words, at the terminal of the agent with that name.
+   *
+   * @throws {Error} if the words are not a valid request.
+   */
+  ask?(client: string, words: readonly string[]): Typed;
+  /** What a message says besides its type; default: its fields. */
+  message?(message: AnyMessage): string;
+  /** What a record says; default: its fields. */
+  record?(record: Json): string;
+  /** What a note says besides its name; default: its fields. */
+  note?(detail: Json): string;
+  /** A line that an agent printed; default: unchanged. */
+  printed?(text: string): string;
+  /** Types of messages, such as heartbeats, that are hidden if they repeat the last one on the same way. */
+  readonly repeated?: readonly string[];
+  /**
+   * Commands that show the state of agents, in words without line ends. `until` waits for `state`, which
+   * shows everything by default.
+   */
+  readonly views?: { readonly [command: string]: (state: object, agent: string) => string };
+  /** The agents that a view shows if none is named; default: all. */
+  shown?(options: O): readonly string[];
+  /** Lets boxes send before they sync, which is wrong: use it to see that mistake in the transcript. */
+  readonly sendBeforeSync?: boolean;
+}
+
+/**
+ * Makes a cast from its definition.
+ *
+ * @example A cast of one agent, and a story of it.
+ * ```ts
+ * import { defineAgent, plainGrid } from "ovid";
+ * import { defineCast, retell, storyOf } from "ovid/sim";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const echo = defineAgent({
+ *   type: "echo",
+ *   doc: "Prints what is typed.",
+ *   protocol: {},
+ *   devices: ["terminal"],
+ *   init: () => ({ lines: 0 }),
+ *   on: {},
+ *   onDevice: {
+ *     terminal(state, event, ctx) {
+ *       if (event.type !== "line") return;
+ *       state.lines++;
+ *       ctx.output("terminal", { type: "print", text: event.text });
+ *     },
+ *   },
+ * });
+ * const cast = defineCast({
+ *   name: "echo",
+ *   options: {},
+ *   grid: () => plainGrid({ echo: { type: "echo", box: "b1" } }),
+ *   definitions: [echo],
+ * });
+ *
+ * const text = `grid echo
+ * start
+ * client echo hello
+ * stabilize
+ * state echo
+ * ----
+ * b1       :: starts with an empty disk
+ * echo     >  hello
+ * echo     =  lines=1
+ * `;
+ * assertEquals(retell(text, { file: "echo.txt", teller: storyOf([cast]) }), text);
+ * ```
+ */
+export function defineCast<O extends CastOptions>(cast: Cast<O>): Cast {
+  return Object.freeze(cast);
+}
+
+/** Longer texts are cut short. */
+const textLengthMax = 60;
+
+/** The fields of an object, as `name=value`; undefined ones are omitted. */
+export function fieldsOf(object: object): string {
+  const fields: string[] = [];
+  for (const [name, value] of Object.entries(object)) {
+    if (value !== undefined) fields.push(`${name}=${wordsOf(value)}`);
+  }
+  return fields.join(" ");
+}
+
+/** An object with a `kind`, which comes first: `opened session=1`. */
+export function kindWords(object: object): string {
+  const { kind, ...rest } = Object(object);
+  if (typeof kind !== "string") return fieldsOf(object);
+  return kind in rest ? fieldsOf(rest) : `${kind} ${fieldsOf(rest)}`.trimEnd();
+}
+
+/** Any data. */
+export function wordsOf(value: unknown): string {
+  if (typeof value === "string") return textWords(value);
+  if (value instanceof Map) {
+    const pairs = [...value].map(([key, value]) => `${wordsOf(key)}=${wordsOf(value)}`);
+    return `{${pairs.join(" ")}}`;
+  }
+  if (value instanceof Uint8Array) return `${value.length} bytes`;
+  if (Array.isArray(value) || value instanceof Set) return `[${[...value].map(wordsOf).join(" ")}]`;
+  if (typeof value === "object" && value !== null) return `{${fieldsOf(value)}}`;
+  return String(value);
+}
+
+function textWords(text: string): string {
+  if (text.length > textLengthMax) {
+    return `${JSON.stringify(text.slice(0, 20))}... (${text.length} characters)`;
+  }
+  return /^[^\s"'{}[\]=;]+$/.test(text) ? text : JSON.stringify(text);
+}

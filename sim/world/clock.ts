@@ -1,0 +1,99 @@
+// The clock of a simulated box. It drifts from the true time of the world.
+
+import { type Random, randomInteger } from "../../core/random.ts";
+
+// A thousand seconds, far more than any run lasts, so that the clocks of two boxes never agree by luck.
+const originUsMax = 1_000_000_000;
+
+/** By how much a clock may be too fast or too slow, in millionths. */
+export const driftPpmMax = 500_000;
+
+/**
+ * No clock of a running machine is this slow. A slower one stands for a machine that is suspended now and then: its
+ * wall clock includes the time that the monotonic one has lost.
+ */
+const suspendedPpm = -200_000;
+
+/** The drift of a clock that stands still: that of a machine which is suspended all the time. */
+export const standstillPpm = -1_000_000;
+
+/**
+ * Monotonic milliseconds since a moment drawn at each start of a box, as on a real machine. This exposes agents that
+ * compare the times of two boxes, or of one box before and after a crash.
+ */
+export class Clock {
+  /** What it showed at `#sinceUs` of the world. It has run at its own rate since then. */
+  #shownUs: number;
+  #sinceUs: number;
+  #driftPpm: number;
+  /** How long the machine was suspended before `#sinceUs`. */
+  #suspendedUs = 0;
+
+  /** Starts the clock of a box at a moment of the world. */
+  constructor(random: Random, startUs: number, driftPpm = 0) {
+    this.#shownUs = randomInteger(random, 0, originUsMax);
+    this.#sinceUs = startUs;
+    this.#driftPpm = driftPpm;
+  }
+
+  /** The monotonic time of the box at a moment of the world. */
+  now(worldUs: number): number {
+    return this.#showsUs(worldUs) / 1000;
+  }
+
+  /** The wall clock: monotonic time plus the time that the machine was suspended. */
+  wallNow(worldUs: number): number {
+    return (this.#showsUs(worldUs) + this.#suspendedUs + this.#losesUs(worldUs)) / 1000;
+  }
+
+  /** The first moment of the world at which the clock shows `ms` or more. */
+  reaches(ms: number): number {
+    const missingUs = ms * 1000 - this.#shownUs;
+    if (this.standsStill) return missingUs > 0 ? Infinity : this.#sinceUs;
+    // Products are rounded. One moment too early, and a timer would not be due when its box wakes.
+    let worldUs = this.#sinceUs - 2 +
+      Math.floor(missingUs * 1_000_000 / (1_000_000 + this.#driftPpm));
+    while (this.now(worldUs) < ms) worldUs++;
+    return worldUs;
+  }
+
+  /** The first moment of the world at which the wall clock shows `ms` or more, to the microsecond. */
+  wallReaches(ms: number): number {
+    const monotonicMs = ms - this.#suspendedUs / 1000;
+    if (this.#driftPpm > suspendedPpm) return this.reaches(monotonicMs);
+    return this.#sinceUs + Math.round(1000 * monotonicMs - this.#shownUs);
+  }
+
+  /** Whether its machine is suspended. */
+  get standsStill(): boolean {
+    return this.#driftPpm === standstillPpm;
+  }
+
+  /** Sets by how many millionths the clock is too fast or too slow from now on. */
+  drift(worldUs: number, driftPpm: number): void {
+    this.#jumpTo(worldUs, this.#showsUs(worldUs));
+    this.#driftPpm = driftPpm;
+  }
+
+  /** Jumps forward; a monotonic clock never goes back. */
+  jump(worldUs: number, byUs: number): void {
+    this.#jumpTo(worldUs, this.#showsUs(worldUs) + byUs);
+  }
+
+  #losesUs(worldUs: number): number {
+    if (this.#driftPpm > suspendedPpm) return 0;
+    return worldUs - this.#sinceUs + this.#shownUs - this.#showsUs(worldUs);
+  }
+
+  #jumpTo(worldUs: number, shownUs: number): void {
+    this.#suspendedUs += this.#losesUs(worldUs);
+    this.#shownUs = shownUs;
+    this.#sinceUs = worldUs;
+  }
+
+  #showsUs(worldUs: number): number {
+    const passedUs = worldUs - this.#sinceUs;
+    if (this.#driftPpm === 0) return this.#shownUs + passedUs;
+    return this.#shownUs + passedUs + Math.floor(passedUs * this.#driftPpm / 1_000_000);
+  }
+}

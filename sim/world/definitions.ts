@@ -1,0 +1,33 @@
+// The definitions of a simulated grid's agents.
+
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Grid } from "../../core/grid.ts";
+
+/** The types of the agents of a grid, as their definitions call them. One that lives on several boxes has its own. */
+export function typesIn(
+  { agents }: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): ReadonlySet<string> {
+  const all = Array.from(agents.values(), ({ type }) => definitions.get(type)?.type ?? type);
+  return new Set(all.map((type) => type.replace(/#.*/, "")));
+}
+
+/** @throws {TypeError} if the grid has an agent whose type is not defined. */
+export function definitionsOf(
+  { definitions, grid }: {
+    readonly definitions: readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
+    readonly grid: Grid;
+  },
+): ReadonlyMap<string, AgentDefinition> {
+  const byType = "get" in definitions
+    ? definitions
+    : new Map(definitions.map((definition) => [definition.type, definition]));
+  for (const { id, type } of grid.agents.values()) {
+    if (byType.has(type)) continue;
+    const types = [...byType.keys()].join(", ");
+    throw new TypeError(
+      `Cannot simulate agent "${id}": its type is "${type}", expected one of ${types}`,
+    );
+  }
+  return byType;
+}

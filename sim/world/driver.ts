@@ -1,0 +1,77 @@
+// The driver of a simulated host: carries out the effects of its steps on a simulated disk and in virtual time, by the
+// commit path that real boxes use. Each start of a box has a new one.
+
+import { finish } from "../../core/capture.ts";
+import { type CommitDuties, type CommitOptions, CommitPath } from "../../core/commit.ts";
+import type { Host } from "../../core/host.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Clock } from "./clock.ts";
+import type { Disk } from "./disk.ts";
+import type { BoxEvent } from "./event.ts";
+
+/** An event without its time and its box. */
+export type Happening = BoxEvent extends infer E
+  ? E extends BoxEvent ? Omit<E, "atUs" | "box"> : never
+  : never;
+
+/** The host that a driver runs, its machine, and where its effects go. */
+export interface DriverOptions
+  extends CommitOptions, Pick<CommitDuties, "note" | "fault" | "send" | "output" | "ended"> {
+  readonly host: Host;
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly time: { readonly nowUs: number };
+  /** Calls `act` at that time, unless the box has gone down since. `act` returns false if it had no effect. */
+  at(atUs: number, act: () => boolean | void): void;
+  /** Steps the host for its timers. */
+  wake(): void;
+  tell(event: Happening): void;
+  /** The disk is full: the state of the box is ahead of it, and must not become visible. */
+  full(): void;
+}
+
+/** Makes the commit path of one life of a simulated box. */
+export function drive(options: DriverOptions): CommitPath {
+  const { host, clock, disk, time, at, tell } = options;
+  const after = (durationUs: number, act: () => void) => at(time.nowUs + durationUs, act);
+  const commit: CommitPath = new CommitPath({
+    ...options,
+    journal: disk,
+    now: () => time.nowUs,
+    reaches: (ms) => clock.reaches(ms),
+    alarm: (atUs) => at(atUs, () => commit.wakeUp.ring(atUs) && options.wake()),
+    append(appends) {
+      for (const append of appends) tell({ kind: "append", append });
+      disk.append(appends);
+    },
+    sync() {
+      const durationUs = disk.startSync();
+      if (durationUs === undefined) return options.full();
+      after(durationUs, () => {
+        tell({ kind: "sync", records: disk.endSync() });
+        commit.synced();
+      });
+    },
+    rebuild: (agent) => after(disk.timeOf(disk.bytesSinceSnapshot), () => revive(agent)),
+    compact() {
+      // In a few chunks, even if the snapshot is small.
+      const slicing = { entriesMin: 1, length: Math.max(64, disk.snapshotBytes >> 2) };
+      disk.startSnapshot(host.capture(slicing), slicing.length);
+      writeSnapshot();
+    },
+  }, options);
+
+  function revive(agent: AgentId): void {
+    finish(host.rebuild(agent, disk.image(agent)));
+    commit.rebuilt(agent);
+    commit.take(host.revive(clock.now(time.nowUs), agent));
+  }
+
+  function writeSnapshot(): void {
+    if (!disk.writeOn()) return after(disk.timeOf(0), writeSnapshot);
+    tell({ kind: "snapshot", bytes: disk.snapshotBytes });
+    commit.compacted(true);
+  }
+
+  return commit;
+}

@@ -1,0 +1,309 @@
+// The simulated network: a link in each direction between any two boxes, with delay, loss, duplication, reordering and
+// cuts. Each link has its own random stream, so traffic elsewhere does not change what happens on it.
+
+import { copyJson } from "../../core/data.ts";
+import type { Envelope } from "../../core/envelope.ts";
+import type { BoxId } from "../../core/id.ts";
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { type Delay, drawDelay, requireDelay, requireProbability } from "./chance.ts";
+import type { Fate, LinkEvent, Mail } from "./event.ts";
+
+/** How a simulated network behaves. */
+export interface NetworkOptions {
+  /** How long a message takes; default 100 to 1000 us. */
+  readonly latency?: Delay;
+  /** The probability that a message is lost on its way between boxes; default 0. */
+  readonly loss?: number;
+  /** The probability that a message arrives twice; default 0. Real links do not do this. */
+  readonly duplicate?: number;
+  /** The probability that a message overtakes others or is overtaken; default 0, which is FIFO, as real links are. */
+  readonly reorder?: number;
+  /** The share of messages that take this much longer, and are overtaken by later ones; default: none. */
+  readonly late?: Late;
+}
+
+/** Messages that are late. */
+export interface Late extends Delay {
+  /** The share of messages that are late, from 0 to 1. */
+  readonly share: number;
+}
+
+const calmOptions: Required<NetworkOptions> = {
+  latency: { minUs: 100, maxUs: 1000 },
+  loss: 0,
+  duplicate: 0,
+  reorder: 0,
+  late: { share: 0, minUs: 0, maxUs: 0 },
+};
+
+/** What a network has done to mail; each copy of a message counts. */
+export interface NetworkCounters {
+  /** Sent by a box to another one. */
+  sent: number;
+  /** Arrived at a running box. */
+  delivered: number;
+  /** Dropped by chance: see `loss`. */
+  lost: number;
+  /** Dropped because the link was cut. */
+  cut: number;
+  /** Dropped because the receiving box was down. */
+  down: number;
+  /** Dropped because the sending box crashed before they had left it. */
+  unsent: number;
+  /** Delivered a second time. */
+  duplicated: number;
+  /** Sent without regard to the order of its link. */
+  reordered: number;
+}
+
+/** How many messages may wait at a clogged link; further ones are dropped. */
+export const cloggedMax = 1000;
+
+/** A box, as the network sees it. */
+export interface Addressee {
+  readonly up: boolean;
+  /** Whether new events have to wait. */
+  readonly waits: boolean;
+  /** Defers `event` until a waiting box goes on. */
+  defer(event: () => void): void;
+  takeMail(packet: Packet): void;
+}
+
+/** What a network needs of its world. */
+export interface NetworkSurroundings {
+  readonly addressee: (box: BoxId) => Addressee;
+  readonly timeline: { schedule(atUs: number, packet: Packet): void };
+  readonly transcript: { record(event: Mail | LinkEvent): void };
+}
+
+/** A message in flight. It becomes the transcript's event once its fate is known. */
+export interface Packet extends Mail {
+  atUs: number;
+  fate: Fate;
+  readonly link: Link;
+  /** Numbers all mail of the network in sending order. */
+  readonly number: number;
+}
+
+export class Link {
+  readonly from: BoxId;
+  readonly to: BoxId;
+  readonly addressee: Addressee;
+  random: Random;
+  cut = false;
+  /** Whether the network's faults are off for this link. */
+  calm = false;
+  /** When the last in-order message arrives: no later in-order message may arrive before it. */
+  lastArrivalUs = 0;
+  /** How long each message occupies the link; 0 for a link that is not clogged. */
+  intervalUs = 0;
+  /** Until when earlier messages occupy the link. */
+  takenUntilUs = 0;
+  /** How many of the next messages of each type will be lost. */
+  readonly doomed = new Map<string, number>();
+
+  constructor(from: BoxId, to: BoxId, addressee: Addressee, seed: bigint) {
+    this.from = from;
+    this.to = to;
+    this.addressee = addressee;
+    this.random = seededRandom(deriveSeed(seed, `${from} ${to}`));
+  }
+}
+
+/** All links between the boxes of a world. */
+export class Network {
+  readonly counters: NetworkCounters = {
+    sent: 0,
+    delivered: 0,
+    lost: 0,
+    cut: 0,
+    down: 0,
+    unsent: 0,
+    duplicated: 0,
+    reordered: 0,
+  };
+  readonly #options: Required<NetworkOptions>;
+  #seed: bigint;
+  readonly #addressee: NetworkSurroundings["addressee"];
+  readonly #timeline: NetworkSurroundings["timeline"];
+  readonly #transcript: NetworkSurroundings["transcript"];
+  /** By the boxes that they lead from and to. */
+  readonly #links = new Map<BoxId, Map<BoxId, Link>>();
+
+  /** @throws {RangeError} if an option is out of range. */
+  constructor(seed: bigint, surroundings: NetworkSurroundings, options: NetworkOptions = {}) {
+    this.#options = { ...calmOptions, ...options };
+    const { latency, loss, duplicate, reorder, late } = this.#options;
+    requireDelay(latency, "network.latency");
+    requireProbability(loss, "network.loss");
+    requireProbability(duplicate, "network.duplicate");
+    requireProbability(reorder, "network.reorder");
+    requireDelay(late, "network.late");
+    requireProbability(late.share, "network.late.share");
+    this.#seed = seed;
+    this.#addressee = surroundings.addressee;
+    this.#timeline = surroundings.timeline;
+    this.#transcript = surroundings.transcript;
+  }
+
+  #linkOf(from: BoxId, to: BoxId): Link {
+    const known = this.#links.get(from)?.get(to);
+    if (known !== undefined) return known;
+    const link = new Link(from, to, this.#addressee(to), this.#seed);
+    this.#links.getOrInsertComputed(from, () => new Map()).set(to, link);
+    return link;
+  }
+
+  send(nowUs: number, from: BoxId, to: BoxId, envelope: Envelope): void {
+    const link = this.#linkOf(from, to);
+    const { duplicate, loss } = link.calm ? calmOptions : this.#options;
+    // Draw only for what can happen: an option that is off costs nothing.
+    if (duplicate > 0 && link.random() < duplicate) this.#duplicate(nowUs, link, envelope);
+    const lost = loss > 0 && link.random() < loss;
+    this.#post(nowUs, link, envelope, lost || isDoomed(link, envelope));
+  }
+
+  #duplicate(nowUs: number, link: Link, envelope: Envelope): void {
+    this.counters.duplicated++;
+    // Like bytes on a wire, the copy shares nothing with the original.
+    const copy = { ...envelope, message: copyJson(envelope.message) };
+    this.#post(nowUs, link, copy, false);
+  }
+
+  /** Decides whether a packet that is due reaches its box, which is `up` or not. */
+  arrive(nowUs: number, packet: Packet, up: boolean): boolean {
+    // It was taken back when the sender crashed.
+    if (packet.fate !== "flying") return false;
+    if (packet.link.cut || !up) {
+      this.#meet(nowUs, packet, packet.link.cut ? "cut" : "down");
+      return false;
+    }
+    packet.atUs = nowUs;
+    packet.fate = "delivered";
+    this.counters.delivered++;
+    this.#transcript.record(packet);
+    return true;
+  }
+
+  /**
+   * Takes back what was still in the buffers of `box` when it crashed: for each of its links the last few of `pending`,
+   * or none, or all.
+   */
+  takeBack(nowUs: number, box: BoxId, pending: Iterable<Packet>): void {
+    const isFlying = ({ from, fate }: Packet) => from === box && fate === "flying";
+    const flying = Map.groupBy([...pending].filter(isFlying), ({ link }) => link);
+    for (const [link, packets] of flying) {
+      packets.sort((a, b) => a.number - b.number);
+      const kept = randomInteger(link.random, 0, packets.length);
+      for (const packet of packets.slice(kept)) this.#meet(nowUs, packet, "unsent");
+    }
+  }
+
+  /** Until {@linkcode heal}, all mail from one box to another is lost when it is sent, or when it would arrive. */
+  cut(nowUs: number, from: BoxId, to: BoxId): void {
+    const link = this.#linkOf(from, to);
+    if (link.cut) return;
+    link.cut = true;
+    this.#transcript.record({ kind: "cut", atUs: nowUs, from, to });
+  }
+
+  heal(nowUs: number, from: BoxId, to: BoxId): void {
+    const link = this.#linkOf(from, to);
+    if (!link.cut) return;
+    link.cut = false;
+    this.#transcript.record({ kind: "heal", atUs: nowUs, from, to });
+  }
+
+  /** From now on chance is that of another seed. */
+  reseed(seed: bigint): void {
+    this.#seed = seed;
+    for (const links of this.#links.values()) {
+      for (const link of links.values()) {
+        link.random = seededRandom(deriveSeed(seed, `${link.from} ${link.to}`));
+      }
+    }
+  }
+
+  /** Drops the next `count` messages of a type from one box to another. */
+  drop(from: BoxId, to: BoxId, type: string, count: number): void {
+    const { doomed } = this.#linkOf(from, to);
+    doomed.set(type, (doomed.get(type) ?? 0) + count);
+  }
+
+  /** From now on messages pass one by one, `intervalUs` apart; 0 for no limit. */
+  clog(nowUs: number, from: BoxId, to: BoxId, intervalUs: number): void {
+    const link = this.#linkOf(from, to);
+    if (link.intervalUs === intervalUs) return;
+    link.intervalUs = intervalUs;
+    this.#transcript.record({ kind: "clog", atUs: nowUs, from, to, intervalUs });
+  }
+
+  /** From now on mail from one box to another is quick, in order, and not lost. */
+  calm(from: BoxId, to: BoxId): void {
+    this.#linkOf(from, to).calm = true;
+  }
+
+  #post(nowUs: number, link: Link, envelope: Envelope, lost: boolean): void {
+    const number = this.counters.sent++;
+    const packet: Packet = {
+      kind: "mail",
+      from: link.from,
+      to: link.to,
+      envelope,
+      sentAtUs: nowUs,
+      atUs: nowUs,
+      fate: "flying",
+      link,
+      number,
+    };
+    if (link.cut) return this.#meet(nowUs, packet, "cut");
+    const clogged = (link.takenUntilUs - nowUs) > cloggedMax * link.intervalUs;
+    if (lost || (clogged && link.intervalUs > 0)) return this.#meet(nowUs, packet, "lost");
+    packet.atUs = this.#arrival(nowUs, link);
+    this.#timeline.schedule(packet.atUs, packet);
+  }
+
+  #arrival(nowUs: number, link: Link): number {
+    const options = link.calm ? calmOptions : this.#options;
+    let arrivalUs = nowUs + drawDelay(link.random, options.latency);
+    if (link.intervalUs > 0) arrivalUs += this.#wait(nowUs, link);
+    if (options.reorder > 0 || options.late.share > 0) {
+      const overtaking = this.#overtake(arrivalUs, link, options);
+      if (overtaking !== undefined) return overtaking;
+    }
+    if (arrivalUs > link.lastArrivalUs) link.lastArrivalUs = arrivalUs;
+    return link.lastArrivalUs;
+  }
+
+  /** How long a message waits for earlier ones on a clogged link. */
+  #wait(nowUs: number, link: Link): number {
+    link.takenUntilUs = Math.max(link.takenUntilUs, nowUs) + link.intervalUs;
+    return link.takenUntilUs - nowUs;
+  }
+
+  /** The arrival time of a message that is out of order; undefined for one that is in order. */
+  #overtake(arrivalUs: number, { random }: Link, { reorder, late }: Required<NetworkOptions>) {
+    if (reorder > 0 && random() < reorder) {
+      this.counters.reordered++;
+      return arrivalUs;
+    }
+    if (late.share === 0 || random() >= late.share) return undefined;
+    this.counters.reordered++;
+    return arrivalUs + drawDelay(random, late);
+  }
+
+  #meet(nowUs: number, packet: Packet, fate: Exclude<Fate, "flying">): void {
+    packet.atUs = nowUs;
+    packet.fate = fate;
+    this.counters[fate]++;
+    this.#transcript.record(packet);
+  }
+}
+
+/** Whether this message is one that `drop` drops; if so, one less is left to drop. */
+function isDoomed({ doomed }: Link, { message }: Envelope): boolean {
+  if (doomed.size === 0) return false;
+  const count = doomed.get(message.type) ?? 0;
+  if (count > 0) doomed.set(message.type, count - 1);
+  return count > 0;
+}

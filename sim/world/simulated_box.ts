@@ -1,0 +1,287 @@
+// A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
+
+import { stopMsMax } from "../../core/agent.ts";
+import type { CommitPath } from "../../core/commit.ts";
+import type { DeviceEvent } from "../../core/devices.ts";
+import type { Batch, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { Host, type HostOptions } from "../../core/host.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { deriveSeed, seededRandom } from "../../core/random.ts";
+import { Clock, standstillPpm } from "./clock.ts";
+import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
+import { drive, type Happening } from "./driver.ts";
+import { Inbox } from "./inbox.ts";
+import type { Network } from "./network.ts";
+import type { Timeline } from "./timeline.ts";
+import type { WorldEvent } from "./event.ts";
+
+/** An event that a box has scheduled for itself. */
+export interface BoxAlarm {
+  /** `ready`: the previous step is over; everything else waits while a box is slow or paused. */
+  readonly kind: "alarm" | "ready";
+  readonly box: SimulatedBox;
+  /** The start of the box that scheduled it: later ones ignore it. */
+  readonly life: Life | undefined;
+  /** Returns false if it had no effect. */
+  readonly act: () => boolean | void;
+}
+
+/** The time of the world, in whole microseconds, and its schedule. */
+type SimulatedTime = Pick<Timeline<BoxAlarm>, "nowUs" | "schedule">;
+
+/** The parts of a simulated box, and the world around it. */
+export interface SimulatedBoxOptions
+  extends Pick<HostOptions, "box" | "grid" | "definitions" | "seed" | "checks"> {
+  /** The grid for every start but the first. */
+  readonly laterGrid: Grid;
+  readonly loss: number;
+  readonly disk: DiskOptions;
+  readonly sendBeforeSync: boolean;
+  readonly timeline: SimulatedTime;
+  readonly network: Network;
+  readonly output: (output: Output) => void;
+  readonly transcript: { record(event: WorldEvent): void };
+  readonly fault: (fault: Fault) => void;
+  readonly crashed: () => void;
+}
+
+/** What a box has from a start until it goes down. */
+interface Life {
+  readonly host: Host;
+  readonly commit: CommitPath;
+  /** While it stops: the agents that have not ended. */
+  awaited?: Set<AgentId>;
+}
+
+/** How a box goes down. */
+export type CrashReason =
+  | "killed"
+  | "stopped"
+  | "its power fails"
+  | "its disk is full"
+  | "an agent ends it";
+
+/** A box of a simulated world: it has a host while it is up, and always a disk. */
+export class SimulatedBox {
+  readonly id: BoxId;
+  readonly disk: Disk;
+  readonly #options: SimulatedBoxOptions;
+  readonly #time: SimulatedTime;
+  readonly #inbox: Inbox;
+  #life: Life | undefined;
+  #starts = 0;
+  #clock: Clock;
+  #driftPpm = 0;
+
+  constructor(options: SimulatedBoxOptions) {
+    this.#options = options;
+    this.#time = options.timeline;
+    this.id = options.box;
+    const random = seededRandom(deriveSeed(options.seed, `${options.box} disk`));
+    this.disk = new Disk(random, options.disk);
+    this.#clock = new Clock(random, 0);
+    const catchUp = (atUs: number) => this.#at(atUs, () => this.#inbox.catchUp(), "ready");
+    this.#inbox = new Inbox(options.timeline, catchUp);
+  }
+
+  get up(): boolean {
+    return this.#life !== undefined;
+  }
+
+  get paused(): boolean {
+    return this.#inbox.isPaused;
+  }
+
+  /** Whether new events have to wait. */
+  get waits(): boolean {
+    return this.#inbox.waits;
+  }
+
+  /** The clock that its agents see, for checkers, which know the true time. */
+  get clock(): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
+    return this.#clock;
+  }
+
+  /** The state of one of the box's agents, for checkers; undefined while the box is down. */
+  inspect(agent: AgentId): ReturnType<Host["inspect"]> {
+    return this.#life?.host.inspect(agent);
+  }
+
+  /** Starts the box with what its disk holds; `loss` applies to this life. */
+  start(loss = this.#options.loss): void {
+    const { box, seed } = this.#options;
+    const atUs = this.#time.nowUs;
+    const grid = this.#starts === 0 ? this.#options.grid : this.#options.laterGrid;
+    // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
+    // numbers, which the seeds in tests/sim/seeds.txt rely on.
+    const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
+    const host = new Host({
+      ...this.#options,
+      ...{ grid, loss, seed: lifeSeed, reuseBatch: true },
+      wallNow: () => this.#clock.wallNow(this.#time.nowUs),
+    });
+    this.#clock = new Clock(seededRandom(lifeSeed), atUs, this.#driftPpm);
+    const { images, records, tornBytes } = this.disk.open();
+    const batch = host.boot(this.#now, byPresentNames(images, grid));
+    const commit = this.#drive(host);
+    this.#life = { host, commit };
+    this.#tell({ kind: "start", records, tornBytes });
+    commit.take(batch);
+  }
+
+  /** Ends the box at once. It loses its memory, and what its disk had not synced, or not even written. */
+  crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
+    this.#life?.commit.close();
+    this.#life = undefined;
+    const waiting = this.#inbox.clear();
+    this.disk.crash(kept);
+    this.#tell({ kind: "crash", why });
+    // A box that ends gracefully lets its links send what they have.
+    if (why !== "stopped" && why !== "an agent ends it") this.#options.crashed();
+    // Waiting events find the box down.
+    for (const event of waiting) event();
+  }
+
+  /**
+   * Tells the agents that the box stops. It goes down once those with `onStop` have ended, or their time is up. An agent
+   * in another box sees no difference to a box that was killed then.
+   */
+  stop(): void {
+    const { grid, definitions } = this.#options;
+    const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
+    const { nowUs } = this.#time;
+    const end = () => this.crash("stopped", "written");
+    this.#at(nowUs + 1000 * stopMsMax, end);
+    this.#at(nowUs, () => {
+      this.#tell({ kind: "note", note: { agent: undefined, event: "box.stops" } });
+      if (this.#life) this.#life.awaited = new Set(told.map(({ id }) => id));
+      this.#step(told.map(({ id: agent }) => ({ kind: "stop", agent })));
+      if (told.length === 0) end();
+    });
+  }
+
+  /** Pauses the box, while time goes on: events for it wait. */
+  pause(): void {
+    this.#inbox.pause();
+    this.#tell({ kind: "pause" });
+  }
+
+  /** Pauses the box together with its monotonic clock. */
+  suspend(): void {
+    this.pause();
+    this.#tell({ kind: "clock", jumpUs: 0, driftPpm: standstillPpm });
+    this.#clock.drift(this.#time.nowUs, standstillPpm);
+  }
+
+  resume(): void {
+    if (this.#clock.standsStill) this.setClock(0);
+    this.#tell({ kind: "resume" });
+    this.#inbox.resume();
+  }
+
+  /** From now on each step takes `stepUs`, and each sync `diskSlowness` times as long. */
+  slow(stepUs: number, diskSlowness: number): void {
+    this.disk.slowness = diskSlowness;
+    if (this.#inbox.stepUs === stepUs) return;
+    this.#inbox.stepUs = stepUs;
+    this.#tell({ kind: "slow", stepUs });
+  }
+
+  /** Lets the journal grow by this many bytes and no further. */
+  limitDisk(moreBytes: number): void {
+    const before = this.disk.bytesMax;
+    const bytesMax = this.disk.limit(moreBytes);
+    if (bytesMax === before) return;
+    this.#tell({ kind: "disk", bytesMax });
+  }
+
+  /** @throws {Error} if the box is up. */
+  loseDisk(): void {
+    if (this.up) throw new Error(`Cannot lose the disk of box "${this.id}": it is up`);
+    this.disk.lose();
+    this.#tell({ kind: "disk", bytesMax: "lost" });
+  }
+
+  /** Moves the clock forward, and sets its drift, for this life and all later ones. */
+  setClock(jumpUs: number, driftPpm = this.#driftPpm): void {
+    const atUs = this.#time.nowUs;
+    this.#driftPpm = driftPpm;
+    this.#clock.jump(atUs, jumpUs);
+    this.#clock.drift(atUs, driftPpm);
+    this.#tell({ kind: "clock", jumpUs, driftPpm });
+    this.#life?.commit.wakeUp.clockChanged();
+  }
+
+  /** Defers `event` until a box that {@linkcode waits} goes on. */
+  defer(event: () => void): void {
+    this.#inbox.defer(event);
+  }
+
+  takeMail(mail: MailInput): void {
+    if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail));
+  }
+
+  takeInput(agent: AgentId, event: DeviceEvent): void {
+    if (!this.up) return;
+    this.#tell({ kind: "input", agent, event });
+    this.#step([{ kind: "device", agent, event }]);
+  }
+
+  /** Runs an alarm that is due. Returns whether it had any effect. */
+  takeAlarm({ life, act }: BoxAlarm): boolean {
+    return life === this.#life && act() !== false;
+  }
+
+  #at(atUs: number, act: () => boolean | void, kind: BoxAlarm["kind"] = "alarm"): void {
+    this.#time.schedule(atUs, { kind, box: this, life: this.#life, act });
+  }
+
+  #step(inputs: readonly Input[]): void {
+    if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
+  }
+
+  get #now(): number {
+    return this.#clock.now(this.#time.nowUs);
+  }
+
+  #carryOut(batch: Batch): void {
+    this.#inbox.beginStep(batch.appends);
+    this.#life?.commit.take(batch);
+  }
+
+  #drive(host: Host): CommitPath {
+    const { sendBeforeSync, network, disk: { compactBytes = compactBytesDefault } } = this.#options;
+    return drive({
+      ...{ host, clock: this.#clock, disk: this.disk, time: this.#time, compactBytes },
+      ...sendBeforeSync ? { mayLeave: () => true } : {},
+      at: (atUs, act) => this.#at(atUs, act),
+      tell: (event) => this.#tell(event),
+      full: () => this.crash("its disk is full"),
+      wake: () => {
+        this.#tell({ kind: "wake", timer: host.nextTimer });
+        this.#step([]);
+      },
+      note: (note) => this.#tell({ kind: "note", note }),
+      fault: (fault) => {
+        this.#tell({ kind: "fault", fault });
+        this.#options.fault(fault);
+      },
+      send: (outgoing) => network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
+      output: (output) => {
+        this.#tell({ kind: "output", output });
+        this.#options.output(output);
+      },
+      ended: (agent) => {
+        this.#tell({ kind: "end", agent });
+        const awaited = this.#life?.awaited;
+        const isLast = awaited?.delete(agent) && awaited.size === 0;
+        if (isLast) this.#at(this.#time.nowUs, () => this.crash("stopped", "written"));
+      },
+    });
+  }
+
+  #tell(event: Happening): void {
+    this.#options.transcript.record({ ...event, atUs: this.#time.nowUs, box: this.id });
+  }
+}

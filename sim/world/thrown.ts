@@ -1,0 +1,43 @@
+// Finds the place where an agent's code threw an error.
+
+import { messageOf } from "../../core/error.ts";
+
+/** The stack of an error when it was thrown, with frames in files that a person can open. */
+export type StackOf = (type: string, error: unknown) => string | undefined;
+
+const here = pathOf(import.meta.url);
+const core = pathOf(new URL("../../core/", import.meta.url).href);
+const host = `${core}host.ts`;
+// What a handler calls: its context, the traps of this folder, and packages. In the executable the whole program lies
+// in one folder.
+const called = here.endsWith(".ts")
+  ? [core, pathOf(new URL("ambient.ts", import.meta.url).href)]
+  : [pathOf(new URL(".", import.meta.url).href)];
+const packages = /\/(?:node_modules|npm)\//;
+
+/** The message of an error, and where it was thrown if its stack says so: `boom at /own/counter.ts:3:7`. */
+export function thrownWords(error: unknown, stack = Object(error).stack): string {
+  const place = placeIn(String(stack));
+  return place === undefined ? messageOf(error) : `${messageOf(error)} at ${place}`;
+}
+
+/** Where a handler threw, as `/own/counter.ts:3:7`; undefined if the stack does not say. */
+function placeIn(stack: string): string | undefined {
+  for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
+    // Compared as paths, since stacks do not percent-encode their URLs.
+    const path = pathOf(url);
+    // Frames from the host down are callers of the handler.
+    if (path === host || path === here) return undefined;
+    if (called.some((own) => path.startsWith(own)) || packages.test(path)) continue;
+    return path + position;
+  }
+}
+
+function pathOf(url: string): string {
+  const path = new URL(url).pathname;
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
+}

@@ -1,0 +1,79 @@
+// The record of a run: its last events, a hash over all of them, and observers.
+
+import { RunningHash } from "./running_hash.ts";
+import { formatEvent, hashEvent, type WorldEvent } from "./event.ts";
+
+/** How many events a transcript keeps by default. */
+export const transcriptLinesDefault = 1000;
+
+/** Sees every event of a world, in order. It must not change the world; it may do so later through `World.at`. */
+export type Observer = (event: WorldEvent) => void;
+
+/** Remembers the last events and hashes all of them. Events are formatted only on demand. */
+export class Transcript {
+  readonly #linesMax: number;
+  readonly #ring: WorldEvent[] = [];
+  readonly #hash = new RunningHash();
+  readonly #observers: Observer[] = [];
+  #events = 0;
+  /** Where in the ring the next event goes. */
+  #next = 0;
+
+  /**
+   * Makes an empty transcript, which keeps this many events.
+   *
+   * @throws {RangeError} if `linesMax` is not a whole number from 1.
+   */
+  constructor(linesMax = transcriptLinesDefault) {
+    if (!Number.isSafeInteger(linesMax) || linesMax < 1) {
+      throw new RangeError(`Cannot keep ${linesMax} lines of a transcript, expected at least 1`);
+    }
+    this.#linesMax = linesMax;
+  }
+
+  /** Adds an event, and tells the observers. */
+  record(event: WorldEvent): void {
+    this.#ring[this.#next] = event;
+    this.#next = this.#next + 1 === this.#linesMax ? 0 : this.#next + 1;
+    this.#events++;
+    hashEvent(this.#hash, event);
+    for (const observer of this.#observers) observer(event);
+  }
+
+  /** Calls the observer for each later event. */
+  observe(observer: Observer): void {
+    this.#observers.push(observer);
+  }
+
+  /** How many events were recorded. */
+  get events(): number {
+    return this.#events;
+  }
+
+  /** Sixteen digits that depend on every event so far: equal runs have equal hashes, on every machine. */
+  get hash(): string {
+    return this.#hash.digest();
+  }
+
+  /** The last events, formatted for the end of an error message. */
+  story(count: number): string {
+    const lines = this.lines(count);
+    return `the last ${lines.length} of ${this.events} events:\n${lines.join("\n")}`;
+  }
+
+  /** The last events, oldest first, as many as were kept and at most `count`. */
+  lines(count = this.#linesMax): string[] {
+    return this.latest(count).map(formatEvent);
+  }
+
+  /** As {@linkcode lines}, but not formatted. */
+  latest(count: number): WorldEvent[] {
+    const first = Math.max(0, this.#events - Math.min(count, this.#linesMax));
+    const events: WorldEvent[] = [];
+    for (let i = first; i < this.#events; i++) {
+      const event = this.#ring[i % this.#linesMax];
+      if (event !== undefined) events.push(event);
+    }
+    return events;
+  }
+}

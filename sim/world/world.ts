@@ -1,0 +1,581 @@
+// A simulated world: every box of a grid, the network between them and their disks, in virtual time, from one seed. The
+// agents have the same definitions as on real boxes, and run in the same host.
+
+import { perhaps } from "../../core/config/wording.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { DeviceEvent } from "../../core/devices.ts";
+import { OvidError } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { Host } from "../../core/host.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { deriveSeed, type Random, seededRandom, seedMax } from "../../core/random.ts";
+import { AmbientError, guardHandlers, inHandlers } from "./ambient.ts";
+import { Boxes, type OneWay } from "./boxes.ts";
+import { type Clock, driftPpmMax } from "./clock.ts";
+import { definitionsOf, typesIn } from "./definitions.ts";
+import { Devices, Processes } from "./devices.ts";
+import type { DiskCounters, DiskOptions } from "./disk.ts";
+import { Network, type NetworkCounters, type NetworkOptions, type Packet } from "./network.ts";
+import { type BoxAlarm, SimulatedBox } from "./simulated_box.ts";
+import { type StackOf, thrownWords } from "./thrown.ts";
+import { Timeline, toUs } from "./timeline.ts";
+import { type Observer, Transcript } from "./transcript.ts";
+import { formatMs, type Mail } from "./event.ts";
+import type { Fault } from "../../core/envelope.ts";
+import { requireProbability } from "./chance.ts";
+
+/** After more events than this at the same time, the world is taken to be stuck. */
+const eventsAtOnceMax = 1_000_000;
+
+/**
+ * A whole grid in virtual time. Everything happens inside the calls that let time pass; nothing is asynchronous.
+ *
+ * @example An agent whose box crashes.
+ * ```ts
+ * import { defineAgent, plainGrid, World } from "ovid";
+ *
+ * const echo = defineAgent({
+ *   type: "echo",
+ *   doc: "Prints what is typed.",
+ *   protocol: {},
+ *   devices: ["terminal"],
+ *   on: {},
+ *   onDevice: {
+ *     terminal(_state, event, ctx) {
+ *       if (event.type === "line") ctx.output("terminal", { type: "print", text: event.text });
+ *     },
+ *   },
+ * });
+ *
+ * const grid = plainGrid({ echo: { type: "echo", box: "b1" } });
+ * const world = new World({ grid, definitions: [echo], seed: 7n });
+ * world.start();
+ * world.at(20, () => world.crash("b1"));
+ * world.at(30, () => world.restart("b1"));
+ * world.at(40, () => world.line("echo", "hello"));
+ * world.runUntil(() => world.printed("echo").length > 0, { withinMs: 100, what: "the echo" });
+ * console.log(world.transcript.lines().join("\n"), world.transcript.hash);
+ * ```
+ */
+export class World {
+  /** The grid that it simulates. */
+  readonly grid: Grid;
+  /** The seed of all its randomness. */
+  readonly seed: bigint;
+  /** Randomness for the test itself: independent of what the world draws. */
+  readonly random: Random;
+  /** What has happened, and a hash of it. */
+  readonly transcript: Transcript;
+  /** Every agent that faulted, and when. */
+  readonly failures: Failure[] = [];
+  readonly #allowFaults: boolean;
+  readonly #stackOf: StackOf;
+  readonly #definitions: ReadonlyMap<string, AgentDefinition>;
+  readonly #boxes: Boxes;
+  readonly #network: Network;
+  readonly #devices = new Devices();
+  readonly #timeline = new Timeline<Due>();
+  #failuresSeen = 0;
+
+  /**
+   * Makes a world whose boxes are all down: call {@linkcode start}.
+   *
+   * @throws {RangeError} if an option is out of range.
+   * @throws {TypeError} if a definition is missing; `start` throws the same if attrs do not match a type's schema.
+   */
+  constructor(options: WorldOptions) {
+    const { grid, seed } = options;
+    if (seed < 0n || seed > seedMax) {
+      throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
+    }
+    requireProbability(options.loss ?? 0, "loss");
+    guardHandlers();
+    this.grid = grid;
+    this.seed = seed;
+    this.random = seededRandom(deriveSeed(seed, "test"));
+    this.transcript = new Transcript(options.transcriptLines);
+    this.#allowFaults = options.allowFaults ?? false;
+    this.#stackOf = options.stackOf ?? (() => undefined);
+    this.#definitions = definitionsOf(options);
+    this.#network = new Network(deriveSeed(seed, "network"), {
+      addressee: (box) => this.#boxes.get("send to", box),
+      timeline: this.#timeline,
+      transcript: this.transcript,
+    }, options.network);
+    this.#boxes = new Boxes(grid, (box) => this.#makeBox(box, options));
+    const types = new Set(Array.from(grid.agents.values(), ({ type }) => type));
+    if ([...types].some((type) => this.#definitions.get(type)?.devices?.includes("process"))) {
+      new Processes(this, {
+        start: (box, loss) => this.#boot(this.#boxes.get("start", box), loss),
+        end: (box) => this.#boxes.up("end", box).crash("an agent ends it", "written"),
+      });
+    }
+  }
+
+  #makeBox(box: BoxId, options: WorldOptions): SimulatedBox {
+    return new SimulatedBox({
+      box,
+      grid: this.grid,
+      laterGrid: options.laterGrid ?? this.grid,
+      definitions: this.#definitions,
+      seed: this.seed,
+      checks: options.checks ?? true,
+      loss: options.loss ?? 0,
+      disk: options.disk ?? {},
+      sendBeforeSync: options.sendBeforeSync ?? false,
+      timeline: this.#timeline,
+      network: this.#network,
+      output: (output) => this.#devices.take(this.#timeline.nowUs, box, output),
+      transcript: this.transcript,
+      fault: (fault) => this.failures.push({ atMs: this.now, box, fault }),
+      crashed: () => this.#takeBack(box),
+    });
+  }
+
+  /** The types of its agents, as their definitions call them. */
+  get types(): ReadonlySet<string> {
+    return typesIn(this.grid, this.#definitions);
+  }
+
+  /** Virtual milliseconds since the world was made, to the microsecond. */
+  get now(): number {
+    return this.#timeline.nowUs / 1000;
+  }
+
+  /** The same in microseconds, as events have it. */
+  get nowUs(): number {
+    return this.#timeline.nowUs;
+  }
+
+  /** How many messages met each fate. */
+  get mail(): Readonly<NetworkCounters> {
+    return this.#network.counters;
+  }
+
+  /** Starts the given boxes, or all that are down. */
+  start(...boxes: string[]): void {
+    const named = boxes.length > 0
+      ? boxes.map((box) => this.#boxes.get("start", box))
+      : [...this.#boxes.all()].filter((box) => !box.up);
+    for (const box of named) {
+      if (box.up) throw new Error(`Cannot start box "${box.id}": it is up`);
+      this.#boot(box);
+    }
+  }
+
+  #boot(box: SimulatedBox, loss?: number): void {
+    inHandlers(() => box.start(loss));
+  }
+
+  /**
+   * Crashes a box: it loses its memory, and everything that its disk has not synced. With `kept` as "written" its disk
+   * keeps all that was written, as when a process is killed and its machine goes on.
+   */
+  crash(box: string, kept: "synced" | "written" = "synced"): void {
+    const why = kept === "written" ? "killed" : "its power fails";
+    this.#boxes.up("crash", box).crash(why, kept);
+  }
+
+  /** Stops a box gracefully: its agents may hand over their work, and then it goes down. */
+  stop(box: string): void {
+    this.#boxes.up("stop", box).stop();
+  }
+
+  /** Restarts a box with what its disk holds; if it is up, it crashes first. */
+  restart(box: string): void {
+    if (this.#boxes.get("restart", box).up) this.crash(box);
+    this.start(box);
+  }
+
+  /** Pauses a box while time goes on, until {@linkcode resume}. */
+  pause(box: string): void {
+    this.#running("pause", box).pause();
+  }
+
+  /**
+   * Pauses a box as if its machine was suspended, until {@linkcode resume}: its monotonic clock stands still, and the
+   * time of day goes on.
+   */
+  suspend(box: string): void {
+    this.#running("suspend", box).suspend();
+  }
+
+  #running(act: string, box: string): SimulatedBox {
+    const running = this.#boxes.up(act, box);
+    if (running.paused) throw new Error(`Cannot ${act} box "${box}": it stands still`);
+    return running;
+  }
+
+  /** Lets a paused box go on, with everything that has waited for it. */
+  resume(box: string): void {
+    const resuming = this.#boxes.up("resume", box);
+    if (!resuming.paused) throw new Error(`Cannot resume box "${box}": it does not stand still`);
+    inHandlers(() => resuming.resume());
+  }
+
+  /**
+   * Makes each step of a box take `stepMs`, and as long again for every 500 characters that it appends; 0 for no time.
+   * Each sync takes `diskSlowness` times as long.
+   */
+  slow(box: string, stepMs: number, diskSlowness = 1): void {
+    this.#boxes.get("slow down", box).slow(toUs(stepMs), diskSlowness);
+  }
+
+  /** Moves the clock of a box forward at once. */
+  jumpClock(box: string, ms: number): void {
+    this.#boxes.get("set the clock of", box).setClock(toUs(ms));
+  }
+
+  /** Makes the clock of a box fast by this many parts per million, or slow if negative. */
+  driftClock(box: string, ppm: number): void {
+    if (!Number.isInteger(ppm) || Math.abs(ppm) > driftPpmMax) {
+      throw new RangeError(
+        `Cannot drift by ${ppm} ppm, expected -${driftPpmMax} to ${driftPpmMax}`,
+      );
+    }
+    this.#boxes.get("set the clock of", box).setClock(0, ppm);
+  }
+
+  /** The clock of a box, read-only: what it shows at a moment of the world in microseconds, and when it shows what. */
+  clock(box: string): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
+    return this.#boxes.get("look at", box).clock;
+  }
+
+  /** Counters of the disk of a box. */
+  disk(box: string): Readonly<DiskCounters> {
+    return this.#boxes.get("look at", box).disk.counters;
+  }
+
+  /**
+   * Lets the journal of a box grow by this many bytes and no further, Infinity for no limit. A write that needs more
+   * crashes the box.
+   */
+  limitDisk(box: string, moreBytes: number): void {
+    this.#boxes.get("limit", box).limitDisk(moreBytes);
+  }
+
+  /** Replaces the disk of a box, which must be down, by an empty one. */
+  loseDisk(box: string): void {
+    const losing = this.#boxes.get("lose the disk of", box);
+    losing.loseDisk();
+    this.#devices.lose(losing.id);
+  }
+
+  /** Whether a box is running; a paused one is. */
+  isUp(box: string): boolean {
+    return this.#boxes.get("look at", box).up;
+  }
+
+  /** Whether a box is paused. */
+  isPaused(box: string): boolean {
+    return this.#boxes.get("look at", box).paused;
+  }
+
+  /** Cuts the links between two boxes; with `oneWay` only that from `a` to `b`, while `b` still reaches `a`. */
+  cut(a: string, b: string, options: OneWay = {}): void {
+    for (const [from, to] of this.#boxes.links("cut off", a, b, options)) {
+      this.#network.cut(this.#timeline.nowUs, from, to);
+    }
+  }
+
+  /** Heals both directions between two boxes; with `oneWay` only that from `a` to `b`; without names everything. */
+  heal(a?: string, b?: string, options: OneWay = {}): void {
+    for (const [from, to] of this.#boxes.links("heal", a, b, options)) {
+      this.#network.heal(this.#timeline.nowUs, from, to);
+    }
+  }
+
+  /** Lets messages from `a` to `b` pass one by one, `intervalMs` apart; 0 for no limit. */
+  clog(a: string, b: string, intervalMs: number): void {
+    for (const [from, to] of this.#boxes.links("clog", a, b, { oneWay: true })) {
+      this.#network.clog(this.#timeline.nowUs, from, to, toUs(intervalMs));
+    }
+  }
+
+  /**
+   * Drops the next `count` messages of a type from `a` to `b`.
+   *
+   * @throws {RangeError} if no agent has messages of this type.
+   */
+  drop(a: string, b: string, type: string, count = 1): void {
+    const types = new Set(
+      [...this.#definitions.values()].flatMap((each) => Object.keys(each.protocol)),
+    );
+    if (type !== "text" && !types.has(type)) {
+      const hint = perhaps(type, [...types]);
+      throw new RangeError(
+        `Cannot drop mail of type "${type}": no agent has such messages${
+          hint === undefined ? "" : `; ${hint}`
+        }`,
+      );
+    }
+    for (const [from, to] of this.#boxes.links("drop mail of", a, b, { oneWay: true })) {
+      this.#network.drop(from, to, type, count);
+    }
+  }
+
+  /** From now on mail from `a` to `b` is quick and not lost. A link that is cut stays cut. */
+  calm(a: string, b: string): void {
+    for (const [from, to] of this.#boxes.links("calm", a, b, { oneWay: true })) {
+      this.#network.calm(from, to);
+    }
+  }
+
+  /** From now on the network delays and loses mail as another seed says. */
+  reseedNetwork(seed: bigint): void {
+    this.#network.reseed(deriveSeed(seed, "network"));
+  }
+
+  /** Types a line at the terminal of an agent. It arrives when time passes. */
+  line(agent: string, text: string): void {
+    this.tell(agent, { device: "terminal", event: { type: "line", text } });
+  }
+
+  /** Ends the input of an agent's terminal. */
+  eof(agent: string): void {
+    this.tell(agent, { device: "terminal", event: { type: "eof" } });
+  }
+
+  /** The lines that an agent has printed so far, oldest first; they survive crashes. */
+  printed(agent: string): readonly string[] {
+    return this.#devices.printed(this.#boxes.entry(agent).id);
+  }
+
+  /** The text of a file that agents of a box have written; undefined if the file does not exist. */
+  file(box: string, path: string): string | undefined {
+    return this.#devices.file(this.#boxes.get("read a file of", box).id, path);
+  }
+
+  /** The state of an agent, read-only; undefined while its box is down. */
+  inspect(agent: string): ReturnType<Host["inspect"]> {
+    const { id, box } = this.#boxes.entry(agent);
+    return this.#boxes.get("inspect", box).inspect(id);
+  }
+
+  /** The state of an agent that is running, read-only; undefined if it has ended, or its box is down. */
+  stateOf(agent: string): object | undefined {
+    const inspected = this.inspect(agent);
+    return inspected?.status === "running" ? inspected.state : undefined;
+  }
+
+  /** The box of an agent. */
+  boxOf(agent: string): BoxId {
+    return this.#boxes.entry(agent).box;
+  }
+
+  /** Shows `observer` every event from now on. */
+  observe(observer: Observer): void {
+    this.transcript.observe(observer);
+  }
+
+  /** Calls `act` at a moment of virtual time, in milliseconds since the world was made. */
+  at(ms: number, act: () => void): void {
+    const atUs = toUs(ms);
+    if (!(atUs >= this.#timeline.nowUs)) {
+      throw new RangeError(`Cannot act at ${ms} ms: it is ${this.now} ms already`);
+    }
+    this.#timeline.schedule(atUs, { kind: "action", act });
+  }
+
+  /**
+   * Runs the next event. Returns whether there was one.
+   *
+   * @throws {OvidError} `sim.safety` if an agent faulted and faults are not allowed; `sim.determinism` if that was
+   * because it used a clock, chance or anything else that no seed decides.
+   */
+  step(): boolean {
+    return this.#advance(Infinity);
+  }
+
+  /** Lets time pass. */
+  runFor(ms: number): void {
+    const endUs = this.#timeline.nowUs + toUs(ms);
+    while (this.#advance(endUs));
+    this.#timeline.pass(endUs);
+  }
+
+  /**
+   * Lets time pass until `reached` returns true; it is called after every event.
+   *
+   * @throws {OvidError} `sim.liveness` if that does not happen in time; the message ends with the last events.
+   */
+  runUntil(reached: () => boolean, options: RunUntilOptions = {}): void {
+    const { withinMs = 60_000 } = options;
+    const endUs = this.#timeline.nowUs + toUs(withinMs);
+    while (!reached()) {
+      if (this.#advance(endUs)) continue;
+      this.#timeline.pass(endUs);
+      if (reached()) return;
+      // Read only now, so that a getter can say what is missing.
+      const { what = "what was asked" } = options;
+      throw this.#error(
+        "sim.liveness",
+        `Timed out after ${withinMs} virtual ms waiting for ${what}`,
+      );
+    }
+  }
+
+  /** Runs the next event that has any effect, if it is due by `endUs`. */
+  #advance(endUs: number): boolean {
+    // A box may also have failed while it started.
+    this.#requireNoFailure();
+    for (
+      let due = this.#timeline.next(endUs);
+      due !== undefined;
+      due = this.#timeline.next(endUs)
+    ) {
+      if (this.#timeline.eventsAtOnce > eventsAtOnceMax) {
+        throw this.#error("sim.liveness", `Time stands still: ${eventsAtOnceMax} events at once`);
+      }
+      const meant = this.#happen(due);
+      this.#requireNoFailure();
+      if (meant) return true;
+    }
+    return false;
+  }
+
+  /** Returns whether the event had any effect; a timer that was replaced has none. */
+  #happen(due: Due): boolean {
+    if (due.kind === "action") {
+      due.act();
+      return true;
+    }
+    const box = due.kind === "mail" ? due.link.addressee : due.box;
+    if (!box.waits || due.kind === "ready") {
+      return inHandlers(() => this.#reach(due));
+    }
+    box.defer(() => this.#reach(due));
+    return due.kind === "input";
+  }
+
+  /** Delivers something that is due to a box that is not busy. Returns whether it still mattered. */
+  #reach(due: Exclude<Due, Action>): boolean {
+    if (due.kind === "mail") {
+      const { link: { addressee }, fate } = due;
+      if (this.#network.arrive(this.#timeline.nowUs, due, addressee.up)) addressee.takeMail(due);
+      return fate === "flying";
+    }
+    if (due.kind !== "input") return due.box.takeAlarm(due);
+    due.box.takeInput(due.agent, due.event);
+    return true;
+  }
+
+  /** The messages that are on their way, in the order in which they were sent. */
+  flying(): Mail[] {
+    const atUs = this.#timeline.nowUs;
+    return this.#packets().filter(({ fate }) => fate === "flying")
+      .map(({ link: _link, number: _number, ...mail }) => ({ ...mail, atUs }))
+      .sort((a, b) => a.sentAtUs - b.sentAtUs);
+  }
+
+  #packets(): Packet[] {
+    return [...this.#timeline.pending()].flatMap((due) => due.kind === "mail" ? due : []);
+  }
+
+  /** A crashed box loses the mail that it has not handed over to the network. */
+  #takeBack(box: BoxId): void {
+    this.#network.takeBack(this.#timeline.nowUs, box, this.#packets());
+  }
+
+  /** Sends an agent an event of a device. It arrives when time passes. */
+  tell(agent: string, event: DeviceEvent): void {
+    const { id, type, box: home } = this.#boxes.entry(agent);
+    if (!this.#definitions.get(type)?.devices?.includes(event.device)) {
+      throw new Error(`Cannot type to agent "${agent}": its type ${type} has no ${event.device}`);
+    }
+    const box = this.#boxes.get("type to", home);
+    this.#timeline.schedule(this.#timeline.nowUs, { kind: "input", box, agent: id, event });
+  }
+
+  #requireNoFailure(): void {
+    if (this.failures.length === this.#failuresSeen) return;
+    const failure = this.failures[this.#failuresSeen];
+    if (failure === undefined) return;
+    this.#failuresSeen = this.failures.length;
+    if (this.#allowFaults) return;
+    const { agent, error } = failure.fault;
+    const type = this.grid.agents.get(agent)?.type ?? "";
+    const words = thrownWords(error, this.#stackOf(type, error));
+    const code = error instanceof AmbientError ? "sim.determinism" : "sim.safety";
+    throw this.#error(code, `Agent "${agent}" faulted: ${words}`, error);
+  }
+
+  #error(
+    code: `sim.${"safety" | "liveness" | "determinism"}`,
+    what: string,
+    cause?: unknown,
+  ): OvidError {
+    const place = `seed ${this.seed}, at ${formatMs(this.#timeline.nowUs)} ms`;
+    return new OvidError(code, `${what} (${place}); ${this.transcript.story(40)}`, { cause });
+  }
+}
+
+interface DeviceInput {
+  readonly kind: "input";
+  readonly box: SimulatedBox;
+  readonly agent: AgentId;
+  readonly event: DeviceEvent;
+}
+
+interface Action {
+  readonly kind: "action";
+  readonly act: () => void;
+}
+
+/** What the timeline of a world holds. */
+export type Due = Packet | BoxAlarm | DeviceInput | Action;
+
+/** The options of a simulated world. */
+export interface WorldOptions {
+  /** The grid to simulate. `plainGrid` makes one from a few lines. */
+  readonly grid: Grid;
+  /**
+   * The grid for every start of a box but its first, for attrs that apply only to the first start; default: `grid`. It
+   * has the same agents on the same boxes.
+   */
+  readonly laterGrid?: Grid;
+  /** The definition of each type in the grid: a list, or a map by the names that the grid uses. */
+  readonly definitions: readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
+  /** From 0 to 2^64 - 1: all randomness comes from it, and equal seeds give equal runs. */
+  readonly seed: bigint;
+  /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
+  readonly network?: NetworkOptions;
+  /** How fast disks are, and what a crash leaves of unsynced data. */
+  readonly disk?: DiskOptions;
+  /** The probability that any message is lost, even within a box, as with `--loss` of a box; default 0. */
+  readonly loss?: number;
+  /** Whether each agent's `check` runs after every handler; default true. */
+  readonly checks?: boolean;
+  /** Whether a run goes on after an agent has faulted; default false. Faults are listed in `failures` either way. */
+  readonly allowFaults?: boolean;
+  /** How many events the transcript keeps; default 1000. */
+  readonly transcriptLines?: number;
+  /**
+   * Lets boxes send and print before their records are durable, which is wrong; default false. A test of durability
+   * that passes with it tests nothing.
+   */
+  readonly sendBeforeSync?: boolean;
+  /**
+   * Returns the stack of an error that an agent of a type threw, if the agent did not run from its own file; undefined
+   * to use the error's own stack.
+   */
+  readonly stackOf?: StackOf;
+}
+
+/** An agent that faulted. */
+export interface Failure {
+  /** When it happened, in virtual milliseconds. */
+  readonly atMs: number;
+  /** The box that ran the agent. */
+  readonly box: BoxId;
+  /** The agent, what it threw, and what followed. */
+  readonly fault: Fault;
+}
+
+/** How long `World.runUntil` waits, and for what. */
+export interface RunUntilOptions {
+  /** In virtual milliseconds; default 60,000. */
+  readonly withinMs?: number;
+  /** What it waits for, for the error: `the answer`. */
+  readonly what?: string;
+}
