@@ -2,10 +2,10 @@
 
 import { tmpdir } from "node:os";
 import type { Contest, Outcome } from "../bench/contest.ts";
-import { type Call, type Command, exitCodes, unknownWord, UsageError } from "./command.ts";
-import { withDraft, writeOutput } from "./file_fault.ts";
-import { selfCommand } from "./self.ts";
-import { Progress } from "./sim_report.ts";
+import { type Call, type Command, exitCodes, unknownWord, UsageError } from "./shell/command.ts";
+import { withDraft, writeOutput } from "./shell/file_fault.ts";
+import { selfCommand } from "./shell/self.ts";
+import { Progress } from "./shell/progress.ts";
 
 const contests = ["text", "typed", "round-trip", "puts", "start", "memory", "idle"] as const;
 const names = [...contests, "scale"] as const;

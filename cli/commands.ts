@@ -1,6 +1,6 @@
 // The subcommands of the program: a summary of each, and its module, which is loaded only when it is called.
 
-import type { Command } from "./command.ts";
+import type { Command } from "./shell/command.ts";
 
 /** A subcommand that has not been loaded. */
 export interface CommandEntry {
@@ -12,71 +12,86 @@ export interface CommandEntry {
 type Load = () => Promise<{ readonly command: Command }>;
 
 const table: Readonly<Record<string, readonly [summary: string, load: Load]>> = {
-  box: ["Run the boxes of a grid, all of them or one", () => import("./box.ts")],
-  chatroom: ["Run one server of the numeric chatroom", () => import("./chatroom.ts")],
-  lab: ["Run one of Ovid's own servers of a course's lab", () => import("./lab.ts")],
-  master: ["Start, command and crash boxes, by script or by hand", () => import("./master.ts")],
+  box: ["Run the boxes of a grid, all of them or one", () => import("./box/box.ts")],
+  chatroom: ["Run one server of the numeric chatroom", () => import("./grade/chatroom.ts")],
+  lab: ["Run one of Ovid's own servers of a course's lab", () => import("./grade/lab.ts")],
+  master: [
+    "Start, command and crash boxes, by script or by hand",
+    () => import("./grade/master.ts"),
+  ],
   grade: [
     "Run a folder of scripts and compare their output with what is expected",
-    () => import("./grade.ts"),
+    () => import("./grade/grade.ts"),
   ],
-  sim: ["Simulate a grid in virtual time, with faults drawn from a seed", () => import("./sim.ts")],
-  play: ["Watch a simulated grid in the browser, and break it by hand", () => import("./play.ts")],
-  explore: ["Try every order of events in a small grid", () => import("./explore.ts")],
+  sim: [
+    "Simulate a grid in virtual time, with faults drawn from a seed",
+    () => import("./sim/sim.ts"),
+  ],
+  play: [
+    "Watch a simulated grid in the browser, and break it by hand",
+    () => import("./sim/play.ts"),
+  ],
+  explore: ["Try every order of events in a small grid", () => import("./sim/explore.ts")],
   judge: [
     "Check whether a history of calls and answers is linearizable",
-    () => import("./judge.ts"),
+    () => import("./sim/judge.ts"),
   ],
   maelstrom: [
     "Run a program written for Maelstrom's challenges, in any language, and check it",
-    () => import("./maelstrom.ts"),
+    () => import("./sim/maelstrom.ts"),
   ],
-  check: ["List every mistake in a grid file, or what it would run", () => import("./check.ts")],
-  keys: ["Write certificates for the boxes and clients of a grid", () => import("./keys.ts")],
-  graph: ["Draw the boxes, agents and routes of a grid", () => import("./graph.ts")],
+  check: [
+    "List every mistake in a grid file, or what it would run",
+    () => import("./project/check.ts"),
+  ],
+  keys: [
+    "Write certificates for the boxes and clients of a grid",
+    () => import("./operate/keys.ts"),
+  ],
+  graph: ["Draw the boxes, agents and routes of a grid", () => import("./graph/graph.ts")],
   send: [
     "Send a message to an agent of a running grid, and print the answer",
-    () => import("./send.ts"),
+    () => import("./operate/send.ts"),
   ],
   status: [
     "Show the boxes of a running grid, their groups, links and journals",
-    () => import("./status.ts"),
+    () => import("./operate/status.ts"),
   ],
   backup: [
     "Copy the data of a running grid, all of it as of one moment",
-    () => import("./backup.ts"),
+    () => import("./operate/backup.ts"),
   ],
-  restore: ["Write the data of a grid's boxes from a backup", () => import("./restore.ts")],
-  trace: ["Print each message of a running grid", () => import("./trace.ts")],
-  watch: ["Watch a running grid in the browser", () => import("./watch.ts")],
-  agents: ["List the types of agents, or describe one", () => import("./agents.ts")],
+  restore: ["Write the data of a grid's boxes from a backup", () => import("./operate/restore.ts")],
+  trace: ["Print each message of a running grid", () => import("./operate/trace.ts")],
+  watch: ["Watch a running grid in the browser", () => import("./operate/watch.ts")],
+  agents: ["List the types of agents, or describe one", () => import("./project/agents.ts")],
   bench: [
     "Measure messages, round trips, puts and starts, and compare them with bare sockets",
     () => import("./bench.ts"),
   ],
   new: [
     "Write a small working agent with its tests, or an assignment for a class",
-    () => import("./new.ts"),
+    () => import("./project/new.ts"),
   ],
-  pack: ["Write an assignment as an archive for Gradescope", () => import("./pack.ts")],
-  test: ["Run the tests of agents of your own", () => import("./test.ts")],
-  vr: ["Run a replica of a key-value store, or a client", () => import("./vr.ts")],
+  pack: ["Write an assignment as an archive for Gradescope", () => import("./grade/pack.ts")],
+  test: ["Run the tests of agents of your own", () => import("./project/test.ts")],
+  vr: ["Run a replica of a key-value store, or a client", () => import("./box/vr.ts")],
   gobby: [
     "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
-    () => import("./gobby.ts"),
+    () => import("./gobby/gobby.ts"),
   ],
   export: [
     "Write a file that runs a grid under Docker Compose, Kubernetes or systemd",
-    () => import("./export.ts"),
+    () => import("./export/export.ts"),
   ],
   generate: [
     "Write the grid of a paxos_chatroom that survives the loss of F replicas",
-    () => import("./generate.ts"),
+    () => import("./project/generate.ts"),
   ],
   completions: ["Print a script for shell completion", () => import("./completions.ts")],
   consistency: [
     "Compare the dumps of paxos_replicas line by line",
-    () => import("./consistency.ts"),
+    () => import("./grade/consistency.ts"),
   ],
 };
 

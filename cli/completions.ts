@@ -1,7 +1,14 @@
 // `ovid completions`: scripts that let shells complete commands, flags and their values, from the same table as the
 // help.
 
-import { type Command, exitCodes, type Flag, flagsIn, unknownWord, UsageError } from "./command.ts";
+import {
+  type Command,
+  exitCodes,
+  type Flag,
+  flagsIn,
+  unknownWord,
+  UsageError,
+} from "./shell/command.ts";
 import { commands } from "./commands.ts";
 
 const shells = ["bash", "zsh", "fish"] as const;

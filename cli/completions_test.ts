@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
-import { flagsIn } from "./command.ts";
+import { flagsIn } from "./shell/command.ts";
 import { commands } from "./commands.ts";
 import { main } from "./main.ts";
 

@@ -1,11 +1,18 @@
 // The program: reads the subcommand, runs it, and ends the process.
 
 import { inColumns } from "../core/config/wording.ts";
-import { BadGridError, exitCodes, helpOf, parseCall, unknownWord, UsageError } from "./command.ts";
+import {
+  BadGridError,
+  exitCodes,
+  helpOf,
+  parseCall,
+  unknownWord,
+  UsageError,
+} from "./shell/command.ts";
 import { commands } from "./commands.ts";
-import { plainWords } from "./file_fault.ts";
-import { leave } from "./signals.ts";
-import { settleIn, version } from "./self.ts";
+import { plainWords } from "./shell/file_fault.ts";
+import { leave } from "./shell/signals.ts";
+import { settleIn, version } from "./shell/self.ts";
 
 /**
  * Runs the program and returns its exit code.

@@ -51,15 +51,14 @@ export type { FaultKind } from "../core/config/fault_kinds.ts";
 export type { Chase, Climate, Isolation } from "./faults/schedule.ts";
 export type { Count, Quorum } from "./faults/injector.ts";
 export { type Call, History, historyLines, parseHistory } from "./checker/history.ts";
-export { type CheckLimits, checkLinearizable, type Verdict, verdictLines } from "./checker/linearizable.ts";
-export type { Premise } from "./checker/clash.ts";
 export {
-  counterModel,
-  kvModel,
-  machineModel,
-  type Model,
-  type Passage,
-} from "./checker/model.ts";
+  type CheckLimits,
+  checkLinearizable,
+  type Verdict,
+  verdictLines,
+} from "./checker/linearizable.ts";
+export type { Premise } from "./checker/clash.ts";
+export { counterModel, kvModel, machineModel, type Model, type Passage } from "./checker/model.ts";
 export type { OneWay } from "./world/boxes.ts";
 export type { Clock } from "./world/clock.ts";
 export type { StackOf } from "./world/thrown.ts";

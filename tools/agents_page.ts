@@ -4,7 +4,7 @@
 
 import { join } from "@std/path";
 import { builtIns } from "../agents/registry.ts";
-import { typeOf } from "../cli/agents.ts";
+import { typeOf } from "../cli/project/agents.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { toJsonSchema } from "../core/schema.ts";
 import { ROOT, runDeno } from "./files.ts";

@@ -1,6 +1,6 @@
 // The arguments of the tools, which are checked as strictly as those of `ovid`.
 
-import { type Call, parseCall, UsageError } from "../cli/command.ts";
+import { type Call, parseCall, UsageError } from "../cli/shell/command.ts";
 
 /**
  * Reads the arguments of a tool. `synopsis` lists its flags, and its operands if it takes any:

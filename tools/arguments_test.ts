@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { UsageError } from "../cli/command.ts";
+import { UsageError } from "../cli/shell/command.ts";
 import { readArguments } from "./arguments.ts";
 
 Deno.test("readArguments() reads what the synopsis lists, and refuses everything else", () => {

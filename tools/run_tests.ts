@@ -2,7 +2,7 @@
 // which takes longer than most unit tests: so the unit tests of a folder run as one module.
 
 import { join, toFileUrl } from "@std/path";
-import { UsageError } from "../cli/command.ts";
+import { UsageError } from "../cli/shell/command.ts";
 import { readArguments } from "./arguments.ts";
 import { projectFiles, ROOT, runDeno } from "./files.ts";
 

@@ -2,8 +2,8 @@
 // web server can host it, and it opens from a file as well.
 
 import { join } from "@std/path";
-import { parseCall } from "../cli/command.ts";
-import { command, playProgram, type Shown } from "../cli/play.ts";
+import { parseCall } from "../cli/shell/command.ts";
+import { command, playProgram, type Shown } from "../cli/sim/play.ts";
 import { htmlPage } from "../report/page.ts";
 import { ROOT } from "./files.ts";
 

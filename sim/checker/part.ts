@@ -3,14 +3,7 @@
 
 import type { Json } from "../../core/data.ts";
 import type { Call } from "./history.ts";
-import {
-  anyResult,
-  isInert,
-  type Model,
-  namedBy,
-  type Passage,
-  passageOf,
-} from "./model.ts";
+import { anyResult, isInert, type Model, namedBy, type Passage, passageOf } from "./model.ts";
 
 /** No state: "unknown", or "none is named". */
 export const nowhere = -1;

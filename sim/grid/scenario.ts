@@ -12,7 +12,13 @@ import { InvariantWatch, type NamedInvariant } from "./invariant.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { quorumIn, Replicated, sparableDisks } from "./replicated.ts";
-import { defineScenario, type Exposure, type Play, type Scenario, type Sizes } from "../runs/scenario.ts";
+import {
+  defineScenario,
+  type Exposure,
+  type Play,
+  type Scenario,
+  type Sizes,
+} from "../runs/scenario.ts";
 import type { StackOf } from "../world/thrown.ts";
 import { mailWorkload } from "./mail.ts";
 import { terminalWorkload } from "./terminal.ts";

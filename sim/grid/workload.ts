@@ -4,7 +4,13 @@
 import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { PlainAgent } from "../world/plain_grid.ts";
-import { findSizesFault, type Play, type Scenario, type Sizes, type Stage } from "../runs/scenario.ts";
+import {
+  findSizesFault,
+  type Play,
+  type Scenario,
+  type Sizes,
+  type Stage,
+} from "../runs/scenario.ts";
 
 /** A request of a client in an exploration. */
 export interface Asked {

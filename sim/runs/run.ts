@@ -12,7 +12,12 @@ import { type Call, History } from "../checker/history.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
 import { linksText, shorten } from "../diagram/mermaid.ts";
 import { type Changes, exposureOf, makePlan, type Plan } from "./plan.ts";
-import { type CheckLimits, checkLinearizable, shownOthers, verdictLines } from "../checker/linearizable.ts";
+import {
+  type CheckLimits,
+  checkLinearizable,
+  shownOthers,
+  verdictLines,
+} from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
 import type { Play, Scenario } from "./scenario.ts";
 import { thrownWords } from "../world/thrown.ts";

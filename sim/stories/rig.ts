@@ -15,7 +15,13 @@ import { deriveSeed } from "../../core/random.ts";
 import { replay } from "../../core/replay.ts";
 import { validate } from "../../core/schema.ts";
 import { guardHandlers, inHandlers } from "../world/ambient.ts";
-import { boxId, type PlainAgent, plainGrid, type PlainRoutes, routingTable } from "../world/plain_grid.ts";
+import {
+  boxId,
+  type PlainAgent,
+  plainGrid,
+  type PlainRoutes,
+  routingTable,
+} from "../world/plain_grid.ts";
 
 /** The surroundings of the agent in a {@linkcode Rig}. */
 export interface RigOptions {

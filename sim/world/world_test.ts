@@ -13,7 +13,14 @@ import { text } from "../../core/text.ts";
 import { plainGrid } from "./plain_grid.ts";
 import { World, type WorldOptions } from "./world.ts";
 import type { WorldEvent } from "./event.ts";
-import { keeper, keeperGrid, makeWorld, say, speaker, wordsOf } from "../../tests/sim/keeper_grid.ts";
+import {
+  keeper,
+  keeperGrid,
+  makeWorld,
+  say,
+  speaker,
+  wordsOf,
+} from "../../tests/sim/keeper_grid.ts";
 
 Deno.test("World: carries lines from the terminal to the answer", () => {
   const world = makeWorld();

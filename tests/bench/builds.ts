@@ -11,7 +11,7 @@ import { putsContest } from "../../bench/puts.ts";
 import { roundTripContest } from "../../bench/round_trip.ts";
 import { startContest } from "../../bench/start.ts";
 import { textContest, typedContest } from "../../bench/streams.ts";
-import { selfCommand } from "../../cli/self.ts";
+import { selfCommand } from "../../cli/shell/self.ts";
 
 const [folder, rounds = "9"] = Deno.args;
 if (folder === undefined) {

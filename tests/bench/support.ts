@@ -1,7 +1,7 @@
 // Shared code of benchmarks on real boxes: the boxes, and clients that send a request as soon as the last is answered.
 
 import { type BenchAgent, Boxes as StartedBoxes } from "../../bench/boxes.ts";
-import { selfCommand } from "../../cli/self.ts";
+import { selfCommand } from "../../cli/shell/self.ts";
 
 export { median, quantile } from "../../bench/contest.ts";
 

@@ -4,7 +4,7 @@
 import { type Contest, runContest } from "../../bench/contest.ts";
 import { rallyingBoxes } from "../../bench/round_trip.ts";
 import { streamingBoxes } from "../../bench/streams.ts";
-import { selfCommand } from "../../cli/self.ts";
+import { selfCommand } from "../../cli/shell/self.ts";
 
 const rounds = Number(Deno.args[0] ?? 9);
 const common = { title: "with TLS", ceilingTitle: "without", rounds, reference: 0 };

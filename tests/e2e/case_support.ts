@@ -5,8 +5,8 @@ import { parseBox } from "../../core/config/address.ts";
 import type { Json } from "../../core/data.ts";
 import { compareBytes } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
-import { dataFolder } from "../../cli/one_box.ts";
-import { formatControl } from "../../cli/terminal.ts";
+import { dataFolder } from "../../cli/grid/boxes.ts";
+import { formatControl } from "../../cli/shell/terminal.ts";
 import { FaultyWay, type MailFaults, type Toll } from "./faulty_way.ts";
 import { eventually, freePorts, Running, Workspace } from "./support.ts";
 

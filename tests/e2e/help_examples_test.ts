@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { dirname, join } from "@std/path";
-import type { CommandExample } from "../../cli/command.ts";
+import type { CommandExample } from "../../cli/shell/command.ts";
 import { commands } from "../../cli/commands.ts";
 import { originalPorts } from "../ports.ts";
 import { eventually, freePorts, ovidCommand, projectPath } from "./support.ts";

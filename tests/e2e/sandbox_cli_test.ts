@@ -2,7 +2,7 @@
 // impossible.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { dataFolder } from "../../cli/one_box.ts";
+import { dataFolder } from "../../cli/grid/boxes.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { eventually, freePorts, ovid, projectPath, Running } from "./support.ts";
 

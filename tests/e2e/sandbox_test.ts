@@ -13,7 +13,7 @@ import { TextWriter } from "../../box/devices/devices.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 import { bundleConfined, describeConfined, type SandboxOptions } from "../../box/sandbox/type.ts";
 import { sandboxLimits } from "../../box/sandbox/limits.ts";
-import { startSandbox } from "../../cli/sandbox.ts";
+import { startSandbox } from "../../cli/grid/sandbox.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";

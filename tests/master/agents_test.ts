@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { gradeAgents } from "../../cli/grade_agents.ts";
+import { gradeAgents } from "../../cli/grade/agents.ts";
 import { ovid, projectPath, Workspace } from "../e2e/support.ts";
 
 const tests = projectPath("examples/agent_lab/tests");

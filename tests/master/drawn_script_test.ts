@@ -1,7 +1,7 @@
 // Scripts that are drawn from seeds: Ovid's own servers, in virtual time, pass all of them.
 
 import { assertEquals, assertNotEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { simulated } from "../../cli/simulated_platform.ts";
+import { simulated } from "../../cli/grade/simulated_platform.ts";
 import { drawScript, numberOf } from "../../master/drawn_script.ts";
 import { gradeFolder } from "../../master/grader.ts";
 import { allPass } from "../../master/report.ts";

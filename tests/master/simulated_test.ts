@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertLess, assertMatch, assertThrows } from "@std/assert";
 import { fromFileUrl } from "@std/path";
-import { command } from "../../cli/grade.ts";
-import { simulated } from "../../cli/simulated_platform.ts";
-import { parseCall, UsageError } from "../../cli/command.ts";
+import { command } from "../../cli/grade/grade.ts";
+import { simulated } from "../../cli/grade/simulated_platform.ts";
+import { parseCall, UsageError } from "../../cli/shell/command.ts";
 import { gradeFolder } from "../../master/grader.ts";
 import type { MasterOptions } from "../../master/master.ts";
 import { allPass } from "../../master/report.ts";

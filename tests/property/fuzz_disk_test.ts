@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { readEntries } from "../../cli/gobby_snapshot.ts";
+import { readEntries } from "../../cli/gobby/snapshot.ts";
 import { decodeData, encodeData, parseJson } from "../../core/data.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import {

@@ -6,11 +6,11 @@ import { commandText, parseCommand, parseReply, replyText } from "../../agents/k
 import { findDifference } from "../../agents/paxos_chatroom/consistency.ts";
 import * as paxos from "../../agents/paxos_chatroom/texts.ts";
 import { parseOperation } from "../../agents/group/tty.ts";
-import { type Call, parseCall, UsageError } from "../../cli/command.ts";
-import { findWord, splitWords } from "../../cli/gobby_words.ts";
-import { command as simCommand } from "../../cli/sim.ts";
-import { readChanges } from "../../cli/sim_call.ts";
-import { formatControl, parseControl } from "../../cli/terminal.ts";
+import { type Call, parseCall, UsageError } from "../../cli/shell/command.ts";
+import { findWord, splitWords } from "../../cli/gobby/words.ts";
+import { command as simCommand } from "../../cli/sim/sim.ts";
+import { readChanges } from "../../cli/sim/call.ts";
+import { formatControl, parseControl } from "../../cli/shell/terminal.ts";
 import { parseSeed } from "../../core/random.ts";
 import { diffLines } from "../../master/diff.ts";
 import { type Command, type Dialect, parseLine, recogniseDialect } from "../../master/script.ts";

@@ -1,6 +1,11 @@
 // Certificates for tests, made when they are needed.
 
-import { type Certified, certify, makeAuthority, type Validity } from "../../cli/certificates.ts";
+import {
+  type Certified,
+  certify,
+  makeAuthority,
+  type Validity,
+} from "../../cli/operate/certificates.ts";
 import type { Identity } from "../../transport/identity.ts";
 import type { TlsKeys } from "../../transport/tls.ts";
 

@@ -1,7 +1,7 @@
 // A box of a soak as its parent sees it: a process, and its size over time.
 
 import { fromFileUrl } from "@std/path";
-import { readLines } from "../../cli/terminal.ts";
+import { readLines } from "../../cli/shell/terminal.ts";
 import type { BoxCall, Sample } from "./box.ts";
 
 /** The size of a box, and its number of open descriptors. */

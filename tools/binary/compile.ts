@@ -2,7 +2,7 @@
 
 import { dirname, join, resolve } from "@std/path";
 import { engineFlags } from "../../bench/bare_command.ts";
-import { version } from "../../cli/self.ts";
+import { version } from "../../cli/shell/self.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT } from "../files.ts";
 import { bundleProgram, type Files, IMPORT_MAP, MAIN } from "./bundle.ts";

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
 import { join } from "@std/path";
 import { engineFlags } from "../../bench/bare_command.ts";
-import { version } from "../../cli/self.ts";
+import { version } from "../../cli/shell/self.ts";
 import { ROOT } from "../files.ts";
 import type { Files } from "./bundle.ts";
 import { BUNDLER_EXECUTABLE } from "./bundler.ts";

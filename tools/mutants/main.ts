@@ -11,7 +11,7 @@
 
 import { dirname, join } from "@std/path";
 import { linesOf } from "../../bench/process.ts";
-import { Interruption } from "../../cli/signals.ts";
+import { Interruption } from "../../cli/shell/signals.ts";
 import { parseSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import { readArguments } from "../arguments.ts";
 import { projectFiles, ROOT } from "../files.ts";

@@ -1,7 +1,7 @@
 // `deno task pack`: writes the program and the client library as an npm package, as a folder and as an archive.
 
 import { dirname, join, resolve } from "@std/path";
-import { version } from "../../cli/self.ts";
+import { version } from "../../cli/shell/self.ts";
 import { readArguments } from "../arguments.ts";
 import { bundleClient, bundleProgram, type Files } from "../binary/bundle.ts";
 import { BUNDLER, BUNDLER_EXECUTABLE, BUNDLER_MAIN } from "../binary/bundler.ts";

@@ -1,0 +1,87 @@
+// `ovid box`: one box in the foreground, or every box of a grid as a process of its own.
+
+import { addressFlags } from "../grid/addresses.ts";
+import { type Command, exitCodes } from "../shell/command.ts";
+import { gridFlags, requireGrid } from "../grid/file.ts";
+import { logFormatFlag } from "../shell/log.ts";
+import { runOneBox } from "./one_box.ts";
+import { requireBox } from "../grid/boxes.ts";
+import { nameService } from "./telemetry.ts";
+import { runSandboxed, sandboxFlags } from "../grid/sandbox.ts";
+import { runGrid } from "./whole_grid.ts";
+import { dirname, fromFileUrl, join } from "@std/path";
+import { isBuilt } from "../shell/self.ts";
+
+export const command: Command = {
+  name: "box",
+  synopsis: "[GRID [BOX]]",
+  doc:
+    `With GRID alone every box runs as its own process, and you type to the agent that declares the terminal. The grid
+stops when that agent stops. With BOX that box alone runs in the foreground.
+Without GRID a key-value store in two boxes runs: try \`put a 1\` and \`get a\`.
+With --watch, a plugin is reloaded when its files change. Its agents start again and keep their durable state, which
+upgrade() converts if the version is higher. If the new code cannot be loaded, the old code keeps running. The data is in
+.ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log] [-loss=P] [-master=PORT] GRID BOX\` works, too.`,
+  operands: [0, 2],
+  flags: {
+    "--attach AGENT": "Connect the terminal to this agent",
+    "--master PORT": "Port for commands from a master, on loopback; 10000 or higher",
+    "--loss P": "Drop messages between agents with this probability, from 0 to 1",
+    "--seed N": "Seed for dropped messages and the agents' random numbers; default: random",
+    "--new": "Start replicas with an empty disk; only for the very first start of their group",
+    "--debug": "Log the agents' debug notes",
+    "--log FILE": "Log to this file as well",
+    ...logFormatFlag,
+    "--data FOLDER": "Folder for the box's data; default: .ovid/ beside the grid file",
+    ...addressFlags,
+    "--watch": "Reload a plugin in place when one of its files changes",
+    ...sandboxFlags,
+    ...gridFlags,
+    // Runs the process of a sandbox, with this limit for its heap.
+    "--sandboxed MB": "",
+    // Takes terminal lines as control lines, and ends with standard input.
+    "--supervised": "",
+    // Shows prompts.
+    "--prompt": "",
+  },
+  examples: {
+    "ovid box": { doc: "A key-value store in two boxes", input: ["put a 1", "get a"] },
+    "ovid box examples/chat/grid.json --attach 10": {
+      doc: "A chat, with this terminal as agent 10's",
+      input: ["hello"],
+    },
+    "ovid box examples/kvs/grid.json 127.0.0.1:5001": {
+      doc: "One box of a grid",
+      serves: "up, seed",
+    },
+  },
+  async run(call) {
+    const sandboxed = call.integer("sandboxed", 1, 1_000_000);
+    if (sandboxed !== undefined) return await runSandboxed(sandboxed);
+    if (call.operands.length < 2) nameService("");
+    const [path = await exampleGrid(), box] = call.operands;
+    const runnable = await requireGrid(path, call);
+    if (box === undefined) return await runGrid(path, runnable, call);
+    const end = await runOneBox(path, runnable, requireBox(runnable.grid, box), call);
+    return end ?? exitCodes.fine;
+  },
+};
+
+/**
+ * The path of the example's grid.
+ *
+ * Boxes could not store data inside a single executable, nor could users edit the file there, so it is first copied
+ * below the current folder, unless it exists there.
+ */
+export async function exampleGrid(): Promise<string> {
+  const inside = fromFileUrl(new URL("../../examples/kvs/grid.json", import.meta.url));
+  if (!isBuilt) return inside;
+  const path = join(".ovid", "example", "grid.json");
+  await Deno.mkdir(dirname(path), { recursive: true });
+  try {
+    await Deno.writeTextFile(path, await Deno.readTextFile(inside), { createNew: true });
+  } catch (error) {
+    if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
+  }
+  return path;
+}

@@ -1,0 +1,135 @@
+// Runs a box as a child of this process. It ends when its control pipe closes, which also happens when this process is
+// killed.
+
+import type { BoxId } from "../../core/id.ts";
+import type { BoxStarter } from "../../box/devices/processes.ts";
+import type { Call } from "../shell/command.ts";
+import { readLogFormat } from "../shell/log.ts";
+import { passSandbox } from "../grid/sandbox.ts";
+import { selfCommand } from "../shell/self.ts";
+import { readLines } from "../shell/terminal.ts";
+
+/** How long a box may take to end before it is killed. */
+export const boxEndMsMax = 3000;
+
+/** A box that this process has started. */
+export interface Child {
+  readonly box: BoxId;
+  readonly process: Deno.ChildProcess;
+  readonly control: WritableStreamDefaultWriter<Uint8Array>;
+  /** Resolves when all that it has printed is shown. */
+  readonly logged: Promise<unknown>;
+}
+
+/** Starts a box of the grid in file `path`. Each line of its log goes to standard error, or to `screen`, after `prefix`. */
+export function startChild(
+  path: string,
+  box: BoxId,
+  flags: readonly string[],
+  prefix: string,
+  screen?: Screen,
+): Child {
+  const { command, args } = selfCommand(["box", path, box, "--supervised", ...flags]);
+  const process = new Deno.Command(command, {
+    args,
+    stdin: "piped",
+    stdout: screen === undefined ? "inherit" : "piped",
+    stderr: "piped",
+  }).spawn();
+  const log = screen?.log ?? console.error;
+  return {
+    box,
+    process,
+    control: process.stdin.getWriter(),
+    logged: Promise.all([
+      forEach(readLines(process.stderr), (line) => log(prefix + line)),
+      ...screen === undefined
+        ? []
+        : [forEach(process.stdout.pipeThrough(new TextDecoderStream()), screen.print)],
+    ]),
+  };
+}
+
+async function forEach(texts: AsyncIterable<string>, take: (text: string) => void): Promise<void> {
+  for await (const text of texts) take(text);
+}
+
+/** Ends a box gracefully, or kills it if that takes too long. */
+export async function stopChild({ process, control, logged }: Child): Promise<void> {
+  await control.close().catch(() => {});
+  const timer = setTimeout(() => kill(process), boxEndMsMax);
+  await process.status;
+  clearTimeout(timer);
+  await logged;
+}
+
+function kill(process: Deno.ChildProcess): void {
+  try {
+    process.kill("SIGKILL");
+  } catch {
+    // Already ended.
+  }
+}
+
+/** The flags of `call` that each box gets as well; `values` and `switches` name further ones, with and without a value. */
+export function passOn(
+  call: Call,
+  { values = [], switches = [] }: {
+    readonly values?: readonly string[];
+    readonly switches?: readonly string[];
+  },
+): string[] {
+  return [
+    ...["port-offset", "at", "plugins", "log-format", ...values].flatMap((flag) => {
+      const value = call.value(flag);
+      return value === undefined ? [] : `--${flag}=${value}`;
+    }),
+    ...["debug", "insecure", "watch", ...switches].filter((flag) => call.has(flag))
+      .map((flag) => `--${flag}`),
+    ...passSandbox(call),
+  ];
+}
+
+/** Starts boxes on behalf of a box's agents, with the flags that the box itself got in `call`. */
+export function starterOf(path: string, call: Call): BoxStarter {
+  const flags = passOn(call, { switches: ["new"] });
+  return {
+    start(box, { loss }) {
+      const prefix = readLogFormat(call) === "json" ? "" : `${box} | `;
+      const child = startChild(path, box, [...flags, `--loss=${loss}`], prefix);
+      // Close the pipe of a box that has ended.
+      child.process.status.then(() => child.control.close()).catch(() => {});
+      return {
+        ended: child.process.status.then(({ code, signal }) => signal === null ? code : null),
+        kill: () => kill(child.process),
+        stop: () => stopChild(child),
+      };
+    },
+  };
+}
+
+/** A terminal at which an agent awaits lines while boxes log. Log lines go above the prompt. */
+export class Screen {
+  readonly #write: (text: string) => void;
+  /** What the agent has printed since its last line feed. */
+  #prompt = "";
+
+  constructor(write: (text: string) => void) {
+    this.#write = write;
+  }
+
+  readonly print = (text: string): void => {
+    this.#write(text);
+    this.#prompt = (this.#prompt + text).replace(/^.*\n/s, "");
+  };
+
+  /** Prints a log line, and the prompt again. */
+  readonly log = (line: string): void => {
+    const clear = this.#prompt === "" ? "" : "\r\x1b[K";
+    this.#write(`${clear}${line}\n${this.#prompt}`);
+  };
+
+  answered(): void {
+    this.#prompt = "";
+  }
+}

@@ -1,0 +1,437 @@
+// Runs one box in the foreground, with its log, data folder and terminal.
+
+import { join } from "@std/path";
+import { asNew, standingBy, strangersIn } from "../../agents/new_group.ts";
+import { Box } from "../../box/box.ts";
+import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
+import { standardOutput } from "../../box/devices/devices.ts";
+import { exists } from "../../box/if_there.ts";
+import { openJournal } from "../../box/journal/journal.ts";
+import { masterPortMin } from "../../box/master_port.ts";
+import { requireAtHome, requireUndivided, unnamedIn } from "../../box/journal/roster.ts";
+import { messageOf } from "../../core/error.ts";
+import { agentsOf, byPresentNames, formerOf, type Grid, isReplica } from "../../core/grid.ts";
+import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
+import { pause } from "../../transport/pause.ts";
+import { readAddresses } from "../grid/addresses.ts";
+import { dataFolder, terminalsOf } from "../grid/boxes.ts";
+import { starterOf } from "./child_box.ts";
+import {
+  type Call,
+  drawSeed,
+  exitCodes,
+  readSeed,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
+import type { RunnableGrid } from "../grid/file.ts";
+import { watchAgents } from "../grid/handler_watch.ts";
+import { openLog, readLogFormat } from "../shell/log.ts";
+import { findSecret } from "../grid/secret.ts";
+import { openLinks, openTransport } from "../grid/security.ts";
+import { nameService, openTelemetry } from "./telemetry.ts";
+import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
+import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
+import { sandboxesOf, sourcesOf } from "../grid/sandbox.ts";
+import { version } from "../shell/self.ts";
+import type { Collector } from "../../box/garbage.ts";
+
+/** The numeric flags that `ovid box` and `ovid chatroom` share. */
+export function readBoxFlags(call: Call): { masterPort?: number; seed: bigint; loss?: number } {
+  const masterPort = call.integer("master", 0, 65535);
+  if (masterPort !== undefined && masterPort < masterPortMin) {
+    throw new UsageError(
+      `Cannot use ${masterPort} for --master, expected ${masterPortMin} to 65535: lower ones are for links between boxes`,
+    );
+  }
+  const seed = call.value("seed");
+  return {
+    ...masterPort === undefined ? {} : { masterPort },
+    seed: seed === undefined ? drawSeed() : readSeed(seed),
+    ...readLoss(call.value("loss")),
+  };
+}
+
+function readLoss(text: string | undefined): { loss?: number } {
+  if (text === undefined) return {};
+  const loss = Number(text);
+  if (text.trim() === "" || !(loss >= 0 && loss <= 1)) {
+    throw new UsageError(
+      `Cannot use ${JSON.stringify(text)} for --loss, expected a number from 0 to 1`,
+    );
+  }
+  return { loss };
+}
+
+/** Runs one box until it ends; returns undefined or an exit code. */
+export async function runOneBox(
+  path: string,
+  { grid, definitions, types }: RunnableGrid,
+  box: BoxId,
+  call: Call,
+): Promise<number | undefined> {
+  // As the first process of a container, a program without listeners ignores SIGTERM, and this can take a while.
+  const starting = onStopSignals(Deno.exit);
+  nameService(box);
+  const flags = readBoxFlags(call);
+  const addresses = readAddresses(call, grid);
+  const supervised = call.has("supervised");
+  const attached = chooseTerminal(
+    terminalsOf(grid, definitions).filter((id) => grid.agents.get(id)?.box === box),
+    call,
+  );
+  const folder = call.value("data") ?? dataFolder(path, box);
+  const log = openLog({
+    debug: call.has("debug"),
+    file: call.value("log"),
+    format: readLogFormat(call),
+    name: box,
+  });
+  const note = (text: string) => log.info(text);
+  const transport = await openTransport(grid, box, note);
+  const links = await openLinks(grid, box, note);
+  const opened = await openJournal(join(folder, "journal"));
+  const images = byPresentNames(opened.images, grid);
+  const journal = { ...opened, images };
+  if (journal.repaired !== undefined) {
+    log.warn(`cut a torn tail off the journal: ${JSON.stringify(journal.repaired)}`);
+  }
+  if (journal.syncsFolder === false) {
+    log.warn(`the file system of ${folder} cannot sync folders: a power failure may lose data`);
+  }
+  for (const place of journal.mended ?? []) {
+    log.warn(`put a wrong bit right in ${place}: the disk may be failing`);
+  }
+  requireUndivided(folder, { grid, box }, images.keys());
+  if (call.value("data") === undefined) {
+    const options = { grid, box, definitions, images };
+    const warnings = await requireAtHome(join(folder, "journal"), options);
+    for (const text of warnings.values()) log.warn(text);
+  }
+  const unnamed = unnamedIn({ images, grid }).join(", ");
+  if (unnamed !== "") {
+    log.warn(`keeps the data of ${unnamed}, which the grid file no longer names, in ${folder}`);
+  }
+  requireNew(grid, box, images, call);
+  const addressOf = (id: BoxId) => addresses.get(id) ?? id;
+  const journalOf = (id: BoxId) => join(dataFolder(path, id), "journal");
+  const lost = call.has("new")
+    ? await (await import("./lost_disk.ts")).findLost(
+      { grid, definitions },
+      box,
+      images,
+      { transport, addressOf, journalOf },
+    )
+    : new Set<AgentId>();
+  for (const id of lost) {
+    log.warn(`agent ${id} is not new, but has lost its disk: other boxes have heard from it`);
+  }
+  const secret = findSecret(grid, call);
+  const telemetry = await openTelemetry(box);
+  const reload = call.has("watch") ? await import("./plugin_reload.ts") : undefined;
+  starting[Symbol.dispose]();
+  return await runBox({
+    box,
+    grid: call.has("new") ? asNew(grid, definitions, lost) : grid,
+    definitions,
+    sources: sourcesOf(types),
+    ...sandboxesOf(types, call),
+    // Those of built-in types return.
+    ...types.values().some(({ plugin }) => plugin !== undefined)
+      ? { acting: watchAgents(agentsOf(grid, box).map(({ id }) => id)) }
+      : {},
+    transport,
+    ...links === undefined ? {} : { links },
+    version,
+    ...secret === undefined ? {} : { secret },
+    ...telemetry === undefined ? { journal } : {
+      journal: { ...journal, journal: telemetry.journal(journal.journal) },
+      telemetry: telemetry.box,
+    },
+    ...flags,
+    addressOf,
+    out: standardOutput(log),
+    interactive: call.has("prompt") ||
+      (!supervised && Deno.stdin.isTerminal() && Deno.stdout.isTerminal()),
+    filesFolder: join(folder, "files"),
+    starter: starterOf(path, call),
+    log,
+    debug: call.has("debug"),
+  }, {
+    supervised,
+    attached,
+    about: `data in ${folder}`,
+    ...reload === undefined
+      ? {}
+      : { beside: (running: Box) => reload.watchPlugins(running, { grid, types }, call, log) },
+  });
+}
+
+/**
+ * Refuses the first start of an agent on several boxes without --new if its old data are here: its replicas would wait
+ * forever.
+ */
+function requireNew(
+  grid: Grid,
+  box: BoxId,
+  images: ReadonlyMap<AgentId, unknown>,
+  call: Call,
+): void {
+  if (call.has("new")) return;
+  for (const { id, type } of agentsOf(grid, box)) {
+    if (!isReplica(type) || images.has(id)) continue;
+    const name = agentId(id.slice(0, id.lastIndexOf("/")));
+    if (!images.has(formerOf(name))) continue;
+    throw new UsageError(
+      `Cannot start box ${box} without --new: "${name}" has not moved to its "boxes" yet; use --new for their first start`,
+    );
+  }
+}
+
+/** The notes of agents whose part in a group has changed, and what to tell the user. */
+const changes: ReadonlyMap<string, string> = new Map([
+  ["gobby.serves", "is Gobby's master now"],
+  ["paxos.leads", "leads its group now"],
+  ["vr.view_change.completed", "leads its group now"],
+  // After the warning of a replica that waits to be taken in, this says that it was.
+  ...["paxos.reconfigured", "vr.reconfigured", "vr.epoch_learned"].map((note) =>
+    [note, "knows the new members of its group"] as const
+  ),
+]);
+
+/** How this process runs a box. */
+export interface RunOptions {
+  /** Standard input comes from a parent: it carries control lines, and the box ends when it closes. */
+  readonly supervised: boolean;
+  /** The agent that gets the terminal. */
+  readonly attached?: AgentId | undefined;
+  readonly about: string;
+  /** Starts what goes on beside the box, and ends with it. */
+  readonly beside?: (box: Box) => AsyncDisposable;
+}
+
+/**
+ * Fails if all replicas of a grid would start with an empty disk and without `--new`: they would wait forever, and
+ * `--new` would have no effect later.
+ *
+ * @throws {UsageError} in that case.
+ */
+export function requireBegun(path: string, { grid, definitions }: RunnableGrid, call: Call): void {
+  if (call.has("new")) return;
+  const members = strangersIn(grid, definitions);
+  if (members.length === 0) return;
+  for (const box of new Set(members.map((member) => member.box))) {
+    if (exists(dataFolder(path, box))) return;
+  }
+  const name = JSON.stringify(path);
+  throw new UsageError(
+    `Cannot start grid ${name} without --new: its replicas have no data yet; use --new for the first start only`,
+  );
+}
+
+/** Runs a box until it ends by itself, by a signal, or with its parent. Returns the exit code. */
+export async function runBox(
+  options: BoxOptions & { readonly log: BoxLog },
+  run: RunOptions,
+): Promise<number> {
+  const { log } = options;
+  const signalled = Promise.withResolvers<number>();
+  const hurried = Promise.withResolvers<void>();
+  let signals = 0;
+  using _signals = onStopSignals((code) => {
+    // A supervised box leaves what its terminal sends to its parent.
+    if (run.supervised && terminalCodes.includes(code)) return;
+    signalled.resolve(code);
+    // A terminal that closes may send several signals at once.
+    if (code !== hangupCode && ++signals > 1) hurried.resolve();
+  });
+  using _rejections = logStrayFailures(options);
+  // A starting box may wait a minute for its port, and must be interruptible meanwhile.
+  const starting = Box.start({
+    ...options,
+    collector: makeCollector(),
+    news: changes,
+    warnings: standingBy,
+  });
+  const box = await Promise.race([starting, signalled.promise]);
+  if (typeof box === "number") return box;
+  log.info(`up, seed ${box.seed}, process ${Deno.pid}, ${run.about}`);
+  await using _beside = run.beside?.(box);
+  const terminal = run.supervised
+    ? superviseTerminal(box, run.attached)
+    : driveTerminal(box, run.attached);
+  terminal.catch((error) => log.error(messageOf(error)));
+  // A second signal ends a box that is still handing over. So does the end of the parent, which ends all boxes at once.
+  const handOver = async (code: number) => {
+    log.info("stops, and hands over what it leads");
+    await Promise.race([box.stop(), hurried.promise]);
+    return code;
+  };
+  const code = await Promise.race([
+    signalled.promise.then(handOver),
+    box.ended.then((end) => codeOf(end, log)),
+    run.supervised ? terminal : new Promise<never>(() => {}),
+  ]);
+  // A box that has just ended may have unsent output in a socket.
+  const closing = run.supervised ? box.settle().then(() => box.close()) : box.close();
+  if (!await isOverSoon(closing, signalled.promise, hurried.promise)) {
+    log.warn("ends without its disk, which does not answer");
+  }
+  return code;
+}
+
+/**
+ * Logs what fails outside of all handlers. If an agent has begun that, by a promise or a timer of the platform, the box
+ * goes on: the agent's context takes nothing any more. A failure of the box itself ends the process.
+ */
+function logStrayFailures({ log, sources }: Parameters<typeof runBox>[0]): Disposable {
+  const see = (event: Event) => {
+    const error = event instanceof ErrorEvent ? event.error : Reflect.get(event, "reason");
+    const texts = Array.from(sources?.values() ?? [], (source) => source.messageOf(error));
+    const text = texts.find((each) => / at .*:\d+:\d+$/.test(each));
+    if (text === undefined) {
+      return log.error(`ends, because no code handles this failure: ${messageOf(error)}`);
+    }
+    event.preventDefault();
+    log.error(`failed after a handler had returned: ${text}; agents cannot use promises`);
+  };
+  const kinds = ["unhandledrejection", "error"];
+  for (const kind of kinds) addEventListener(kind, see);
+  return {
+    [Symbol.dispose]() {
+      for (const kind of kinds) removeEventListener(kind, see);
+    },
+  };
+}
+
+/** How long a box may take to close after a signal. With the time to hand over, that is less than ten seconds. */
+const closeMsMax = 4000;
+
+/** The same after a second signal. */
+const hurriedMsMax = 500;
+
+/**
+ * Waits until a box has closed. After a signal it does not wait for a disk that hangs: what waits for the disk has not
+ * left the box.
+ */
+export async function isOverSoon(
+  closing: Promise<void>,
+  signalled: Promise<unknown>,
+  hurried: Promise<void>,
+): Promise<boolean> {
+  const over = new AbortController();
+  const late = async (signal: Promise<unknown>, ms: number) => {
+    await signal;
+    await pause(ms, over.signal);
+    return false;
+  };
+  try {
+    return await Promise.race([
+      closing.then(() => true),
+      late(signalled, closeMsMax),
+      late(hurried, hurriedMsMax),
+    ]);
+  } finally {
+    over.abort();
+  }
+}
+
+function codeOf(end: BoxEnd, log: BoxLog): number {
+  if (end.why !== "failed") return exitCodes.fine;
+  log.error(`this box must end: ${messageOf(end.error)}`);
+  return exitCodes.failure;
+}
+
+// The end of input may end the agent, but not the box, whose other agents may still be in use.
+async function driveTerminal(box: Box, agent: AgentId | undefined): Promise<number> {
+  if (agent === undefined) return exitCodes.fine;
+  await box.linked;
+  for await (const text of readLines(standardInput())) {
+    box.deviceEvent(agent, { device: "terminal", event: { type: "line", text } });
+  }
+  box.deviceEvent(agent, { device: "terminal", event: { type: "eof" } });
+  return exitCodes.fine;
+}
+
+// Resolves when the parent has gone, or when the terminal's agent has ended.
+async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<number> {
+  const controls = readLines(standardInput());
+  const ended = agent === undefined
+    ? new Promise<never>(() => {})
+    : box.agentEnd(agent).then(() => exitCodes.fine);
+  const gone = (async () => {
+    // Lines wait for the links, since their answers would be lost before; the parent's end does not wait.
+    let ready: Promise<void> = box.linked;
+    for await (const line of controls) {
+      const control = parseControl(line);
+      if (agent === undefined) continue;
+      const event = "eof" in control
+        ? { type: "eof" } as const
+        : { type: "line", text: control.line } as const;
+      ready = ready.then(() => box.deviceEvent(agent, { device: "terminal", event }));
+    }
+    return exitCodes.fine;
+  })();
+  return await Promise.race([gone, ended]);
+}
+
+/**
+ * The agent that gets the terminal: the only one that declares it, or the one that `--attach` names.
+ *
+ * @throws {UsageError} if several declare it and `--attach` names none.
+ */
+export function chooseTerminal(candidates: readonly AgentId[], call: Call): AgentId | undefined {
+  const wanted = call.value("attach");
+  if (wanted !== undefined) {
+    const found = candidates.find((id) => isToken(wanted) && id === wanted);
+    if (found !== undefined) return found;
+    if (candidates.length === 0) {
+      const cannot = `Cannot attach to agent ${JSON.stringify(wanted)}`;
+      throw new UsageError(`${cannot}; leave out --attach: no agent here has a terminal`);
+    }
+    throw new UsageError(
+      unknownWord(`agent with a terminal ${JSON.stringify(wanted)}`, wanted, candidates),
+    );
+  }
+  if (candidates.length > 1) {
+    throw new UsageError(
+      `Several agents want this terminal: ${candidates.join(", ")}; choose one by --attach AGENT`,
+    );
+  }
+  return candidates[0];
+}
+
+const mebibyte = 1024 * 1024;
+/** A larger heap is not collected on request: the pause would delay every link. */
+const heapBytesMax = 256 * mebibyte;
+/** The limit for collecting everything, which scans the heap several times. */
+const heapBytesMaxForAll = 64 * mebibyte;
+
+type Collect = (options: { type: "major"; flavor?: "last-resort" }) => void;
+
+/** A collector that skips large heaps, and loads nothing before its first use. */
+export function makeCollector(): Collector {
+  let loaded: Promise<Collect> | undefined;
+  const run = (bytesMax: number, options: Parameters<Collect>[0]) => {
+    if (Deno.memoryUsage().heapTotal >= bytesMax) return;
+    loaded ??= loadCollector();
+    loaded.then((collect) => collect(options));
+  };
+  return {
+    collect: () => run(heapBytesMax, { type: "major" }),
+    collectAll: () => run(heapBytesMaxForAll, { type: "major", flavor: "last-resort" }),
+  };
+}
+
+async function loadCollector(): Promise<Collect> {
+  // The executable starts with the flag already set.
+  const { gc } = globalThis as { gc?: Collect };
+  if (gc !== undefined) return gc;
+  const [{ runInNewContext }, { setFlagsFromString }] = await Promise.all([
+    import("node:vm"),
+    import("node:v8"),
+  ]);
+  setFlagsFromString("--expose-gc");
+  const collect: unknown = runInNewContext("gc");
+  return typeof collect === "function" ? (options) => void collect(options) : () => {};
+}

@@ -1,0 +1,16 @@
+import { assertEquals } from "@std/assert";
+import { makeGrid } from "../../tests/rigs/hosts.ts";
+import { silent } from "../../box/box_words.ts";
+import { watchPlugins } from "./plugin_reload.ts";
+
+Deno.test("--watch names a plugin that it cannot reload", async () => {
+  const warned: string[] = [];
+  const grid = makeGrid({ "votes/1": { type: "votes.ts#actor" } });
+  const bundle = { file: "/own/votes.ts", code: "", map: "", inputs: [] };
+  const types = new Map([["votes.ts", { plugin: { bundle } }]]);
+  const log = { ...silent, warn: (text: string) => void warned.push(text) };
+  await using _watch = watchPlugins({} as never, { grid, types } as never, {} as never, log);
+  assertEquals(warned, [
+    "--watch cannot reload /own/votes.ts; restart the boxes when it has changed",
+  ]);
+});

@@ -1,0 +1,230 @@
+// `ovid vr`: a replicated key-value server and its client, with go-vsr's commands and flags.
+
+import { join } from "@std/path";
+import { GroupClient } from "../../client/group_client.ts";
+import { OperationError } from "../../client/operation_error.ts";
+import { isLoopback, parseBox } from "../../core/config/address.ts";
+import { crc32c } from "../../core/crc.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
+import { messageOf } from "../../core/error.ts";
+import { builtIns } from "../../agents/registry.ts";
+import { type KvOperation, type KvResult, kvResult } from "../../agents/machine/kv.ts";
+import { parseOperation } from "../../agents/group/tty.ts";
+import { exists } from "../../box/if_there.ts";
+import { openJournal } from "../../box/journal/journal.ts";
+import { tcp } from "../../transport/tcp.ts";
+import { addressFlags, readAddresses } from "../grid/addresses.ts";
+import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { nameService } from "./telemetry.ts";
+import { openLog } from "../shell/log.ts";
+import { runBox } from "./one_box.ts";
+import { readLines, standardInput, typedLines } from "../shell/terminal.ts";
+
+export const command: Command = {
+  name: "vr",
+  synopsis: "server|client --members A,B,C [--id N --port PORT]",
+  doc:
+    `The members are the addresses of all replicas, always in the same order. A server keeps its data in .ovid/vr/
+unless --data says otherwise. A client takes GET KEY, SET KEY VALUE, DEL KEY and CAS KEY OLD NEW, and prints the value
+that the key has then: {"result": "123"}. DEBUG=1 logs more.`,
+  words: ["server", "client"],
+  operands: [1, 1],
+  flags: {
+    "--members A,B,C": "The addresses of all replicas",
+    "--id N": "Index of this server in --members, from 0",
+    "--port PORT": "Port of this server, as in --members",
+    "--data FOLDER": "Folder for the server's data",
+    "--new": "Start with an empty disk; only for the very first start of the group",
+    "--timeout MS": "Time limit of each of the client's operations, in ms; default 10000",
+    "--insecure":
+      "Allow addresses that other machines can reach; anyone who can connect can act as any agent",
+    ...addressFlags,
+    "--full": "Print the result of each operation, and whether a failed one may have had an effect",
+    // Ends with standard input.
+    "--supervised": "",
+  },
+  // The former name of --at.
+  aliases: { via: "at" },
+  examples: {
+    "ovid vr server --members 127.0.0.1:10000,127.0.0.1:10001,127.0.0.1:10002 --id 0 --port 10000":
+      {
+        doc: "The first of three replicas",
+        serves: "replica 0 of 3",
+      },
+    "ovid vr client --members 127.0.0.1:10000,127.0.0.1:10001,127.0.0.1:10002": {
+      doc: "A client",
+      input: ["SET abc 123", "GET abc"],
+      beside: [0, 1, 2].map((id) =>
+        "ovid vr server --members 127.0.0.1:10000,127.0.0.1:10001,127.0.0.1:10002 " +
+        `--id ${id} --port ${10000 + id}`
+      ),
+    },
+  },
+  run(call) {
+    const [what = ""] = call.operands;
+    if (what !== "server" && what !== "client") {
+      throw new UsageError(unknownWord(what, what, ["server", "client"]));
+    }
+    const members = readMembers(call);
+    return what === "server" ? runServer(members, call) : runClient(members, call);
+  },
+};
+
+function readMembers(call: Call): BoxId[] {
+  const text = call.value("members");
+  if (text === undefined) {
+    throw new UsageError("Cannot run without --members A,B,C, the addresses of all replicas");
+  }
+  try {
+    const members = text.split(",").map((address) => parseBox(address.trim()));
+    if (new Set(members).size < members.length) throw new SyntaxError("a member is named twice");
+    const open = members.find((member) => !isLoopback(member));
+    if (open !== undefined && !call.has("insecure")) {
+      throw new SyntaxError(`${open} is not a loopback address, expected one, or --insecure`);
+    }
+    return members;
+  } catch (error) {
+    throw new UsageError(`Cannot use --members ${text}: ${messageOf(error)}`);
+  }
+}
+
+const replicaName = (index: number): AgentId => agentId(`r${index}`);
+
+function groupGrid(members: readonly BoxId[], bootstrap: boolean): Grid {
+  const attrs = {
+    replicas: members.map((_, index) => replicaName(index)),
+    machine: "kv",
+    bootstrap,
+  };
+  const agents = new Map<AgentId, AgentEntry>();
+  members.forEach((box, index) => {
+    const id = replicaName(index);
+    agents.set(id, { id, type: "vr_replica", box, attrs, routes: new Map() });
+  });
+  return { file: "", agents, boxes: [...members].sort(compareBytes), plugins: new Map() };
+}
+
+async function runServer(members: readonly BoxId[], call: Call): Promise<number> {
+  const id = call.integer("id", 0, members.length - 1);
+  const box = id === undefined ? undefined : members[id];
+  if (id === undefined || box === undefined) {
+    throw new UsageError(`Cannot run a server without --id, expected 0 to ${members.length - 1}`);
+  }
+  const port = call.integer("port", 1, 65535);
+  if (port !== undefined && !box.endsWith(`:${port}`)) {
+    throw new UsageError(`Cannot listen at --port ${port} as member ${id}, which is ${box}`);
+  }
+  const addresses = readAddresses(call, { boxes: members });
+  nameService(box);
+  const home = join(
+    ".ovid",
+    "vr",
+    crc32c(new TextEncoder().encode(members.join())).toString(16).padStart(8, "0"),
+  );
+  const folder = call.value("data") ?? join(home, String(id));
+  const debug = Deno.env.get("DEBUG") === "1";
+  const log = openLog({ debug });
+  const bootstrap = call.has("new") || isFirstStart(folder);
+  const addressOf = (member: BoxId) => addresses.get(member) ?? member;
+  if (bootstrap && !exists(folder)) {
+    const { findLost } = await import("./lost_disk.ts");
+    const group = { grid: groupGrid(members, false), definitions: builtIns };
+    const journalOf = (member: BoxId) => join(home, String(members.indexOf(member)), "journal");
+    const witnesses = { transport: tcp, addressOf, journalOf };
+    const lost = await findLost(group, box, new Map(), witnesses);
+    if (lost.size > 0) throw diskLost("the others have heard from it before");
+  }
+  if (bootstrap) log.info("first start: this replica may begin with an empty disk");
+  const journal = await openJournal(join(folder, "journal"));
+  await Deno.writeTextFile(
+    `${folder}.founded`,
+    "This replica has been started; its data are beside this file.\n",
+  );
+  return await runBox({
+    box,
+    grid: groupGrid(members, bootstrap),
+    definitions: builtIns,
+    addressOf,
+    journal,
+    log,
+    debug,
+  }, {
+    supervised: call.has("supervised"),
+    about: `replica ${id} of ${members.length}, data in ${folder}`,
+  });
+}
+
+/**
+ * Whether a replica starts for the first time. The mark is beside its data, not inside: a replica whose data is gone
+ * has lost its disk, and must not rejoin as if it had never promised anything.
+ */
+function isFirstStart(folder: string): boolean {
+  if (exists(folder)) return false;
+  if (exists(`${folder}.founded`)) {
+    throw diskLost(`there is ${folder}.founded, but no ${folder}`);
+  }
+  return true;
+}
+
+function diskLost(sign: string): Error {
+  return new Error(
+    `The data of this replica are gone: ${sign}. It must not come back as itself; let another take its place. If the ` +
+      "whole group is new, delete the data of all replicas, and use --new",
+  );
+}
+
+async function runClient(members: readonly BoxId[], call: Call): Promise<number> {
+  const addresses = readAddresses(call, { boxes: members });
+  const replicas = Object.fromEntries(
+    members.map((member, index) => [replicaName(index), addresses.get(member) ?? member]),
+  );
+  const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? 10_000;
+  await using group = new GroupClient({
+    ...{ replicas, deadlineMs },
+    warn: (warning) => console.error(`ovid: ${warning}`),
+  });
+  const interactive = Deno.stdin.isTerminal();
+  const lines = interactive ? typedLines("client=> ") : readLines(standardInput());
+  let failed = false;
+  for await (const line of lines) {
+    if (line.trim() === "") continue;
+    const operation = parseOperation(line.trim());
+    const result = operation === undefined ? notUnderstood : await answer(group, operation);
+    failed ||= result.kind === "failed";
+    const shown = call.has("full") ? JSON.stringify(result) : briefly(operation, result);
+    console.log(`${interactive ? "server=> " : ""}${shown}`);
+  }
+  return failed && !interactive ? exitCodes.failure : exitCodes.fine;
+}
+
+type Answer = KvResult | {
+  readonly kind: "failed";
+  /** Whether the operation certainly had no effect, and never will. */
+  readonly certain: boolean;
+  readonly why: string;
+};
+
+const notUnderstood: Answer = {
+  kind: "failed",
+  certain: true,
+  why: "expected GET KEY, SET KEY VALUE, DEL KEY or CAS KEY OLD NEW",
+};
+
+async function answer(group: GroupClient, operation: KvOperation): Promise<Answer> {
+  try {
+    return kvResult.parse(await group.invoke(operation));
+  } catch (error) {
+    const certain = error instanceof OperationError && error.certain;
+    return { kind: "failed", certain, why: messageOf(error) };
+  }
+}
+
+/** The key's value after the operation, in the format of go-vsr's client, or why the operation failed. */
+function briefly(operation: KvOperation | undefined, result: Answer): string {
+  if (result.kind === "failed") return `{"error": ${JSON.stringify(result.why)}}`;
+  if (result.kind === "full") return '{"error": "the store is full"}';
+  const written = operation !== undefined && "value" in operation ? operation.value : "";
+  const value = "value" in result ? result.value : result.kind === "stored" ? written : "";
+  return `{"result": ${JSON.stringify(value ?? "")}}`;
+}

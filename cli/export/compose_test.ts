@@ -1,0 +1,134 @@
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { parse } from "@std/yaml";
+import { parseGrid } from "../../core/config/parse.ts";
+import type { Grid, GridSecurity } from "../../core/grid.ts";
+import { composeFile } from "./compose.ts";
+import type { Deployment } from "./deployment.ts";
+
+interface Compose {
+  readonly services: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  readonly volumes: Readonly<Record<string, unknown>>;
+  readonly networks: Readonly<Record<string, unknown>>;
+}
+
+// The names that the Compose Specification defines for a service, as far as we use them.
+const known = [
+  ...["image", "command", "healthcheck", "volumes", "networks", "init", "restart"],
+  ...["stop_grace_period", "stdin_open", "tty"],
+];
+
+function gridOf(boxes: readonly string[], file = "/here/grid.json"): Grid {
+  const agents = Object.fromEntries(
+    boxes.map((box, index) => [index, { type: "chat", box }]),
+  );
+  const { grid } = parseGrid(JSON.stringify(agents), file);
+  assert(grid !== undefined);
+  return { ...grid, file };
+}
+
+interface Options extends Partial<Deployment> {
+  readonly folder?: string;
+}
+
+function textOf(grid: Grid, { folder = "", ...options }: Options = {}): string {
+  const usual = { grid, terminals: [], image: "ovid", isNew: false, isInsecure: false };
+  return composeFile({ ...usual, ...options }, folder);
+}
+
+function compose(grid: Grid, options?: Options): Compose {
+  return parse(textOf(grid, options)) as Compose;
+}
+
+/** The volume that is mounted as the grid's folder. */
+function sourceOf(service: Compose["services"][string] | undefined): string | undefined {
+  return (service?.volumes as { source: string }[] | undefined)?.[0]?.source;
+}
+
+Deno.test("composeFile() gives each box a service, a volume, and the names of all others", () => {
+  const boxes = ["127.0.0.1:5000", "127.0.0.1:5001", "[::1]:5002"];
+  const { services, volumes, networks } = compose(gridOf(boxes));
+  const names = ["box-5000", "box-5001", "box-5002"];
+  assertEquals(Object.keys(services), names);
+  assertEquals(Object.keys(volumes), names);
+  assertEquals(networks, { grid: { internal: true } });
+  const at =
+    "--at=127.0.0.1:5000=box-5000:5000,127.0.0.1:5001=box-5001:5001,[::1]:5002=box-5002:5002";
+  for (const [index, service] of Object.values(services).entries()) {
+    for (const key of Object.keys(service)) assert(known.includes(key), key);
+    assertEquals(service.command, [
+      "box",
+      "/grid/grid.json",
+      boxes[index],
+      "--data=/data",
+      "--insecure",
+      at,
+    ]);
+    assertEquals(service.volumes, [
+      { type: "bind", source: ".", target: "/grid", read_only: true },
+      { type: "volume", source: names[index], target: "/data" },
+    ]);
+    assertEquals(service.networks, ["grid"]);
+  }
+});
+
+Deno.test("composeFile() numbers boxes whose ports are the same, and takes odd names as they are", () => {
+  const grid = gridOf(["127.0.0.1:5000", "127.0.0.2:5000"], '/a/$HOME "x": #.json');
+  const { services } = compose(grid, { folder: "../a:b $x", image: "host:5/ovid" });
+  assertEquals(Object.keys(services), ["box-1", "box-2"]);
+  const [first] = Object.values(services);
+  // Two dollars stand for one, so this is not a variable.
+  assertEquals((first?.command as string[])[1], '/grid/$$HOME "x": #.json');
+  assertEquals([first?.image, sourceOf(first)], ["host:5/ovid", "../a:b $$x"]);
+});
+
+Deno.test("composeFile() gives a terminal to one agent of a box, and lets replicas begin if asked", () => {
+  const grid = gridOf(["127.0.0.1:5000", "127.0.0.1:5000", "127.0.0.1:5001"]);
+  const { services } = compose(grid, {
+    terminals: [...grid.agents.keys()].slice(0, 2),
+    isNew: true,
+    folder: "sub",
+  });
+  const { "box-5000": first, "box-5001": second } = services;
+  assertEquals([first?.tty, first?.stdin_open, second?.tty], [true, true, undefined]);
+  assertEquals((first?.command as string[]).slice(-2), ["--attach=0", "--new"]);
+  assertEquals((second?.command as string[]).slice(-1), ["--new"]);
+  assertEquals(sourceOf(second), "./sub");
+});
+
+Deno.test("composeFile() mounts certificates where the grid names them", () => {
+  const mounts = (folder: string) => {
+    const paths = { ca: "ca.crt", cert: "{name}.crt", key: "{name}.key" };
+    const security = Object.fromEntries(
+      Object.entries(paths).map(([kind, path]) => [kind, `${folder}/${path}`]),
+    ) as unknown as GridSecurity;
+    const { services } = compose({ ...gridOf(["127.0.0.1:5000"]), security }, { folder: "sub" });
+    const volumes = services["box-5000"]?.volumes as { source?: string; target: string }[];
+    return volumes.slice(1, -1).map(({ source, target }) => [source, target]);
+  };
+  const names = ["ca.crt", "127.0.0.1_5000.crt", "127.0.0.1_5000.key"];
+  assertEquals(
+    mounts("/etc/ovid"),
+    names.map((name) => [`/etc/ovid/${name}`, `/etc/ovid/${name}`]),
+  );
+  assertEquals(mounts("keys"), [
+    [undefined, "/grid/keys"],
+    ...names.map((name) => [`./sub/keys/${name}`, `/grid/keys/${name}`]),
+  ]);
+});
+
+Deno.test("composeFile() says how to use what runs", () => {
+  const boxes = ["127.0.0.1:5000", "127.0.0.1:5001"];
+  const plain = gridOf(boxes, "/here/a grid.json");
+  assertMatch(
+    textOf(plain),
+    /^# docker compose exec box-5000 ovid send '\/grid\/a grid.json' --insecure --at=\S+:5001 AGENT MESSAGE$/m,
+  );
+  const agents = new Map(
+    Array.from(plain.agents, ([id, entry]) => [id, { ...entry, type: "gobby_server" }]),
+  );
+  const text = textOf({ ...plain, agents });
+  assertMatch(
+    text,
+    /^# docker compose exec box-5000 ovid gobby '\/grid\/a grid.json' --insecure --at=\S+:5001$/m,
+  );
+});

@@ -1,0 +1,49 @@
+// What the writers of `ovid export` have in common: which boxes there are, how they reach each other, and how to use
+// what runs.
+
+import { basename, dirname } from "@std/path";
+import type { Grid } from "../../core/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+
+/** A grid to be run by another system. */
+export interface Deployment {
+  readonly grid: Grid;
+  readonly terminals: readonly AgentId[];
+  readonly image: string;
+  /** Whether replicas may start with an empty disk. */
+  readonly isNew: boolean;
+  /** Whether boxes may have addresses that other machines can reach, without certificates. */
+  readonly isInsecure: boolean;
+}
+
+/** A name for all that belongs to a grid, which every system accepts: that of its file, or of its folder. */
+export function deploymentName(file: string): string {
+  const stem = basename(file, ".json");
+  const name = (stem === "grid" ? basename(dirname(file)) : stem).toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, "-").slice(0, 40).replaceAll(/^-|-$/g, "");
+  return /^[a-z]/.test(name) ? name : `grid-${name}`.replace(/-$/, "");
+}
+
+/** The flags with which boxes and clients find some boxes at the addresses that `addressOf` gives them. */
+export function reachFlags(
+  { security }: Grid,
+  boxes: readonly BoxId[],
+  addressOf: (box: BoxId) => string,
+): string[] {
+  const at = boxes.map((box) => `${box}=${addressOf(box)}`).join(",");
+  // Without certificates, the network of the boxes must belong to them alone.
+  return [...security === undefined ? ["--insecure"] : [], `--at=${at}`];
+}
+
+/** A command for people who want to use the grid: its name, what it does, and what follows its flags. */
+export function useOf({ agents }: Grid): { does: string; command: string; operands: string } {
+  return [...agents.values()].some(({ type }) => type === "gobby_server")
+    ? { does: "A prompt of its Gobby", command: "gobby", operands: "" }
+    : { does: "A message to one of its agents", command: "send", operands: " AGENT MESSAGE" };
+}
+
+/** The agent that gets the terminal of a box, if several want it. */
+export function attachFlag({ grid, terminals }: Deployment, box: BoxId): string[] {
+  const own = terminals.filter((id) => grid.agents.get(id)?.box === box);
+  return own.length > 1 ? [`--attach=${own[0]}`] : [];
+}

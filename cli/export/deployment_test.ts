@@ -1,0 +1,77 @@
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { join } from "@std/path";
+import { parseGrid } from "../../core/config/parse.ts";
+import { findProgram } from "../../tests/rigs/programs.ts";
+import { composeFile } from "./compose.ts";
+import { BadGridError } from "../shell/command.ts";
+import { type Deployment, deploymentName } from "./deployment.ts";
+import { kubernetesManifest } from "./kubernetes.ts";
+import { systemdUnit } from "./systemd.ts";
+
+const file = '/srv/a "b" $HOME 100%/grid.json';
+const { grid } = parseGrid(
+  JSON.stringify({
+    agents: { a: { type: "chat", box: "127.0.0.1:5000" }, b: { type: "chat", box: "[::1]:5001" } },
+    security: { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" },
+  }),
+  file,
+);
+if (grid === undefined) throw new Error("Cannot make a grid");
+const deployment: Deployment = {
+  grid,
+  ...{ terminals: [], image: "ovid", isNew: true, isInsecure: false },
+};
+
+/** A test that is skipped without `program`, which must have nothing to say about a file with this text. */
+function testWith(program: string | undefined, claim: string, args: string[], text: string): void {
+  const name = `${claim}${program === undefined ? " (skipped: it is not installed)" : ""}`;
+  Deno.test({
+    name,
+    ignore: program === undefined,
+    async fn() {
+      const folder = await Deno.makeTempDir({ prefix: "ovid-test-" });
+      const file = join(folder, "a@b.service");
+      await Deno.writeTextFile(file, text);
+      const all = args.map((word) => word.replace("FILE", file));
+      const { code, stderr } = await new Deno.Command(program ?? "", { args: all }).output();
+      assertEquals([code, new TextDecoder().decode(stderr)], [0, ""]);
+      await Deno.remove(folder, { recursive: true });
+    },
+  });
+}
+
+Deno.test("deploymentName() is a host name", () => {
+  const names = ["/x/kvs/grid.json", "/x/My grid.json", "/x/7.json", "/grid.json"];
+  assertEquals(names.map(deploymentName), ["kvs", "my-grid", "grid-7", "grid"]);
+});
+
+Deno.test("kubernetesManifest() refuses plugins that are longer than a ConfigMap", () => {
+  const manifest = (length: number) =>
+    kubernetesManifest(deployment, "/srv", new Map([["/srv/a.ts", "é".repeat(length / 2)]]));
+  assertStringIncludes(manifest(1 << 20), "ConfigMap");
+  assertThrows(() => manifest((1 << 20) + 2), BadGridError, "1048578 bytes");
+});
+
+Deno.test("systemdUnit() says how to start each box on its own machine", () => {
+  const starts = systemdUnit(deployment).split("\n").filter((line) =>
+    line.includes("enable --now")
+  );
+  assertEquals(starts, [
+    "# systemctl --user enable --now 'a-b-home-100@127.0.0.1:5000.service'",
+    "# systemctl --user enable --now 'a-b-home-100@\\x5b::1\\x5d:5001.service'",
+  ]);
+});
+
+testWith(
+  findProgram("systemd-analyze"),
+  "systemdUnit() is a unit that systemd-analyze takes",
+  ["verify", "FILE"],
+  systemdUnit(deployment),
+);
+
+testWith(
+  findProgram("docker-compose", "/usr/libexec/docker/cli-plugins", "/usr/lib/docker/cli-plugins"),
+  "composeFile() is a file that Docker Compose takes",
+  ["--file", "FILE", "config", "--quiet"],
+  composeFile(deployment, "./x"),
+);

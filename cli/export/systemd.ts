@@ -1,0 +1,53 @@
+// Writes a grid as a systemd unit: a template whose instances are the boxes.
+
+import { shellWord } from "../../core/config/wording.ts";
+import type { BoxId } from "../../core/id.ts";
+import { type Deployment, deploymentName } from "./deployment.ts";
+import { selfCommand } from "../shell/self.ts";
+
+/** The text of a unit that runs any box of the grid, by this program and its present place. */
+export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
+  const name = deploymentName(grid.file);
+  const flags = [...isInsecure ? ["--insecure"] : [], ...isNew ? ["--new"] : []];
+  const { command, args } = selfCommand(["box", grid.file]);
+  const starts = grid.boxes.map((box) =>
+    `# systemctl --user enable --now ${shellWord(`${name}@${escape(box)}.service`)}`
+  );
+  return [
+    "# Made by `ovid export systemd`. Each machine needs the program and the grid at the places in ExecStart.",
+    `# Save this there as ~/.config/systemd/user/${name}@.service, and start each box on its own machine:`,
+    ...starts,
+    "# Once, so that they run while you are logged out: loginctl enable-linger",
+    "# Or, as root: save it in /etc/systemd/system, add User=NAME below [Service], and leave out --user.",
+    ...isNew ? ["# For the first start of its replicas alone: take --new away afterwards."] : [],
+    "[Unit]",
+    `Description=Box %I of ${name}`,
+    // It tries again for as long as it takes, such as until the network is there.
+    "StartLimitIntervalSec=0",
+    "",
+    "[Service]",
+    `ExecStart=${[...[command, ...args].map(word), "%I", ...flags].join(" ")}`,
+    "Restart=on-failure",
+    "RestartSec=1",
+    // A wrong command or grid stays wrong.
+    "RestartPreventExitStatus=2 3",
+    // A box that is told to stop hands over first, and needs the processes of its agents until then.
+    "KillMode=mixed",
+    "TimeoutStopSec=15",
+    "SuccessExitStatus=143",
+    "",
+    "[Install]",
+    "WantedBy=default.target",
+    "",
+  ].join("\n");
+}
+
+/** A word that systemd takes as it is. */
+function word(text: string): string {
+  return `"${text.replaceAll(/[\\"]/g, "\\$&").replaceAll("%", "%%").replaceAll("$", "$$$$")}"`;
+}
+
+/** The name of an instance, as `systemd-escape` writes it. */
+function escape(box: BoxId): string {
+  return box.replaceAll(/[^\w:.]/g, (sign) => `\\x${sign.charCodeAt(0).toString(16)}`);
+}

@@ -1,0 +1,246 @@
+// `ovid gobby`: keys, locks and elections of a running Gobby, by a single command or at a prompt.
+
+import { GobbyClient } from "../../client/gobby.ts";
+import { unlessAborted } from "../../client/gobby_lock.ts";
+import { OperationError } from "../../client/operation_error.ts";
+import { messageOf } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import {
+  BadGridError,
+  type Call,
+  type Command,
+  exitCodes,
+  flagsIn,
+  parseCall,
+  UsageError,
+} from "../shell/command.ts";
+import { findWord, splitWords, type Spoken, words } from "./words.ts";
+import { gridFlags, requireGrid } from "../grid/file.ts";
+import { openClientTransport } from "../grid/security.ts";
+import { printOn, readLines, standardInput, typedLines } from "../shell/terminal.ts";
+
+const wordsText = Object.entries(words).map(([usage, { doc }]) => `  ${usage.padEnd(43)}${doc}`)
+  .join("\n");
+
+const beside = ["ovid box examples/gobby/grid.json --new"];
+/** Waits until the boxes have elected a master. */
+const ready = "ovid gobby --timeout 120000 examples/gobby/grid.json put ready yes";
+
+export const command: Command = {
+  name: "gobby",
+  synopsis: "GRID [COMMAND...]",
+  doc:
+    `Finds Gobby's servers in the grid file and connects to them. Without a command, it reads commands from standard input,
+one a line. Put -- before an argument that begins with a dash.
+
+Commands:
+${wordsText}
+
+lock and elect run a command with OVID_LOCK and OVID_TOKEN in its environment, and return its exit code. If the lock
+may be lost, the command and all processes that it has started get a SIGTERM, and after --grace a SIGKILL. They are
+killed at once if ovid itself is killed, or suspended for most of --session.
+
+Exit codes: 0 success, 1 something failed, was refused or does not exist, 2 wrong usage, 3 the grid file cannot run, 75
+another client has the lock, so lock or elect did not run its command.`,
+  operands: [1, Infinity],
+  flags: {
+    "--json": "Print JSON, one line per result or event",
+    "--timeout MS": "Time limit of an operation, in ms; default 10000",
+    "--session MS":
+      "Time without a sign of this program after which its locks are released, in ms; default 10000",
+    "--wait MS": "Longest wait of lock and elect, in ms, 0 for none; default: no limit",
+    "--grace MS":
+      "Time between SIGTERM and SIGKILL, in ms; default 5000, at most a quarter of --session",
+    "--from REVISION": "First revision that watch prints; default: the next one",
+    "--count N": "Stop watch after N events; default: never",
+    "--stale": "Let get and range answer from any server, with the age of the answer",
+    "--force": "Let restore write into a store that is not empty",
+    ...clientFlags,
+    ...gridFlags,
+  },
+  examples: {
+    "ovid gobby examples/gobby/grid.json put colour blue": {
+      doc: "Puts a key",
+      after: [ready],
+      beside,
+    },
+    "ovid gobby examples/gobby/grid.json watch jobs/ --from 1 --count 1": {
+      doc: "The first change in the history",
+      after: [ready, "ovid gobby examples/gobby/grid.json put jobs/1 mow"],
+      beside,
+    },
+    "ovid gobby examples/gobby/grid.json lock backup --wait 0 -- ./backup.sh": {
+      doc: "Runs a command unless another client has the lock",
+      after: [ready],
+      beside,
+    },
+    "ovid gobby examples/gobby/grid_with_spares.json members replace locks/r3 locks/r4": {
+      doc: "Replaces a lost replica by a spare",
+      after: [ready.replace("grid", "grid_with_spares")],
+      beside: ["ovid box examples/gobby/grid_with_spares.json --new"],
+    },
+    "ovid gobby examples/gobby/grid.json": {
+      doc: "A prompt that accepts the same commands",
+      input: ["put colour blue", "get colour"],
+      after: [ready],
+      beside,
+    },
+  },
+  async run(call) {
+    const [path = "", ...spoken] = call.operands;
+    // A wrong command is reported first, even if the grid is wrong, too.
+    if (spoken.length > 0) findWord(spoken);
+    const { grid } = await requireGrid(path, call);
+    const addresses = readAddresses(call, grid);
+    const servers = serversOf(grid, path, addresses);
+    const replicas = replicasOf(grid, addresses);
+    const sessionTtlMs = call.integer("session", 100, 3_600_000) ?? 10_000;
+    const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? 10_000;
+    const warn = (warning: string) => console.error(`ovid: ${warning}`);
+    const name = `${Deno.hostname()}:${Deno.pid}`;
+    const transport = await openClientTransport(grid, call);
+    await using gobby = new GobbyClient({
+      name,
+      transport,
+      servers,
+      replicas,
+      sessionTtlMs,
+      deadlineMs,
+      warn,
+    });
+    const options = optionsOf(call, sessionTtlMs);
+    const known = { gobby, transport, addresses: { ...servers, ...replicas } };
+    if (spoken.length > 0) {
+      const [word, operands] = findWord(spoken);
+      const { signal } = new AbortController();
+      try {
+        return await word.run({ ...known, operands, signal, ...options });
+      } catch (error) {
+        throw explained(error, servers, options.stale, path);
+      }
+    }
+    return await converse(known, servers, call, sessionTtlMs);
+  },
+};
+
+type Options = Omit<Spoken, "gobby" | "transport" | "addresses" | "operands" | "signal">;
+
+function optionsOf(call: Call, sessionTtlMs: number): Options {
+  const json = call.has("json");
+  // When the lock is first in doubt, a third of the session's time is left: the command must end within it.
+  const graceMs = Math.min(call.integer("grace", 0, 3_600_000) ?? 5000, sessionTtlMs / 4);
+  return {
+    json,
+    print: printOn,
+    graceMs,
+    force: call.has("force"),
+    waitMs: call.integer("wait", 0, 86_400_000),
+    from: call.integer("from", 1, Number.MAX_SAFE_INTEGER),
+    count: call.integer("count", 1, Number.MAX_SAFE_INTEGER),
+    stale: call.has("stale"),
+  };
+}
+
+type Addresses = ReadonlyMap<BoxId, string>;
+
+function serversOf(grid: Grid, path: string, addresses: Addresses): Record<string, string> {
+  const servers = [...grid.agents.values()].filter(({ type }) => type === "gobby_server");
+  if (servers.length === 0) {
+    throw new BadGridError(
+      `Cannot use Gobby by grid ${JSON.stringify(path)}: it has no agents of type gobby_server`,
+    );
+  }
+  return Object.fromEntries(servers.map(({ id, box }) => [id, addresses.get(box) ?? box]));
+}
+
+const replicaTypes: ReadonlySet<string> = new Set(["paxos_member", "vr_replica"]);
+
+/** The agents of a grid that keep Gobby's data, or could. */
+function replicasOf({ agents }: Grid, addresses: Addresses): Record<string, string> {
+  const replicas = [...agents.values()].filter(({ type, attrs }) =>
+    replicaTypes.has(type) && attrs.machine === "gobby_service"
+  );
+  return Object.fromEntries(replicas.map(({ id, box }) => [id, addresses.get(box) ?? box]));
+}
+
+// A failed line does not end the session, but the exit code tells a script.
+async function converse(
+  known: Pick<Spoken, "gobby" | "transport" | "addresses">,
+  servers: Readonly<Record<string, string>>,
+  outer: Call,
+  sessionTtlMs: number,
+): Promise<number> {
+  const [path = ""] = outer.operands;
+  const interactive = Deno.stdin.isTerminal();
+  const json = outer.has("json");
+  let failed = false;
+  let underWay: AbortController | undefined;
+  let left: AbortController | undefined;
+  // Ctrl-C stops the running command. A second one also leaves what a lock's command still has to do, such as its
+  // release. Ctrl-D ends the session.
+  const interrupt = () => {
+    if (underWay?.signal.aborted) left?.abort(new Error("It goes on in the background"));
+    underWay?.abort(new Error("Interrupted; a write that was sent may still happen"));
+  };
+  const lines = interactive ? typedLines("gobby> ", { interrupt }) : readLines(standardInput());
+  for await (const line of lines) {
+    const said = splitWords(line);
+    if (said.length === 0) continue;
+    if (said[0] === "exit" || said[0] === "quit") break;
+    try {
+      const call = parseCall(command, ["GRID", ...said]);
+      if (call === undefined || said[0] === "help") {
+        console.log(wordsText);
+        continue;
+      }
+      refuseOuter(call);
+      const [word, operands] = findWord(call.operands.slice(1));
+      const options = optionsOf(call, sessionTtlMs);
+      const { signal } = underWay = new AbortController();
+      const spoken = { ...known, operands, signal, ...options, json: json || options.json };
+      left = new AbortController();
+      const code = await unlessAborted(word.run(spoken), left.signal);
+      if (code !== exitCodes.fine) failed = true;
+    } catch (error) {
+      failed = true;
+      const why = messageOf(explained(error, servers, said.includes("--stale"), path));
+      if (json) console.log(JSON.stringify({ failed: why }));
+      else console.error(why);
+    } finally {
+      underWay = undefined;
+    }
+  }
+  return failed && !interactive ? exitCodes.failure : exitCodes.fine;
+}
+
+// The client behind the prompt was created with these flags, so they cannot change here.
+function refuseOuter(call: Call): void {
+  for (
+    const { name, value } of flagsIn({ "--timeout MS": "", "--session MS": "", ...clientFlags })
+  ) {
+    if (call.value(name) !== undefined) {
+      throw new UsageError(
+        `Cannot use --${name} at the prompt, expected ovid gobby GRID --${name} ${value}`,
+      );
+    }
+  }
+}
+
+// Without an answer, the user has usually started too few boxes, or killed too many.
+function explained(
+  error: unknown,
+  servers: Readonly<Record<string, string>>,
+  stale: boolean,
+  grid: string,
+): unknown {
+  if (!(error instanceof OperationError) || !error.message.startsWith("there was no answer")) {
+    return error;
+  }
+  const boxes = new Set(Object.values(servers)).size;
+  const wanted = stale ? "one" : "more than half";
+  const advice =
+    `Gobby needs ${wanted} of its ${boxes} boxes; to see what is wrong: ovid status ${grid}`;
+  return new Error(`${error.message}. ${advice}`, { cause: error });
+}

@@ -1,0 +1,112 @@
+// Runs a command while a lock is held, and no longer.
+
+import type { LockHolder } from "../../client/gobby.ts";
+import { isTaken } from "../../client/gobby_error.ts";
+import { type GobbyLock, unlessAborted } from "../../client/gobby_lock.ts";
+import { messageOf } from "../../core/error.ts";
+import { exitCodes } from "../shell/command.ts";
+import { onStopSignals } from "../shell/signals.ts";
+
+/** The exit code of an interrupted command in shells. */
+const interruptedCode = 130;
+
+/** Another client has the lock, so the command was not run: EX_TEMPFAIL of sysexits.h, which few commands return. */
+export const takenCode = 75;
+
+export interface HoldOptions {
+  /** How long the command may take to end when it is told to. */
+  readonly graceMs: number;
+  /** Stops the command, besides signals. */
+  readonly end: AbortSignal;
+  /** Who has the lock, if we cannot have it. */
+  readonly holders: (signal: AbortSignal) => Promise<readonly LockHolder[]>;
+}
+
+/**
+ * Waits for a lock, and runs a command while it holds the lock. Returns the command's exit code; never 0 if the lock
+ * was lost meanwhile. After a second signal, or one that comes when the command has ended, it waits for nothing: in an
+ * outage, no server confirms that the lock is released.
+ */
+export async function runUnder(
+  acquire: (signal: AbortSignal) => Promise<GobbyLock>,
+  command: readonly string[],
+  { graceMs, end, holders }: HoldOptions,
+): Promise<number> {
+  const stop = new AbortController();
+  const haste = new AbortController();
+  let hasEnded = false;
+  let stopCode: number | undefined;
+  const onStop = (code: number) => {
+    if (hasEnded || stopCode !== undefined) haste.abort();
+    stopCode = code;
+    stop.abort(new Error("It was told to stop"));
+  };
+  using _signals = onStopSignals(onStop);
+  end.addEventListener("abort", () => onStop(interruptedCode));
+  let lock: GobbyLock;
+  try {
+    lock = await acquire(stop.signal);
+  } catch (error) {
+    if (stopCode !== undefined) return stopCode;
+    if (!isTaken(error)) throw error;
+    const found = await holders(stop.signal).catch(() => []);
+    const names = found.map(({ client }) => client).filter(Boolean);
+    const by = names.length === 0 ? "" : `; ${names.join(", ")} has the lock`;
+    warn(messageOf(error) + by);
+    return takenCode;
+  }
+  const [key, { ttlMs }] = [JSON.stringify(lock.key), lock.session];
+  let code: number;
+  try {
+    const ended = await run(lock, stop.signal, command, { graceMs, haste: haste.signal });
+    // Before the client sends the release, it looks at its clock. So it notices if the machine was suspended just now.
+    void lock.release();
+    code = ended.code;
+    if (ended.wasEnded && stopCode !== undefined) code = stopCode;
+    else if (lock.signal.aborted) {
+      const why = messageOf(lock.signal.reason);
+      warn(
+        ended.wasEnded
+          ? `the command was stopped, since lock ${key} is not safe: ${why}`
+          : `lock ${key} was not safe until the command had ended: ${why}`,
+      );
+      if (code === exitCodes.fine) code = exitCodes.failure;
+    }
+  } finally {
+    hasEnded = true;
+    await unlessAborted(lock.release(), haste.signal).catch(() =>
+      warn(
+        `no server has confirmed yet that lock ${key} is free: ` +
+          `if none hears of it, its session expires after ${ttlMs} ms`,
+      )
+    );
+  }
+  return haste.signal.aborted && stopCode !== undefined ? stopCode : code;
+}
+
+/** Runs a command until it ends, or must end because the lock is not safe or `stop` aborts. */
+async function run(
+  { key, token, session, signal }: GobbyLock,
+  stop: AbortSignal,
+  [program = "", ...args]: readonly string[],
+  { graceMs, haste }: { readonly graceMs: number; readonly haste: AbortSignal },
+): Promise<{ code: number; wasEnded: boolean }> {
+  const end = AbortSignal.any([signal, stop]);
+  if (end.aborted) return { code: exitCodes.fine, wasEnded: true };
+  // This loads Node's library of processes, which no other command of `ovid gobby` needs.
+  const { startGuarded } = await import("../shell/guarded_command.ts");
+  const env = { OVID_LOCK: key, OVID_TOKEN: `${token}` };
+  // The last keep-alive was sent in the last third of the session's time, so the session lasts for another two thirds.
+  const command = startGuarded(program, args, { env, silenceMs: 0.6 * session.ttlMs });
+  const ending = new Promise<void>((resolve) => end.addEventListener("abort", () => resolve()));
+  await Promise.race([command.code, ending]);
+  const wasEnded = end.aborted;
+  // Processes that the command left behind must not continue without the lock either.
+  // Once the session is over, another client may have the lock, so there is no more grace.
+  await command.end(graceMs, AbortSignal.any([session.ended, haste]));
+  return { code: await command.code, wasEnded };
+}
+
+function warn(text: string): void {
+  console.error(`ovid: ${text}`);
+}

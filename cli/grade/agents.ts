@@ -1,0 +1,152 @@
+// Grades agents by the simulations of a lab. Each runs in a process of its own, because a submission may end that
+// process, or never return.
+
+import { basename, dirname, join } from "@std/path";
+import { repeatCommand } from "../../sim/runs/plan.ts";
+import type { Result } from "../../sim/runs/run.ts";
+import { gradeTests, type Grading, readTests } from "../../master/grader.ts";
+import { timeoutMsDefault } from "../../master/master.ts";
+import type { Report, TestRun, Verdict } from "../../master/report.ts";
+import type { FoundTest } from "../../master/suite.ts";
+import { exitCodes } from "../shell/command.ts";
+import { selfCommand } from "../shell/self.ts";
+import { verdictWords } from "../sim/report.ts";
+import { readLines } from "../shell/terminal.ts";
+
+export interface AgentOptions extends Omit<Grading, "worth" | "grade"> {
+  /** The folder with the agents. */
+  readonly submission: string;
+  /** For each simulation; two minutes by default. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** How many seeds of each simulation are run. */
+const runsDefault = 100;
+/** How long to look for a shorter run with the same failure. */
+const shrinkMs = 20_000;
+const errorLengthMax = 10_000;
+
+/** Grades a submission by all simulations below a folder. */
+export async function gradeAgents(lab: string, options: AgentOptions): Promise<Report> {
+  const { simulations, worth } = await readTests(lab);
+  const grade: Grading["grade"] = async (test, { runs = runsDefault, seconds }) => {
+    const folder = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-grade-" }));
+    try {
+      await copyFolder(options.submission, folder);
+      // The files of the test replace those of the same name: a submission cannot bring its own invariants.
+      await copyFolder(dirname(test.input), folder);
+      const timeoutMs = seconds === undefined ? options.timeoutMs : seconds * 1000;
+      return await simulate(test, folder, runs, { ...options, timeoutMs });
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  };
+  return await gradeTests(lab, simulations, { ...options, worth, grade });
+}
+
+async function simulate(
+  { name, input }: FoundTest,
+  folder: string,
+  runs: number,
+  { timeoutMs = timeoutMsDefault, signal }: Pick<AgentOptions, "timeoutMs" | "signal">,
+): Promise<TestRun> {
+  const start = performance.now();
+  const grid = basename(input);
+  const late = AbortSignal.timeout(timeoutMs);
+  const stop = signal === undefined ? late : AbortSignal.any([signal, late]);
+  const flags = ["--runs", `${runs}`, "--until-failure", "--jobs", "1", "--json"];
+  let fine = 0;
+  let failed: Result | undefined;
+  const { code, error } = await run(["sim", grid, "1", ...flags], folder, stop, (line) => {
+    // An agent may print something, too.
+    const [text] = /\{"scenario":.*$/.exec(line) ?? [];
+    if (text === undefined) return;
+    const result: Result = JSON.parse(text);
+    if (result.verdict === "fine") fine++;
+    else failed = result;
+  });
+  const end = (verdict: Verdict, ...faults: string[]): TestRun => {
+    return { name, verdict, runs: 1, ms: performance.now() - start, faults, notes: faults };
+  };
+  if (failed !== undefined) {
+    const verdict = failed.verdict === "unknown" ? "ungraded" : "wrong";
+    return end(verdict, await explain(failed, grid, folder, signal));
+  }
+  if (late.aborted) {
+    return end(
+      "timeout",
+      `It took longer than ${timeoutMs / 1000} s; ${fine} of ${runs} runs were fine`,
+    );
+  }
+  // An agent may have ended the process.
+  if (code === exitCodes.fine && fine < runs) {
+    return end("error", `The simulation ended early; ${fine} of ${runs} runs were fine`);
+  }
+  if (code === exitCodes.fine) return end("correct");
+  return end(code === exitCodes.failure ? "wrong" : "error", error);
+}
+
+/** What went wrong, as the shortest run shows it that was found in time. */
+async function explain(
+  { verdict, seed, failure }: Result,
+  grid: string,
+  folder: string,
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  const heading = verdictWords[verdict];
+  const late = AbortSignal.timeout(shrinkMs);
+  const stop = signal === undefined ? late : AbortSignal.any([signal, late]);
+  const lines: string[] = [];
+  await run(["sim", grid, seed, "--shrink"], folder, stop, (line) => {
+    if (line === heading || lines.length > 0) lines.push(line);
+  });
+  if (lines.length > 0) return lines.join("\n").trimEnd();
+  return `${heading}\n  ${failure}\n\nAgain with:\n  ${repeatCommand(grid, seed, {})}`;
+}
+
+/** Runs this program in a folder, whose path is left out of its errors. */
+async function run(
+  args: readonly string[],
+  folder: string,
+  signal: AbortSignal,
+  read: (line: string) => void,
+): Promise<{ code: number; error: string }> {
+  const { command, args: all } = selfCommand(args);
+  const child = new Deno.Command(command, {
+    ...{ args: all, cwd: folder, signal },
+    ...{ stdin: "null", stdout: "piped", stderr: "piped" },
+  }).spawn();
+  const local = (text: string) =>
+    text.replaceAll(`file://${folder}/`, "").replaceAll(`${folder}/`, "");
+  let error = "";
+  const readErrors = async () => {
+    for await (const line of readLines(child.stderr)) {
+      if (error.length < errorLengthMax) error += `${line}\n`;
+    }
+  };
+  const readOutput = async () => {
+    for await (const line of readLines(child.stdout)) read(local(line));
+  };
+  try {
+    await Promise.all([readErrors(), readOutput()]);
+  } catch {
+    child.kill("SIGKILL");
+    error = "An agent printed a line that is too long, or not text";
+  }
+  const { code } = await child.status;
+  return { code, error: local(error).trim() };
+}
+
+/** Copies files and folders. A link to a folder is left out, since it may lead in a circle. */
+async function copyFolder(from: string, to: string): Promise<void> {
+  for await (const { name, isDirectory } of Deno.readDir(from)) {
+    if (name.startsWith(".") || name === "node_modules") continue;
+    const [source, target] = [join(from, name), join(to, name)];
+    if (isDirectory) {
+      await Deno.mkdir(target, { recursive: true });
+      await copyFolder(source, target);
+    } else if (await Deno.stat(source).then(({ isFile }) => isFile, () => false)) {
+      await Deno.copyFile(source, target);
+    }
+  }
+}

@@ -1,0 +1,281 @@
+// `ovid grade`: runs a folder of scripts against their expected output.
+
+import { basename, dirname, join, relative, resolve } from "@std/path";
+import { quote } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import { Cell, keepLoopbackOnly } from "../../master/cell.ts";
+import { runBuild } from "../../master/foreign.ts";
+import {
+  gradeFolder,
+  type GradeOptions,
+  type Progress,
+  reportFailedBuild,
+} from "../../master/grader.ts";
+import { labs } from "../../master/labs.ts";
+import { timeoutMsDefault } from "../../master/master.ts";
+import {
+  allPass,
+  formatResult,
+  formatSummary,
+  jsonReport,
+  type Report,
+  type ReportStyle,
+} from "../../master/report.ts";
+import { type Writer, writers } from "../../master/writers.ts";
+import { blameUser, type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { fileFault, updateFile } from "../shell/file_fault.ts";
+import { gradeAgents } from "./agents.ts";
+import { readMasterOptions } from "./launcher.ts";
+import { wantsColour } from "../shell/log.ts";
+import { refuseSandbox, sandboxFlags } from "../grid/sandbox.ts";
+import { onStopSignals } from "../shell/signals.ts";
+import { simulated } from "./simulated_platform.ts";
+
+/** A test could not be graded, through no fault of the servers. */
+const ungradedCode = 4;
+
+const formats = Object.keys(writers).join(", ");
+
+export const command: Command = {
+  name: "grade",
+  synopsis: "DIR",
+  doc:
+    `Runs every NAME.input below DIR as a script of ovid master, and compares what it prints with NAME.output, blanks at
+the ends aside. Each script gets fresh data, kept across its crashes. DIR/points.json may say what each test is worth, and
+draw further scripts from seeds.
+Exit code 0 only if all pass, 1 if one fails or no test is found, 2 if a file cannot be read or written, and 4 if a test
+could not be graded through no fault of the servers.
+
+With --agents, the tests are the grid files below DIR that have a "simulation". Ovid lays the files beside each over a
+copy of FOLDER, which has the agents, and runs it there as ovid sim does. points.json may say how many "runs" (default 100).
+
+With --process, a test that fails is run again with the pauses of the original master, 3 s after each start and 1 s
+after each crash. Only the second verdict counts. After each test ./stopall in the servers' folder is run, so that it
+can remove files; it cannot see or kill processes. Without --process, the servers are Ovid's own, which forget their
+messages in a crash.
+
+Scripts of later labs are recognised by their commands:
+${labs.map(({ title }) => title).join(", ")}.`,
+  operands: [1, 1],
+  alternatives: [["simulated", "process", "agents"]],
+  flags: {
+    "--agents FOLDER": "Grade agents, written in TypeScript or JavaScript, by simulations",
+    "--config GRID": "Grid for scripts that name boxes; default: the only .json file in DIR",
+    "--process FILE":
+      "Grade the server that this script starts: ./process ID N PORT or GRID BOX PORT",
+    "--build":
+      "Run ./build in the folder of --process first, if there is one; no test passes if it fails",
+    "--untrusted":
+      "Run the submission in a copy of its folder, as another user, with limits; needs root",
+    "--submission-id ID":
+      "Whom scripts with a secret seed are drawn for; default: the name of the server's folder",
+    "--simulated":
+      "Run the scripts on Ovid's own servers in virtual time: the same verdicts, much sooner",
+    "--timeout S": "Time limit per script, in seconds; default 120",
+    "--answer-timeout S":
+      "Time limit per answer, in seconds; default 10 with --process (30 in later labs), otherwise none",
+    "--port-offset N": "Add N to the ports of Ovid's own boxes",
+    ...sandboxFlags,
+    "--json": "Print the report as JSON",
+    "--report FORMAT=FILE,...": `Also write it to files, after each test: ${formats}`,
+    "--verbose": "Show the master's notes, and differences in full",
+    "--debug": "Show what the servers print; implies --verbose",
+  },
+  examples: {
+    "ovid grade examples/agent_lab/tests --agents examples/agent_lab/solution":
+      "Simulations, against agents",
+    "ovid grade tests/conformance/goovid/chatroom":
+      "The original's tests, against Ovid's own servers",
+    "ovid grade my_tests --process ./process": "Your tests, against a server in any language",
+    "ovid grade my_tests --simulated":
+      "Whether the scripts are right, in milliseconds; no process is started",
+  },
+  async run(call) {
+    const [folder = ""] = call.operands;
+    await requireFolder(folder);
+    const style = {
+      colour: wantsColour(Deno.stdout),
+      verbose: call.has("verbose") || call.has("debug"),
+    };
+    const stop = new AbortController();
+    let signalled = 130;
+    using _signals = onStopSignals((code) => {
+      signalled = code;
+      stop.abort();
+    });
+    const agents = call.value("agents");
+    if (agents !== undefined) await requireFolder(agents);
+    const submission = agents ?? serversFolder(call);
+    const ofSubmission = (report: Report) =>
+      submission === undefined ? report : { submission, ...report };
+    const targets = readTargets(call);
+    const save = (report: Report) => saveReport(ofSubmission(report), targets);
+    await using cell = call.has("untrusted")
+      ? await openCell(call, [folder, ...targets.map(({ file }) => dirname(file))])
+      : undefined;
+    const watching = { onProgress: show(call, style), onReport: save, signal: stop.signal };
+    const options = { ...readOptions(call, cell), ...watching };
+    const unbuilt = call.has("build") ? await build(call, options, cell) : undefined;
+    if (unbuilt !== undefined) console.error(`ovid: ${unbuilt}`);
+    const grading = agents !== undefined
+      ? gradeAgents(folder, { ...watching, submission: agents, timeoutMs: options.timeoutMs })
+      : unbuilt === undefined
+      ? gradeFolder(folder, options)
+      : reportFailedBuild(folder, unbuilt);
+    // It fails only for what the user gave it: the folder, its points.json, and files that it cannot write.
+    const report = ofSubmission(await grading.catch(blameUser));
+    if (unbuilt !== undefined) save(report);
+    if (call.has("json")) console.log(JSON.stringify(jsonReport(report), undefined, 2));
+    else console.log(formatSummary(report, style));
+    if (await needsBuild(call, report)) {
+      console.error("ovid: no test passes, and ./build was not run; --build runs it first");
+    }
+    if (report.interrupted) return signalled;
+    if (report.tests.some(({ verdict }) => verdict === "ungraded")) return ungradedCode;
+    return allPass(report) ? exitCodes.fine : exitCodes.failure;
+  },
+};
+
+interface Target {
+  readonly file: string;
+  readonly write: Writer;
+}
+
+function readTargets(call: Call): Target[] {
+  return (call.value("report")?.split(",") ?? []).map((text) => {
+    const [, format = "", file = ""] = /^([^=]*)=(.+)$/s.exec(text) ?? [];
+    const write = Object.hasOwn(writers, format) ? writers[format] : undefined;
+    if (write !== undefined) return { file, write };
+    const expected = `FORMAT=FILE, with one of ${formats}`;
+    throw new UsageError(`Cannot use ${quote(text)} for --report, expected ${expected}`);
+  });
+}
+
+function saveReport(report: Report, targets: readonly Target[]): void {
+  const env = (name: string) => Deno.env.get(name);
+  for (const { file, write } of targets) {
+    try {
+      Deno.mkdirSync(dirname(file), { recursive: true });
+      updateFile(file, (before) => write(report, { now: Date.now(), env, file, before }));
+    } catch (error) {
+      throw new UsageError(`Cannot write report ${quote(file)}: ${messageOf(error)}`);
+    }
+  }
+}
+
+async function requireFolder(folder: string): Promise<void> {
+  let why = "it is no folder";
+  try {
+    if ((await Deno.stat(folder)).isDirectory) return;
+  } catch (error) {
+    why = fileFault(error, "folder");
+  }
+  throw new UsageError(`Cannot read folder ${JSON.stringify(folder)}: ${why}`);
+}
+
+function serversFolder(call: Call): string | undefined {
+  const processFile = call.value("process");
+  return processFile === undefined ? undefined : dirname(processFile);
+}
+
+/**
+ * A cell for the submission. It has no network if this machine allows that.
+ *
+ * @param hidden The folders of the grader, which the submission must not be able to open.
+ */
+async function openCell(call: Call, hidden: readonly string[]): Promise<Cell> {
+  const submission = serversFolder(call);
+  if (submission === undefined) throw new UsageError("Cannot use --untrusted without --process");
+  const cell = await Cell.open(submission).catch((error) => {
+    throw new UsageError(`Cannot use --untrusted: ${messageOf(error)}`);
+  });
+  const fault = await whyNotHidden(cell, submission, hidden);
+  if (fault !== undefined) {
+    await cell[Symbol.asyncDispose]();
+    throw new UsageError(fault);
+  }
+  if (!keepLoopbackOnly()) {
+    console.error(
+      "ovid: the submission can use the network: this machine has no network namespaces",
+    );
+  }
+  return cell;
+}
+
+async function whyNotHidden(
+  cell: Cell,
+  submission: string,
+  folders: readonly string[],
+): Promise<string | undefined> {
+  for (const folder of folders) Deno.mkdirSync(folder, { recursive: true });
+  const copied = Deno.realPathSync(submission);
+  const inside = folders.find((path) =>
+    !relative(copied, Deno.realPathSync(path)).startsWith("..")
+  );
+  if (inside !== undefined) {
+    return `Cannot hide ${quote(inside)} from the submission: it is in the submission's folder`;
+  }
+  const open = await cell.reaches([...folders, submission].map((path) => resolve(path)));
+  if (open.length === 0) return undefined;
+  return `Cannot hide ${open.map(quote).join(", ")} from the submission: every user can open it, ` +
+    "expected a folder of your own with chmod 700";
+}
+
+/** Runs ./build, if there is one. Returns why it failed, with its last output. */
+async function build(
+  call: Call,
+  { timeoutMs = timeoutMsDefault, signal }: Pick<GradeOptions, "timeoutMs" | "signal">,
+  cell: Cell | undefined,
+): Promise<string | undefined> {
+  const folder = serversFolder(call);
+  if (folder === undefined) throw new UsageError("Cannot use --build without --process");
+  if (!await hasBuild(folder)) return undefined;
+  const why = await runBuild({ folder: cell?.folder ?? folder, msMax: timeoutMs, cell, signal });
+  return why === undefined || signal?.aborted ? undefined : `Cannot build ${quote(folder)}: ${why}`;
+}
+
+async function hasBuild(folder: string): Promise<boolean> {
+  return await Deno.stat(join(folder, "build")).then(({ isFile }) => isFile, () => false);
+}
+
+async function needsBuild(call: Call, { tests, interrupted }: Report): Promise<boolean> {
+  const folder = serversFolder(call);
+  if (folder === undefined || call.has("build") || interrupted) return false;
+  if (tests.length === 0 || tests.some(({ verdict }) => verdict === "correct")) return false;
+  return await hasBuild(folder);
+}
+
+function readOptions(call: Call, cell: Cell | undefined) {
+  const config = call.value("config");
+  if (call.has("simulated")) {
+    refuseSandbox(call, "with --simulated, whose steps cannot wait for it");
+  }
+  const answerS = call.integer("answer-timeout", 1, 1_000_000);
+  return {
+    ...readMasterOptions(call, cell),
+    ...call.has("simulated") ? simulated : {},
+    submission: call.value("submission-id") ?? basename(resolve(serversFolder(call) ?? "")),
+    config: config && resolve(config),
+    answerMsMax: answerS && answerS * 1000,
+  };
+}
+
+// Prints a line for each test as it ends; on a terminal also a progress bar, which the next line replaces.
+function show(call: Call, style: ReportStyle): (progress: Progress) => void {
+  const bar = Deno.stderr.isTerminal();
+  const write = (text: string) => void Deno.stderr.writeSync(new TextEncoder().encode(text));
+  return (progress) => {
+    if (bar) write("\r\x1b[K");
+    if (progress.kind === "ended" && !call.has("json")) {
+      console.log(formatResult(progress.result, style));
+    }
+    if (!bar || progress.kind === "ended" && progress.index + 1 === progress.total) return;
+    const done = progress.kind === "ended" ? progress.index + 1 : progress.index;
+    const width = 24;
+    const filled = Math.round(done * width / progress.total);
+    const name = progress.kind === "begun" ? ` ${progress.name}` : "";
+    write(
+      `[${"#".repeat(filled)}${".".repeat(width - filled)}] ${done} of ${progress.total}${name}`,
+    );
+  };
+}

@@ -1,0 +1,62 @@
+// What `ovid master` and `ovid grade` have in common: how their servers are started. Ovid's own are this same program,
+// supervised, as a box or as a numeric server.
+
+import { join } from "@std/path";
+import type { Cell } from "../../master/cell.ts";
+import { foreignLauncher } from "../../master/foreign.ts";
+import type { Launch, Launcher } from "../../master/process.ts";
+import type { LabLaunch } from "../../master/script.ts";
+import type { Call } from "../shell/command.ts";
+import { ownArgs } from "./lab_servers.ts";
+import { passSandbox, refuseSandbox } from "../grid/sandbox.ts";
+import { selfCommand } from "../shell/self.ts";
+
+/** The first port that the original chatroom used for links between servers. */
+const basePort = 3000;
+
+/** The options of a master that both commands have as flags. Foreign servers run in `cell`, if there is one. */
+export function readMasterOptions(call: Call, cell?: Cell) {
+  const file = call.value("process");
+  if (file !== undefined) refuseSandbox(call, "with --process, whose servers do as they like");
+  const timeoutS = call.integer("timeout", 1, 1_000_000);
+  return {
+    launcher: file === undefined ? ownLauncher(passSandbox(call)) : foreignLauncher(file, cell),
+    portOffset: call.integer("port-offset", 0, 50_000) ?? 0,
+    debug: call.has("debug"),
+    timeoutMs: timeoutS && timeoutS * 1000,
+  };
+}
+
+function ownLauncher(boxFlags: readonly string[]): Launcher {
+  return {
+    launch: (launch) => {
+      const args = launch.lab !== undefined
+        ? labArgs(launch, launch.lab)
+        : launch.dialect === "numeric"
+        ? numericArgs(launch)
+        : [...boxArgs(launch), ...boxFlags];
+      if (launch.debug) args.push("--debug");
+      return { ...selfCommand([...args, "--supervised"]), supervised: true };
+    },
+  };
+}
+
+function labArgs({ masterPort, portOffset, dataDir }: Launch, lab: LabLaunch): string[] {
+  const data = dataDir === undefined ? [] : [`--data=${dataDir}`];
+  const first = `--base-port=${basePort + portOffset}`;
+  return ["lab", ...ownArgs(lab), String(masterPort), first, ...data];
+}
+
+function numericArgs({ box, count, masterPort, portOffset }: Launch): string[] {
+  if (count === undefined) {
+    throw new Error(`Cannot start server ${box}, expected the number of servers`);
+  }
+  const first = `--base-port=${basePort + portOffset}`;
+  return ["chatroom", box, String(count), String(masterPort), first];
+}
+
+function boxArgs({ box, masterPort, portOffset, gridFile, dataDir }: Launch): string[] {
+  if (gridFile === undefined) throw new Error(`Cannot start box ${box}, expected a grid file`);
+  const data = dataDir === undefined ? [] : [`--data=${join(dataDir)}`];
+  return ["box", gridFile, box, `--master=${masterPort}`, `--port-offset=${portOffset}`, ...data];
+}

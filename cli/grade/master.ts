@@ -1,0 +1,143 @@
+// `ovid master`: reads commands from a pipe or a terminal; starts, commands and crashes servers.
+
+import { cyan } from "@std/fmt/colors";
+import { readBox } from "../../core/config/address.ts";
+import type { Grid } from "../../core/grid.ts";
+import { LabMaster, type LabMasterOptions } from "../../master/lab_master.ts";
+import { recogniseLab } from "../../master/labs.ts";
+import { Master, type Outcome } from "../../master/master.ts";
+import { type Dialect, recogniseDialect } from "../../master/script.ts";
+import { type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { gridFlags, requireGrid } from "../grid/file.ts";
+import { readMasterOptions } from "./launcher.ts";
+import { wantsColour } from "../shell/log.ts";
+import { sandboxFlags } from "../grid/sandbox.ts";
+import { onStopSignals } from "../shell/signals.ts";
+import { readLines, standardInput, typedLines, writeAll } from "../shell/terminal.ts";
+
+const verbs = ["start", "get", "alive", "broadcast", "crash"];
+
+export const command: Command = {
+  name: "master",
+  synopsis: "[GRID]",
+  doc: `Commands, one a line; with GRID boxes are named by their addresses, without it by numbers:
+
+  BOX start [PORT]     starts a box that takes commands on PORT, or on a free port
+  ID start N PORT      starts server ID of N
+  BOX alive            who is alive, as that box sees it
+  BOX broadcast TEXT   sends TEXT to all that are alive
+  BOX get              what was broadcast, as that box saw it
+  BOX crash            kills it
+  sleep MS, exit
+
+With --lab, the script is one of a later lab; see ovid help grade.
+
+After a start or a crash, the master goes on as soon as all boxes have noticed it, at the latest after 3 s or 1 s.
+Standard output has what the original master prints, and standard error has the rest. Exit code 1 if anything went
+wrong.`,
+  operands: [0, 1],
+  flags: {
+    "--debug": "Show what the boxes print",
+    "--lab": "Run a script of a later lab, recognised by its commands",
+    "--annotate": "Show which box answered",
+    "--process FILE": "Start servers with this script, ./process ID N PORT or GRID BOX PORT",
+    "--timeout S": "Time limit of the script, or by hand of each answer, in seconds; default 120",
+    "--port-offset N": "Add N to the ports of the boxes",
+    ...sandboxFlags,
+    ...gridFlags,
+  },
+  examples: {
+    "ovid master <tests/conformance/goovid/chatroom/alive.input": "Runs a script",
+    "ovid master examples/chat/grid.json": {
+      doc: "Commands the boxes of a grid",
+      input: ["127.0.0.1:5000 start", "127.0.0.1:5000 alive", "127.0.0.1:5000 crash", "exit"],
+    },
+  },
+  async run(call) {
+    const [path] = call.operands;
+    const stop = new AbortController();
+    const out = (line: string) => writeAll(Deno.stdout, `${line}\n`);
+    const note = (line: string) => writeAll(Deno.stderr, `ovid: ${line}\n`);
+    const options = { ...readMasterOptions(call), out, note, signal: stop.signal };
+    const grid = path === undefined ? undefined : (await requireGrid(path, call)).grid;
+    const interactive = Deno.stdin.isTerminal();
+    const input = interactive ? undefined : await bufferLines(readLines(standardInput()));
+    const dialect = grid === undefined ? recogniseDialect(input?.head ?? "") ?? "numeric" : "box";
+    let signalled = 130;
+    using _signals = onStopSignals((code) => {
+      signalled = code;
+      stop.abort();
+    });
+    if (call.has("lab")) {
+      const lines = input?.lines ?? readLines(standardInput());
+      const { ended, exitCode } = await runLab(options, lines, call.value("process") !== undefined);
+      return ended === "signal" ? signalled : exitCode;
+    }
+    const paint = wantsColour(Deno.stdout) ? cyan : String;
+    const master = new Master({
+      ...{ ...options, dialect, interactive },
+      ...{ gridFile: grid?.file, boxes: grid?.boxes },
+      showAnswer: (box, line) => call.has("annotate") ? `${paint(`${box}:`)} ${line}` : line,
+      log: (line) => call.has("debug") ? out(line) : undefined,
+    });
+    const lines = input?.lines ?? typedLines("> ", {
+      interrupt: () => stop.abort(),
+      signal: stop.signal,
+      completer: (line) => complete(line, completions(master, dialect, grid)),
+    });
+    const { ended, exitCode } = await master.run(lines);
+    return ended === "signal" ? signalled : interactive ? exitCodes.fine : exitCode;
+  },
+};
+
+async function runLab(
+  options: Omit<LabMasterOptions, "lab" | "isSlow">,
+  lines: AsyncIterable<string>,
+  isSlow: boolean,
+): Promise<Outcome> {
+  const script = (await Array.fromAsync(lines)).join("\n");
+  const lab = recogniseLab(script);
+  if (lab === undefined) {
+    throw new UsageError("Cannot use --lab: the script has no command of a later lab");
+  }
+  const dataDir = await Deno.makeTempDir({ prefix: "ovid-master-" });
+  try {
+    return await new LabMaster({ ...options, dataDir, lab, isSlow }).run(script);
+  } finally {
+    await Deno.remove(dataDir, { recursive: true });
+  }
+}
+
+// The first line that names a server reveals the script's dialect; that line must not be lost.
+async function bufferLines(lines: AsyncGenerator<string>) {
+  const first: string[] = [];
+  while (recogniseDialect(first.join("\n")) === undefined) {
+    const next = await lines.next();
+    if (next.done) break;
+    first.push(next.value);
+  }
+  return {
+    head: first.join("\n"),
+    lines: async function* () {
+      yield* first;
+      yield* lines;
+    }(),
+  };
+}
+
+/** How a line can go on: with a server, and then with what it is told. */
+function complete(line: string, servers: readonly string[]): [string[], string] {
+  const last = line.slice(line.lastIndexOf(" ") + 1);
+  const candidates = last === line ? servers : verbs;
+  return [candidates.filter((word) => word.startsWith(last)).map((word) => `${word} `), last];
+}
+
+function completions(master: Master, dialect: Dialect, grid: Grid | undefined): string[] {
+  const known = grid?.boxes ??
+    (dialect === "numeric" ? master.servers.map(({ name }) => name) : []);
+  return [
+    ...known.filter((box) => dialect === "numeric" || "box" in readBox(box)),
+    "sleep",
+    "exit",
+  ];
+}

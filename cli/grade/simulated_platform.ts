@@ -1,0 +1,284 @@
+// The machine of `ovid grade --simulated`: its servers are simulated boxes, and its time is virtual, so a sleep takes no
+// real time.
+
+import { masterPortMin } from "../../box/master_port.ts";
+import { readBox } from "../../core/config/address.ts";
+import type { ServerConnection } from "../../master/conversation.ts";
+import type { GradeOptions } from "../../master/grader.ts";
+import type { Platform } from "../../master/platform.ts";
+import type { LaunchCommand, ServerProcess } from "../../master/process.ts";
+import type { Dialect } from "../../master/script.ts";
+import { SimulatedChatroom } from "../../sim/world/chatroom.ts";
+import { serversMax } from "./chatroom.ts";
+import { type LabServer, labServer, ownArgs, type OwnLabs, ownLabs } from "./lab_servers.ts";
+import type { BoxId } from "../../core/id.ts";
+import { World } from "../../sim/world/world.ts";
+import { RawLines } from "../../master/answers.ts";
+import type { Clock } from "../../master/wait.ts";
+
+export const simulated: Required<Pick<GradeOptions, "launcher" | "platform">> = {
+  launcher: {
+    launch: ({ box, count = 0, masterPort, lab }) => ({
+      command: "simulated",
+      args: [...lab === undefined ? [box, String(count)] : ownArgs(lab), String(masterPort)],
+      supervised: true,
+    }),
+  },
+  platform: (dialect, lab) =>
+    lab === undefined ? new SimulatedPlatform(dialect) : new SimulatedLab(),
+};
+
+// A command takes longer than a line from box to box.
+const commandMs = 1;
+const firstFreePort = 50_000;
+const nothing = new AbortController().signal;
+
+export class SimulatedPlatform implements Platform {
+  readonly #dialect: Dialect;
+  readonly #room: SimulatedChatroom;
+  /** The running boxes by master port. */
+  readonly #boxes = new Map<number, string>();
+  readonly clock: VirtualClock;
+  #ports = firstFreePort;
+
+  constructor(dialect: Dialect) {
+    this.#dialect = dialect;
+    this.#room = new SimulatedChatroom({ numeric: dialect === "numeric" });
+    this.clock = new VirtualClock(() => this.#room.now, (ms) => {
+      this.#room.advance(ms);
+      // A server of the chatroom says nothing unless it is asked.
+      return false;
+    });
+  }
+
+  start({ args: [name = "", count, portText] }: LaunchCommand): ServerProcess {
+    const port = Number(portText);
+    const box = this.#dialect === "box" ? readBox(name).box ?? name : name;
+    const refusal = whyRefused(port, Number(count));
+    if (refusal === undefined) {
+      this.#room.start(box, (peer) => this.#dialect === "box" || Number(peer) < Number(count));
+      this.#boxes.set(port, box);
+    }
+    const ending = refusal === undefined ? undefined : "ended with code 2";
+    return {
+      ending,
+      vanished: false,
+      returned: Promise.resolve(ending ?? ""),
+      lastWords: () => Promise.resolve(refusal ?? ""),
+      kill: () => {
+        if (refusal === undefined && this.#boxes.delete(port)) this.#room.crash(box);
+        return Promise.resolve();
+      },
+    };
+  }
+
+  // A field, since it is passed on without its object.
+  readonly dial = (port: number): Promise<ServerConnection | undefined> => {
+    const box = this.#boxes.get(port);
+    return Promise.resolve(box === undefined ? undefined : this.#connect(port, box));
+  };
+
+  freePort(): number {
+    return this.#ports++;
+  }
+
+  #connect(port: number, box: string): ServerConnection {
+    const { connection, say } = connect(async (line) => {
+      if (this.#boxes.get(port) !== box) throw new Deno.errors.BrokenPipe("The box has ended");
+      const reply = this.#room.command(box, line);
+      await this.clock.pause(commandMs, nothing);
+      if (reply !== undefined) await say(reply);
+    });
+    return connection;
+  }
+}
+
+/** Why Ovid's own servers would exit at once. */
+function whyRefused(port: number, count: number): string | undefined {
+  if (port < masterPortMin) {
+    return `its port would be ${port}, expected ${masterPortMin} or higher`;
+  }
+  return count > serversMax ? `it is one of ${count}, expected at most ${serversMax}` : undefined;
+}
+
+const basePort = 20_000;
+/** Virtual time is in whole microseconds, so a moment may come half of one early. */
+const roundingMs = 0.0006;
+
+/** The machine of `ovid grade --simulated` for labs: Ovid's own servers in a simulated world. */
+export class SimulatedLab implements Platform {
+  readonly #labs: OwnLabs;
+  /** Made at the first start, which says how many servers there may be. */
+  #world: World | undefined;
+  #msBefore = 0;
+  /** Whether a connection has carried anything, or ended, while time passed. */
+  #isNews = false;
+  readonly clock: VirtualClock;
+  readonly #servers = new Map<number, LabServer>();
+  readonly #connected = new Map<BoxId, Connected>();
+
+  /** @param labs A test replaces an agent to see whether a suite notices. */
+  constructor(labs: OwnLabs = ownLabs) {
+    this.#labs = labs;
+    this.clock = new VirtualClock(() => this.#msBefore + (this.#world?.now ?? 0), (ms) => {
+      this.#isNews = false;
+      const world = this.#world;
+      if (world === undefined) this.#msBefore += ms;
+      else {
+        // The master must hear what servers say when they say it, since it may pass that on.
+        const end = world.now + ms - roundingMs;
+        world.runUntil(() => this.#isNews || world.now >= end, { withinMs: ms });
+      }
+      return this.#isNews;
+    });
+  }
+
+  start({ args }: LaunchCommand): ServerProcess {
+    const server = labServer(args.slice(0, -1), basePort, this.#labs);
+    const { box } = server;
+    const world = this.#world ??= this.#makeWorld(server);
+    const isFree = !world.isUp(box);
+    if (isFree) {
+      world.start(box);
+      world.line(server.agent, server.args);
+    }
+    this.#servers.set(Number(args.at(-1)), server);
+    return {
+      get ending() {
+        return isFree && world.isUp(box) ? undefined : "has ended";
+      },
+      vanished: false,
+      returned: Promise.resolve(""),
+      lastWords: () => Promise.resolve(isFree ? "" : "Another process is this server"),
+      kill: () => {
+        if (isFree && world.isUp(box)) world.crash(box);
+        return Promise.resolve();
+      },
+    };
+  }
+
+  // A field, since it is passed on without its object.
+  readonly dial = (port: number): Promise<ServerConnection | undefined> => {
+    const server = this.#servers.get(port);
+    const world = this.#world;
+    if (server === undefined || !world?.isUp(server.box)) return Promise.resolve(undefined);
+    const connected = connect((line) => {
+      if (!world.isUp(server.box)) throw new Deno.errors.BrokenPipe("The server has ended");
+      world.line(server.agent, line);
+      return Promise.resolve();
+    });
+    this.#connected.set(server.box, connected);
+    return Promise.resolve(connected.connection);
+  };
+
+  freePort(): number {
+    throw new Error("The scripts of labs name all ports");
+  }
+
+  #makeWorld({ grid, definitions }: LabServer): World {
+    const world = new World({ grid, definitions, seed: 0n });
+    world.observe((event) => {
+      if (event.kind !== "crash" && event.kind !== "output") return;
+      const connected = this.#connected.get(event.box);
+      if (event.kind === "crash") connected?.end();
+      else if (event.output.output.output.type !== "print") return;
+      else void connected?.say(event.output.output.output.text);
+      this.#isNews = true;
+    });
+    return world;
+  }
+}
+
+// A long time passes in parts, so that signals can arrive.
+const partMs = 60_000;
+
+interface Waiter {
+  readonly at: number;
+  readonly wake: () => void;
+}
+
+/** Lets the time of a simulation pass while a master waits for it. */
+export class VirtualClock implements Clock {
+  /** Virtual milliseconds since the beginning. */
+  readonly now: () => number;
+  readonly #advance: (ms: number) => boolean;
+  readonly #waiting = new Set<Waiter>();
+  #passing = false;
+
+  /**
+   * @param advance Lets so much time pass, or less if a server has said or done what the master must notice: then it
+   * returns true.
+   */
+  constructor(now: () => number, advance: (ms: number) => boolean) {
+    this.now = now;
+    this.#advance = advance;
+  }
+
+  pause(ms: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      if (signal.aborted) return resolve();
+      const wake = () => {
+        this.#waiting.delete(waiter);
+        signal.removeEventListener("abort", wake);
+        resolve();
+      };
+      const waiter = { at: this.now() + ms, wake };
+      this.#waiting.add(waiter);
+      signal.addEventListener("abort", wake);
+      if (!this.#passing) this.#pass();
+    });
+  }
+
+  async #pass(): Promise<void> {
+    this.#passing = true;
+    while (true) {
+      // All that happens here are promises, and these are settled within a turn of the event loop.
+      await new Promise((resolve) => setImmediate(resolve));
+      if (this.#waiting.size === 0) break;
+      const nextAt = Math.min(...Array.from(this.#waiting, ({ at }) => at));
+      if (this.#advance(Math.min(Math.max(nextAt - this.now(), 0), partMs))) continue;
+      // Virtual time is counted in whole microseconds.
+      for (const { at, wake } of [...this.#waiting]) if (at < this.now() + 0.001) wake();
+    }
+    this.#passing = false;
+  }
+}
+
+/** The server's end of a connection from a master. */
+export interface Connected {
+  /** The master's end. */
+  readonly connection: ServerConnection;
+  /** Sends the master a line. */
+  readonly say: (line: string) => Promise<void>;
+  readonly end: () => void;
+}
+
+/** Connects a master to a simulated server, which gets its lines by `take`. */
+export function connect(take: (line: string) => Promise<void>): Connected {
+  const commands = new RawLines();
+  const answers = new TransformStream<Uint8Array, Uint8Array>(undefined, undefined, {
+    highWaterMark: Infinity,
+  });
+  const [reader, writer] = [answers.readable.getReader(), answers.writable.getWriter()];
+  let rest = new Uint8Array();
+  const end = () => void writer.close().catch(() => {});
+  return {
+    connection: {
+      async read(buffer) {
+        if (rest.length === 0) rest = new Uint8Array((await reader.read()).value ?? []);
+        if (rest.length === 0) return null;
+        const count = Math.min(rest.length, buffer.length);
+        buffer.set(rest.subarray(0, count));
+        rest = rest.subarray(count);
+        return count;
+      },
+      async write(bytes) {
+        for (const line of commands.push(bytes)) await take(line);
+        return bytes.length;
+      },
+      close: end,
+    },
+    say: (line) => writer.write(new TextEncoder().encode(`${line}\n`)),
+    end,
+  };
+}

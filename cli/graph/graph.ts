@@ -1,0 +1,63 @@
+// `ovid graph`: a picture of a grid.
+
+import { basename } from "@std/path";
+import type { Draft } from "../../core/config/draft.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import { type Call, type Command, exitCodes } from "../shell/command.ts";
+import { printOrWrite } from "../shell/file_fault.ts";
+import { graphMermaid } from "./mermaid.ts";
+import { graphOf, type GridGraph } from "./model.ts";
+import { graphSvg } from "./svg.ts";
+import { readGridFile, refused } from "../grid/file.ts";
+
+export const command: Command = {
+  name: "graph",
+  synopsis: "GRID",
+  doc:
+    `Writes an SVG in black and white. A solid arrow is a route, with its name and port; a dashed arrow leads to an agent
+that is named in attrs. If many agents use a route of the same name, their arrows meet in a bar.
+Plugins are not loaded, so none of their code runs.`,
+  operands: [1, 1],
+  alternatives: [["json", "mermaid"]],
+  flags: {
+    "--out FILE": "Output file; default: standard output",
+    "--mermaid": "Write a Mermaid flowchart instead of an SVG",
+    "--json": "Write the graph as JSON",
+    "--expand": "Draw the agents of each service, not one frame for all of it",
+  },
+  examples: {
+    "ovid graph examples/gobby/grid.json --expand --out gobby.svg": "Gobby's three boxes",
+    "ovid graph examples/chat/grid.json --mermaid": "For a page that draws Mermaid",
+  },
+  async run(call) {
+    const [path = ""] = call.operands;
+    const graph = await readGraph(path, call);
+    const text = call.has("json")
+      ? `${JSON.stringify(graph, undefined, 2)}\n`
+      : call.has("mermaid")
+      ? graphMermaid(graph)
+      : await graphSvg(graph, basename(path));
+    await printOrWrite(call.value("out"), text);
+    return exitCodes.fine;
+  },
+};
+
+async function readGraph(path: string, call: Call): Promise<GridGraph> {
+  // A picture opens no connections, so any addresses are allowed.
+  const open = { ...call, has: (flag: string) => flag === "insecure" || call.has(flag) };
+  const { grid, draft, problems } = await readGridFile(path, open, false);
+  if (grid === undefined) throw refused("draw", path, problems);
+  return graphOf(call.has("expand") ? grid : asWritten(grid, draft));
+}
+
+/** The grid with each service as one agent, in a frame that names all of its boxes. */
+function asWritten(grid: Grid, draft: Draft): Grid {
+  const agents = new Map(grid.agents);
+  for (const { id, type = "", boxes = [], routes } of draft.agents.values()) {
+    if (boxes.length === 0) continue;
+    for (const part of grid.agents.keys()) if (part.startsWith(`${id}/`)) agents.delete(part);
+    agents.set(id, { id, type, box: boxes.join(", ") as BoxId, attrs: {}, routes });
+  }
+  return { ...grid, agents, boxes: [...new Set(Array.from(agents.values(), ({ box }) => box))] };
+}

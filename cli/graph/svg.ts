@@ -1,0 +1,326 @@
+// Draws a grid as an SVG document in black and white, for the screen, for print, or for a paper.
+
+import { escapeXml } from "../../core/xml.ts";
+import type { GraphLink, GridGraph } from "./model.ts";
+import type { ElkExtendedEdge, ElkNode, ElkPoint } from "elkjs";
+import { shorten } from "../../sim/diagram/mermaid.ts";
+
+/** A rectangle, from the upper left corner of the picture. */
+export interface Area {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** A link and its path: its corners from end to end, and the places of its labels. */
+export interface DrawnLink {
+  readonly link: GraphLink;
+  readonly points: readonly ElkPoint[];
+  readonly labels: readonly { readonly text: string; readonly area: Area }[];
+}
+
+export interface GraphLayout {
+  readonly width: number;
+  readonly height: number;
+  /** Keyed by the name of a box, an agent or a hub, as {@linkcode nodeName} makes them. */
+  readonly areas: ReadonlyMap<string, Area>;
+  readonly links: readonly DrawnLink[];
+}
+
+export const fontSizes = { agent: 13, type: 11, box: 11, label: 10 } as const;
+
+const agentHeight = 40;
+const endHeight = 8;
+const labelledEndHeight = 18;
+const agentWidthMin = 56;
+const boxPadding = 14;
+/** A hub is drawn as a bar of this thickness; its length depends on the number of its links. */
+const hubWidth = 5;
+const hubHeightOfLink = 12;
+const kinkMax = 2;
+/** Longer names are cut; viewers show the full name as a tooltip. */
+const nameColumnsMax = 32;
+
+/** A name as it is drawn, perhaps shortened. */
+export function drawnName(name: string): string {
+  return shorten(name, nameColumnsMax);
+}
+
+/** Names of different kinds never collide: an agent may have the same name as a box. */
+export function nodeName(kind: "box" | "agent" | "hub", name: string): string {
+  return `${kind} ${name}`;
+}
+
+// The width of characters relative to the font size, in the widest common sans-serif fonts, DejaVu Sans and Verdana.
+const widths: readonly (readonly [characters: RegExp, width: number])[] = [
+  [/[\u{1100}-\u{10ffff}]/u, 1.28],
+  [/[mwMW@%]/, 1.08],
+  [/[^\x20-\x40\x5b-\x7f]/, 0.82],
+  [/./su, 0.64],
+];
+/** How much wider bold characters are. */
+export const boldStretch = 1.12;
+
+/** The maximum width of a text. */
+export function textWidth(text: string, size: number): number {
+  const widthOf = (character: string) => widths.find(([each]) => each.test(character))?.[1] ?? 0;
+  return Math.ceil(Array.from(text, widthOf).reduce((sum, width) => sum + width, 0) * size);
+}
+
+const rootOptions = {
+  "elk.algorithm": "layered",
+  "elk.direction": "RIGHT",
+  "elk.hierarchyHandling": "INCLUDE_CHILDREN",
+  "elk.edgeRouting": "ORTHOGONAL",
+  "elk.json.shapeCoords": "ROOT",
+  "elk.json.edgeCoords": "ROOT",
+  "elk.padding": "[top=16,left=16,bottom=16,right=16]",
+  "elk.spacing.nodeNode": "22",
+  "elk.spacing.edgeNode": "14",
+  "elk.spacing.edgeEdge": "10",
+  "elk.spacing.edgeLabel": "3",
+  "elk.layered.spacing.nodeNodeBetweenLayers": "36",
+  "elk.layered.spacing.edgeNodeBetweenLayers": "16",
+  "elk.layered.spacing.edgeEdgeBetweenLayers": "10",
+  "elk.layered.nodePlacement.strategy": "NETWORK_SIMPLEX",
+  "elk.layered.considerModelOrder.strategy": "NODES_AND_EDGES",
+  "elk.layered.thoroughness": "20",
+};
+
+/** Lays out the picture. The same graph gives the same picture. */
+export async function layOutGraph(graph: GridGraph): Promise<GraphLayout> {
+  const root: ElkNode = {
+    id: "grid",
+    layoutOptions: rootOptions,
+    children: [
+      ...graph.boxes.map(({ box, agents }): ElkNode => ({
+        id: nodeName("box", box),
+        layoutOptions: {
+          "elk.padding": `[top=30,left=${boxPadding},bottom=14,right=${boxPadding}]`,
+        },
+        children: [
+          ...agents.map(({ id, type }) => ({
+            id: nodeName("agent", id),
+            width: widthOf(id, type, box),
+            height: heightOf(graph, id),
+          })),
+          ...hubNodes(graph, box),
+        ],
+      })),
+      ...hubNodes(graph, undefined),
+    ],
+    edges: graph.links.map((link, index) => edgeOf(graph, link, index)),
+  };
+  // Loaded only here, since it is large and no other command needs it.
+  const { default: Elk } = await import("elkjs");
+  const laid = await new Elk.default().layout(root);
+  const areas = new Map<string, Area>();
+  collectAreas(laid, areas);
+  const byId = new Map(edgesIn(laid).map((edge) => [edge.id, edge]));
+  const links = graph.links.flatMap((link, index) => drawn(link, byId.get(`link ${index}`)));
+  return { width: laid.width ?? 0, height: laid.height ?? 0, areas, links };
+}
+
+// Each agent is wide enough for its box to have room for the box's name.
+function widthOf(id: string, type: string, box: string): number {
+  const wide = Math.max(
+    textWidth(drawnName(id), fontSizes.agent * boldStretch),
+    textWidth(drawnName(type), fontSizes.type),
+  ) + 16;
+  return Math.max(agentWidthMin, wide, textWidth(box, fontSizes.box) - boxPadding);
+}
+
+// The ends of links need space between them, and more if they have labels.
+function heightOf({ links }: GridGraph, id: string): number {
+  const own = links.filter(({ from, to }) => from === id || to === id);
+  const labelled = own.filter(({ label, back = label }) => back !== label);
+  return Math.max(agentHeight, own.length * endHeight, (labelled.length + 1) * labelledEndHeight);
+}
+
+function hubNodes(graph: GridGraph, box: string | undefined): ElkNode[] {
+  return graph.hubs.filter((hub) => hub.box === box).map(({ name, label }) => ({
+    id: nodeName("hub", name),
+    width: hubWidth,
+    height: hubHeightOfLink *
+      graph.links.filter(({ from, to }) => from === name || to === name).length,
+    labels: [{
+      text: label,
+      width: textWidth(label, fontSizes.label),
+      height: fontSizes.label + 2,
+    }],
+    layoutOptions: { "elk.nodeLabels.placement": "OUTSIDE V_TOP H_CENTER" },
+  }));
+}
+
+function edgeOf(graph: GridGraph, link: GraphLink, index: number): ElkExtendedEdge {
+  const end = (name: string) =>
+    nodeName(graph.hubs.some((hub) => hub.name === name) ? "hub" : "agent", name);
+  return {
+    id: `link ${index}`,
+    sources: [end(link.from)],
+    targets: [end(link.to)],
+    labels: labelsOf(link).map(({ text, placement }) => ({
+      text: drawnName(text),
+      width: textWidth(drawnName(text), fontSizes.label),
+      height: fontSizes.label + 2,
+      layoutOptions: { "elk.edgeLabels.placement": placement },
+    })),
+  };
+}
+
+// If the two directions have different labels, each label is where its direction starts.
+function labelsOf({ label, back = label }: GraphLink) {
+  const labels = label === back
+    ? [{ text: label, placement: "CENTER" }]
+    : [{ text: label, placement: "TAIL" }, { text: back, placement: "HEAD" }];
+  return labels.filter(({ text }) => text !== "");
+}
+
+function collectAreas(node: ElkNode, areas: Map<string, Area>): void {
+  const { id, x = 0, y = 0, width = 0, height = 0, children = [] } = node;
+  areas.set(id, { x, y, width, height });
+  for (const child of children) collectAreas(child, areas);
+}
+
+function edgesIn(node: ElkNode): ElkExtendedEdge[] {
+  return [...node.edges ?? [], ...(node.children ?? []).flatMap(edgesIn)];
+}
+
+function drawn(link: GraphLink, edge: ElkExtendedEdge | undefined): DrawnLink[] {
+  const [section] = edge?.sections ?? [];
+  if (section === undefined) return [];
+  const points = straighten([section.startPoint, ...section.bendPoints ?? [], section.endPoint]);
+  const labels = (edge?.labels ?? []).map(({ text = "", x = 0, y = 0, width = 0, height = 0 }) => ({
+    text,
+    area: { x, y, width, height },
+  }));
+  return [{ link, points, labels }];
+}
+
+// Rounding at the edges of boxes leaves kinks of a pixel in lines that should be straight.
+function straighten(points: readonly ElkPoint[]): ElkPoint[] {
+  const straight: ElkPoint[] = [];
+  for (const { x, y } of points) {
+    const last = straight.at(-1) ?? { x, y };
+    const near = (a: number, b: number) => Math.abs(a - b) < kinkMax ? b : a;
+    straight.push({ x: near(x, last.x), y: near(y, last.y) });
+  }
+  return straight;
+}
+
+const cornerRadius = 6;
+const legendLineHeight = 16;
+
+/** Draws a grid. Equal graphs give equal documents. */
+export async function graphSvg(graph: GridGraph, title: string): Promise<string> {
+  const layout = await layOutGraph(graph);
+  const hubs = new Set(graph.hubs.map(({ name }) => name));
+  const legend = legendOf(graph, layout.height);
+  const width = Math.ceil(Math.max(layout.width, legend.width));
+  const height = Math.ceil(layout.height) + legend.height;
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" ` +
+    `viewBox="0 0 ${width} ${height}" font-family="Helvetica, Arial, sans-serif" role="img">`,
+    `<title>${escapeXml(title)}</title>`,
+    // Arrowheads are drawn small, and turn with the line at both of its ends.
+    `<defs><marker id="end" viewBox="0 0 8 8" refX="7.5" refY="4" markerWidth="8" markerHeight="8" ` +
+    `orient="auto-start-reverse"><path d="M0,0.8 L8,4 L0,7.2 z"/></marker></defs>`,
+    `<rect width="${width}" height="${height}" fill="#fff"/>`,
+    ...graph.boxes.map(({ box }) => boxLines(box, layout)),
+    ...layout.links.map((link) => linkLines(link, hubs)),
+    ...graph.boxes.flatMap(({ agents }) => agents.map((agent) => agentLines(agent, layout))),
+    ...graph.hubs.map((hub) => hubLines(hub, layout)),
+    ...layout.links.map(labelLines),
+    ...legend.lines,
+    "</svg>",
+    "",
+  ].filter((line, index, all) => line !== "" || index === all.length - 1).join("\n");
+}
+
+function areaOf(layout: GraphLayout, name: string): Area {
+  return layout.areas.get(name) ?? { x: 0, y: 0, width: 0, height: 0 };
+}
+
+function boxLines(box: string, layout: GraphLayout): string {
+  const area = areaOf(layout, nodeName("box", box));
+  return `<rect ${placeOf(area)} rx="${cornerRadius}" fill="#f2f2f2" stroke="#777"/>` +
+    text(box, area.x + 10, area.y + 18, `font-size="${fontSizes.box}" fill="#333"`);
+}
+
+function agentLines({ id, type }: { id: string; type: string }, layout: GraphLayout): string {
+  const area = areaOf(layout, nodeName("agent", id));
+  const middle = `text-anchor="middle" font-size=`;
+  const x = area.x + area.width / 2;
+  const y = area.y + area.height / 2;
+  return `<g><title>${escapeXml(`${id}: ${type}`)}</title>` +
+    `<rect ${placeOf(area)} rx="3" fill="#fff" stroke="#000"/>` +
+    text(drawnName(id), x, y - 3, `${middle}"${fontSizes.agent}" font-weight="bold"`) +
+    text(drawnName(type), x, y + 12, `${middle}"${fontSizes.type}"`) + "</g>";
+}
+
+function hubLines({ name, label }: { name: string; label: string }, layout: GraphLayout): string {
+  const area = areaOf(layout, nodeName("hub", name));
+  const style = `text-anchor="middle" font-size="${fontSizes.label}"`;
+  return `<rect ${placeOf(area)} rx="2"/>` +
+    haloed(drawnName(label), area.x + area.width / 2, area.y - 5, style);
+}
+
+// Agents cannot send to a hub itself, so arrows that end in one have no heads there.
+function linkLines({ link, points }: DrawnLink, hubs: ReadonlySet<string>): string {
+  const way = points.map(({ x, y }, index) => `${index === 0 ? "M" : "L"}${show(x)},${show(y)}`);
+  const end = hubs.has(link.to) ? "" : ' marker-end="url(#end)"';
+  const start = link.back === undefined || hubs.has(link.from) ? "" : ' marker-start="url(#end)"';
+  return `<path d="${way.join(" ")}" fill="none" stroke="#000"${dashes(link.kind)}${end}${start}/>`;
+}
+
+function dashes(kind: string): string {
+  return kind === "attrs" ? ' stroke-dasharray="5 3"' : "";
+}
+
+function labelLines({ labels }: DrawnLink): string {
+  const style = `text-anchor="middle" font-size="${fontSizes.label}"`;
+  return labels.map(({ text: words, area: { x, y, width, height } }) =>
+    haloed(words, x + width / 2, y + height - 3, style)
+  ).join("");
+}
+
+// A white outline keeps text readable on top of a line.
+function haloed(words: string, x: number, y: number, style: string): string {
+  return text(words, x, y, `${style} stroke="#fff" stroke-width="3" paint-order="stroke"`);
+}
+
+/** The legend for the kinds of lines, unless there is only the plain kind. */
+function legendOf(
+  graph: GridGraph,
+  top: number,
+): { width: number; height: number; lines: string[] } {
+  const kinds = new Set(graph.links.map(({ kind }) => kind));
+  if (!kinds.has("attrs") && graph.hubs.length === 0) return { width: 0, height: 0, lines: [] };
+  const line = (kind: string) => (x: number, y: number) =>
+    `<path d="M${x},${y} H${x + 32}" stroke="#000"${dashes(kind)} marker-end="url(#end)"/>`;
+  const bar = (x: number, y: number) =>
+    `<rect x="${x + 14}" y="${show(y - 6)}" width="5" height="12" rx="2"/>`;
+  const entries: [draw: (x: number, y: number) => string, words: string][] = [];
+  if (kinds.has("route")) entries.push([line("route"), "sends by a route"]);
+  if (kinds.has("attrs")) entries.push([line("attrs"), "names in its attrs"]);
+  if (graph.hubs.length > 0) entries.push([bar, "from all at it to all with an arrow"]);
+  const lines = entries.map(([draw, words], index) => {
+    const y = top + 6 + index * legendLineHeight;
+    return draw(16, y) + text(words, 56, y + 3.5, `font-size="${fontSizes.label}" fill="#333"`);
+  });
+  const width = Math.max(...entries.map(([, words]) => textWidth(words, fontSizes.label))) + 66;
+  return { width, height: entries.length * legendLineHeight + 6, lines };
+}
+
+function text(words: string, x: number, y: number, style: string): string {
+  return `<text x="${show(x)}" y="${show(y)}" ${style}>${escapeXml(words)}</text>`;
+}
+
+function placeOf({ x, y, width, height }: Area): string {
+  return `x="${show(x)}" y="${show(y)}" width="${show(width)}" height="${show(height)}"`;
+}
+
+function show(number: number): string {
+  return String(Math.round(number * 10) / 10);
+}

@@ -1,0 +1,40 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import { parseBox } from "../../core/config/address.ts";
+import { addressFlags, readAddresses } from "./addresses.ts";
+import { parseCall, UsageError } from "../shell/command.ts";
+import { gridFlags } from "./file.ts";
+
+const boxes = ["127.0.0.1:5000", "[::1]:5001"].map(parseBox);
+
+function addresses(...args: string[]): string[] {
+  const flags = { ...addressFlags, ...gridFlags };
+  const command = { name: "dial", synopsis: "", flags };
+  const call = parseCall({ ...command, operands: [0, 0] }, args);
+  return call === undefined ? [] : [...readAddresses(call, { boxes }).values()];
+}
+
+Deno.test("readAddresses() gives each box its own address, a shifted port, or what --at says", () => {
+  assertEquals(addresses(), ["127.0.0.1:5000", "[::1]:5001"]);
+  assertEquals(addresses("--port-offset=10"), ["127.0.0.1:5010", "[::1]:5011"]);
+  assertEquals(
+    addresses("--port-offset=10", "--at=127.0.0.1:05000=localhost:1"),
+    ["localhost:1", "[::1]:5011"],
+  );
+  const at = "--at=127.0.0.1:5000=store:65535,[::1]:5001=[::2]:1";
+  assertEquals(addresses(at, "--insecure"), ["store:65535", "[::2]:1"]);
+});
+
+Deno.test("readAddresses() refuses unknown boxes, invalid addresses, and other machines", () => {
+  for (
+    const args of [
+      ["--at=127.0.0.1:5002=localhost:1"],
+      ["--at=127.0.0.1:5000"],
+      ["--at=127.0.0.1:5000=localhost"],
+      ["--at=127.0.0.1:5000=localhost:65536"],
+      ["--at=127.0.0.1:5000=localhost:0"],
+      ["--at=127.0.0.1:5000=store:1"],
+      ["--port-offset=60001"],
+      ["--port-offset=-1"],
+    ]
+  ) assertThrows(() => addresses(...args), UsageError, undefined, args.join(" "));
+});

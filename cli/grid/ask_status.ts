@@ -1,0 +1,48 @@
+// Asks one running box for its status.
+
+import { type BoxStatus, makeStatusSchema } from "../../box/status.ts";
+import { ClientLink } from "../../client/link.ts";
+import { agentId, type BoxId } from "../../core/id.ts";
+import type { Transport } from "../../transport/transport.ts";
+
+/** How long a box may take to answer. */
+export const answerMsMax = 3000;
+
+/** What a box has answered, or why it has not. */
+export type Answer =
+  & { readonly box: BoxId }
+  & ({ readonly status: BoxStatus } | { readonly fault: string });
+
+/** Asks a box for its status, and waits at most `ms` for it. */
+export async function ask(
+  transport: Transport,
+  box: BoxId,
+  address: string,
+  ms = answerMsMax,
+): Promise<Answer> {
+  const answered = Promise.withResolvers<Answer>();
+  const schema = makeStatusSchema();
+  let fault = "it does not answer";
+  const link = new ClientLink({
+    transport,
+    address,
+    client: agentId(`status-${crypto.randomUUID()}`),
+    hello: { status: true },
+    random: Math.random,
+    receive({ message }) {
+      const { data } = schema.safeParse(message);
+      if (data !== undefined) answered.resolve({ box, status: data });
+    },
+    up: () => fault = "it answers, but does not tell its status: it may be an older version",
+    down(reason) {
+      fault = reason;
+      // Nothing listens there; a box that is starting will be asked again.
+      if (/refused/i.test(reason)) answered.resolve({ box, fault });
+    },
+  });
+  const timer = setTimeout(() => answered.resolve({ box, fault }), ms);
+  const answer = await answered.promise;
+  clearTimeout(timer);
+  await link.close();
+  return answer;
+}

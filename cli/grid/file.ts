@@ -1,0 +1,216 @@
+// Reads a grid file for a subcommand: parses it, loads the agent types that it names, and checks the grid against them.
+
+import { dirname, join, relative, resolve } from "@std/path";
+import {
+  definitionsOf,
+  listPlugins,
+  type Loaded,
+  type LoaderOptions,
+  loadTypes,
+} from "../../box/plugins/loader.ts";
+import { checkGrid } from "../../core/config/check.ts";
+import type { Draft, DraftEntry } from "../../core/config/draft.ts";
+import { expandAgents } from "../../core/config/expand.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import {
+  builtInServices,
+  isService,
+  type Service,
+  type Services,
+} from "../../core/config/service.ts";
+import type { AgentShape, LookUp } from "../../core/config/shape.ts";
+import {
+  compareProblems,
+  describeProblem,
+  type Problem,
+  type Source,
+} from "../../core/config/problem.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { type Grid, partPattern } from "../../core/grid.ts";
+import type { Schema } from "../../core/schema.ts";
+import { builtInTypes, loadBuiltIns } from "./built_ins.ts";
+import { BadGridError, type Call, type Flags } from "../shell/command.ts";
+import { fileFault } from "../shell/file_fault.ts";
+import { readSandbox } from "./sandbox.ts";
+
+export const pluginsFlag: Flags = {
+  "--plugins FOLDER": "Also look for plugins in this folder",
+};
+
+/** The flags of every subcommand that reads a grid. */
+export const gridFlags: Flags = {
+  ...pluginsFlag,
+  "--insecure":
+    "Allow addresses that other machines can reach; anyone who can connect can act as any agent",
+};
+
+export interface GridFile {
+  /** Undefined if there are errors. */
+  readonly grid: Grid | undefined;
+  readonly problems: readonly Problem[];
+  readonly draft: Draft;
+  readonly source: Source;
+  readonly loaded: Loaded;
+  readonly lookUp: LookUp;
+}
+
+export interface RunnableGrid {
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  /** Where the definitions came from. */
+  readonly types: Loaded["types"];
+}
+
+/**
+ * Reads and checks a grid file.
+ *
+ * @param runPlugins Whether plugins are loaded, which runs their code; otherwise their attrs are not checked.
+ * @throws {BadGridError} if the file cannot be read.
+ */
+export async function readGridFile(
+  path: string,
+  call: Call,
+  runPlugins = true,
+  sandbox: LoaderOptions["sandbox"] = readSandbox(call),
+  services: Services = builtInServices,
+): Promise<GridFile> {
+  let text: string;
+  try {
+    text = await Deno.readTextFile(path);
+  } catch (error) {
+    throw new BadGridError(`Cannot read grid ${JSON.stringify(path)}: ${fileFault(error)}`);
+  }
+  const other = otherKind(path, text);
+  if (other !== undefined) {
+    throw new BadGridError(`Cannot read grid ${JSON.stringify(path)}: ${other}`);
+  }
+  const { grid, draft, problems, source } = parseGrid(text, path, { services });
+  const file = resolve(path);
+  const folder = call.value("plugins");
+  // The parts of an agent on several boxes are made from its own type. A file may name them, as `check --expand` does.
+  const agents = new Map(
+    [...expandAgents(draft), ...draft.agents].map(([id, entry]) => [id, ownerIn(entry)] as const)
+      .filter(([, { type = "" }]) => !partPattern.test(type) && !services.has(type)),
+  );
+  const types = Array.from(agents.values(), ({ type }) => type ?? "");
+  const builtIns = await loadBuiltIns([...types, ...draft.plugins.keys()]);
+  const options = {
+    builtIns,
+    sandbox,
+    ...call.has("watch") ? { bundled: true } : {},
+    ...folder === undefined ? {} : { pluginFolders: [folder] },
+  };
+  const names = { file, agents, plugins: draft.plugins };
+  const listed = await listPlugins(names, options);
+  const plain: Loaded = runPlugins
+    ? await loadTypes(names, options)
+    : { types: new Map(), errors: new Map() };
+  const found = servicesIn(plain, file);
+  if (found.size > 0) {
+    return await readGridFile(path, call, runPlugins, sandbox, new Map([...services, ...found]));
+  }
+  const loaded = await addParts(plain, grid);
+  const lookUp: LookUp = (type) => {
+    const service = services.get(type);
+    if (service !== undefined) return service;
+    if (!runPlugins) {
+      return builtIns.get(type) ?? notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
+    }
+    const error = loaded.errors.get(type);
+    return error === undefined ? loaded.types.get(type)?.definition : { error };
+  };
+  const checked = checkGrid(draft, source, {
+    lookUp,
+    known: [...builtInTypes, ...builtInServices.keys(), ...listed.keys()],
+    builtIn: builtInTypes,
+    insecure: call.has("insecure"),
+  });
+  const all = [...problems, ...checked].sort(compareProblems);
+  const failed = grid === undefined || all.some((problem) => problem.severity === "error");
+  return {
+    grid: failed ? undefined : { ...grid, file },
+    ...{ problems: all, draft, source, loaded, lookUp },
+  };
+}
+
+/** What a file is that cannot be a grid; undefined if it may be one. */
+function otherKind(path: string, text: string): string | undefined {
+  if (/\.[cm]?[jt]sx?$/.test(path)) return "it is a program, expected the JSON file that names it";
+  // The byte order mark of UTF-16, which PowerShell writes.
+  return text.startsWith("\ufffd\ufffd") ? "it is in UTF-16, expected UTF-8" : undefined;
+}
+
+/** The agent that an actor runs; any other entry as it is. */
+function ownerIn(entry: DraftEntry): DraftEntry {
+  const { type = "", attrs } = entry;
+  if (!type.endsWith("#actor")) return entry;
+  return { ...entry, type: type.replace(partPattern, ""), attrs: Object(attrs?.agent) };
+}
+
+/** The plugins that are services. Paths in what they return are relative to their own files. */
+function servicesIn({ types }: Loaded, gridFile: string): Services {
+  const found = new Map<string, Service>();
+  for (const [type, { definition, file = gridFile }] of types) {
+    if (!isService(definition)) continue;
+    const folder = relative(dirname(gridFile), dirname(file));
+    const placed = (type: string) => /^\./.test(type) ? `./${join(folder, type)}` : type;
+    const expand: Service["expand"] = (entry) => {
+      const agents = Object.entries(definition.expand(entry));
+      return Object.fromEntries(
+        agents.map(([name, agent]) => [name, { ...agent, type: placed(agent?.type) }]),
+      );
+    };
+    found.set(type, { ...definition, expand });
+  }
+  return found;
+}
+
+/** Adds the types of the parts of agents that live on several boxes. Few grids need the code for it. */
+async function addParts(loaded: Loaded, grid: Grid | undefined): Promise<Loaded> {
+  const parts = [...grid?.agents.values() ?? []].filter(({ type }) => partPattern.test(type));
+  if (grid === undefined || parts.length === 0) return loaded;
+  const { withParts } = await import("../../agents/replicated/definitions.ts");
+  const types = new Map(loaded.types);
+  for (const [type, definition] of withParts(definitionsOf(loaded), grid)) {
+    if (!types.has(type)) types.set(type, { definition, file: undefined });
+  }
+  return { ...loaded, types };
+}
+
+// Written by hand, so that a box need not load a library for it.
+const anything: Schema<unknown> = {
+  "~standard": { version: 1, vendor: "ovid", validate: (value) => ({ value }) },
+};
+
+/** The stand-in for a plugin that was not loaded: it accepts any attrs. */
+function notLoaded(type: string, listed: readonly string[]): AgentShape | undefined {
+  const isPath = type.includes("/") || /\.[jt]s$/.test(type);
+  return isPath || listed.includes(type) ? { type, doc: "", attrs: anything } : undefined;
+}
+
+/**
+ * The grid of a file that must be runnable.
+ *
+ * @throws {BadGridError} with all problems, one for each line.
+ */
+export async function requireGrid(path: string, call: Call): Promise<RunnableGrid> {
+  const { grid, problems, loaded } = await readGridFile(path, call);
+  if (grid === undefined) throw refused("run", path, problems);
+  const parts = [...grid.agents.values()].filter(({ type }) => partPattern.test(type));
+  const confined = parts.find(({ type }) =>
+    loaded.types.get(type.replace(partPattern, ""))?.sandboxed
+  );
+  if (confined !== undefined) {
+    const type = confined.type.replace(partPattern, "");
+    const cannot = `Cannot run grid ${JSON.stringify(path)} with --sandbox`;
+    throw new BadGridError(`${cannot}: agents of type ${type} live on several boxes`);
+  }
+  return { grid, definitions: definitionsOf(loaded), types: loaded.types };
+}
+
+/** The error for an unusable grid, with all its problems, one for each line. */
+export function refused(act: string, path: string, problems: readonly Problem[]): BadGridError {
+  const errors = problems.filter((problem) => problem.severity === "error");
+  const lines = [`Cannot ${act} grid ${JSON.stringify(path)}:`, ...errors.map(describeProblem)];
+  return new BadGridError(lines.join("\n"));
+}

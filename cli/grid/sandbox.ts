@@ -1,0 +1,97 @@
+// The flags that run plugins in sandboxes, and the processes of these sandboxes.
+
+import type { Loaded, LoaderOptions } from "../../box/plugins/loader.ts";
+import type { SandboxedType, SandboxOptions } from "../../box/sandbox/type.ts";
+import { type SandboxLimits, sandboxLimits } from "../../box/sandbox/limits.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { type Call, exitCodes, type Flags, UsageError } from "../shell/command.ts";
+import { selfCommand } from "../shell/self.ts";
+import type { BoxOptions } from "../../box/box_options.ts";
+import type { PluginSource } from "../../box/plugins/source.ts";
+
+export const sandboxFlags: Flags = {
+  "--sandbox": "Run plugins in a sandbox: no files, no network, and they cannot block the box",
+  "--sandbox-ms MS": "Time limit of a handler in a sandbox, in ms; default 1000",
+};
+
+// Memory outside the plugin's heap: the engine, this program's code and a second, smaller heap.
+const besideHeapMegabytes = 256;
+
+export function readSandbox(
+  call: Pick<Call, "has" | "integer">,
+): SandboxOptions & { readonly all: boolean } {
+  const stepMs = call.integer("sandbox-ms", 1, 3_600_000) ?? sandboxLimits.stepMs;
+  const limits = { ...sandboxLimits, stepMs };
+  return { all: call.has("sandbox"), start: startSandbox, limits };
+}
+
+/** Throws a `UsageError` if sandboxes are asked for where they are impossible: a safety flag is never ignored. */
+export function refuseSandbox(call: Call, why: string): void {
+  if (!call.has("sandbox")) return;
+  throw new UsageError(`Cannot use --sandbox ${why}`);
+}
+
+/** The flags that pass these options on to another `ovid box`. */
+export function passSandbox(call: Call): string[] {
+  const ms = call.value("sandbox-ms");
+  return [
+    ...call.has("sandbox") ? ["--sandbox"] : [],
+    ...ms === undefined ? [] : [`--sandbox-ms=${ms}`],
+  ];
+}
+
+/** The definition in a plugin's file. With --sandbox it is a stand-in, and none of the plugin's code has run here. */
+export async function definitionFrom(
+  file: string,
+  call: Pick<Call, "has" | "integer">,
+): Promise<AgentDefinition> {
+  const sandbox: Exclude<LoaderOptions["sandbox"], undefined | "ignored"> = readSandbox(call);
+  if (!sandbox.all) {
+    const { loadPlugin } = await import("../../box/plugins/load.ts");
+    return (await loadPlugin(file)).definition;
+  }
+  const { bundleConfined, describeConfined } = await import("../../box/sandbox/type.ts");
+  return (await describeConfined(await bundleConfined(file), [], sandbox)).definition;
+}
+
+export function startSandbox({ heapMegabytes }: SandboxLimits): Deno.ChildProcess {
+  // Without this flag the runtime would download modules that are not cached, even without permission.
+  const { command, args } = selfCommand(["box", `--sandboxed=${heapMegabytes}`], ["--cached-only"]);
+  return new Deno.Command(command, {
+    args,
+    env: { DENO_V8_FLAGS: `--max-old-space-size=${heapMegabytes}` },
+    stdin: "piped",
+    stdout: "piped",
+    stderr: "null",
+  }).spawn();
+}
+
+/** Runs the process of a sandbox, until its box has gone or its plugin must be stopped. */
+export async function runSandboxed(heapMegabytes: number): Promise<number> {
+  const { keepSandbox } = await import("../../box/sandbox/keeper.ts");
+  await keepSandbox({
+    worker: new URL("../../box/sandbox/worker.ts", import.meta.url),
+    input: Deno.stdin.readable,
+    output: Deno.stdout,
+    memoryBytesMax: (heapMegabytes + besideHeapMegabytes) * 1024 * 1024,
+  });
+  return exitCodes.fine;
+}
+
+type Types = Loaded["types"];
+
+export function sourcesOf(types: Types): Map<string, PluginSource> {
+  const sources = new Map<string, PluginSource>();
+  for (const [type, { plugin, sandboxed }] of types) {
+    const source = plugin?.source ?? sandboxed?.source;
+    if (source !== undefined) sources.set(type, source);
+  }
+  return sources;
+}
+
+/** The plugins that run in sandboxes, and how, if there are any. */
+export function sandboxesOf(types: Types, call: Call): Pick<BoxOptions, "sandboxes"> {
+  const sandboxed = new Map<string, SandboxedType>();
+  for (const [type, found] of types) if (found.sandboxed) sandboxed.set(type, found.sandboxed);
+  return sandboxed.size === 0 ? {} : { sandboxes: { types: sandboxed, ...readSandbox(call) } };
+}

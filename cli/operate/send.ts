@@ -1,0 +1,189 @@
+// `ovid send`: sends one message to an agent of a running grid, and prints the answer.
+
+import { ClientLink } from "../../client/link.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import { show } from "../../core/config/wording.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { messageOf } from "../../core/error.ts";
+import { type AgentEntry, doorOn } from "../../core/grid.ts";
+import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
+import { faultOf } from "../../core/schema.ts";
+import type { Transport } from "../../transport/transport.ts";
+import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { openClientTransport } from "../grid/security.ts";
+
+const timeoutMsDefault = 5000;
+
+export const command: Command = {
+  name: "send",
+  synopsis: "GRID AGENT MESSAGE",
+  doc:
+    `MESSAGE is JSON with the message's type and its fields. It is checked as the agent would check it, and sent once.
+The answer is the first message that the agent sends back, as with ctx.reply(). Exit code 1 if none arrives in time.
+To repeat a request to an agent that remembers each client's last one, send it with the same --as NAME.
+ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type accepts.`,
+  operands: [3, 3],
+  flags: {
+    "--timeout MS": `Time limit for the answer, in ms; default ${timeoutMsDefault}`,
+    "--as NAME": "Name of the client, as agents see it in ctx.from; default: a new one each time",
+    "--json": "Print the answer as JSON, with its type",
+    ...clientFlags,
+    ...gridFlags,
+  },
+  examples: {
+    [`ovid send examples/guide/01_echo/repaired.json echo '{"type":"say","line":"hello"}'`]: {
+      doc: "What the echo of the guide's first chapter answers",
+      beside: ["ovid box examples/guide/01_echo/repaired.json --attach ann"],
+    },
+  },
+  async run(call) {
+    const [path = "", name = "", text = ""] = call.operands;
+    const { grid, draft, problems, loaded } = await readGridFile(path, call);
+    if (grid === undefined) throw refused("send to", path, problems);
+    const agents = [...grid.agents.values()];
+    const written = [...draft.agents.values()].find(({ id }) => id === name);
+    // An agent on several boxes has its name on each of them.
+    const doors = (written?.boxes ?? []).flatMap((box) =>
+      grid.agents.get(doorOn(box, agentId(name))) ?? []
+    );
+    const [first, ...others] = [...agents.filter(({ id }) => id === name), ...doors];
+    if (first === undefined) {
+      throw new UsageError(unknownWord(`agent ${name}`, name, agents.map(({ id }) => id)));
+    }
+    const message = readMessage(text);
+    const own = written?.type ?? first.type;
+    const definition = loaded.types.get(own)?.definition;
+    if (definition !== undefined) requireAccepted(message, { ...first, type: own }, definition);
+    const addresses = readAddresses(call, grid);
+    const timeoutMs = call.integer("timeout", 1, 3_600_000) ?? timeoutMsDefault;
+    const client = readClient(call.value("as"), [...grid.agents.keys(), ...draft.agents.keys()]);
+    const transport = await openClientTransport(grid, call);
+    const question = { id: agentId(name), client, transport, message, timeoutMs };
+    const answer = await askAny([first, ...others], path, ({ box }) => {
+      return ask({ ...question, box, address: addresses.get(box) ?? box });
+    });
+    const { type, ...fields } = answer;
+    console.log(call.has("json") ? JSON.stringify(answer) : `${type} ${JSON.stringify(fields)}`);
+    return exitCodes.fine;
+  },
+};
+
+function readClient(name: string | undefined, agents: readonly AgentId[]): AgentId {
+  if (name === undefined) return agentId(`send-${crypto.randomUUID().slice(0, 13)}`);
+  if (!isToken(name) || agents.includes(agentId(name))) {
+    throw new UsageError(
+      `Cannot send as ${JSON.stringify(name)}, expected a name without spaces that no agent has`,
+    );
+  }
+  return agentId(name);
+}
+
+function readMessage(text: string): AnyMessage {
+  const wanted = `expected JSON such as '{"type":"add","amount":2}'`;
+  let message: unknown;
+  try {
+    message = JSON.parse(text);
+  } catch (error) {
+    throw new UsageError(`Cannot send ${text}: ${messageOf(error)}; ${wanted}`);
+  }
+  if (isMessage(message)) return message;
+  const isObject = typeof message === "object" && message !== null && !Array.isArray(message);
+  const found = isObject ? "a message without a type" : show(message);
+  throw new UsageError(`Cannot send ${found}, ${wanted}`);
+}
+
+function isMessage(value: unknown): value is AnyMessage {
+  return typeof value === "object" && value !== null && "type" in value &&
+    typeof value.type === "string";
+}
+
+/** Throws if the agent would drop the message, which only the log of its box would tell. */
+function requireAccepted(
+  message: AnyMessage,
+  { id, type }: AgentEntry,
+  { on, protocol }: AgentDefinition,
+): void {
+  const refusal = `Cannot send to agent ${id} (${type}): `;
+  const taken = Object.keys(on);
+  const schema = taken.includes(message.type) ? protocol[message.type] : undefined;
+  if (schema === undefined) {
+    const unknown = unknownWord(`message type ${message.type}`, message.type, taken);
+    throw new UsageError(refusal + (taken.length === 0 ? "it takes no messages" : unknown));
+  }
+  const fault = faultOf(schema, message, message.type);
+  if (fault !== undefined) throw new UsageError(refusal + fault);
+}
+
+/** The message has not left this program, so that it can be sent to another box. */
+class NotSentError extends Error {}
+
+/** Asks the first box of the grid file `grid` that can be reached. */
+async function askAny(
+  entries: readonly AgentEntry[],
+  grid: string,
+  askAt: (entry: AgentEntry) => Promise<AnyMessage>,
+): Promise<AnyMessage> {
+  const reasons: string[] = [];
+  for (const entry of entries) {
+    try {
+      return await askAt(entry);
+    } catch (error) {
+      if (!(error instanceof NotSentError)) throw error;
+      reasons.push(error.message);
+    }
+  }
+  throw new Error([...reasons, `To start the grid: ovid box ${grid}`].join("\n"));
+}
+
+interface Question {
+  readonly id: AgentId;
+  readonly client: AgentId;
+  readonly box: BoxId;
+  readonly transport: Transport;
+  readonly address: string;
+  readonly message: AnyMessage;
+  readonly timeoutMs: number;
+}
+
+/** Sends the message once, since the agent may not expect duplicates from a person. */
+async function ask(
+  { id, client, box, transport, address, message, timeoutMs }: Question,
+): Promise<AnyMessage> {
+  const perhapsDone =
+    `The message may have had an effect; to repeat it as the same client, add --as ${client}`;
+  const answer = Promise.withResolvers<AnyMessage>();
+  let isSent = false;
+  const link = new ClientLink({
+    transport,
+    address,
+    client,
+    random: Math.random,
+    receive: (envelope) => {
+      if (envelope.from === id && envelope.to === client) answer.resolve(envelope.message);
+    },
+    up: () => {
+      if (!isSent) link.send({ from: client, to: id, message });
+      isSent = true;
+    },
+    down: (reason) =>
+      answer.reject(
+        isSent
+          ? new Error(`Lost box ${box} before agent ${id} answered: ${reason}. ${perhapsDone}`)
+          : new NotSentError(`Cannot reach box ${box} of agent ${id}: ${reason}`),
+      ),
+  });
+  const timer = setTimeout(() => {
+    const effect = isSent
+      ? `${perhapsDone}. If the agent dropped it, the log of its box says why`
+      : "The message was not sent";
+    answer.reject(new Error(`No answer from agent ${id} within ${timeoutMs} ms. ${effect}`));
+  }, timeoutMs);
+  try {
+    return await answer.promise;
+  } finally {
+    clearTimeout(timer);
+    await link.close();
+  }
+}

@@ -1,0 +1,233 @@
+// `ovid status`: asks each box of a running grid for its condition, for people, scripts and supervisors.
+
+import { format as formatBytes } from "@std/fmt/bytes";
+import { format as formatDuration } from "@std/fmt/duration";
+import type { BoxStatus } from "../../box/status.ts";
+import { describeProblem } from "../../core/config/problem.ts";
+import { inColumns } from "../../core/config/wording.ts";
+import type { BoxId } from "../../core/id.ts";
+import { pause } from "../../transport/pause.ts";
+import type { Transport } from "../../transport/transport.ts";
+import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { type Answer, answerMsMax, ask } from "../grid/ask_status.ts";
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { requireBox } from "../grid/boxes.ts";
+import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
+import { Interruption } from "../shell/signals.ts";
+import { printOn } from "../shell/terminal.ts";
+
+const answerS = answerMsMax / 1000;
+
+/** The time between two looks of --watch, and of --wait. */
+const watchMs = 1000;
+const waitStepMs = 200;
+
+export const command: Command = {
+  name: "status",
+  synopsis: "GRID [BOX]",
+  doc:
+    `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked and every group has a leader, and with
+1 otherwise. A box that does not answer within ${answerS} s counts as down. For each replica it shows the leader,
+and how many operations it is behind.
+--live and --ready are for supervisors, such as Kubernetes. They look at BOX alone and never wait for a quorum: a box
+is ready once it has linked to the boxes that are up, and its replicas have caught up with the leader that they hear. It
+is not ready if one of its agents has failed for good.
+With --wait, a script can restart one box after another.
+
+To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow
+if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.`,
+  operands: [1, 2],
+  alternatives: [["live", "ready", "json"], ["live", "ready", "watch"]],
+  flags: {
+    "--json": "Print a JSON object for each box, one a line; its troubles are what is wrong there",
+    "--watch": "Look again every second, until Ctrl-C",
+    "--live": "Exit with 0 if BOX answers",
+    "--ready": "Exit with 0 if BOX is ready",
+    "--wait MS": "Look again for so long, in ms, until it can exit with 0",
+    ...clientFlags,
+    ...gridFlags,
+  },
+  examples: {
+    "ovid status examples/gobby/grid.json": {
+      doc: "Who leads, who is behind, and which links are down",
+      beside: ["ovid box examples/gobby/grid.json --new"],
+      code: [0, 1],
+    },
+    "ovid status examples/gobby/grid.json 127.0.0.1:5041 --ready --wait 60000": {
+      doc: "Waits until a box that was restarted is ready",
+      beside: ["ovid box examples/gobby/grid.json --new"],
+    },
+  },
+  async run(call) {
+    const [path = "", one] = call.operands;
+    const { grid, problems, source } = await readGridFile(path, call, false);
+    if (grid === undefined) throw refused("ask", path, problems);
+    const all = readAddresses(call, grid);
+    const box = one === undefined ? undefined : requireBox(grid, one);
+    const addresses = new Map([...all].filter(([each]) => box === undefined || each === box));
+    const transport = await openClientTransport(grid, call);
+    const waitMs = call.integer("wait", 0, 3_600_000) ?? 0;
+    if (call.has("live") || call.has("ready")) {
+      return await probe(call, transport, box, all, waitMs);
+    }
+    for (const warning of await warnOfExpiry(grid, source)) {
+      console.error(`ovid: ${describeProblem(warning)}`);
+    }
+    const show = call.has("json") ? asJson : asText;
+    if (!call.has("watch")) {
+      const isFine = (answers: readonly Answer[]) => troublesOf(answers).length === 0;
+      const answers = await lookUntil(isFine, waitMs, () => askAll(transport, addresses));
+      console.log(show(answers));
+      return isFine(answers) ? exitCodes.fine : exitCodes.failure;
+    }
+    if (call.value("wait") !== undefined) {
+      throw new UsageError("Cannot use --wait with --watch, which looks until Ctrl-C");
+    }
+    const interruption = new Interruption();
+    using _listening = interruption.listen();
+    while (interruption.code === undefined) {
+      const answers = await askAll(transport, addresses);
+      if (Deno.stdout.isTerminal()) console.clear();
+      printOn(show(answers));
+      await pause(watchMs, interruption.signal);
+    }
+    return interruption.code;
+  },
+};
+
+async function probe(
+  call: Call,
+  transport: Transport,
+  box: BoxId | undefined,
+  addresses: ReadonlyMap<BoxId, string>,
+  waitMs: number,
+): Promise<number> {
+  if (box === undefined) {
+    throw new UsageError("Cannot look at a whole grid with --live or --ready, expected GRID BOX");
+  }
+  const isFine = (answer: Answer) =>
+    !("fault" in answer) && (answer.status.awaits.length === 0 || !call.has("ready"));
+  const look = () => ask(transport, box, addresses.get(box) ?? box);
+  const answer = await lookUntil(isFine, waitMs, look);
+  const condition = `${box} is ${call.has("ready") ? "ready" : "live"}`;
+  console.log(isFine(answer) ? condition : describe(answer));
+  return isFine(answer) ? exitCodes.fine : exitCodes.failure;
+}
+
+/** Looks until all is fine, or the time is over. Returns what it has seen last. */
+async function lookUntil<T>(
+  isFine: (seen: T) => boolean,
+  waitMs: number,
+  look: () => Promise<T>,
+): Promise<T> {
+  const endMs = performance.now() + waitMs;
+  while (true) {
+    const seen = await look();
+    if (isFine(seen) || performance.now() >= endMs) return seen;
+    await pause(waitStepMs);
+  }
+}
+
+async function askAll(
+  transport: Transport,
+  addresses: ReadonlyMap<BoxId, string>,
+): Promise<Answer[]> {
+  return await Promise.all(Array.from(addresses, ([box, address]) => ask(transport, box, address)));
+}
+
+function describe(answer: Answer): string {
+  if ("fault" in answer) return `${answer.box} is down: ${answer.fault}`;
+  return `${answer.box} waits for ${answer.status.awaits.join(", ")}`;
+}
+
+/** Everything that is not as it should be. */
+function troublesOf(answers: readonly Answer[]): string[] {
+  return [...answers.flatMap(troublesAt), ...isUnborn(answers) ? [unborn] : []];
+}
+
+const unborn =
+  "no replica belongs to a group: if the grid is new, delete its data, and start all boxes with --new; otherwise restore a backup";
+
+/** Whether there are replicas, and all of them wait for a group to take them in. */
+function isUnborn(answers: readonly Answer[]): boolean {
+  const says = answers.flatMap((answer) =>
+    "fault" in answer ? [] : answer.status.statuses.map(({ says }) => says)
+  );
+  return answers.every((answer) => !("fault" in answer)) &&
+    says.some(({ member }) => member === false) && !says.some((each) => "leader" in each);
+}
+
+function troublesAt(answer: Answer): string[] {
+  if ("fault" in answer) return [describe(answer)];
+  const { box, status: { awaits, links, statuses } } = answer;
+  const down = links.filter(({ up }) => !up).map(({ peer }) => peer);
+  const alone = statuses.filter(({ says }) => says["leader"] === null);
+  return [
+    ...awaits.length === 0 ? [] : [describe(answer)],
+    ...down.length === 0 ? [] : [`${box} has no link to ${down.join(", ")}`],
+    ...alone.map(({ agent }) => `${agent} hears no leader`),
+  ];
+}
+
+function asJson(answers: readonly Answer[]): string {
+  return answers.map((answer) => {
+    const troubles = troublesAt(answer);
+    if ("fault" in answer) return JSON.stringify({ ...answer, troubles });
+    const { type: _, ...status } = answer.status;
+    return JSON.stringify({ ...status, troubles });
+  }).join("\n");
+}
+
+/** What people read. */
+export function asText(answers: readonly Answer[]): string {
+  const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
+  const boxes = up.map(({ box, status }) => [
+    ...[
+      box,
+      status.version,
+      formatDuration(status.upMs - status.upMs % 1000, { ignoreZero: true }),
+    ],
+    ...[`${status.agents}`, `${status.queued}`, `${status.held}`, formatBytes(status.journalBytes)],
+    inMs(status.syncMs),
+    `${status.links.filter((link) => link.up).length}/${status.links.length}`,
+    inMs(slowest(status.links)),
+  ]);
+  const statuses = up.flatMap(({ box, status }) =>
+    status.statuses.map((each) => ({ box, ...each }))
+  );
+  const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
+  const agents = statuses.map(({ agent, box, life, says }) => {
+    const { ready: _, leader, position, ...rest } = says;
+    const lead = positions.get(String(leader)) ?? NaN;
+    // The boxes answer at slightly different moments.
+    const behind = Math.max(0, lead - Number(position)) || 0;
+    const words = [
+      ...life === "running" ? [] : [life],
+      ...leader === agent ? ["leads"] : typeof leader === "string" ? [`follows ${leader}`] : [],
+      ...behind === 0 ? [] : [`${behind} behind`],
+      ...position === undefined ? [] : [`position ${position}`],
+      ...Object.entries(rest).map(([name, value]) => {
+        if (typeof value === "boolean") return value ? name : `not ${name}`;
+        return `${name} ${JSON.stringify(value)}`;
+      }),
+    ];
+    return [agent, box, words.join(", ")];
+  });
+  const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL SYNC LINKS PING".split(" ");
+  return [
+    ...inColumns(boxes.length === 0 ? [] : [columns, ...boxes]),
+    ...agents.length === 0 ? [] : ["", ...inColumns([["AGENT", "BOX", "STATUS"], ...agents])],
+    ...troublesOf(answers).map((trouble, index) => `${index === 0 ? "\n" : ""}! ${trouble}`),
+  ].join("\n").trimStart();
+}
+
+/** The longest round trip to another box. */
+function slowest(links: BoxStatus["links"]): number | null {
+  const known = links.flatMap(({ roundTripMs }) => roundTripMs ?? []);
+  return known.length === 0 ? null : Math.max(...known);
+}
+
+function inMs(ms: number | null): string {
+  return ms === null ? "" : `${ms.toFixed(1)} ms`;
+}

@@ -1,0 +1,47 @@
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import type { AgentStatus } from "../../core/agent.ts";
+import type { BoxId } from "../../core/id.ts";
+import { asText } from "./status.ts";
+import { type Answer } from "../grid/ask_status.ts";
+
+const peer = { peer: "10.0.0.2:5000", up: true, roundTripMs: 0.25, queuedCharacters: 0 };
+
+/** A box that is ready, with one agent. */
+function answer(agent: string, says: AgentStatus): Answer {
+  return {
+    box: "10.0.0.1:5000" as BoxId,
+    status: {
+      ...{ type: "status", box: "10.0.0.1:5000", version: "1.0.0", upMs: 61_000, awaits: [] },
+      ...{ agents: 1, queued: 0, held: 0, syncMs: 12.34, journalBytes: 100, heard: [] },
+      links: [peer, { ...peer, peer: "10.0.0.3:5000", roundTripMs: 1.5 }],
+      statuses: [{ agent, life: "running", says }],
+    },
+  };
+}
+
+Deno.test("ovid status shows the time of the last sync, and the longest round trip", () => {
+  const [names = "", values = ""] = asText([answer("a", {})]).split("\n");
+  const shown = new Map(
+    names.split(/\s{2,}/).map((name, index) => [name, values.split(/\s{2,}/)[index]]),
+  );
+  assertEquals([shown.get("SYNC"), shown.get("PING")], ["12.3 ms", "1.5 ms"]);
+});
+
+Deno.test("ovid status says in words what an agent is and is not", () => {
+  const text = asText([answer("s1", { master: true, term: 2 }), answer("s2", { master: false })]);
+  assertStringIncludes(text, "master, term 2");
+  assertStringIncludes(text, "not master");
+});
+
+Deno.test("ovid status says how to start a group whose replicas all wait to be taken in", () => {
+  const spare = answer("r2", { member: false, position: 0 });
+  assertStringIncludes(
+    asText([spare, spare]),
+    "! no replica belongs to a group: if the grid is new",
+  );
+  const text = asText([spare, answer("r1", { leader: "r1", position: 0 })]);
+  assertEquals(text.includes("!"), false, text);
+  // The group may be on the box that is down.
+  const partly = asText([spare, { box: "10.0.0.3:5000" as BoxId, fault: "it does not answer" }]);
+  assertEquals(partly.includes("no replica"), false, partly);
+});

@@ -1,0 +1,163 @@
+// `ovid trace`: prints the mail of a running grid as it is delivered.
+
+import { cyan, dim } from "@std/fmt/colors";
+import { type TraceFilter, type TraceMessage, traceQueueMax } from "../../box/tracing.ts";
+import { ClientLink, type ClientLinkOptions } from "../../client/link.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import type { Grid } from "../../core/grid.ts";
+import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { wantsColour } from "../shell/log.ts";
+import { provingSecret } from "../grid/secret.ts";
+import { openClientTransport } from "../grid/security.ts";
+import { onStopSignals } from "../shell/signals.ts";
+import { printOn } from "../shell/terminal.ts";
+
+const queueKiB = traceQueueMax >> 10;
+
+export const command: Command = {
+  name: "trace",
+  synopsis: "GRID",
+  doc:
+    `Connects to each box of the grid and prints the messages that reach its agents and clients: the time (UTC), sender,
+receiver and type, and the fields as shortened JSON. Only messages that match all flags are printed. Boxes may start
+later. A box never waits for a tracer: one that reads too slowly misses messages and is told how many (up to ${queueKiB} KiB
+may wait for it). Boxes on other machines can be traced if the grid has "security", GoOvid boxes never.`,
+  operands: [1, 1],
+  flags: {
+    "--agent AGENT": "Only messages from or to this agent",
+    "--type TYPE": "Only messages of this type; plain text has the type text",
+    "--text TEXT": "Only messages with this text in their JSON",
+    "--count N": "Stop after N lines",
+    "--json":
+      "Print JSON lines: whole messages, as far as boxes send them, with the id of what caused each",
+    ...clientFlags,
+    ...gridFlags,
+  },
+  examples: {
+    "ovid trace examples/gobby/grid.json --agent locks/s1": {
+      doc: "All messages from and to Gobby's first server",
+      serves: "traces 127.0.0.1:",
+      beside: ["ovid box examples/gobby/grid.json --new"],
+    },
+    "ovid trace examples/chat/grid.json --agent 10 --json": {
+      doc: "All messages from and to alice",
+      serves: "traces 127.0.0.1:",
+      beside: ["ovid box examples/chat/grid.json --attach 10"],
+    },
+  },
+  async run(call) {
+    const [path = ""] = call.operands;
+    const { grid, draft, problems } = await readGridFile(path, call, false);
+    if (grid === undefined) throw refused("trace", path, problems);
+    // An agent on several boxes is in the file alone; the grid has its parts.
+    const agents = [...draft.agents.keys(), ...grid.agents.keys()];
+    return await follow(grid, readFilter(agents, call), call);
+  },
+};
+
+function readFilter(agents: readonly AgentId[], call: Call): TraceFilter {
+  const agent = call.value("agent");
+  if (agent !== undefined && !agents.some((id) => id === agent)) {
+    throw new UsageError(unknownWord(`agent ${agent}`, agent, agents));
+  }
+  const given = ["agent", "type", "text"].map((flag) => [flag, call.value(flag)]);
+  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+}
+
+async function follow(grid: Grid, filter: TraceFilter, call: Call): Promise<number> {
+  let left = call.integer("count", 1, Number.MAX_SAFE_INTEGER) ?? Infinity;
+  const show = call.has("json") ? asJson : asLine;
+  const addresses = readAddresses(call, grid);
+  const ending = Promise.withResolvers<number>();
+  using _signals = onStopSignals(ending.resolve);
+  const tell = (box: BoxId, message: AnyMessage) => {
+    const traced = readTraced(message);
+    if (traced === undefined || left <= 0) return;
+    const words = show(box, traced);
+    if (words !== undefined) printOn(words);
+    if (traced.kind === "missed") console.error(`ovid: missed ${traced.count} lines of ${box}`);
+    else if (--left <= 0) ending.resolve(exitCodes.fine);
+  };
+  let isOver = false;
+  const transport = provingSecret(await openClientTransport(grid, call), grid, call);
+  const links = Array.from(addresses, ([box, address]) => {
+    let state = "";
+    const say = (words: string) => {
+      // An unreachable box is dialled again and again; report it once.
+      if (words !== state) console.error(`ovid: ${words}`);
+      state = words;
+    };
+    return traceBox({ transport, address, boxes: addresses.values() }, { trace: { ...filter } }, {
+      receive: (message) => tell(box, message),
+      up: () => say(`traces ${box}`),
+      down: (reason) => isOver || say(`does not trace ${box} now: ${reason}`),
+    });
+  });
+  const code = await ending.promise;
+  isOver = true;
+  await Promise.all(links.map((link) => link.close()));
+  return code;
+}
+
+/** Joins a box as a tracer. The link reconnects until it is closed. */
+export function traceBox(
+  place: Pick<ClientLinkOptions, "transport" | "address" | "boxes">,
+  hello: NonNullable<ClientLinkOptions["hello"]>,
+  { receive, up, down }: Pick<ClientLinkOptions, "up" | "down"> & {
+    readonly receive: (message: AnyMessage) => void;
+  },
+): ClientLink {
+  return new ClientLink({
+    ...place,
+    client: agentId(`trace-${crypto.randomUUID()}`),
+    hello,
+    random: Math.random,
+    receive: ({ message }) => receive(message),
+    up,
+    down,
+  });
+}
+
+/** What a box has told a tracer. */
+export type Traced =
+  | { readonly kind: "mail" } & Omit<Extract<TraceMessage, { type: "trace" }>, "type">
+  | { readonly kind: "missed"; readonly count: number };
+
+/** Reads what a box has told. Messages from a box are validated like everything from the wire. */
+export function readTraced(message: { readonly [key: string]: unknown }): Traced | undefined {
+  const { type, at, from, to, mail, body, cut, id, cause, count } = message;
+  if (type === "trace_missed" && typeof count === "number") return { kind: "missed", count };
+  const whole = type === "trace" && typeof at === "number" && typeof from === "string" &&
+    typeof to === "string" && typeof mail === "string" && typeof body === "string" &&
+    typeof id === "string";
+  if (!whole) return undefined;
+  const told = { kind: "mail", at, from, to, mail, body, cut: cut === true, id } as const;
+  return typeof cause === "string" ? { ...told, cause } : told;
+}
+
+const bodyColumnsMax = 160;
+const unprintable = /[\p{Cc}\p{Cf}\u2028\u2029]/gu;
+
+function asLine(_box: BoxId, traced: Traced): string | undefined {
+  if (traced.kind === "missed") return undefined;
+  const { at, from, to, mail, body } = traced;
+  const time = new Date(at).toISOString().slice(11, 23);
+  const [grey, blue] = wantsColour(Deno.stdout) ? [dim, cyan] : [String, String];
+  // The type is already printed in front.
+  const rest = body.replace(/^\{"type":"(?:[^"\\]|\\.)*",?/, "{").replace(unprintable, " ");
+  const shown = rest.length > bodyColumnsMax ? `${rest.slice(0, bodyColumnsMax)}...` : rest;
+  return `${grey(time)}  ${from} -> ${to}  ${blue(mail)}${shown === "{}" ? "" : `  ${shown}`}`;
+}
+
+function asJson(box: BoxId, traced: Traced): string {
+  if (traced.kind === "missed") return JSON.stringify({ box, missed: traced.count });
+  const { at, from, to, mail: type, body, cut, id, cause } = traced;
+  const message = cut ? { cut: body } : { message: JSON.parse(body) };
+  return JSON.stringify({
+    ...{ at: new Date(at).toISOString(), box, from, to, type, id, cause },
+    ...message,
+  });
+}

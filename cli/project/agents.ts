@@ -1,0 +1,203 @@
+// `ovid agents`: lists the agent types, or describes one of them in full, from their definitions.
+
+import { builtIns } from "../../agents/registry.ts";
+import { inColumns } from "../../core/config/wording.ts";
+import { type Schema, toJsonSchema } from "../../core/schema.ts";
+import {
+  BadGridError,
+  type Call,
+  type Command,
+  exitCodes,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
+import { pluginsFlag } from "../grid/file.ts";
+import { definitionFrom, readSandbox, sandboxFlags } from "../grid/sandbox.ts";
+import { join, resolve } from "@std/path";
+import { listPlugins, loadTypes, type TypeNames } from "../../box/plugins/loader.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { messageOf } from "../../core/error.ts";
+
+export const command: Command = {
+  name: "agents",
+  synopsis: "[NAME]",
+  doc:
+    `Lists the built-in types, and the plugins of --grid, of --plugins, and of the folder plugins/ here. Loading a plugin
+runs its code: --sandbox runs that code without permissions, and --no-plugins loads no plugin.`,
+  words: [...builtIns.keys()],
+  operands: [0, 1],
+  flags: {
+    "--grid GRID": "List the plugins of this grid as well",
+    "--json": "Print JSON, with the schemas of attrs and messages",
+    "--no-plugins": "Loads no plugins, so that none of their code runs",
+    ...pluginsFlag,
+    ...sandboxFlags,
+  },
+  examples: {
+    "ovid agents": "All types",
+    "ovid agents kvs_replica": "Attrs, ports and messages of one",
+  },
+  async run(call) {
+    const { found, failed } = await findAgents(call.value("grid"), call);
+    const [name] = call.operands;
+    // A grid names a plugin by its path, and the plugin has a name of its own.
+    const chosen = found.filter((each) =>
+      name === undefined || each.name === name || each.definition.type === name
+    );
+    const failure = failed.get(name ?? "");
+    if (failure !== undefined) throw new Error(failure);
+    if (name !== undefined && chosen.length === 0) {
+      throw new UsageError(unknownWord(`agent type ${name}`, name, found));
+    }
+    if (call.has("json")) console.log(JSON.stringify(chosen.map(asJson), undefined, 2));
+    else if (name === undefined) console.log(list(found));
+    else for (const each of chosen) console.log(describe(each));
+    for (const why of failed.values()) console.error(`ovid: ${why}`);
+    return failed.size === 0 ? exitCodes.fine : exitCodes.failure;
+  },
+};
+
+function list(found: readonly KnownAgent[]): string {
+  const rows = found.map(({ name, definition: { doc }, file }) => [
+    name,
+    file === undefined ? doc : `${doc}  (${file})`,
+  ]);
+  return inColumns(rows).join("\n");
+}
+
+function describe({ name, definition, file }: KnownAgent): string {
+  const { doc, version, ports = {}, routes = [], timers = [], devices = [], protocol, on } =
+    definition;
+  const lines = [
+    `${name}, version ${version}${file === undefined ? ", built in" : `, from ${file}`}`,
+    "",
+    doc,
+  ];
+  const section = (title: string, rows: readonly string[]) => {
+    if (rows.length > 0) lines.push("", `${title}:`, ...rows.map((row) => `  ${row}`));
+  };
+  section("Attrs", fieldsOf(definition.attrs));
+  section("Ports", Object.entries(ports).map(([port, meaning]) => `${port}  ${meaning}`));
+  section("Routes", routes);
+  const message = (
+    type: string,
+    schema: Schema<unknown>,
+  ) => [type, ...fieldsOf(schema).map((row) => `  ${row}`)];
+  const entries = Object.entries(protocol);
+  section(
+    "Takes",
+    entries.filter(([type]) => type in on).flatMap(([type, schema]) => message(type, schema)),
+  );
+  section(
+    "Sends only",
+    entries.filter(([type]) => !(type in on)).flatMap(([type, schema]) => message(type, schema)),
+  );
+  section("Timers", timers);
+  section("Devices", devices);
+  section("Durable", definition.record === undefined ? [] : fieldsOf(definition.record, "records"));
+  return lines.join("\n");
+}
+
+// One row for each property of an object schema; for any other schema, one row with its type.
+function fieldsOf(schema: Schema<unknown>, fallback = "nothing"): string[] {
+  const json = toJsonSchema(schema);
+  if (json === undefined) return ["(its validator gives no JSON Schema)"];
+  const { properties, required } = json;
+  if (typeof properties !== "object" || properties === null) return [typeOf(json) || fallback];
+  const names = Array.isArray(required) ? required : [];
+  return Object.entries(properties).map(([name, property]) => {
+    const { description } = property as { description?: string };
+    const optional = names.includes(name) ? "" : "?";
+    const meaning = description === undefined ? "" : `  ${description}`;
+    return `${name}${optional}: ${typeOf(property)}${meaning}`;
+  });
+}
+
+/** Describes the type of a JSON Schema in words. */
+export function typeOf(schema: Record<string, unknown>): string {
+  const { type, items, anyOf, oneOf, enum: choices, const: only } = schema;
+  if (only !== undefined) return JSON.stringify(only);
+  if (Array.isArray(choices)) return choices.map((choice) => JSON.stringify(choice)).join(" | ");
+  const union = anyOf ?? oneOf;
+  if (Array.isArray(union)) return union.map((each) => typeOf(each)).join(" | ");
+  if (type === "array") return `${typeOf((items ?? {}) as Record<string, unknown>)}[]`;
+  return typeof type === "string" ? type : "any";
+}
+
+function asJson({ name, definition, file }: KnownAgent) {
+  const { version, doc, ports = {}, routes = [], timers = [], devices = [], protocol, on, attrs } =
+    definition;
+  return {
+    name,
+    file: file ?? null,
+    version,
+    doc,
+    attrs: toJsonSchema(attrs) ?? null,
+    ports,
+    routes,
+    timers,
+    devices,
+    messages: Object.fromEntries(
+      Object.entries(protocol).map(([type, schema]) => {
+        return [type, { taken: type in on, body: toJsonSchema(schema) ?? null }];
+      }),
+    ),
+  };
+}
+
+/** An agent type, by the name that a grid uses for it. */
+export interface KnownAgent {
+  readonly name: string;
+  readonly definition: AgentDefinition;
+  /** The file it came from; undefined for a built-in. */
+  readonly file: string | undefined;
+}
+
+/**
+ * Finds all types, and why some cannot be used. This runs the code of plugins, unless --no-plugins is given.
+ *
+ * @param grid The grid file whose plugins to include; without one, the folder plugins/ in the current folder is used.
+ * @throws {BadGridError} if the grid cannot be read.
+ */
+export async function findAgents(
+  grid: string | undefined,
+  call: Pick<Call, "has" | "value" | "integer">,
+) {
+  const found = new Map<string, KnownAgent>();
+  for (const [name, definition] of builtIns) found.set(name, { name, definition, file: undefined });
+  const failed = new Map<string, string>();
+  if (call.has("no-plugins")) return { found: [...found.values()], failed };
+  const folder = call.value("plugins");
+  const options = {
+    builtIns,
+    sandbox: readSandbox(call),
+    ...folder === undefined ? {} : { pluginFolders: [folder] },
+  };
+  const names = await namesOf(grid);
+  // First the types that the grid uses, some of them by path, then those that it could use.
+  const { types, errors } = await loadTypes(names, options);
+  for (const [name, { definition, file }] of types) found.set(name, { name, definition, file });
+  for (const [name, why] of errors) failed.set(name, why);
+  for (const [name, file] of await listPlugins(names, options)) {
+    if (found.has(name) || failed.has(name)) continue;
+    try {
+      found.set(name, { name, definition: await definitionFrom(file, call), file });
+    } catch (error) {
+      failed.set(name, messageOf(error));
+    }
+  }
+  return { found: [...found.values()], failed };
+}
+
+async function namesOf(path: string | undefined): Promise<TypeNames> {
+  if (path === undefined) {
+    return { file: join(Deno.cwd(), "grid.json"), agents: new Map(), plugins: new Map() };
+  }
+  try {
+    const { draft } = parseGrid(await Deno.readTextFile(path), path);
+    return { file: resolve(path), agents: draft.agents, plugins: draft.plugins };
+  } catch (error) {
+    throw new BadGridError(`Cannot read grid ${JSON.stringify(path)}: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,137 @@
+// `ovid check`: validates a grid file, and shows what it would run.
+
+import { definitionsOf } from "../../box/plugins/loader.ts";
+import { compareProblems, describeProblem } from "../../core/config/problem.ts";
+import { gridSchema } from "../../core/config/schema.ts";
+import { summariseGrid } from "../../core/config/summary.ts";
+import type { Grid } from "../../core/grid.ts";
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { type GridFile, gridFlags, readGridFile } from "../grid/file.ts";
+import type { SimulationFile } from "../sim/grid_scenario.ts";
+import { sandboxFlags } from "../grid/sandbox.ts";
+import { warnOfExpiry } from "../grid/security.ts";
+
+export const command: Command = {
+  name: "check",
+  synopsis: "GRID | --schema [GRID]",
+  doc:
+    `Prints all errors, each with its place in the file, what was found, and what was expected. The grid's plugins run in
+a sandbox, and the modules of its "simulation" do not run at all. --run-plugins runs both in this program, with all your
+permissions: use it for code that you trust, and for plugins that cannot run in a sandbox.
+Before you start a new version of your agents, use --data to check that it can read the old version's data. This runs
+plugins as --run-plugins does.
+To let editors complete and check a grid file, save the output of --schema, and name that file in its "$schema".
+Exit code 3 if the grid cannot run, or cannot read its data.`,
+  operands: [0, 1],
+  alternatives: [
+    ...["run-plugins", "data"].flatMap((flag) => [[flag, "no-plugins"], [flag, "sandbox"]]),
+    ["schema", "data"],
+    ["schema", "expand"],
+    ["json", "expand"],
+  ],
+  flags: {
+    "--json": "Print the problems as JSON",
+    "--expand": "Print the grid with every service replaced by its agents",
+    "--schema": "Print the JSON Schema of grid files, with the attrs of all known types",
+    "--data FOLDER": "Check that the agents can read this data, a copy of .ovid/GRID",
+    "--run-plugins": "Run plugins and the simulation's modules without a sandbox",
+    "--no-plugins": "Do not load plugins; their attrs are not checked",
+    ...sandboxFlags,
+    ...gridFlags,
+  },
+  examples: {
+    "ovid check examples/kvs/grid.json": "What the key-value example would run",
+    "ovid check --expand examples/gobby/grid.json": "The agents that a lock service consists of",
+    "ovid check --schema examples/own_agent/grid.json":
+      "The JSON Schema of grid files, with the attrs of this one's plugins",
+  },
+  async run(given) {
+    const [path] = given.operands;
+    const folder = given.value("data");
+    const trusted = given.has("run-plugins") || folder !== undefined;
+    // The file may be untrusted, so its plugins run in sandboxes by default.
+    const has = (flag: string) => flag === "sandbox" ? !trusted : given.has(flag);
+    const call: Call = { ...given, has };
+    if (call.has("schema")) return await printSchema(path, call);
+    if (path === undefined) {
+      throw new UsageError("Cannot check without a grid, expected GRID or --schema");
+    }
+    const runPlugins = !call.has("no-plugins");
+    const file = await readGridFile(path, call, runPlugins);
+    const { problems: simulation, notRun } = runPlugins
+      ? await judgeSimulation(path, file, trusted)
+      : { problems: [], notRun: [] };
+    const aging = file.grid === undefined ? [] : await warnOfExpiry(file.grid, file.source);
+    const problems = [...file.problems, ...simulation, ...aging].sort(compareProblems);
+    const { lookUp } = file;
+    // Boxes ignore the simulation, but an error in it is an error in the file.
+    const grid = simulation.length === 0 ? file.grid : undefined;
+    const data = grid === undefined ? [] : await readData(grid, file, folder);
+    if (call.has("json")) {
+      const verdicts = data.length === 0 ? {} : { data };
+      const found = { runnable: grid !== undefined, problems, ...verdicts };
+      console.log(JSON.stringify(found, undefined, 2));
+    } else {
+      for (const problem of problems) console.error(describeProblem(problem));
+      if (!trusted && file.loaded.errors.size > 0) {
+        console.error(
+          "ovid: plugins ran in a sandbox; --run-plugins runs those that you trust without one",
+        );
+      }
+      if (grid !== undefined) {
+        console.log(call.has("expand") ? formatGrid(grid) : summariseGrid(grid, lookUp));
+      }
+      for (const { box, agent, records, fault } of data) {
+        console.log(`${box}: ${fault ?? `${agent} can read its data, ${records} records`}`);
+      }
+      if (notRun.length > 0) {
+        console.log(`not checked, because it runs only with --run-plugins: ${notRun.join(", ")}`);
+      }
+    }
+    const isFine = grid !== undefined && data.every(({ fault }) => fault === undefined);
+    return isFine ? exitCodes.fine : exitCodes.badGrid;
+  },
+};
+
+/** A grid file that has only single agents. */
+function formatGrid({ agents, plugins }: Grid): string {
+  const entries = Array.from(agents.values(), ({ id, routes, ...entry }) => {
+    const written = Array.from(routes, ([virtual, targets]) => [
+      virtual,
+      Object.fromEntries(targets.map(({ agent, port }) => [agent, port])),
+    ]);
+    return [id, { ...entry, routes: Object.fromEntries(written) }];
+  });
+  const file = {
+    agents: Object.fromEntries(entries),
+    ...plugins.size === 0 ? {} : { plugins: Object.fromEntries(plugins) },
+  };
+  return JSON.stringify(file, undefined, 2);
+}
+
+async function readData(grid: Grid, file: GridFile, folder: string | undefined) {
+  if (folder === undefined) return [];
+  const { checkData } = await import("./check_data.ts");
+  return await checkData(folder, { grid, definitions: definitionsOf(file.loaded) });
+}
+
+async function judgeSimulation(
+  path: string,
+  file: GridFile,
+  runModules: boolean,
+): Promise<Pick<SimulationFile, "problems" | "notRun">> {
+  // Most grids have no simulation, and need not wait for the simulator to load.
+  if (file.draft.simulation === undefined) return { problems: [], notRun: [] };
+  const { readSimulation } = await import("../sim/grid_scenario.ts");
+  return await readSimulation(path, file, runModules);
+}
+
+// Plugins by the names that the grid uses, which may be paths.
+async function printSchema(path: string | undefined, call: Call): Promise<number> {
+  const { findAgents } = await import("./agents.ts");
+  const { found, failed } = await findAgents(path, call);
+  const shapes = found.map(({ name, definition }) => ({ ...definition, type: name }));
+  console.log(JSON.stringify(gridSchema(shapes), undefined, 2));
+  for (const why of failed.values()) console.error(`ovid: ${why}`);
+  return failed.size === 0 ? exitCodes.fine : exitCodes.failure;
+}

@@ -1,0 +1,76 @@
+// `ovid check --data`: whether the agents of a grid can read data that older versions of them wrote.
+
+import { join } from "@std/path";
+import { realFiles } from "../../box/journal/files.ts";
+import { readData } from "../../box/journal/recovery.ts";
+import { requireOwn, requireUndivided } from "../../box/journal/roster.ts";
+import { finish } from "../../core/capture.ts";
+import { Cell } from "../../core/cell.ts";
+import { messageOf } from "../../core/error.ts";
+import { agentsOf, byPresentNames } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import { requireWhole } from "../operate/backup.ts";
+import { UsageError } from "../shell/command.ts";
+import { fileFault } from "../shell/file_fault.ts";
+import type { RunnableGrid } from "../grid/file.ts";
+import { folderNames } from "../grid/boxes.ts";
+
+/** The result for one agent's data, or for a whole box's data. */
+export interface DataVerdict {
+  readonly box: BoxId;
+  readonly agent?: string;
+  /** How many records were read after the snapshot, if there is one. */
+  readonly records?: number;
+  readonly fault?: string;
+}
+
+/**
+ * Reads the data of every box as a restart would, without changing anything.
+ *
+ * @param folder Has a folder for each box, as `.ovid/GRID` does.
+ * @throws {UsageError} if no box has any data, or if the folder is a backup that has lost some.
+ */
+export async function checkData(
+  folder: string,
+  { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
+): Promise<DataVerdict[]> {
+  const found = new Set(await namesIn(folder));
+  await requireWhole(folder);
+  const verdicts: DataVerdict[] = [];
+  for (const box of grid.boxes) {
+    const name = folderNames(box).find((name) => found.has(name));
+    if (name === undefined) continue;
+    const journal = join(folder, name, "journal");
+    try {
+      const agents = agentsOf(grid, box);
+      const images = byPresentNames(await readData(realFiles, journal), grid);
+      requireUndivided(journal, { grid, box }, images.keys());
+      await requireOwn(journal, { grid, box, definitions, images });
+      for (const entry of agents) {
+        const definition = definitions.get(entry.type);
+        const image = images.get(entry.id);
+        if (definition?.durable === undefined || image === undefined) continue;
+        const verdict = { box, agent: entry.id, records: image.records.length };
+        try {
+          finish(new Cell(entry, definition, () => 0).rebuild(image));
+          verdicts.push(verdict);
+        } catch (error) {
+          verdicts.push({ ...verdict, fault: messageOf(error) });
+        }
+      }
+    } catch (error) {
+      verdicts.push({ box, fault: messageOf(error) });
+    }
+  }
+  if (verdicts.length > 0) return verdicts;
+  const names = grid.boxes.map((box) => folderNames(box)[0]).join(", ");
+  throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
+}
+
+async function namesIn(folder: string): Promise<string[]> {
+  try {
+    return (await Array.fromAsync(Deno.readDir(folder))).map(({ name }) => name);
+  } catch (error) {
+    throw new UsageError(`Cannot read ${JSON.stringify(folder)}: ${fileFault(error)}`);
+  }
+}

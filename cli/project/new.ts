@@ -1,0 +1,284 @@
+// `ovid new`: writes the first files of a user's own project.
+
+import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
+import { shellWord } from "../../core/config/wording.ts";
+import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
+import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { builtIns } from "../../agents/registry.ts";
+import { exists } from "../../box/if_there.ts";
+import { gridSchema } from "../../core/config/schema.ts";
+import { drawSecret } from "../../transport/secret.ts";
+import { withDraft } from "../shell/file_fault.ts";
+
+/** An agent in examples/own_agent/, whose files are copied under another name. */
+interface Template {
+  readonly name: string;
+  readonly files: readonly URL[];
+  /** A message that the agent answers, for `ovid send`. */
+  readonly message?: object;
+  /** What follows the grid on the command line that runs its boxes. */
+  readonly boxFlags: string;
+}
+
+const templates: { readonly [kind in "typed" | "text"]: Template } = {
+  typed: {
+    name: "my_counter",
+    files: [
+      new URL("../../examples/own_agent/my_counter.ts", import.meta.url),
+      new URL("../../examples/own_agent/my_counter.json", import.meta.url),
+      new URL("../../examples/own_agent/my_counter_invariant.ts", import.meta.url),
+      new URL("../../examples/own_agent/my_counter_test.ts", import.meta.url),
+    ],
+    message: { type: "add", id: 1, amount: 2 },
+    boxFlags: "",
+  },
+  text: {
+    name: "my_letters",
+    files: [
+      new URL("../../examples/own_agent/my_letters.ts", import.meta.url),
+      new URL("../../examples/own_agent/my_letters.json", import.meta.url),
+      new URL("../../examples/own_agent/my_letters_invariant.ts", import.meta.url),
+      new URL("../../examples/own_agent/my_letters_test.ts", import.meta.url),
+    ],
+    // Both have a terminal, and there is one to type at.
+    boxFlags: " --attach ann",
+  },
+};
+
+interface NewFile {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** The JSON Schema of grid files, by which editors complete and check them. */
+const schemaName = "grid.schema.json";
+
+/** The settings that Deno's extension for VS Code needs in a folder. */
+const editorName = ".vscode/settings.json";
+
+function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`;
+}
+
+async function filesOf(name: string, template: Template): Promise<NewFile[]> {
+  return await Promise.all(template.files.map(async (file) => {
+    const own = (text: string) => text.replaceAll(template.name, name);
+    // In the executable, the name of the folder stands in front.
+    const found = file.pathname.slice(file.pathname.lastIndexOf(template.name));
+    const text = await Deno.readTextFile(file);
+    return { name: own(found), text: own(text.replace("../../docs/", "./")) };
+  }));
+}
+
+/** The deno.json for a folder outside of Ovid's sources: says where to find `ovid` and its dependencies. */
+function configText(): string {
+  const config = configFile();
+  const main = fromFileUrl(new URL("../main.ts", import.meta.url));
+  const quote = (path: string) => `'${path.replaceAll("'", `'"'"'`)}'`;
+  // A task runs in the folder of its deno.json, but its arguments name files from where the user is.
+  const tasks = {
+    ovid: `cd "$INIT_CWD" && deno run -A --quiet --config ${quote(config)} ${quote(main)}`,
+  };
+  const settings = { importMap: config, tasks, fmt: { lineWidth: 100 } };
+  return jsonText(settings);
+}
+
+/** The files that all agents of a folder share. */
+function sharedFiles(needsConfig: boolean): NewFile[] {
+  const shapes = Array.from(builtIns, ([type, definition]) => ({ ...definition, type }));
+  const schema = { name: schemaName, text: jsonText(gridSchema(shapes)) };
+  // A single executable contains everything the files import, with its types, and ignores deno.json.
+  const types = isBuilt ? { "deno.config": typesConfig() } : {};
+  const editor = { name: editorName, text: jsonText({ "deno.enable": true, ...types }) };
+  if (isBuilt) return [schema, editor];
+  return needsConfig ? [schema, editor, { name: "deno.json", text: configText() }] : [schema];
+}
+
+async function newAgent(name: string, call: Call): Promise<number> {
+  if (call.has("agents")) {
+    throw new UsageError("Cannot use --agents for an agent, expected it for a lab");
+  }
+  const template = call.has("text") ? templates.text : templates.typed;
+  const into = call.value("into") ?? ".";
+  requireName(name);
+  const folder = resolve(into);
+  // An existing deno.json decides where `ovid` is found.
+  const config = isBuilt ? undefined : findConfig(folder);
+  const isMissing = (file: NewFile) => !exists(join(folder, file.name));
+  const own = await filesOf(name, template);
+  const there = own.filter((file) => !isMissing(file)).map((file) => file.name).join(", ");
+  if (there !== "") throw new UsageError(`Cannot write agent ${name}: ${there} is there already`);
+  const files = [...own, ...sharedFiles(config === undefined).filter(isMissing)];
+  await writeFiles(folder, files);
+  const { message, boxFlags } = template;
+  const place = into === "." ? "" : `${into.replace(/\/$/, "")}/`;
+  console.log([
+    ...files.map((file) => `wrote ${place}${file.name}`),
+    ...config === undefined ? [] : [`${config} says where "ovid" is found`],
+    "",
+    ...isBuilt
+      ? []
+      : [`If there is no command ovid: alias ovid='${Deno.execPath()} task -q ovid'`, ""],
+    "Next:",
+    ...relative(Deno.cwd(), folder) === "" ? [] : [`  cd ${shellWord(into)}`],
+    // From the sources, a check takes long; an executable by `deno compile` has none.
+    `  ovid test${isBuilt && !Deno.build.standalone ? " --check" : ""}`,
+    `  ovid sim ./${name}.json 1 --runs 200`,
+    `  ovid box ./${name}.json${boxFlags}`,
+    ...message === undefined ? [] : [
+      "and while it runs, in another terminal:",
+      `  ovid send ./${name}.json ${name} '${JSON.stringify(message)}'`,
+    ],
+  ].join("\n"));
+  return exitCodes.fine;
+}
+
+/** Writes all files, or none. */
+async function writeFiles(folder: string, files: readonly NewFile[]): Promise<void> {
+  await Deno.mkdir(folder, { recursive: true });
+  await withDraft({ dir: folder, prefix: ".new-" }, async (draft) => {
+    for (const { name, text } of files) {
+      for (const place of [draft, folder]) {
+        await Deno.mkdir(dirname(join(place, name)), { recursive: true });
+      }
+      await Deno.writeTextFile(join(draft, name), text);
+    }
+    for (const { name } of files) await Deno.rename(join(draft, name), join(folder, name));
+  });
+}
+
+function requireName(name: string): void {
+  const [, folder = "", last = ""] = /^(.*)\/([^/]*)$/.exec(name) ?? [];
+  if (last !== "") {
+    throw new UsageError(
+      `Cannot name an agent ${JSON.stringify(name)}, did you mean ${last} --into ${folder || "/"}?`,
+    );
+  }
+  if (!/^[a-z][a-z0-9_]{0,63}$/.test(name) || /_(test|bench|invariant)$/.test(name)) {
+    throw new UsageError(
+      `Cannot name an agent ${JSON.stringify(name)}, expected a to z, 0 to 9 and _, ` +
+        "a letter first, and no _test, _bench or _invariant at the end",
+    );
+  }
+  if (builtIns.has(name)) {
+    throw new UsageError(`Cannot name an agent ${name}: there is a built-in type of this name`);
+  }
+}
+
+/** The deno.json that Deno would use for the files of a folder. */
+function findConfig(folder: string): string | undefined {
+  for (let here = folder;; here = dirname(here)) {
+    for (const name of ["deno.json", "deno.jsonc"]) {
+      if (exists(join(here, name))) return join(here, name);
+    }
+    if (dirname(here) === here) return undefined;
+  }
+}
+
+export const command: Command = {
+  name: "new",
+  synopsis: "agent|lab NAME",
+  doc:
+    `ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
+.vscode/settings.json for editors if they are missing. If Ovid runs from its sources, a deno.json says where they are.
+The tests and the simulation pass: change the agent, and see what fails. By default the agent is a counter that takes
+messages with schemas. With --text it speaks GoOvid's text at numbered ports.
+
+ovid new lab writes a folder NAME with an assignment, which ovid grade grades and ovid pack packs. Students write the
+servers of a chatroom, in any language; with --agents, they write agents, and simulations are the tests.
+
+Existing files are never overwritten: exit code 2.`,
+  words: ["agent", "lab"],
+  operands: [2, 2],
+  alternatives: [["typed", "text", "agents"]],
+  flags: {
+    "--typed": "An agent with typed messages; the default",
+    "--text": "An agent that speaks text at numbered ports",
+    "--agents": "A lab with a skeleton, a solution and a simulation of agents",
+    "--into FOLDER": "Output folder; default: this folder",
+  },
+  examples: {
+    "ovid new agent counter": "A durable counter",
+    "ovid new agent letters --text --into ./letters": "Letters that all arrive",
+    "ovid new lab chat": "An assignment: write a chatroom",
+    "ovid new lab causal --agents": "An assignment: write causal broadcast",
+  },
+  async run(call) {
+    const [what = "", name = ""] = call.operands;
+    if (what === "lab") return await newLab(name, call);
+    if (what !== "agent") throw new UsageError(unknownWord(what, what, ["agent", "lab"]));
+    return await newAgent(name, call);
+  },
+};
+
+async function newLab(name: string, call: Call): Promise<number> {
+  if (call.has("typed") || call.has("text")) {
+    throw new UsageError("Cannot use --typed or --text for a lab, expected them for an agent");
+  }
+  const folder = isAbsolute(name) ? name : join(call.value("into") ?? ".", name);
+  const ofAgents = call.has("agents");
+  const files = await writeLab(folder, ofAgents ? agentLab : serverLab);
+  const word = shellWord(folder);
+  const next = ofAgents
+    ? [
+      `ovid grade ${word}/tests --agents ${word}/solution`,
+      `ovid grade ${word}/tests --agents SUBMISSION`,
+      `ovid pack ${word}/tests --gradescope --out ${word}.zip`,
+    ]
+    : [
+      `ovid grade ${word} --simulated`,
+      `ovid grade ${word} --process SUBMISSION/process`,
+      `ovid pack ${word} --gradescope`,
+    ];
+  console.log([
+    ...files.map((file) => `wrote ${join(folder, file)}`),
+    ...["", "Next:"],
+    ...next.map((line) => `  ${line}`),
+  ].join("\n"));
+  return exitCodes.fine;
+}
+
+/** The files of a lab, by their names: copies of examples, or new texts. */
+type LabFiles = Readonly<Record<string, URL | (() => string)>>;
+
+const serverLab: LabFiles = {
+  "public/alone.input": new URL("../../examples/lab/public/alone.input", import.meta.url),
+  "public/alone.output": new URL("../../examples/lab/public/alone.output", import.meta.url),
+  "public/crash.input": new URL("../../examples/lab/public/crash.input", import.meta.url),
+  "public/crash.output": new URL("../../examples/lab/public/crash.output", import.meta.url),
+  "points.json": new URL("../../examples/lab/points.json", import.meta.url),
+  "setup.sh": new URL("../../examples/lab/setup.sh", import.meta.url),
+  "secret": () => `${drawSecret()}\n`,
+};
+
+const agentLab: LabFiles = {
+  "skeleton/member.ts": new URL("../../examples/agent_lab/skeleton/member.ts", import.meta.url),
+  "solution/member.ts": new URL("../../examples/agent_lab/solution/member.ts", import.meta.url),
+  "tests/causal.json": new URL("../../examples/agent_lab/tests/causal.json", import.meta.url),
+  "tests/causal_order.ts": new URL(
+    "../../examples/agent_lab/tests/causal_order.ts",
+    import.meta.url,
+  ),
+  "tests/points.json": new URL("../../examples/agent_lab/tests/points.json", import.meta.url),
+};
+
+/**
+ * Writes an assignment into a new folder, which only its owner can open. Returns the names of its files.
+ *
+ * @throws {UsageError} if there is such a folder.
+ */
+async function writeLab(folder: string, files: LabFiles): Promise<string[]> {
+  if (exists(folder)) {
+    throw new UsageError(`Cannot write lab ${JSON.stringify(folder)}: it is there already`);
+  }
+  await withDraft({ dir: dirname(folder), prefix: ".new-" }, async (draft) => {
+    for (const [name, source] of Object.entries(files)) {
+      const text = source instanceof URL ? await Deno.readTextFile(source) : source();
+      await Deno.mkdir(dirname(join(draft, name)), { recursive: true });
+      // The schema of a grid is not copied.
+      await Deno.writeTextFile(join(draft, name), text.replace(/ *"\$schema".*\n/, ""));
+    }
+    await Deno.rename(draft, folder);
+  });
+  return Object.keys(files);
+}

@@ -1,0 +1,203 @@
+// `ovid test`: runs the tests of a user's own agents. All modules that they may import are included, so there is
+// nothing to install.
+
+import { join, resolve } from "@std/path";
+import { importDefault } from "../../box/plugins/load.ts";
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { fileFault } from "../shell/file_fault.ts";
+import { wantsColour } from "../shell/log.ts";
+import { checkCommand, testCommand, type ToolCommand } from "../shell/self.ts";
+import { onStopSignals } from "../shell/signals.ts";
+
+export const command: Command = {
+  name: "test",
+  synopsis: "[FILE|FOLDER...]",
+  doc:
+    `Runs the tests in these files, and in every NAME_test.ts in and below these folders; by default in this folder. Tests
+may import "ovid", "ovid/sim", Ovid's other entry points, "zod", "@std/assert" and files beside them. There is nothing
+to install, and no deno.json is read. A test that leaves a timer or a file open fails. Exit code 1 if a test fails.`,
+  operands: [0, 1000],
+  flags: {
+    "--check": "Check types first, which takes some seconds",
+    "--filter TEXT": "Run only tests with this text in their names",
+  },
+  examples: {
+    "ovid test --check": {
+      doc: "All types and tests in this folder",
+      after: ["mkdir mine && cd mine && ovid new agent counter"],
+    },
+    "ovid test counter_test.ts --filter crash": {
+      doc: "Some tests of one file",
+      after: ["ovid new agent counter"],
+    },
+  },
+  async run(call) {
+    const filter = call.value("filter");
+    const paths = call.operands.length === 0 ? ["."] : call.operands;
+    if (Deno.build.standalone) return await runAlone(paths, call);
+    if (call.has("check")) {
+      const code = await runTool(checkCommand(paths));
+      if (code !== 0) return exitCodes.failure;
+    }
+    if ((await findTests(paths)).length === 0) {
+      const found = `no test in ${paths.join(", ")}, expected a file NAME_test.ts`;
+      console.error(call.has("check") ? `All types are right; ${found}` : `Found ${found}`);
+      return call.has("check") ? exitCodes.fine : exitCodes.failure;
+    }
+    const flags = filter === undefined ? [] : [`--filter=${filter}`];
+    const code = await runTool(testCommand([...flags, ...paths]));
+    return code === 0 ? exitCodes.fine : exitCodes.failure;
+  },
+};
+
+// An executable made by `deno compile` does not contain Deno's own tools.
+async function runAlone(paths: readonly string[], call: Call): Promise<number> {
+  if (call.has("check")) {
+    throw new UsageError("Cannot use --check: this executable has no compiler inside");
+  }
+  const filter = call.value("filter");
+  const fine = await runTests(await findTests(paths), {
+    ...filter === undefined ? {} : { filter },
+    load: (file) => importDefault(resolve(file), "test"),
+    print: console.log,
+  });
+  return fine ? exitCodes.fine : exitCodes.failure;
+}
+
+async function runTool({ command, args, env }: ToolCommand): Promise<number> {
+  // The compiler colours its errors in files and pipes, too.
+  const plain = wantsColour(Deno.stderr) ? {} : { NO_COLOR: "1" };
+  const child = new Deno.Command(command, { args, env: { ...env, ...plain } }).spawn();
+  using _signals = onStopSignals(() => child.kill("SIGTERM"));
+  return (await child.status).code;
+}
+
+export interface RunTestsOptions {
+  /** Runs only tests with this text in their names. */
+  readonly filter?: string;
+  /** Imports a file, which calls `Deno.test`. */
+  readonly load: (file: string) => Promise<unknown>;
+  readonly print: (line: string) => void;
+}
+
+interface TestContext {
+  readonly name: string;
+  readonly step: (name: unknown, fn?: Act) => Promise<boolean>;
+}
+type Act = (context: TestContext) => unknown;
+
+interface Test {
+  readonly name: string;
+  readonly ignore: boolean;
+  readonly act: Act;
+}
+
+const testFile = /(^|[._])test\.[cm]?[jt]sx?$/;
+
+/** The test files: those named directly, and in folders those whose names mark them as tests. */
+export async function findTests(paths: readonly string[]): Promise<string[]> {
+  const files: string[] = [];
+  for (const path of paths) {
+    const { isDirectory } = await Deno.stat(path).catch((error) => {
+      throw new UsageError(`Cannot test ${JSON.stringify(path)}: ${fileFault(error)}`);
+    });
+    if (!isDirectory && !/\.[cm]?[jt]sx?$/.test(path)) {
+      throw new UsageError(`Cannot test ${JSON.stringify(path)}, expected a folder or a .ts file`);
+    }
+    if (!isDirectory) files.push(path);
+    else {
+      for await (const { name, isDirectory } of Deno.readDir(path)) {
+        const inner = join(path, name);
+        if (isDirectory && name !== "node_modules" && !name.startsWith(".")) {
+          files.push(...await findTests([inner]));
+        } else if (testFile.test(name)) files.push(inner);
+      }
+    }
+  }
+  return files.sort();
+}
+
+/** Runs the tests of `files`; returns whether there were any, and all passed. */
+export async function runTests(
+  files: readonly string[],
+  { filter = "", load, print }: RunTestsOptions,
+): Promise<boolean> {
+  const start = performance.now();
+  const count = { passed: 0, failed: 0, ignored: 0, filtered: 0 };
+  for (const file of files) {
+    const all = await collect(() => load(file));
+    const tests = all.filter(({ name }) => name.includes(filter));
+    count.filtered += all.length - tests.length;
+    print(`running ${tests.length} ${tests.length === 1 ? "test" : "tests"} from ${file}`);
+    for (const { name, ignore, act } of tests) {
+      const begun = performance.now();
+      const failure = ignore ? undefined : await failureOf(name, act);
+      const verdict = ignore ? "ignored" : failure === undefined ? "ok" : "FAILED";
+      count[ignore ? "ignored" : failure === undefined ? "passed" : "failed"]++;
+      print(`${name} ... ${verdict} (${Math.round(performance.now() - begun)}ms)`);
+      if (failure !== undefined) print(failure);
+    }
+  }
+  const fine = count.failed === 0 && files.length > 0;
+  const ms = Math.round(performance.now() - start);
+  const rest = [
+    ...count.ignored > 0 ? [` | ${count.ignored} ignored`] : [],
+    ...count.filtered > 0 ? [` | ${count.filtered} filtered out`] : [],
+  ].join("");
+  const verdict = fine ? "ok" : "FAILED";
+  print(`\n${verdict} | ${count.passed} passed | ${count.failed} failed${rest} (${ms}ms)\n`);
+  return fine;
+}
+
+async function collect(load: () => Promise<unknown>): Promise<Test[]> {
+  const tests: Test[] = [];
+  const register = (ignored: boolean) => (...words: unknown[]) => {
+    const test = readTest(words);
+    tests.push({ ...test, ignore: ignored || test.ignore });
+  };
+  const runner = Deno.test;
+  const recorder = Object.assign(register(false), {
+    only: register(false),
+    ignore: register(true),
+  });
+  Reflect.set(Deno, "test", recorder);
+  try {
+    await load();
+  } finally {
+    Reflect.set(Deno, "test", runner);
+  }
+  return tests;
+}
+
+// The arguments are a name, options and a function; all but the function are optional, and options may contain the
+// rest.
+function readTest(words: readonly unknown[]): Test {
+  const options: { name?: string; fn?: Act; ignore?: boolean } = Object(
+    words.find((word) => typeof word === "object"),
+  );
+  const name = words.find((word) => typeof word === "string") ?? options.name;
+  const act = words.find(isAct) ?? options.fn;
+  if (act === undefined) throw new TypeError(`Cannot run test ${name}, expected a function`);
+  return { name: name ?? act.name, ignore: options.ignore === true, act };
+}
+
+function isAct(word: unknown): word is Act {
+  return typeof word === "function";
+}
+
+async function failureOf(name: string, act: Act): Promise<string | undefined> {
+  const context: TestContext = {
+    name,
+    async step(...words) {
+      const test = readTest(words);
+      if (!test.ignore) await test.act({ ...context, name: test.name });
+      return true;
+    },
+  };
+  try {
+    await act(context);
+    return undefined;
+  } catch (error) {
+    return error instanceof Error ? error.stack ?? error.message : String(error);
+  }
+}

@@ -1,0 +1,273 @@
+// The definition of a subcommand: its help, its flags, and its function.
+
+import { parseArgs } from "@std/cli/parse-args";
+import { normalize } from "@std/path";
+import { closestString, levenshteinDistance } from "@std/text";
+import { count, inColumns } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import { parseSeed } from "../../core/random.ts";
+
+/** The exit codes, for scripts. */
+export const exitCodes = {
+  fine: 0,
+  /** The command found a failure: a test that fails, a box that ended badly. */
+  failure: 1,
+  usage: 2,
+  /** The grid file cannot run. */
+  badGrid: 3,
+} as const;
+
+/**
+ * The flags of a subcommand as its help shows them: `--runs N`, or `--json` for one without a value, and what each does.
+ * A flag without a description is not shown: it is for use between parts of the program.
+ */
+export type Flags = Readonly<Record<`--${string}`, string>>;
+
+/** One of these flags. */
+export interface Flag {
+  readonly name: string;
+  /** The placeholder for its value; undefined for a flag without a value. */
+  readonly value: string | undefined;
+  readonly doc: string;
+}
+
+export function flagsIn(flags: Flags): Flag[] {
+  return Object.entries(flags).map(([shown, doc]) => {
+    const [name = "", value] = shown.slice(2).split(" ");
+    return { name, value, doc };
+  });
+}
+
+/** What an example in the help of a subcommand shows, and what it needs to run: the tests run all of them. */
+export interface CommandExample {
+  readonly doc: string;
+  /** What the user types into it, one item for each line. */
+  readonly input?: readonly string[];
+  /** Commands that must run before it. */
+  readonly after?: readonly string[];
+  /** Commands that must keep running meanwhile. */
+  readonly beside?: readonly string[];
+  /** What it prints once it is ready, if it runs until it is stopped. */
+  readonly serves?: string;
+  /** Its exit code, or the possible ones; default 0. */
+  readonly code?: number | readonly number[];
+}
+
+export interface Command {
+  readonly name: string;
+  /** The operands and flags, after the name. */
+  readonly synopsis: string;
+  readonly doc?: string;
+  readonly flags: Flags;
+  /** Other spellings of flags, such as a single letter. */
+  readonly aliases?: Readonly<Record<string, string>>;
+  /** By the shell command; a text says what it does. */
+  readonly examples: Readonly<Record<string, string | CommandExample>>;
+  /** The possible words for its first operand besides a path, if they can be listed. */
+  readonly words?: readonly string[];
+  /** The minimum and maximum number of operands. */
+  readonly operands: readonly [least: number, most: number];
+  /** Groups of flags of which only one can be given. */
+  readonly alternatives?: readonly (readonly string[])[];
+  run(call: Call): Promise<number>;
+}
+
+/** What a subcommand accepts. */
+export type Usage = Omit<Command, "doc" | "examples" | "words" | "run">;
+
+/** The operands and flags that the user gave to a subcommand. */
+export interface Call {
+  readonly operands: readonly string[];
+  /** Whether a flag without value was given. */
+  has(flag: string): boolean;
+  /** The value of a flag; undefined if it was not given. */
+  value(flag: string): string | undefined;
+  /** The value of a flag as a whole number from `min` to `max`. */
+  integer(flag: string, min: number, max: number): number | undefined;
+}
+
+/** Wrong usage of a command: exit code 2. */
+export class UsageError extends Error {
+  override readonly name = "UsageError";
+}
+
+/** Throws an error about something that the user has given, as one of usage. */
+export function blameUser(error: unknown): never {
+  throw new UsageError(messageOf(error));
+}
+
+/** What `read` makes of something that the user has given. Its errors become those of usage. */
+export function givenByUser<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    return blameUser(error);
+  }
+}
+
+/** A grid that cannot run, with its problems in the message: exit code 3. */
+export class BadGridError extends Error {
+  override readonly name = "BadGridError";
+}
+
+const common: Flags = { "--help": "Show this help" };
+
+/**
+ * Parses the arguments of `command`; undefined if they ask for help.
+ *
+ * @throws {UsageError} for an unknown flag, a missing value, or too many operands.
+ */
+export function parseCall(command: Usage, args: readonly string[]): Call | undefined {
+  const flags = flagsIn({ ...command.flags, ...common });
+  const aliases: Command["aliases"] = { h: "help", ...command.aliases };
+  const unknown: string[] = [];
+  const spelled = goStyle(args, flags);
+  // The parser keeps operands under "_", and takes seconds for a long cluster of one-letter flags, which Ovid does not
+  // have.
+  const [own] = flagsOf(spelled).filter((arg) =>
+    /^(--_(=|$)|-[^-])/s.test(arg) && !Object.hasOwn(aliases, arg.slice(1))
+  );
+  if (own !== undefined) throw unknownFlag(own, flags);
+  const parsed = parseArgs(spelled, {
+    boolean: flags.filter((flag) => flag.value === undefined).map((flag) => flag.name),
+    string: [...flags.filter((flag) => flag.value !== undefined).map((flag) => flag.name), "_"],
+    alias: aliases,
+    unknown: (arg, key) => {
+      if (key === undefined) return true;
+      unknown.push(arg);
+      return false;
+    },
+  });
+  if (parsed.help === true) return undefined;
+  const [first] = unknown;
+  if (first !== undefined) throw unknownFlag(first, flags);
+  // The parser would drop all values but the last.
+  const valued = flagsOf(spelled).flatMap((arg) => {
+    const name = /^--?([^=]+)/.exec(arg)?.[1] ?? "";
+    const flag = flags.find((each) => each.name === name || each.name === aliases[name]);
+    return flag?.value === undefined ? [] : [flag.name];
+  });
+  const repeated = valued.find((name, index) => valued.indexOf(name) !== index);
+  if (repeated !== undefined) {
+    throw new UsageError(`Cannot use --${repeated} twice, expected one value`);
+  }
+  for (const group of command.alternatives ?? []) {
+    const [one, other] = group.filter((flag) =>
+      parsed[flag] !== undefined && parsed[flag] !== false
+    );
+    if (other === undefined) continue;
+    throw new UsageError(`Cannot use --${one} with --${other}, expected one of them`);
+  }
+  const operands = parsed._.map(String);
+  const [least, most] = command.operands;
+  if (operands.length < least || operands.length > most) {
+    const found = `Cannot run ovid ${command.name} with ${count(operands.length, "operand")}`;
+    throw new UsageError(`${found}, expected ${command.synopsis}`);
+  }
+  const read = operands.map(normalize);
+  for (const { name, value } of flags) {
+    const file = parsed[name];
+    if (value !== "FILE" || typeof file !== "string") continue;
+    const refuse = (why: string) => {
+      throw new UsageError(`Cannot use ${JSON.stringify(file)} for --${name}${why}`);
+    };
+    if (read.includes(normalize(file))) refuse(" as well, expected another file");
+    if (/\.(png|jpe?g|gif|webp|pdf)$/i.test(file)) refuse(", expected a name such as run.svg");
+  }
+  const valueOf = (flag: string): string | undefined => {
+    const given = parsed[flag];
+    if (given === undefined || given === false) return undefined;
+    if (typeof given !== "string" || given === "") {
+      const { value } = flags.find(({ name }) => name === flag) ?? {};
+      throw new UsageError(`Cannot use --${flag} without a value, expected --${flag} ${value}`);
+    }
+    return given;
+  };
+  return {
+    operands,
+    has: (flag) => parsed[flag] === true,
+    value: valueOf,
+    integer(flag, min, max) {
+      const text = valueOf(flag);
+      return text === undefined ? undefined : wholeNumber(`--${flag}`, text, min, max);
+    },
+  };
+}
+
+/** @throws {UsageError} if `text`, which the user gave for `what`, is not a number from `min` to `max`. */
+export function wholeNumber(what: string, text: string, min: number, max: number): number {
+  const number = Number(text);
+  if (/^\d+$/.test(text) && number >= min && number <= max) return number;
+  const found = `Cannot use ${JSON.stringify(text)} for ${what}`;
+  throw new UsageError(`${found}, expected a whole number from ${min} to ${max}`);
+}
+
+/** @throws {UsageError} if it is not an unsigned 64-bit number. */
+export function readSeed(text: string): bigint {
+  return givenByUser(() => parseSeed(text));
+}
+
+export function drawSeed(): bigint {
+  return crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n;
+}
+
+function unknownFlag(arg: string, flags: readonly Flag[]): UsageError {
+  // No flag begins with a digit: this is a value, such as a negative number.
+  if (/^-[\d.]/.test(arg)) {
+    return new UsageError(`Unknown flag ${arg}, expected -- before it if it is a value`);
+  }
+  const name = arg.replace(/^-+/, "").replace(/=.*/s, "");
+  return new UsageError(unknownWord(`flag ${arg}`, name, flags.filter(({ doc }) => doc !== "")));
+}
+
+/** The arguments before `--`. */
+function flagsOf(args: readonly string[]): readonly string[] {
+  const end = args.indexOf("--");
+  return end < 0 ? args : args.slice(0, end);
+}
+
+// Go programs write -debug and -master=10000 with one dash. Ovid has no clusters of one-letter flags, so one dash
+// before a known name can only mean that flag. Arguments after -- are not our flags.
+function goStyle(args: readonly string[], flags: readonly Flag[]): string[] {
+  const end = flagsOf(args).length;
+  return args.map((arg, index) => {
+    if (index >= end) return arg;
+    const name = /^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1];
+    return name !== undefined && flags.some((flag) => flag.name === name) ? `-${arg}` : arg;
+  });
+}
+
+/**
+ * "Unknown flag --dbug, did you mean --debug": `what` as the user wrote it, and the closest of `known`.
+ *
+ * @param more Words that may be meant, but are too many to list.
+ */
+export function unknownWord(
+  what: string,
+  word: string,
+  known: readonly (string | { readonly name: string })[],
+  more: readonly string[] = [],
+): string {
+  const shown = known.map((each) => typeof each === "string" ? each : each.name);
+  const all = [...shown, ...more];
+  const nearest = all.length === 0 ? undefined : closestString(word, all);
+  const isNear = nearest !== undefined &&
+    levenshteinDistance(word, nearest) <= Math.max(1, Math.ceil(word.length / 3));
+  const dashes = what.startsWith("flag") ? "--" : "";
+  if (isNear) return `Unknown ${what}, did you mean ${dashes}${nearest}`;
+  return `Unknown ${what}, expected one of ${shown.map((name) => dashes + name).join(", ")}`;
+}
+
+/** The help of one subcommand, which begins with its summary. */
+export function helpOf(command: Command, summary: string): string {
+  const lines = [`ovid ${command.name} ${command.synopsis}`.trim(), "", `${summary}.`];
+  if (command.doc !== undefined) lines.push("", command.doc);
+  const flags = Object.entries({ ...command.flags, ...common }).filter(([, doc]) => doc !== "");
+  lines.push("", "Flags:", ...inColumns(flags.map(([shown, doc]) => [`  ${shown}`, doc])));
+  lines.push("", "Examples:");
+  for (const [line, about] of Object.entries(command.examples)) {
+    const { doc, input = [] } = typeof about === "string" ? { doc: about } : about;
+    lines.push(`  ${line}`, ...input.map((typed) => `    > ${typed}`), `      ${doc}`);
+  }
+  return lines.join("\n");
+}

@@ -1,0 +1,116 @@
+// The log of a process: lines on standard error, coloured on a terminal, and optionally in a file; as text for people,
+// or as JSON for programs.
+
+import { blue, red, yellow } from "@std/fmt/colors";
+import { BaseHandler, getLogger, type LevelName, type LogRecord, setup } from "@std/log";
+import { dirname } from "@std/path";
+import type { BoxLog } from "../../box/box_options.ts";
+import { messageOf } from "../../core/error.ts";
+import { type Call, type Flags, UsageError } from "./command.ts";
+import { plainWords } from "./file_fault.ts";
+
+export interface LogOptions {
+  readonly debug: boolean;
+  /** Appended to; its folder is created if missing. */
+  readonly file?: string | undefined;
+  /** Default: text. */
+  readonly format?: LogFormat;
+  /** The box that logs. Text lines get its name elsewhere. */
+  readonly name?: string;
+}
+
+export type LogFormat = "text" | "json";
+
+export const logFormatFlag: Flags = {
+  "--log-format FORMAT":
+    "Format of the log: text, or json for one object per line; default: OVID_LOG_FORMAT, or text",
+};
+
+/** The format from the flag or the environment. */
+export function readLogFormat(call: Call): LogFormat {
+  const given = call.value("log-format");
+  const format = given ?? (Deno.env.get("OVID_LOG_FORMAT") || "text");
+  if (format === "text" || format === "json") return format;
+  const what = given === undefined ? "OVID_LOG_FORMAT" : "--log-format";
+  throw new UsageError(`Cannot use ${JSON.stringify(format)} for ${what}, expected text or json`);
+}
+
+/** Whether to use colours: on a terminal, unless NO_COLOR is set. */
+export function wantsColour(stream: { isTerminal(): boolean }): boolean {
+  return stream.isTerminal() && (Deno.env.get("NO_COLOR") ?? "") === "";
+}
+
+const colours: Readonly<Record<string, (text: string) => string>> = {
+  INFO: blue,
+  WARN: yellow,
+  ERROR: red,
+};
+
+/** Hands each line to a function at once, so that a killed process leaves everything that it had logged. */
+class LineHandler extends BaseHandler {
+  readonly #write: (line: string) => void;
+
+  constructor(
+    level: LevelName,
+    formatter: (record: LogRecord) => string,
+    write: (line: string) => void,
+  ) {
+    super(level, { formatter });
+    this.#write = write;
+  }
+
+  override log(line: string): void {
+    this.#write(line);
+  }
+}
+
+export function openLog(options: LogOptions): BoxLog {
+  const { debug, file: path, format = "text", name } = options;
+  const level = debug ? "DEBUG" : "INFO";
+  const useColours = format === "text" && wantsColour(Deno.stderr);
+  // Opened for each line, since others may rotate it, or make room on its disk.
+  const append = (text: string) => path && Deno.writeTextFileSync(path, text, { append: true });
+  if (path !== undefined) Deno.mkdirSync(dirname(path), { recursive: true });
+  append("");
+
+  const lineOf = ({ levelName, msg, datetime }: LogRecord) => {
+    const level = levelName.toLowerCase();
+    const text = plainWords(msg);
+    if (format === "text") return `${level} ${text}`;
+    const box = name === undefined ? {} : { box: name };
+    return JSON.stringify({ time: datetime.toISOString(), level, ...box, text });
+  };
+  const coloured = (record: LogRecord) => {
+    const colour = useColours ? colours[record.levelName] : undefined;
+    return colour?.(lineOf(record)) ?? lineOf(record);
+  };
+  const stamped = (record: LogRecord) =>
+    `${format === "text" ? `${record.datetime.toISOString()} ` : ""}${lineOf(record)}`;
+
+  const log = getLogger("box");
+  let isFailing = false;
+  const keep = (line: string) => {
+    try {
+      // Half of the last line may have been written.
+      append(isFailing ? `\n${line}\n` : `${line}\n`);
+      isFailing = false;
+    } catch (error) {
+      if (isFailing) return;
+      isFailing = true;
+      log.error(`Cannot write to log file ${JSON.stringify(path)}: ${messageOf(error)}`);
+    }
+  };
+  setup({
+    handlers: {
+      console: new LineHandler(level, coloured, (line) => console.error(line)),
+      file: new LineHandler(level, stamped, keep),
+    },
+    loggers: { box: { level, handlers: ["console", "file"] } },
+  });
+  return {
+    debug: (text) => log.debug(text),
+    info: (text) => log.info(text),
+    warn: (text) => log.warn(text),
+    error: (text) => log.error(text),
+  };
+}

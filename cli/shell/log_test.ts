@@ -1,0 +1,65 @@
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { stripAnsiCode } from "@std/fmt/colors";
+import { join, toFileUrl } from "@std/path";
+
+const log = toFileUrl(join(import.meta.dirname ?? "", "log.ts")).href;
+
+/**
+ * Logs `a` to `d` at each level, in a process of its own, and `e` and `f` after `act`: its standard error and output.
+ */
+async function write(options: object, act = ""): Promise<[stderr: string, stdout: string]> {
+  const { stderr, stdout } = await new Deno.Command(Deno.execPath(), {
+    args: [
+      "eval",
+      `import { openLog } from ${JSON.stringify(log)};
+      const log = openLog(${JSON.stringify(options)});
+      log.debug("a"); log.info("b"); log.warn("c"); log.error("d");
+      ${act && `${act} log.info("e"); log.info("f");`}`,
+    ],
+    cwd: join(import.meta.dirname ?? "", "..", ".."),
+  }).output();
+  return [new TextDecoder().decode(stderr), new TextDecoder().decode(stdout)];
+}
+
+Deno.test("openLog(): standard error has no colours in a pipe, and debug lines only when asked", async () => {
+  assertEquals(await write({ debug: false }), ["info b\nwarn c\nerror d\n", ""]);
+  assertEquals(await write({ debug: true }), ["debug a\ninfo b\nwarn c\nerror d\n", ""]);
+});
+
+Deno.test("openLog(): a file keeps what it had, and gets each line with its time", async () => {
+  const folder = await Deno.makeTempDir();
+  try {
+    const file = join(folder, "new", "box.log");
+    for (const format of ["text", "json"]) {
+      assertStringIncludes((await write({ debug: false, file, format }))[0], "d");
+    }
+    const lines = Deno.readTextFileSync(file).trimEnd().split("\n");
+    assertEquals(lines.slice(0, 3).map((line) => line.replace(/^\S+Z /, "")), [
+      ...["info b", "warn c", "error d"],
+    ]);
+    assertEquals(lines.slice(3).map((line) => JSON.parse(line).text), ["b", "c", "d"]);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});
+
+Deno.test("openLog(): a full disk is reported once, and the log file goes on when there is room", async () => {
+  const folder = await Deno.makeTempDir();
+  try {
+    const file = join(folder, "box.log");
+    await Deno.symlink("/dev/full", file);
+    const text = await write({ debug: false, file }, `Deno.removeSync(${JSON.stringify(file)});`);
+    const lines = stripAnsiCode(text[0]).trimEnd().split("\n");
+    assertEquals([lines[0], ...lines.slice(2)], [
+      "info b",
+      "warn c",
+      "error d",
+      "info e",
+      "info f",
+    ]);
+    assertStringIncludes(lines[1] ?? "", `error Cannot write to log file "${file}": `);
+    assertEquals((await Deno.readTextFile(file)).match(/info \w$/gm), ["info e", "info f"]);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,51 @@
+// Serves pages to browsers on this machine.
+
+import { messageOf } from "../../core/error.ts";
+import { escapeXml } from "../../core/xml.ts";
+import { addressError } from "../../transport/address.ts";
+import type { Call, Flags } from "./command.ts";
+import { onStopSignals } from "./signals.ts";
+
+export const pageFlag: Flags = { "--port N": "Port of the page; default: any that is free" };
+
+/** Answers requests on loopback, until the program is told to end. Prints the address of `path`. */
+export async function servePages(
+  call: Call,
+  path: string,
+  answer: (request: Request) => Response | Promise<Response>,
+): Promise<number> {
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<number>();
+  using _signals = onStopSignals(stop);
+  const port = call.integer("port", 1, 65_535) ?? 0;
+  // Browsers keep their connections open, which a graceful shutdown would wait for.
+  const closing = new AbortController();
+  const hostname = "127.0.0.1";
+  let server: Deno.HttpServer;
+  try {
+    server = Deno.serve({
+      ...{ hostname, port, signal: closing.signal },
+      onListen: (address) =>
+        console.log(`http://${hostname}:${address.port}${path}  (Ctrl-C ends it)`),
+    }, answer);
+  } catch (error) {
+    throw addressError("listen on", `${hostname}:${port}`, error);
+  }
+  const code = await stopped;
+  closing.abort();
+  await server.finished;
+  return code;
+}
+
+/** The answer to a request for a page; if it cannot be made, the reason. */
+export async function answerPage(page: Promise<string>): Promise<Response> {
+  const headers = {
+    "content-type": "text/html; charset=utf-8",
+    "cache-control": "no-store",
+    "referrer-policy": "no-referrer",
+  };
+  try {
+    return new Response(await page, { headers });
+  } catch (error) {
+    return new Response(`<pre>${escapeXml(messageOf(error))}</pre>`, { status: 500, headers });
+  }
+}

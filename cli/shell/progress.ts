@@ -1,0 +1,30 @@
+// The progress line of a command that takes a while.
+
+/** A line that is overwritten in place on a terminal. */
+export class Progress {
+  readonly #start = performance.now();
+  readonly #shown = Deno.stderr.isTerminal();
+  #shownAt = 0;
+
+  show(text: () => string): void {
+    const now = performance.now();
+    if (!this.#shown || now - this.#shownAt < 200) return;
+    this.#shownAt = now;
+    Deno.stderr.writeSync(new TextEncoder().encode(`\r\x1b[K${text()}`));
+  }
+
+  end(): void {
+    if (this.#shownAt > 0) Deno.stderr.writeSync(new TextEncoder().encode("\r\x1b[K"));
+  }
+
+  get seconds(): number {
+    return (performance.now() - this.#start) / 1000;
+  }
+}
+
+/** A large number for people: `12.3 M`, `45 k`. */
+export function formatCount(count: number): string {
+  if (count >= 1e7) return `${Math.round(count / 1e6)} M`;
+  if (count >= 1e6) return `${(count / 1e6).toFixed(1)} M`;
+  return count >= 1e4 ? `${Math.round(count / 1e3)} k` : String(Math.round(count));
+}

@@ -1,0 +1,103 @@
+// Builds the commands by which the program starts itself again, for boxes in processes of their own.
+
+import { dirname, fromFileUrl, join } from "@std/path";
+
+// Defined by the bundler.
+declare const OVID_BUILT: true | undefined;
+
+/** Whether the program is a single executable. */
+export const isBuilt: boolean = typeof OVID_BUILT !== "undefined";
+
+export const version = "0.1.0";
+
+export interface SelfCommand {
+  readonly command: string;
+  readonly args: string[];
+}
+
+/**
+ * The command that runs this program with other arguments.
+ *
+ * @param runtimeFlags Extra flags for the runtime, if the program runs from its sources.
+ */
+export function selfCommand(
+  args: readonly string[],
+  runtimeFlags: readonly string[] = [],
+): SelfCommand {
+  if (isBuilt) return { command: builtExecutable(), args: [...args] };
+  const main = fromFileUrl(new URL("../main.ts", import.meta.url));
+  return {
+    command: Deno.execPath(),
+    args: [
+      ...["run", "--allow-all", "--quiet", "--no-prompt", ...runtimeFlags],
+      ...["--config", configFile(), main, ...args],
+    ],
+  };
+}
+
+/** A command for Deno's own tools, which the program contains. */
+export interface ToolCommand extends SelfCommand {
+  readonly env: Record<string, string>;
+}
+
+/** The command that runs tests with the modules that they may import; `args` are flags and paths. */
+export function testCommand(args: readonly string[]): ToolCommand {
+  const run = ["test", "--allow-all", "--quiet", "--no-prompt", "--no-check"];
+  if (!isBuilt) return toolCommand([...run, "--config", configFile(), ...args]);
+  const settings = ["--no-config", "--no-lock", "--no-npm", "--no-remote"];
+  const sanitizers = ["--sanitize-ops", "--sanitize-resources"];
+  const map = `--import-map=${join(programFolder(), "import_map.json")}`;
+  return toolCommand([...run, ...settings, ...sanitizers, map, ...args]);
+}
+
+/** The command that type-checks files and folders. */
+export function checkCommand(paths: readonly string[]): ToolCommand {
+  const config = isBuilt ? typesConfig() : configFile();
+  return toolCommand(["check", "--quiet", "--no-lock", "--config", config, ...paths]);
+}
+
+/** The configuration that maps what agents import to its types, if the program is a single executable. */
+export function typesConfig(): string {
+  return join(programFolder(), "types", "deno.json");
+}
+
+function toolCommand(args: string[]): ToolCommand {
+  const command = Deno.execPath();
+  const env = {
+    DENO_DIR: Deno.env.get("DENO_DIR") ?? join(dirname(command), "deno"),
+    DENO_NO_PACKAGE_JSON: "1",
+    DENO_NO_UPDATE_CHECK: "1",
+    DENO_DISABLE_NODE_SHIM: "1",
+  };
+  return { command, args, env: isBuilt ? env : {} };
+}
+
+// A single executable has all of its modules in one folder.
+function programFolder(): string {
+  return dirname(fromFileUrl(import.meta.url));
+}
+
+/** The project's configuration, if the program runs from its sources. */
+export function configFile(): string {
+  return fromFileUrl(new URL("../../deno.json", import.meta.url));
+}
+
+// A self-extracting executable runs in the runtime that it contained, and passes its own path in the environment.
+function builtExecutable(): string {
+  const outer = Deno.build.standalone ? undefined : Deno.env.get("OVID_EXE");
+  return outer ?? Deno.execPath();
+}
+
+/**
+ * Removes the variables that the executable set for its runtime, so that child processes get the user's environment. Until
+ * this process ends, no other version removes the folder that a self-extracting executable has unpacked.
+ */
+export function settleIn(): void {
+  if (!isBuilt) return;
+  try {
+    Deno.openSync(join(dirname(Deno.execPath()), "in_use")).lockSync();
+  } catch {
+    // Other executables have no such file.
+  }
+  for (const name of Deno.env.get("OVID_UNSET")?.split(" ") ?? []) Deno.env.delete(name);
+}

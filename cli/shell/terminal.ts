@@ -1,0 +1,115 @@
+// Reads lines from standard input, and the control lines that a parent sends to its boxes.
+
+import { LineDecoder } from "../../transport/lines.ts";
+
+/** The longest line of standard input, in bytes. */
+export const inputBytesMax = 1024 * 1024;
+
+/** The bytes of standard input, or of a connection, as they arrive. Deno's own streams would add 3 ms to each start. */
+export async function* standardInput(
+  input: Pick<Deno.Conn, "read"> = Deno.stdin,
+): AsyncGenerator<Uint8Array> {
+  const buffer = new Uint8Array(1 << 16);
+  for (;;) {
+    const count = await input.read(buffer);
+    if (count === null) return;
+    yield buffer.slice(0, count);
+  }
+}
+
+/** Writes a whole text before it returns. */
+export function writeAll(output: { writeSync(bytes: Uint8Array): number }, text: string): void {
+  let rest = new TextEncoder().encode(text);
+  while (rest.length > 0) rest = rest.subarray(output.writeSync(rest));
+}
+
+/**
+ * The lines of a stream of bytes; the last one may lack its line feed.
+ *
+ * @throws {SyntaxError} for a line that is too long or not UTF-8.
+ */
+export async function* readLines(stream: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  const decoder = new LineDecoder(inputBytesMax);
+  for await (const bytes of stream) {
+    const { lines, fault } = decoder.push(bytes);
+    yield* lines;
+    if (fault !== undefined) throw new SyntaxError(`Cannot read standard input: ${fault}`);
+  }
+  if (decoder.unfinished) yield* decoder.push(lineFeed).lines;
+}
+
+const lineFeed: Uint8Array = new TextEncoder().encode("\n");
+
+/** What {@linkcode typedLines} may do besides reading lines. */
+export interface TypedOptions {
+  /** Called for Ctrl-C, which otherwise ends the lines. */
+  readonly interrupt?: () => void;
+  /** Ends the lines. */
+  readonly signal?: AbortSignal;
+  /** How a line can go on, and the part of it that this replaces. */
+  readonly completer?: (line: string) => [choices: string[], part: string];
+}
+
+/** The lines that a person types, with history, until Ctrl-D. */
+export async function* typedLines(
+  prompt: string,
+  { interrupt, ...options }: TypedOptions = {},
+): AsyncGenerator<string> {
+  // Loaded late: most programs have no terminal.
+  const [{ createInterface }, { stdin: input, stdout: output }] = await Promise.all([
+    import("node:readline"),
+    import("node:process"),
+  ]);
+  const terminal = createInterface({ input, output, prompt, ...options });
+  if (interrupt !== undefined) terminal.on("SIGINT", interrupt);
+  // After Ctrl-D during a command there must be no further prompt.
+  let open = true;
+  terminal.on("close", () => open = false);
+  terminal.prompt();
+  try {
+    for await (const line of terminal) {
+      yield line;
+      if (open) terminal.prompt();
+    }
+  } finally {
+    terminal.close();
+  }
+}
+
+/**
+ * Prints a line of a command that goes on until it is stopped. Stops it when its reader has gone, as after
+ * `| head`: `console.log` would not notice.
+ */
+export function printOn(line: string): void {
+  try {
+    writeAll(Deno.stdout, `${line}\n`);
+  } catch (error) {
+    if (!(error instanceof Deno.errors.BrokenPipe)) throw error;
+    Deno.kill(Deno.pid, "SIGTERM");
+  }
+}
+
+/** What a parent writes to a supervised box, one JSON text for each line. When the pipe closes, the box ends. */
+export type Control =
+  /** A line for the terminal. */
+  | { readonly line: string }
+  /** The terminal's input has ended; the pipe stays open. */
+  | { readonly eof: true };
+
+export function formatControl(control: Control): string {
+  return `${JSON.stringify(control)}\n`;
+}
+
+/**
+ * Parses a control line.
+ *
+ * @throws {SyntaxError} if it is not a {@linkcode Control}.
+ */
+export function parseControl(line: string): Control {
+  const value: unknown = JSON.parse(line);
+  if (typeof value === "object" && value !== null) {
+    if ("line" in value && typeof value.line === "string") return { line: value.line };
+    if ("eof" in value && value.eof === true) return { eof: true };
+  }
+  throw new SyntaxError(`Cannot read control line ${JSON.stringify(line.slice(0, 80))}`);
+}

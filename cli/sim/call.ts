@@ -1,0 +1,148 @@
+// The arguments of `ovid sim`: the scenario, the seeds, and the changes to the run.
+
+import { resolve } from "@std/path";
+import { importDefault } from "../../box/plugins/load.ts";
+import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
+import { type AgentDefinition, isAgentDefinition } from "../../core/define.ts";
+import { seedMax } from "../../core/random.ts";
+import { type Changes, makePlan, requireScript } from "../../sim/runs/plan.ts";
+import { findScenarioFault, type Scenario } from "../../sim/runs/scenario.ts";
+import { parseScript, scriptActs } from "../../sim/faults/script.ts";
+import { builtInScenarios, caseScenarios, scenarioOfVariant } from "../../proofs/registry.ts";
+import {
+  blameUser,
+  type Call,
+  type Flags,
+  givenByUser,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
+import { leaveAllToSeed, loadGridScenario } from "./grid_scenario.ts";
+
+export const changeFlags: Flags = {
+  "--set NAME=N,...": "Set sizes of the scenario",
+  "--without FAULT,...": "Leave out these kinds of faults, or `all`",
+  "--steps N,...": "Keep only these steps of the schedule",
+  "--script ACT@MS=BOX,...": `Do this as well, as the page of \`ovid play\` writes it: ${
+    scriptActs.join(", ")
+  }`,
+};
+
+/**
+ * Finds the scenario by a built-in name, by a grid file that has a "simulation", or by a module whose default export is a
+ * scenario, or a replica for a built-in one.
+ *
+ * @throws {UsageError} if there is no such scenario.
+ * @throws {BadGridError} if a grid cannot be simulated.
+ */
+export async function findScenario(name: string, call: Call): Promise<Scenario> {
+  const builtIn = builtInScenarios.get(name) ?? caseScenarios.get(name);
+  if (builtIn !== undefined) return builtIn;
+  if (name.endsWith(".json")) return await loadGridScenario(name, call);
+  if (!isModule(name)) {
+    const grid = `${name}.json`;
+    const isGrid = await Deno.stat(grid).then(({ isFile }) => isFile, () => false);
+    if (isGrid) throw new UsageError(`Unknown scenario ${name}, did you mean ${grid}`);
+    const unknown = unknownWord(
+      `scenario ${name}`,
+      name,
+      [...builtInScenarios.keys()],
+      [...caseScenarios.keys()],
+    );
+    throw new UsageError(
+      `${unknown}, or a grid file that has a "simulation"; \`ovid help sim\` lists more`,
+    );
+  }
+  const { exported: scenario, definition, variant } = await importModule(name);
+  if (variant !== undefined) return variant;
+  if (definition !== undefined) {
+    throw new UsageError(
+      `Cannot simulate ${name}: it defines an agent, expected the JSON file that names it`,
+    );
+  }
+  const fault = scenario === undefined ? "it has no default export" : findScenarioFault(scenario);
+  if (fault === undefined) return scenario as Scenario;
+  throw new UsageError(
+    `Cannot load scenario ${name}: ${fault}, expected \`export default defineScenario({ ... })\`, ` +
+      "or a replica that makeVrReplica or makePaxosMember has made",
+  );
+}
+
+/** The replica that a module exports as a variant of a protocol; undefined if it exports something else. */
+export async function findVariant(name: string): Promise<AgentDefinition | undefined> {
+  const { definition, variant } = isModule(name) ? await importModule(name) : {};
+  return variant && definition;
+}
+
+const isModule = (name: string) => /\.[cm]?[jt]s$/.test(name);
+
+/** The default export of a module, and the scenario of the protocol that it is a variant of, if it is one. */
+async function importModule(name: string) {
+  leaveAllToSeed();
+  const exported = await importDefault(resolve(name), "scenario").catch(blameUser);
+  const definition = isAgentDefinition(exported) ? exported : undefined;
+  return { exported, definition, variant: definition && scenarioOfVariant(definition) };
+}
+
+/** The seed `index` after `first`, wrapping around after the largest seed. */
+export function seedAfter(first: bigint, index: number): bigint {
+  return (first + BigInt(index)) & seedMax;
+}
+
+/**
+ * Parses the values of {@linkcode changeFlags}.
+ *
+ * @throws {UsageError} if they are invalid.
+ */
+export function readChanges(call: Call): Changes {
+  const sizes = call.value("set")?.split(",").map((part): [string, number] => {
+    const [, name, number] = /^([^=]+)=(\d{1,9})$/.exec(part) ?? [];
+    if (name === undefined) {
+      throw new UsageError(`Cannot use ${JSON.stringify(part)} for --set, expected NAME=NUMBER`);
+    }
+    return [name, Number(number)];
+  });
+  const omitted = call.value("without");
+  const without = omitted === "all" ? faultNames : omitted?.split(",").map(readFault);
+  const steps = call.value("steps");
+  const script = call.value("script");
+  return {
+    ...sizes === undefined ? {} : { sizes: Object.fromEntries(sizes) },
+    ...without === undefined ? {} : { without },
+    ...steps === undefined ? {} : { steps: readSteps(steps) },
+    ...script === undefined ? {} : { script: givenByUser(() => parseScript(script)) },
+  };
+}
+
+function readFault(name: string): FaultKind {
+  const fault = faultNames.find((each) => each === name);
+  if (fault !== undefined) return fault;
+  throw new UsageError(unknownWord(`fault ${name}`, name, faultNames));
+}
+
+function readSteps(text: string): number[] {
+  if (text === "none") return [];
+  return text.split(",").map((part) => {
+    if (/^\d{1,9}$/.test(part)) return Number(part);
+    throw new UsageError(
+      `Cannot use ${JSON.stringify(part)} for --steps, expected numbers of steps, or none`,
+    );
+  });
+}
+
+/** Until the result is disposed, agents print nothing by `console.log`, and neither does this program. */
+export function muteAgents(): Disposable {
+  const { log } = console;
+  console.log = () => {};
+  return { [Symbol.dispose]: () => void (console.log = log) };
+}
+
+/** Rejects sizes that the scenario does not have, before anything runs. */
+export function requirePlan(scenario: Scenario, seed: bigint, changes: Changes): void {
+  try {
+    requireScript(scenario, makePlan(scenario, seed, changes), changes);
+  } catch (error) {
+    if (error instanceof RangeError) throw new UsageError(error.message);
+    throw error;
+  }
+}

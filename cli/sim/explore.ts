@@ -1,0 +1,212 @@
+// `ovid explore`: tries everything that can happen to a small grid, and shows the shortest path to a violation.
+
+import {
+  type Bounds,
+  type Exploration,
+  exploring,
+  type Subject,
+} from "../../sim/explore/explore.ts";
+import { subjects } from "../../proofs/registry.ts";
+import { simulationLimits } from "../../core/config/simulation.ts";
+import { gridSubject } from "../../sim/explore/grid.ts";
+import {
+  type Call,
+  type Command,
+  exitCodes,
+  givenByUser,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
+import { diagramSvg } from "../../sim/diagram/svg.ts";
+import { writeOutput } from "../shell/file_fault.ts";
+import { readGridSimulation } from "./grid_scenario.ts";
+import { Interruption } from "../shell/signals.ts";
+import { muteAgents } from "./call.ts";
+import { formatCount, Progress } from "../shell/progress.ts";
+
+const violationCode = 10;
+
+const countMax = 1_000_000_000;
+
+const subjectList = [...subjects.values()].map(({ name, doc, bounds }) =>
+  `  ${name.padEnd(6)} ${doc}: ${describeFaults(bounds)}`
+);
+
+export const command: Command = {
+  name: "explore",
+  synopsis: "GRID | SCENARIO",
+  doc:
+    `\`ovid sim\` takes random samples. This command tries every order in which messages arrive or are lost, timers fire,
+and boxes crash and start again. Time stands still until a timer fires, and appended records are on disk at once.
+No state is explored twice. It prints the shortest way to a failure, step by step.
+
+GRID is a grid file with a "simulation": a few clients make the requests of its workload, and its model and invariants
+must hold on every way. Without flags for faults, it is first explored without any, and then with one of each kind.
+SCENARIO is one of these, with what each explores by default:
+
+${subjectList.join("\n")}
+
+Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 wrong usage.`,
+  words: [...subjects.keys()],
+  operands: [1, 1],
+  flags: {
+    "--clients N": "How many clients use a grid file (default 2)",
+    "--requests N": "How many requests each of them makes (default 2)",
+    "--losses N": "Lose up to N messages",
+    "--timers N": "Fire up to N timers",
+    "--crashes N": "Crash boxes up to N times",
+    "--draws N": "Let agents draw a very small or very large random number up to N times",
+    "--reorder": "Allow messages between two boxes to overtake each other",
+    "--depth N": "Stop N steps from the start",
+    "--states N": "Stop after N states",
+    "--diagram FILE": "Draw the way to a failure as an SVG",
+    "--json": "Print the result as JSON",
+  },
+  examples: {
+    "ovid explore examples/guide/03_counter/repaired.json":
+      "Your own agents: here a counter that keeps its total",
+    "ovid explore vr": "A replicated counter, through one view change",
+    "ovid explore lease": "A lease of three nodes, with clocks as wrong as allowed",
+    "ovid explore vr --crashes 1 --timers 0": "The same with a crash instead",
+  },
+  async run(call) {
+    const [name = ""] = call.operands;
+    const subject = await findSubject(name, call);
+    const isSet = ["losses", "timers", "crashes", "draws", "reorder"].some((flag) =>
+      call.has(flag)
+    );
+    const rounds = [...isSet ? [] : subject.rounds ?? [], {}];
+    const interruption = new Interruption();
+    let hasDrawn = false;
+    for (const [index, round] of rounds.entries()) {
+      if (round.draws !== undefined && !hasDrawn) continue;
+      const bounds = { ...readBounds(subject, call), ...round };
+      const progress = new Progress();
+      const found = await search(subject, bounds, progress, interruption);
+      const { violation } = found;
+      hasDrawn ||= found.hasDrawn;
+      if (call.has("json")) {
+        const { events: _events, ...told } = violation ?? {};
+        const result = { ...found, ...violation && { violation: told } };
+        console.log(JSON.stringify({ scenario: name, bounds, ...result }));
+      } else {
+        const lines = describe(subject, bounds, found, progress.seconds, interruption.code);
+        const isLast = index === rounds.length - 1 || violation !== undefined ||
+          interruption.code !== undefined;
+        console.log((isLast ? lines : lines.slice(0, 1)).join("\n"));
+      }
+      if (violation === undefined && interruption.code !== undefined) return interruption.code;
+      if (violation === undefined) continue;
+      const picture = call.value("diagram");
+      if (picture !== undefined) {
+        const options = {
+          title: `${subject.name}: the shortest way to a failure`,
+          failure: violation.what,
+        };
+        await writeOutput(picture, diagramSvg(violation.events, { ...options, isSteps: true }));
+      }
+      return violationCode;
+    }
+    return exitCodes.fine;
+  },
+};
+
+/** Explores until everything was met, or a signal ends it. */
+async function search(
+  subject: Subject,
+  bounds: Bounds,
+  progress: Progress,
+  interruption: Interruption,
+): Promise<Exploration> {
+  using _listening = interruption.listen();
+  using _silence = muteAgents();
+  const steps = exploring(subject, bounds);
+  let pausedAt = performance.now();
+  for (;;) {
+    const { done, value } = steps.next(interruption.signal.aborted);
+    if (done === true) {
+      progress.end();
+      return value;
+    }
+    progress.show(() =>
+      `${formatCount(value.states)} states, depth ${value.depth}; Ctrl-C shows how far it got`
+    );
+    if (performance.now() - pausedAt < 100) continue;
+    // Lets signals run.
+    await new Promise((resolve) => setTimeout(resolve));
+    pausedAt = performance.now();
+  }
+}
+
+/** @throws {UsageError} if there is no such scenario, or a grid cannot be explored. */
+async function findSubject(name: string, call: Call): Promise<Subject> {
+  const clients = call.integer("clients", 1, simulationLimits.clientsMax);
+  const requests = call.integer("requests", 1, simulationLimits.requestsMax);
+  if (name.endsWith(".json")) {
+    const parts = await readGridSimulation(name, call);
+    return givenByUser(() =>
+      gridSubject(parts, { clients: clients ?? 2, requests: requests ?? 2 })
+    );
+  }
+  const subject = subjects.get(name);
+  if (subject === undefined) {
+    const unknown = unknownWord(`scenario ${name}`, name, [...subjects.values()]);
+    throw new UsageError(`${unknown}, or a grid file`);
+  }
+  if (clients !== undefined || requests !== undefined) {
+    throw new UsageError(`--clients and --requests need a grid file, and ${name} is a scenario`);
+  }
+  return subject;
+}
+
+function readBounds({ bounds }: Subject, call: Call): Bounds {
+  return {
+    losses: call.integer("losses", 0, countMax) ?? bounds.losses,
+    timers: call.integer("timers", 0, countMax) ?? bounds.timers,
+    crashes: call.integer("crashes", 0, countMax) ?? bounds.crashes,
+    draws: call.integer("draws", 0, countMax) ?? bounds.draws ?? 0,
+    reorder: call.has("reorder"),
+    depth: call.integer("depth", 0, countMax) ?? bounds.depth,
+    states: call.integer("states", 1, countMax) ?? bounds.states,
+  };
+}
+
+function describeFaults({ losses, timers, crashes, draws = 0 }: Bounds): string {
+  return [
+    plural(losses, "loss", "losses"),
+    plural(timers, "timer"),
+    plural(crashes, "crash", "crashes"),
+    ...draws === 0 ? [] : [plural(draws, "unusual random number")],
+  ]
+    .join(", ");
+}
+
+function plural(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+function describe(
+  { name }: Subject,
+  bounds: Bounds,
+  { states, depth, complete, violation }: Exploration,
+  seconds: number,
+  stopCode: number | undefined,
+): string[] {
+  const faults = describeFaults(bounds) + (bounds.reorder ? ", any order" : "") +
+    (bounds.once ? ", no repeated requests" : "");
+  const measured = `${name}, ${faults}: ${plural(states, "state")}, depth ${depth}, ` +
+    `${seconds.toFixed(1)} s`;
+  if (violation !== undefined) {
+    const { what, steps, story } = violation;
+    return [...story, "", `After ${plural(steps, "step")}: ${what}`, measured];
+  }
+  if (complete) return [measured, "Complete: within these bounds nothing goes wrong"];
+  if (stopCode !== undefined) {
+    return [`${measured}, not complete`, "Stopped: until then, nothing went wrong"];
+  }
+  const limit = depth >= bounds.depth ? `--depth ${bounds.depth}` : `--states ${bounds.states}`;
+  return [
+    `${measured}, not complete`,
+    `Not complete: nothing goes wrong up to ${limit}, the rest was not explored`,
+  ];
+}

@@ -1,0 +1,240 @@
+// Builds the scenario of a grid file that has a "simulation": validates it, and loads and combines the modules that it
+// names.
+
+import { basename, resolve } from "@std/path";
+import { definitionsOf, findBelow } from "../../box/plugins/loader.ts";
+import { importDefault } from "../../box/plugins/load.ts";
+import { checkSimulation } from "../../core/config/check_simulation.ts";
+import { compareProblems, type Problem } from "../../core/config/problem.ts";
+import { modelNames, type Simulation } from "../../core/config/simulation.ts";
+import { type Path, quote } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import { agentId } from "../../core/id.ts";
+import { guardHandlers } from "../../sim/world/ambient.ts";
+import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
+import {
+  findInvariantFault,
+  type Invariant,
+  type NamedInvariant,
+} from "../../sim/grid/invariant.ts";
+import { findModelFault, type Model } from "../../sim/checker/model.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import { findMessageFaults, findOperationFaults } from "../../sim/grid/operations.ts";
+import { findWorkloadFault, type Workload } from "../../sim/grid/workload.ts";
+import { BadGridError, type Call } from "../shell/command.ts";
+import { type GridFile, readGridFile, refused } from "../grid/file.ts";
+import { HandlerWatch } from "../grid/handler_watch.ts";
+import { sourcesOf } from "../grid/sandbox.ts";
+
+/** The "simulation" of a grid file, and the modules that it names. */
+export interface SimulationFile {
+  /** Undefined if there are errors. */
+  readonly parts:
+    | Pick<GridSimulation, "simulation" | "workload" | "model" | "invariants">
+    | undefined;
+  readonly problems: readonly Problem[];
+  /** Modules that were found but not run. */
+  readonly notRun: readonly string[];
+}
+
+/** What modules export, by kind. */
+interface Exports {
+  readonly workload: Workload;
+  readonly model: Model<unknown>;
+  readonly invariant: Invariant;
+}
+
+/** How modules of each kind export it, and what is wrong with something else. */
+const kinds = {
+  workload: { form: "defineWorkload({ ... })", findFault: findWorkloadFault },
+  model: { form: "{ initial, apply, encode }", findFault: findModelFault },
+  invariant: { form: "defineInvariant({ ... })", findFault: findInvariantFault },
+};
+
+/**
+ * Validates the "simulation" of a grid file.
+ *
+ * @param runModules Whether the modules that it names are loaded, which runs their code; otherwise the result has no
+ * parts.
+ */
+export async function readSimulation(
+  path: string,
+  file: GridFile,
+  runModules = true,
+): Promise<SimulationFile> {
+  const { simulation, problems } = checkSimulation(file.draft, file.source, file.lookUp);
+  if (simulation === undefined) return { parts: undefined, problems, notRun: [] };
+  const modules = new Modules(resolve(path), file, runModules);
+  const parts = await loadParts(simulation, modules);
+  const faults = [
+    ...findOperationFaults(simulation),
+    ...findMessageFaults(simulation, (agent, type) => {
+      const shape = file.lookUp(file.draft.agents.get(agentId(agent))?.type ?? "");
+      return shape === undefined || "error" in shape ? undefined : shape.protocol?.[type];
+    }),
+  ].map(({ steps, ...fault }): Problem => ({
+    ...file.source.locate(["simulation", ...steps]),
+    ...{ severity: "error", ...fault },
+  }));
+  const all = [...problems, ...modules.problems, ...faults].sort(compareProblems);
+  const { notRun } = modules;
+  const isWhole = all.length === 0 && notRun.length === 0;
+  return { parts: isWhole ? parts : undefined, problems: all, notRun };
+}
+
+async function loadParts(
+  simulation: Simulation,
+  modules: Modules,
+): Promise<SimulationFile["parts"]> {
+  const { workload, model, invariants } = simulation;
+  const own = typeof workload === "string"
+    ? await modules.load("workload", workload, ["workload"])
+    : undefined;
+  const judging = model === undefined || modelNames.some((name) => name === model)
+    ? undefined
+    : await modules.load("model", model, ["model"]);
+  const kept: NamedInvariant[] = [];
+  for (const [index, name] of invariants.entries()) {
+    const invariant = await modules.load("invariant", name, ["invariants", index]);
+    if (invariant !== undefined) kept.push({ name, invariant });
+  }
+  return {
+    simulation,
+    invariants: kept,
+    ...own === undefined ? {} : { workload: own },
+    ...judging === undefined ? {} : { model: judging },
+  };
+}
+
+/** Loads modules by the rules of plugins, and reports where the grid names one that cannot be used. */
+class Modules {
+  readonly problems: Problem[] = [];
+  readonly notRun: string[] = [];
+  readonly #gridFile: string;
+  readonly #file: GridFile;
+  readonly #run: boolean;
+
+  constructor(gridFile: string, file: GridFile, run: boolean) {
+    this.#run = run;
+    this.#gridFile = gridFile;
+    this.#file = file;
+  }
+
+  /** The default export of a module; undefined if it is not of the wanted kind. */
+  async load<K extends keyof Exports>(
+    kind: K,
+    path: string,
+    steps: Path,
+  ): Promise<Exports[K] | undefined> {
+    const { form, findFault } = kinds[kind];
+    let hint: string | undefined;
+    try {
+      const module = findBelow(path, this.#gridFile);
+      if (!this.#run) {
+        await Deno.stat(module);
+        this.notRun.push(path);
+        return undefined;
+      }
+      const loaded = await importDefault(module, kind);
+      hint = loaded === undefined ? "it has no default export" : findFault(loaded);
+      if (hint === undefined) return loaded as Exports[K];
+    } catch (error) {
+      hint = messageOf(error);
+    }
+    this.problems.push({
+      ...this.#file.source.locate(["simulation", ...steps]),
+      ...{ severity: "error", found: `is ${quote(path)}`, hint },
+      wanted: `a module with \`export default ${form}\``,
+    });
+    return undefined;
+  }
+}
+
+/** Lets a seed give the same run on every machine. Call it before any plugin can take a function that it replaces. */
+export function leaveAllToSeed(): void {
+  guardHandlers();
+  // A handler may ask for the hour of a time that it is given.
+  Deno.env.set("TZ", "UTC");
+}
+
+/**
+ * Reads a grid file that is to be simulated, with the modules that it names.
+ *
+ * @throws {BadGridError} with all problems, one for each line, or with what to add to a grid without a simulation.
+ */
+export async function readScenarioFile(path: string, call: Call) {
+  leaveAllToSeed();
+  // Simulated boxes do not listen on real addresses.
+  const quiet = { ...call, has: (flag: string) => flag === "insecure" };
+  const file = await readGridFile(path, quiet, true, "ignored");
+  const asked = [...file.draft.agents.values()].filter(({ sandbox }) => sandbox);
+  if (asked.length > 0) {
+    const ids = asked.map(({ id }) => id).join(", ");
+    console.error(`ovid: simulated without a sandbox, with all that you may do: ${ids}`);
+  }
+  const { parts, problems } = await readSimulation(path, file);
+  const all = [...file.problems, ...problems].sort(compareProblems);
+  const { grid, draft } = file;
+  if (grid === undefined || problems.length > 0) throw refused("simulate", path, all);
+  if (draft.simulation === undefined || parts === undefined) {
+    throw new BadGridError(
+      `Cannot simulate grid ${JSON.stringify(path)}: it has no "simulation", expected one beside ` +
+        `"agents", such as\n${smallest(file)}`,
+    );
+  }
+  const name = basename(path).replace(/\.json$/, "").replace(/\s+/g, "_") || "grid";
+  return { file, grid, parts: { ...parts, name } };
+}
+
+/**
+ * What a grid file says of its simulation, with all modules.
+ *
+ * @throws {BadGridError} as {@linkcode readScenarioFile} does.
+ */
+export async function readGridSimulation(path: string, call: Call): Promise<GridSimulation> {
+  const { file: { loaded }, grid, parts } = await readScenarioFile(path, call);
+  const sources = sourcesOf(loaded.types);
+  const watch = new HandlerWatch();
+  const definitions = Array.from(
+    definitionsOf(loaded),
+    ([type, each]) => [type, watch.over(each, `agent type ${type}`)] as const,
+  );
+  const invariants = parts.invariants.map(({ name, invariant }) => ({
+    name,
+    invariant: watch.over(invariant, name),
+  }));
+  await watch.start();
+  return {
+    ...parts,
+    invariants,
+    grid,
+    definitions: new Map(definitions),
+    stackOf: (type, error) => sources.get(type)?.stackOf(error),
+  };
+}
+
+/** The scenario of a grid file; throws what {@linkcode readGridSimulation} throws. */
+export async function loadGridScenario(path: string, call: Call): Promise<Scenario> {
+  return gridScenario(await readGridSimulation(path, call));
+}
+
+function smallest({ draft, lookUp }: GridFile): string {
+  for (const { id, type } of draft.agents.values()) {
+    const shape = type === undefined ? undefined : lookUp(type);
+    if (shape === undefined || "error" in shape) continue;
+    if (shape.devices?.includes("terminal")) {
+      const workload = { type: "terminal", agents: [id], lines: ["hello"] };
+      return `  "simulation": { "workload": ${JSON.stringify(workload)} }`;
+    }
+    const [message] = Object.keys(shape.on ?? {});
+    if (message === undefined) continue;
+    const workload = {
+      type: "mail",
+      to: id,
+      messages: [{ message: { type: message }, answers: ["TYPE"] }],
+    };
+    return `  "simulation": { "workload": ${JSON.stringify(workload)} }\n` +
+      `with the other fields of ${message}, and the type of the message that answers it`;
+  }
+  return `  "simulation": { "workload": "./workload.ts" }`;
+}

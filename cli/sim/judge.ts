@@ -1,0 +1,115 @@
+// `ovid judge`: checks a history that another program has written.
+
+import { resolve } from "@std/path";
+import { importDefault } from "../../box/plugins/load.ts";
+import { count } from "../../core/config/wording.ts";
+import { clashSvg } from "../../sim/checker/clash_svg.ts";
+import { type Call as HistoryCall, parseHistory } from "../../sim/checker/history.ts";
+import { hasJsonEvents, parseJepsen } from "../../sim/checker/jepsen.ts";
+import {
+  inOriginal,
+  knownModels,
+  translate,
+  type Translation,
+} from "../../sim/checker/known_models.ts";
+import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
+import { findModelFault, type Model } from "../../sim/checker/model.ts";
+import { blameUser, type Command, exitCodes, givenByUser, UsageError } from "../shell/command.ts";
+import { readText, writeOutput } from "../shell/file_fault.ts";
+
+export const command: Command = {
+  name: "judge",
+  synopsis: "FILE",
+  doc: `FILE has a JSON object on each line, for each call or for each event:
+
+  {"client":"a","operation":{"f":"read","key":"x"},"result":5,"invokeUs":10,"returnUs":20}
+
+  {"process":"a","type":"invoke","f":"read","key":"x"}
+  {"process":"a","type":"ok","f":"read","key":"x","value":5}
+
+A call without an answer has no result and no returnUs. An event ends a call with ok, with fail if it certainly did not
+happen, or with info if it may have. A history.edn of Jepsen or Maelstrom has such events, too. The operations are:
+
+  register  read, write V, cas [OLD NEW]
+  kv        the same, with a key, or with the key before each value: [KEY V]
+  counter   add N, read
+  log       append V, read
+  mutex     acquire, release
+
+At first, registers and keys are null, counters are 0, and logs are empty. If yours are not, begin with a write.
+The result of a read is what it has found, or null. Other results do not count, but leave out calls that changed nothing,
+such as a cas that found another value. Histories of ovid sim have the operations and results of its machines instead.
+
+Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be read.`,
+  operands: [1, 1],
+  flags: {
+    "--model NAME|FILE":
+      "One of the table, or a module whose default export is a Model; default: the first that knows all operations",
+    "--diagram FILE": "Draw the calls that contradict each other as an SVG",
+    "--json": "Print the verdict as JSON",
+  },
+  examples: {
+    "ovid judge examples/histories/stale_read.edn": {
+      doc: "A read that returns a value which was already overwritten",
+      code: 10,
+    },
+    "ovid judge run.jsonl --model kv": {
+      doc: "The history of a simulated run",
+      after: ["ovid sim kvs 1 --history run.jsonl"],
+    },
+  },
+  async run(call) {
+    const [path = ""] = call.operands;
+    let failed = 0;
+    const history = await readHistory(path, () => failed++);
+    const { model, calls } = await translated(history, call.value("model"));
+    // A model of one's own may fail.
+    const found = givenByUser(() => checkLinearizable([...calls.keys()], model));
+    const verdict = inOriginal(found, calls);
+    console.log(call.has("json") ? JSON.stringify(verdict) : verdictLines(verdict).join("\n"));
+    if (verdict.kind === "not linearizable" && failed > 0) {
+      const left = `${count(failed, "call")} that ended with fail`;
+      console.error(`ovid: left out ${left}; one that may have happened must end with info`);
+    }
+    const picture = call.value("diagram");
+    if (picture !== undefined && verdict.kind === "not linearizable") {
+      await writeOutput(picture, clashSvg(verdict));
+    } else if (picture !== undefined) console.error("ovid: there is no contradiction to draw");
+    if (verdict.kind === "linearizable") return exitCodes.fine;
+    return verdict.kind === "unknown" ? exitCodes.failure : notLinearizable;
+  },
+};
+
+/** As `ovid sim` ends where something happened that must never happen. */
+const notLinearizable = 10;
+
+/** @param onFail Called for each call that certainly did not happen. */
+async function readHistory(path: string, onFail: () => void): Promise<HistoryCall[]> {
+  const text = await readText("history", path);
+  const hasEvents = path.endsWith(".edn") || hasJsonEvents(text);
+  const history = givenByUser(() =>
+    hasEvents ? parseJepsen(text, path, onFail) : parseHistory(text, path)
+  );
+  if (history.length > 0) return history;
+  throw new UsageError(`Cannot judge history ${JSON.stringify(path)}: it has no calls`);
+}
+
+async function translated(
+  history: readonly HistoryCall[],
+  name: string | undefined,
+): Promise<Translation> {
+  if (name !== undefined && !knownModels.includes(name)) {
+    if (!/\.[cm]?[jt]s$/.test(name)) {
+      throw new UsageError(
+        `Cannot judge by the model ${name}, expected one of ${knownModels.join(", ")}, or a module`,
+      );
+    }
+    const model = await importDefault(resolve(name), "model").catch(blameUser);
+    const fault = findModelFault(model);
+    if (fault !== undefined) {
+      throw new UsageError(`Cannot judge by the model ${name}: ${fault}`);
+    }
+    return { model: model as Model<unknown>, calls: new Map(history.map((call) => [call, call])) };
+  }
+  return givenByUser(() => translate(history, name));
+}

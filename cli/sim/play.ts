@@ -1,0 +1,134 @@
+// `ovid play`: a page in which a simulated grid runs, and in which one can kill its boxes by hand.
+
+import { builtInScenarios, caseScenarios } from "../../proofs/registry.ts";
+import { bundleForBrowser, htmlPage, programs } from "../../report/page.ts";
+import { type Call, type Command, exitCodes, readSeed } from "../shell/command.ts";
+import { writeOutput } from "../shell/file_fault.ts";
+import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
+import { refuseSandbox } from "../grid/sandbox.ts";
+import { findScenario } from "./call.ts";
+import { resolve, toFileUrl } from "@std/path";
+import { findBelow } from "../../box/plugins/loader.ts";
+import { encodeData } from "../../core/data.ts";
+import type { Show } from "../../report/play.ts";
+import { readScenarioFile } from "./grid_scenario.ts";
+
+export const command: Command = {
+  name: "play",
+  synopsis: "SCENARIO|GRID [SEED]",
+  doc:
+    `Prints the address of a page on this machine. The simulation runs in the page itself, in slow motion: kill boxes,
+cut links, take disks, and see what the clients are told. You can undo every step, and the page shows a command that
+repeats the run. Load the page again after you have changed an agent.
+
+Without SEED, the only faults are yours. With SEED, the run also has the faults of that seed, as in ovid sim.`,
+  words: [...builtInScenarios.keys(), ...caseScenarios.keys()],
+  operands: [1, 2],
+  alternatives: [["port", "file"]],
+  flags: {
+    ...pageFlag,
+    "--file FILE": "Write the page to FILE, which needs no server, and end",
+    "--sandbox": "Not supported: simulated plugins run in your browser, and in this program",
+  },
+  examples: {
+    "ovid play vr": { doc: "Kill the primary of a replicated store", serves: "http://" },
+    "ovid play examples/guide/05_two_copies/broken.json --file two_copies.html":
+      "A page to send to somebody",
+  },
+  async run(call) {
+    refuseSandbox(call, "in a page");
+    const [name = "", seed] = call.operands;
+    if (seed !== undefined) readSeed(seed);
+    // Says what is wrong before any page is asked for.
+    await findScenario(name, call);
+    const path = call.value("file");
+    if (path === undefined) return await serve(call, () => pageOf(call));
+    await writeOutput(path, await pageOf(call));
+    console.log(`wrote ${path}`);
+    return exitCodes.fine;
+  },
+};
+
+async function pageOf(call: Call): Promise<string> {
+  const [name = "", seed] = call.operands;
+  const start = seed === undefined ? {} : { start: `${name}/${readSeed(seed)}&faults` };
+  return htmlPage({
+    title: `${name} - ovid play`,
+    without: `\`ovid sim ${name}\` prints a run as text.`,
+    script: await playProgram([{ name, ...start }], call),
+  });
+}
+
+/** Serves the page. Each request makes it anew, from the files as they are then. */
+async function serve(call: Call, page: () => Promise<string>): Promise<number> {
+  // One page at a time: all share one bundler, which ends with the first page that is done.
+  let last: Promise<unknown> = Promise.resolve();
+  return await servePages(call, "/", async ({ url }) => {
+    if (new URL(url).pathname !== "/") return new Response(null, { status: 404 });
+    const made = last.then(page);
+    last = made.catch(() => {});
+    return await answerPage(made);
+  });
+}
+
+/** What is to be shown: a built-in name, a grid file or a module, and what the page says of it. */
+export type Shown = Pick<Show, "name"> & Partial<Omit<Show, "scenario">>;
+
+/**
+ * The program that shows these, as a script for a browser.
+ *
+ * @throws {BadGridError} if a grid cannot be simulated.
+ */
+export async function playProgram(shown: readonly Shown[], call: Call): Promise<string> {
+  const source = new Source();
+  const shows: string[] = [];
+  for (const { name, ...said } of shown) {
+    shows.push(
+      `...[${await showOf(name, call, source)}].flat().map((show) => (` +
+        `{ ...show, ...${JSON.stringify(said)} }))`,
+    );
+  }
+  const play = source.import("play", programs.play);
+  return await bundleForBrowser(`${source.imports}${play}([${shows.join(", ")}]);`);
+}
+
+/** The expression for a show. */
+async function showOf(name: string, call: Call, source: Source): Promise<string> {
+  const shows = new URL("./shows.ts", import.meta.url);
+  const quoted = JSON.stringify(name);
+  if (builtInScenarios.has(name) || caseScenarios.has(name)) {
+    return `${source.import("builtInShow", shows)}(${quoted})`;
+  }
+  const fromFile = (path: string) => source.import("default", toFileUrl(resolve(path)));
+  if (!name.endsWith(".json")) {
+    return `${source.import("scenarioShow", shows)}(${quoted}, ${fromFile(name)})`;
+  }
+  const { file: { loaded }, grid, parts } = await readScenarioFile(name, call);
+  const { simulation, workload, model, invariants } = parts;
+  const own = (path: unknown) => fromFile(findBelow(String(path), resolve(name)));
+  const types = [...loaded.types].flatMap(([type, { file }]) =>
+    file === undefined ? [] : `${JSON.stringify(type)}: ${fromFile(file)}`
+  );
+  const kept = invariants.map(({ name }) => `${JSON.stringify(name)}: ${own(name)}`);
+  return `${source.import("gridShow", shows)}(${quoted}, {
+    name: ${JSON.stringify(parts.name)},
+    grid: ${JSON.stringify(encodeData(grid))},
+    simulation: ${JSON.stringify(simulation)},
+    types: { ${types.join(", ")} },
+    invariants: { ${kept.join(", ")} },
+    ${workload === undefined ? "" : `workload: ${own(simulation.workload)},`}
+    ${model === undefined ? "" : `model: ${own(simulation.model)},`}
+  })`;
+}
+
+/** Collects the imports of a source, and gives each a name. */
+class Source {
+  imports = "";
+  #count = 0;
+
+  import(name: string, from: URL): string {
+    const local = `import${this.#count++}`;
+    this.imports += `import { ${name} as ${local} } from ${JSON.stringify(from.href)};\n`;
+    return local;
+  }
+}

@@ -1,0 +1,127 @@
+// The output of `ovid sim`: failures with the commands that reproduce them, and the summary of a batch.
+
+import { type Changes, makePlan, repeatCommand } from "../../sim/runs/plan.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { formatStep } from "../../sim/faults/schedule.ts";
+import type { Result } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Summary } from "../../sim/runs/summary.ts";
+import { formatCount } from "../shell/progress.ts";
+
+/** The options that the scenario derived from the seed. */
+export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
+  const { sizes, weather, schedule, safetyMs } = makePlan(scenario, seed, changes);
+  const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = weather;
+  const rest = latency?.heavyTail ? ", heavy-tailed" : "";
+  const lines = [
+    `sizes    ${Object.entries(sizes).map(([name, size]) => `${name}=${size}`).join(" ")}`,
+    `faults   ${weather.faults.join(", ") || "none"}`,
+    `network  ${latency?.minUs} to ${latency?.maxUs} us${rest}; ` +
+    `loss ${loss}, duplicate ${duplicate}, reorder ${reorder}`,
+    `disk     sync ${disk.sync?.minUs} to ${disk.sync?.maxUs} us, ` +
+    `torn tails ${disk.tornTails ? "yes" : "no"}, compaction at ${disk.compactBytes} bytes`,
+    `clocks   within ${driftPpm} ppm`,
+    `steps    ${schedule.length} up to ${safetyMs} ms`,
+    ...schedule.map((step) => `  ${formatStep(step)}`),
+  ];
+  return lines.join("\n");
+}
+
+/** The result of a run as a heading. */
+export const verdictWords = {
+  fine: "fine",
+  safety: "SAFETY: something happened that must never happen",
+  liveness: "LIVENESS: something that must happen did not",
+  unknown: "UNKNOWN: the history is too hard to judge",
+  determinism: "NOT DETERMINISTIC: this seed does not always give the same run",
+} as const;
+
+/** A failure in one line, and the command that reproduces it. */
+export function formatHeadline(
+  name: string,
+  { seed, verdict, failure }: Result,
+  changes: Changes,
+): string {
+  return `${verdict}: ${failure?.split("\n", 1)[0]}\n  ${repeatCommand(name, seed, changes)}`;
+}
+
+/** The faults that struck, and how to leave one out. */
+function sparing({ counters }: Result): string[] {
+  const marks = Object.keys(counters);
+  const struck = faultNames.filter((kind) =>
+    marks.some((mark) =>
+      mark === `fault.${kind}` || (kind === "loss" && /^mail\.lost\./.test(mark))
+    )
+  );
+  if (struck.length === 0) return [];
+  const spares = `"simulation": {"faults": {"spares": ["${struck[0]}"]}}`;
+  return [`  It had these faults: ${struck.join(", ")}. To leave out one: ${spares}`];
+}
+
+export function formatFailure(
+  scenario: Scenario,
+  name: string,
+  result: Result,
+  changes: Changes,
+  isShrunk = false,
+): string {
+  // A run that is not deterministic cannot be shrunk.
+  const flag = result.verdict === "determinism" ? "--check-determinism" : "--shrink";
+  const { seed, verdict, failure = "", story = [], storyTitle, virtualMs, events } = result;
+  // The long list of faults comes first, so that a terminal shows the rest.
+  return [
+    `seed     ${seed}, after ${virtualMs} virtual ms and ${events} events`,
+    formatOptions(scenario, BigInt(seed), changes),
+    "",
+    `${verdictWords[verdict]}`,
+    `  ${failure.replaceAll("\n", "\n  ")}`,
+    ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
+    "",
+    `${storyTitle ?? `The last ${story.length} events`}:`,
+    ...story,
+    "",
+    "Again with:",
+    `  ${repeatCommand(name, seed, changes)}`,
+    ...isShrunk ? [] : [`  ${repeatCommand(name, seed, changes)} ${flag}`],
+  ].join("\n");
+}
+
+/** The result of a single run without a failure. */
+export function formatRun(result: Result): string {
+  return [
+    `fine: ${result.events} events in ${result.virtualMs} virtual ms, hash ${result.hash}`,
+    ...Object.entries(result.counters).map(([mark, count]) => `  ${mark.padEnd(32)} ${count}`),
+  ].join("\n");
+}
+
+/** The marks that a batch should have reached. */
+export function formatMissed(marks: readonly string[]): string {
+  return `never reached: ${marks.join(", ")}`;
+}
+
+/** @param moments How many different ones a guided search has reached. */
+export function formatSummary(summary: Summary, seconds: number, moments?: number): string {
+  const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
+  const lines = [
+    `${runs} ${moments === undefined ? "seeds" : "runs"} in ${seconds.toFixed(1)} s: ${
+      formatCount(events)
+    } events, ` +
+    `${formatCount(events / seconds)} a second; ${
+      (virtualMs / 3_600_000).toFixed(2)
+    } virtual hours`,
+    `  fine ${verdicts.fine}, safety ${verdicts.safety}, liveness ${verdicts.liveness}` +
+    (verdicts.unknown > 0 ? `, unknown ${verdicts.unknown}` : "") +
+    (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
+    (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
+    "",
+    `  ${"reached".padEnd(36)} ${"times".padStart(10)} ${"in runs".padStart(10)}`,
+    ...[...tallies].map(([mark, { count, runs }]) =>
+      `  ${mark.padEnd(36)} ${String(count).padStart(10)} ${String(runs).padStart(10)}`
+    ),
+  ];
+  const rare = unreached.filter(({ runsMin }) => runs < runsMin)
+    .map(({ mark, runsMin }) => `${mark} (in ${runsMin} seeds)`);
+  if (missed.length > 0) lines.push("", `  ${formatMissed(missed)}`);
+  if (rare.length > 0) lines.push("", `  to be reached by larger batches: ${rare.join(", ")}`);
+  return lines.join("\n");
+}

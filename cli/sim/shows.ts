@@ -1,0 +1,53 @@
+// What there is to play with. This module runs in the browser, in the program that cli/sim/play.ts puts together.
+
+import { builtIns } from "../../agents/registry.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import type { Simulation } from "../../core/config/simulation.ts";
+import { decodeData } from "../../core/data.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Grid } from "../../core/grid.ts";
+import { caseScenarios, proofs } from "../../proofs/registry.ts";
+import type { Show } from "../../report/play.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
+import type { Invariant } from "../../sim/grid/invariant.ts";
+import type { Model } from "../../sim/checker/model.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Workload } from "../../sim/grid/workload.ts";
+
+/** The show of a built-in scenario, or of a case. */
+export function builtInShow(name: string): Show[] {
+  const proof = proofs.find(({ scenario }) => scenario.name === name);
+  const scenario = proof?.scenario ?? caseScenarios.get(name);
+  return scenario === undefined ? [] : [{ ...scenarioShow(name, scenario), ...proof?.show }];
+}
+
+export function scenarioShow(name: string, scenario: Scenario): Show {
+  return { name, title: scenario.name, hint: scenario.doc, scenario };
+}
+
+/** A grid file, as the command line has read it, and the default exports of the modules that it names. */
+export interface GridParts {
+  readonly name: string;
+  /** The grid, written by `encodeData`. */
+  readonly grid: string;
+  readonly simulation: Simulation;
+  readonly types: { readonly [type: string]: AgentDefinition };
+  readonly workload?: Workload;
+  readonly model?: Model<unknown>;
+  readonly invariants: { readonly [path: string]: Invariant };
+}
+
+export function gridShow(path: string, { types, invariants, ...parts }: GridParts): Show {
+  const grid = decodeData(parts.grid) as unknown as Grid;
+  const definitions = withParts(new Map([...builtIns, ...Object.entries(types)]), grid);
+  const named = Object.entries(invariants).map(([name, invariant]) => ({ name, invariant }));
+  const scenario = gridScenario({ ...parts, grid, definitions, invariants: named });
+  const { clients: [, clients] = [0, 0], requests: [, requests] = [0, 0] } = scenario.sizes;
+  return {
+    ...scenarioShow(path, scenario),
+    title: scenario.doc,
+    hint: "Kill a box, cut a link, take a disk, and see what the clients are told.",
+    // As many as one can follow, for as long as they may.
+    sizes: clients === 0 ? {} : { clients: Math.min(3, clients), requests },
+  };
+}

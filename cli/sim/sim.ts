@@ -1,0 +1,411 @@
+// `ovid sim`: runs a grid of agents in virtual time with every kind of fault, from a seed.
+
+import { join, resolve } from "@std/path";
+import { inColumns } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import type { Reported } from "../../report/page.ts";
+import { type Call as HistoryCall, historyLines } from "../../sim/checker/history.ts";
+import { diagramSvg } from "../../sim/diagram/svg.ts";
+import { diagramEventsMaxDefault } from "../../sim/diagram/layout.ts";
+import { Guide } from "../../sim/runs/guide.ts";
+import { mermaidText } from "../../sim/diagram/mermaid.ts";
+import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
+import { type Changes, repeatCommand } from "../../sim/runs/plan.ts";
+import { findInevitable } from "../../sim/runs/inevitable.ts";
+import { type Result, runScenario, type Verdict } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import { builtInScenarios, caseScenarios } from "../../proofs/registry.ts";
+import { shrink, type Shrunk } from "../../sim/runs/shrink.ts";
+import { sometimesRunsMin, Summary } from "../../sim/runs/summary.ts";
+import {
+  type Call,
+  type Command,
+  drawSeed,
+  exitCodes,
+  readSeed,
+  UsageError,
+} from "../shell/command.ts";
+import { writeOutput } from "../shell/file_fault.ts";
+import { type Batch, runBatch, trialOf, work } from "./batch.ts";
+import { refuseSandbox } from "../grid/sandbox.ts";
+import { changeFlags, findScenario, muteAgents, readChanges, requirePlan } from "./call.ts";
+import { Interruption } from "../shell/signals.ts";
+import { formatFailure, formatHeadline, formatMissed, formatRun, formatSummary } from "./report.ts";
+import { formatCount, Progress } from "../shell/progress.ts";
+import { runComparison } from "./compare.ts";
+
+const verdictCodes: Readonly<Record<Verdict, number>> = {
+  fine: exitCodes.fine,
+  safety: 10,
+  liveness: 11,
+  determinism: 12,
+  unknown: exitCodes.failure,
+};
+
+/** How many failures of a batch are listed, each with its command. */
+const listedFailuresMax = 10;
+
+/** How many events are shown of a shrunk run. */
+const shrunkStoryLines = 200;
+
+const scenarioList = inColumns(
+  [...builtInScenarios.values()].map(({ name, doc }) => [`  ${name}`, doc]),
+);
+
+/** In lines that fit into a terminal. */
+const caseList = [...caseScenarios.keys()].join(", ").match(/.{1,116}(?:, |$)/g) ?? [];
+
+export const command: Command = {
+  name: "sim",
+  synopsis: "SCENARIO [SEED]",
+  doc:
+    `The seed, an unsigned 64-bit number, decides everything in a run: what the clients ask, which messages are lost, and
+when boxes crash. The same seed gives the same run on every machine. Without SEED, a random one is used and printed.
+SCENARIO is one of
+
+${scenarioList.join("\n")}
+
+or an exact case, in which only the named fault happens:
+
+${caseList.map((line) => `  ${line.trimEnd()}`).join("\n")}
+
+or, for agents of your own, a grid file that names its workload and its invariants under "simulation"
+(docs/simulation.md; \`ovid new agent\` writes one), or a module with \`export default defineScenario({ ... })\`, which
+describes the grid as well. A module may also export a variant of a replica, made by \`makeVrReplica\` or
+\`makePaxosMember\`: it takes the place of the original in the scenario vr or paxos. \`ovid sim compare A B\` runs
+protocols, such as vr and paxos or two grid files, with the same clients and the same faults, and prints their messages
+and latencies. \`ovid maelstrom\` runs programs in other
+languages.
+
+Exit codes: 0 fine, 10 something happened that must never happen, 11 something that must happen did not, 12 a seed
+does not always give the same run, 1 a history is too hard to judge or a batch of ${sometimesRunsMin} seeds and more has not
+reached what it should, 2 wrong usage, such as a bad seed.`,
+  words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
+  operands: [1, 8],
+  alternatives: [["json", "mermaid"], ["guided", "steps"]],
+  flags: {
+    "--seed N": "Seed of a comparison; default: random",
+    "--runs N": "Run N seeds, counting up from SEED",
+    "--seconds S": "Start no new seed after S seconds",
+    "--guided": "Aim more faults at moments that few earlier runs have reached; for long searches",
+    "--until-failure": "Stop after the first failure",
+    "--jobs N": "Number of processes; default: one per processor",
+    "--shrink": "Shorten the schedule of a failure as far as possible",
+    "--check-determinism": "Run each seed twice, and show the first step that differs",
+    "--trace FILE": "Write every event of the run to FILE",
+    "--history FILE": "Write the clients' calls and answers to FILE, as JSON lines",
+    "--diagram FILE":
+      "Draw the run, or the first failure of several, as an SVG; after --shrink if given",
+    "--report FILE":
+      "Write the run as a page to click through; for --runs a folder, with a page for each failure",
+    "--against FILE": "Show another run beside it in the report, as --trace FILE.jsonl wrote it",
+    "--mermaid": "Print the drawing as Mermaid text, and nothing else",
+    "--json": "Print the results as JSON, one line per seed",
+    ...changeFlags,
+    "--sandbox": "Not supported: simulated plugins run in this program, with your permissions",
+    // Runs the seeds that come in, a line each.
+    "--worker": "",
+  },
+  examples: {
+    "ovid sim kvs": "One run of the key-value store, with a random seed",
+    "ovid sim kvs 1 --runs 1000": "The seeds 1 to 1000, on all processors",
+    "ovid sim kvs 1 --guided --seconds 2": "A search that learns where to strike; give it a night",
+    "ovid sim examples/guide/03_counter/broken.json 2 --shrink": {
+      doc: "The shortest run with this failure",
+      code: 10,
+    },
+    "ovid sim compare paxos vr --seed 1": "Two protocols under the same faults",
+    "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
+      "Messages and latencies of agents of your own",
+  },
+  async run(call) {
+    const [name = "", seed] = call.operands;
+    refuseSandbox(call, "in a simulation, whose steps cannot wait for another process");
+    if (name === "compare") {
+      refuseFlags(call, notCompared, "in a comparison");
+      return runComparison(call);
+    }
+    refuseFlags(call, ["seed"], "except in a comparison: write the seed after the scenario");
+    if (call.operands.length > 2) {
+      throw new UsageError(`Cannot use ${call.operands[2]}, expected one SEED`);
+    }
+    const first = seed === undefined ? drawSeed() : readSeed(seed);
+    const scenario = await findScenario(name, call);
+    const runs = call.integer("runs", 1, 1_000_000_000);
+    const seconds = call.integer("seconds", 1, 1_000_000);
+    const jobs = call.integer("jobs", 1, 256) ?? navigator.hardwareConcurrency;
+    const interruption = new Interruption();
+    const changes = readChanges(call);
+    const batch: Batch = {
+      scenario,
+      name,
+      first,
+      runsMax: runs ?? (seconds === undefined ? 1 : Infinity),
+      msMax: seconds === undefined ? Infinity : 1000 * seconds,
+      untilFailure: call.has("until-failure"),
+      jobs,
+      changes,
+      guide: call.has("guided") ? new Guide(scenario, { seed: first, changes }) : undefined,
+      twice: call.has("check-determinism"),
+      interruption,
+    };
+    if (call.has("worker")) {
+      await work(batch);
+      return exitCodes.fine;
+    }
+    if (batch.guide !== undefined && batch.runsMax === 1) {
+      throw new UsageError("Cannot use --guided for one run: add --runs N or --seconds S");
+    }
+    requirePlan(scenario, first, changes);
+    const code = batch.runsMax === 1 ? await runSeed(batch, call) : await runSeeds(batch, call);
+    return interruption.code ?? code;
+  },
+};
+
+/** The flags that `ovid sim compare` has no use for. */
+const notCompared = [
+  ...["seconds", "guided", "until-failure", "jobs", "shrink", "check-determinism"],
+  ...["trace", "history", "diagram", "report", "against", "mermaid"],
+];
+
+/** @throws {UsageError} if one of these flags was given. */
+function refuseFlags(call: Call, flags: readonly string[], where: string): void {
+  const given = flags.find((flag) => call.has(flag) || call.value(flag) !== undefined);
+  if (given !== undefined) throw new UsageError(`Cannot use --${given} ${where}`);
+}
+
+/** Waits for `act`, in which agents print nothing by `console.log`: it repeats a run, or it is one of many. */
+async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
+  using _silence = muteAgents();
+  return await act();
+}
+
+async function runSeed(batch: Batch, call: Call): Promise<number> {
+  const { scenario, name, first: seed, changes } = batch;
+  const mermaid = call.has("mermaid");
+  const against = call.value("against");
+  if (against !== undefined && call.value("report") === undefined) {
+    throw new UsageError("Cannot use --against without --report FILE");
+  }
+  // Standard output carries only the drawing, for other programs; its title has the seed.
+  const say = mermaid ? console.error : console.log;
+  const aloud = mermaid || call.has("json") ? quietly : (act: () => Promise<void>) => act();
+  if (!mermaid && !call.has("json") && call.operands[1] === undefined) say(`seed ${seed}`);
+  const trace = call.value("trace");
+  if (trace !== undefined) await quietly(() => writeTrace(trace, scenario, seed, changes));
+  const history = call.value("history");
+  if (history !== undefined) await quietly(() => writeHistory(history, scenario, seed, changes));
+  let result: Result | undefined;
+  await aloud(() => runBatch({ ...batch, jobs: 1 }, (each) => result = each));
+  if (result === undefined) return exitCodes.failure;
+  if (call.has("json")) say(JSON.stringify(result));
+  else if (result.verdict !== "fine") {
+    say(
+      call.has("shrink")
+        ? formatHeadline(name, result, changes)
+        : formatFailure(scenario, name, result, changes),
+    );
+  } else if (!mermaid) say(formatRun(result));
+  const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
+  await draw(call, scenario, shrunk?.seed ?? seed, shrunk?.changes ?? changes);
+  const report = call.value("report");
+  if (report !== undefined) {
+    const options = { finds: true, against };
+    const { seed: shown, changes: made } = shrunk ?? { seed, changes };
+    await quietly(() => writeReport(report, batch, shown, made, options));
+    if (!mermaid && !call.has("json")) say(`wrote ${report}`);
+  }
+  return verdictCodes[result.verdict];
+}
+
+async function runSeeds(batch: Batch, call: Call): Promise<number> {
+  const { scenario, name, first, guide } = batch;
+  const changesOf = (result: Result) => trialOf(batch, result).changes;
+  const single = ["trace", "history", "against", "mermaid"];
+  refuseFlags(call, single, "for more than one run, expected one SEED");
+  const json = call.has("json");
+  const say = console.log;
+  if (!json) console.log(`seed ${first} and up`);
+  const summary = new Summary(scenario);
+  const progress = new Progress();
+  await quietly(() =>
+    runBatch(batch, (result) => {
+      summary.add(result);
+      if (json) say(JSON.stringify(result));
+      progress.show(() =>
+        `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds, ` +
+        `${formatCount(summary.events / progress.seconds)} events a second, ` +
+        `${summary.failed} failures`
+      );
+    })
+  );
+  progress.end();
+  const { failures } = summary;
+  const [failure] = failures;
+  const shrinks = call.has("shrink") && !batch.interruption.signal.aborted;
+  if (!json) {
+    for (const each of failures.slice(0, listedFailuresMax)) {
+      console.log(formatHeadline(name, each, changesOf(each)));
+    }
+    const more = failures.length - listedFailuresMax;
+    if (more > 0) console.log(`and ${more} more`);
+    if (failure !== undefined && !shrinks) {
+      console.log(`\n${formatFailure(scenario, name, failure, changesOf(failure))}\n`);
+    }
+    console.log(formatSummary(summary, progress.seconds, guide?.reached));
+  } else if (summary.missed.length > 0) console.error(`ovid: ${formatMissed(summary.missed)}`);
+  if (failure === undefined) return summary.missed.length > 0 ? exitCodes.failure : exitCodes.fine;
+  const shrunk = shrinks ? await tellShrunk(batch, failure, console.log) : undefined;
+  const drawn = shrunk ?? trialOf(batch, failure);
+  await draw(call, scenario, drawn.seed, drawn.changes);
+  const folder = call.value("report");
+  const reported = folder === undefined ? [] : failures.slice(0, listedFailuresMax);
+  for (const [index, each] of reported.entries()) {
+    const { seed, changes } = index === 0 ? drawn : trialOf(batch, each);
+    // Several runs of a guided search may have the same seed.
+    const file = each.script === undefined ? `${each.seed}.html` : `${each.seed}_${index}.html`;
+    await Deno.mkdir(`${folder}`, { recursive: true });
+    await quietly(() => writeReport(join(`${folder}`, file), batch, seed, changes));
+  }
+  if (folder !== undefined && !json) console.log(`wrote reports to ${folder}`);
+  return verdictCodes[failure.verdict];
+}
+
+// The shortest story; undefined if there is nothing to shrink.
+async function tellShrunk(
+  batch: Batch,
+  failed: Result,
+  say: (text: string) => void,
+): Promise<Shrunk | undefined> {
+  const { scenario, name, interruption } = batch;
+  const { seed, changes } = trialOf(batch, failed);
+  if (failed.verdict === "fine" || failed.verdict === "determinism") {
+    const why = failed.verdict === "fine" ? "fine" : "not the same twice";
+    say(`\nThere is nothing to shrink: the run is ${why}`);
+    return undefined;
+  }
+  const progress = new Progress();
+  let pausedAt = performance.now();
+  const tried = async (runs: number) => {
+    progress.show(() => `shrinking, ${runs} runs; Ctrl-C shows the shortest so far`);
+    if (performance.now() - pausedAt < 100) return;
+    // Lets signals run.
+    await new Promise((resolve) => setTimeout(resolve));
+    pausedAt = performance.now();
+  };
+  const listening = interruption.listen();
+  const { signal } = interruption;
+  const shrunk = await quietly(() => shrink(scenario, seed, changes, { tried, signal }));
+  listening[Symbol.dispose]();
+  progress.end();
+  const result = runScenario(scenario, shrunk.seed, {
+    changes: shrunk.changes,
+    storyLines: shrunkStoryLines,
+  });
+  say(`\nShrunk in ${shrunk.runs} runs to ${result.events} events:\n`);
+  say(formatFailure(scenario, name, result, shrunk.changes, true));
+  return shrunk;
+}
+
+async function draw(call: Call, scenario: Scenario, seed: bigint, changes: Changes): Promise<void> {
+  const path = call.value("diagram");
+  if (path === undefined && !call.has("mermaid")) return;
+  let events: WorldEvent[] = [];
+  const observer = (event: WorldEvent) => void events.push(event);
+  const { failure, storyTitle } = await quietly(() =>
+    runScenario(scenario, seed, {
+      changes,
+      observer,
+      flying: observer,
+      // The last events of a long run have nothing to do with its contradictory answers.
+      storyLines: diagramEventsMaxDefault,
+      story: (story) => events = [...story],
+    })
+  );
+  const title = `${scenario.name} ${seed}${storyTitle === undefined ? "" : `: ${storyTitle}`}`;
+  const options = failure === undefined ? { title } : { title, failure };
+  if (path !== undefined) await write(path, diagramSvg(events, options));
+  if (call.has("mermaid")) console.log(mermaidText(events, options).trimEnd());
+}
+
+/** A run that was written before. */
+async function readOther(path: string): Promise<Reported> {
+  const { readTrace } = await import("../../report/replay.ts");
+  try {
+    return { trace: readTrace(await Deno.readTextFile(path)), command: path };
+  } catch (error) {
+    throw new UsageError(`Cannot compare with ${JSON.stringify(path)}: ${messageOf(error)}`);
+  }
+}
+
+/** The report loads lazily, since few runs need it. */
+async function writeReport(
+  path: string,
+  { scenario, name }: Batch,
+  seed: bigint,
+  changes: Changes,
+  { finds = false, against }: {
+    /** Whether to find out when a failure became inevitable, which takes a few dozen runs. */
+    readonly finds?: boolean;
+    /** The file of a run to show beside it. By default it is one that went well although it began in the same way. */
+    readonly against?: string | undefined;
+  } = {},
+): Promise<void> {
+  const [{ traceRun }, { reportPage }, { momentsUntilFailure, readRun }] = await Promise.all([
+    import("../../report/trace.ts"),
+    import("../../report/page.ts"),
+    import("../../report/run.ts"),
+  ]);
+  const command = repeatCommand(name, String(seed), changes);
+  let trace = traceRun(scenario, seed, changes);
+  let other = against === undefined ? undefined : await readOther(against);
+  if (trace.head.verdict === "safety" && finds) {
+    const progress = new Progress();
+    let runs = 0;
+    const tried = () => progress.show(() => `when it became inevitable, ${++runs} runs`);
+    const moments = momentsUntilFailure(readRun(trace, command));
+    const found = await findInevitable(scenario, seed, changes, moments, tried);
+    progress.end();
+    trace = { ...trace, head: { ...trace.head, inevitableUs: found.atUs, odds: found.odds } };
+    if (other === undefined && found.spared !== undefined) {
+      other = {
+        trace: traceRun(scenario, seed, { ...changes, fork: found.spared }),
+        command: `the same with other chances from ${formatMs(found.spared.atUs)} ms on`,
+      };
+    }
+  }
+  await writeOutput(path, await reportPage({ trace, command }, other, against !== undefined));
+}
+
+async function writeHistory(
+  path: string,
+  scenario: Scenario,
+  seed: bigint,
+  changes: Changes,
+): Promise<void> {
+  let text = "";
+  const history = (calls: readonly HistoryCall[]) => text = [...historyLines(calls)].join("");
+  runScenario(scenario, seed, { changes, history });
+  await write(path, text);
+}
+
+async function writeTrace(
+  path: string,
+  scenario: Scenario,
+  seed: bigint,
+  changes: Changes,
+): Promise<void> {
+  if (path.endsWith(".jsonl")) {
+    const { traceLines, traceRun } = await import("../../report/trace.ts");
+    return await write(path, traceLines(traceRun(scenario, seed, changes)).join(""));
+  }
+  const lines: string[] = [];
+  runScenario(scenario, seed, { changes, observer: (event) => lines.push(formatEvent(event)) });
+  await write(path, lines.map((line) => `${line}\n`).join(""));
+}
+
+async function write(path: string, text: string): Promise<void> {
+  await writeOutput(path, text);
+  // Standard output may be JSON, or Mermaid.
+  console.error(`wrote ${resolve(path)}`);
+}
