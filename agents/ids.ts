@@ -1,7 +1,7 @@
 // Ids in the attrs of agents. GoOvid's grids have numbers, others may have any token, and both become ids.
 
 import { z } from "zod";
-import { isToken, type VirtualId, virtualId } from "../core/id.ts";
+import { type AgentId, agentId, isToken, type VirtualId, virtualId } from "../core/id.ts";
 
 const want = { error: "expected a whole number from 0 or a word without white space" };
 
@@ -9,3 +9,10 @@ const want = { error: "expected a whole number from 0 or a word without white sp
 export const virtualIdAttr = z
   .union([z.int(want).nonnegative(want), z.string(want).refine(isToken, want)], want)
   .transform((id): VirtualId => virtualId(String(id)));
+
+/** The id of an agent of the grid, as a number or a word. */
+export const agentIdAttr = z
+  .union([z.int().nonnegative(), z.string().refine(isToken)], {
+    error: "expected the id of an agent",
+  })
+  .transform((id): AgentId => agentId(String(id)));

@@ -4,8 +4,8 @@
  * @module
  */
 
-export { type AnyMachine, defineMachine, type Machine } from "./machine/machine.ts";
-export { builtInMachines, type Machines } from "./machine/registry.ts";
+export { type AnyMachine, defineMachine, type Machine, type Machines } from "./machine/machine.ts";
+export { builtInMachines } from "./machines.ts";
 export { makePaxosMember, type PaxosMemberOptions } from "./paxos/member.ts";
 export { makeVrReplica, type VrReplicaOptions } from "./vr/replica.ts";
 export { type VrRules, vrRules } from "./vr/rules.ts";

@@ -111,7 +111,7 @@ export {
   loadTypes,
   type NamedType,
   type TypeNames,
-} from "./plugins/loader.ts";
+} from "./loader.ts";
 export { memoryJournal, MemoryStore } from "./journal/memory.ts";
 export { MemoryNetwork, type MemoryNetworkOptions } from "../transport/memory.ts";
 export { tcp } from "../transport/tcp.ts";

@@ -1,7 +1,7 @@
-// Checks the imports between layers: only downwards, never up or sideways, and never in a circle. The table below
-// matches the one in docs/ARCHITECTURE.md.
+// Checks the imports between layers: only downwards, never up or sideways. Neither files nor folders may import each
+// other in a circle. The table below matches the one in docs/ARCHITECTURE.md.
 
-import { toFileUrl } from "@std/path";
+import { dirname, toFileUrl } from "@std/path";
 import { conclude, projectFiles, ROOT, runDeno } from "./files.ts";
 
 /** One import of a project file by another. */
@@ -142,6 +142,22 @@ export function findCircles(graph: Graph): string[] {
   return circles;
 }
 
+/**
+ * The imports between the folders of the product. A folder that has others inside is no unit: each of its own files
+ * stands for itself.
+ */
+export function betweenFolders(graph: Graph): Graph {
+  const files = [...graph.keys()].filter((path) => !["tests", "tools"].includes(layerOf(path)));
+  const parents = new Set(files.map((path) => dirname(dirname(path))));
+  const unitOf = (path: string) => parents.has(dirname(path)) ? path : `${dirname(path)}/`;
+  const units = Array.from(Map.groupBy(files, unitOf), ([unit, paths]) => {
+    const imports = paths.flatMap((path) => graph.get(path) ?? []).filter(({ lazy }) => !lazy);
+    const others = new Set(imports.map(({ to }) => unitOf(to))).difference(new Set([unit]));
+    return [unit, Array.from(others, (to) => ({ to, lazy: false }))] as const;
+  });
+  return new Map(units);
+}
+
 /** The part of `deno info --json` that we use. */
 interface ModuleInfo {
   readonly specifier: string;
@@ -186,5 +202,9 @@ export async function readGraph(
 if (import.meta.main) {
   const files = (await projectFiles(ROOT)).filter((path) => /(?<!\.d)\.ts$/.test(path));
   const { graph, errors } = await readGraph(ROOT.replace(/\/$/, ""), files);
-  conclude([...errors, ...findForbidden(graph), ...findCircles(graph)]);
+  conclude([
+    ...errors,
+    ...findForbidden(graph),
+    ...new Set([graph, betweenFolders(graph)].flatMap(findCircles)),
+  ]);
 }

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { findCircles, findForbidden, type Graph, readGraph } from "./layers.ts";
+import { betweenFolders, findCircles, findForbidden, type Graph, readGraph } from "./layers.ts";
 
 /** Parses a graph from lines `importer -> imported`, or `importer ~> imported` for an import at run time. */
 function graphOf(...lines: readonly string[]): Graph {
@@ -22,7 +22,7 @@ const ALLOWED = [
   "agents/gobby/a.ts -> agents/paxos/b.ts",
   "transport/tcp.ts -> core/envelope.ts",
   "box/box.ts -> transport/tcp.ts",
-  "box/plugins/loader.ts -> agents/registry.ts",
+  "box/loader.ts -> agents/registry.ts",
   "sim/world/world.ts -> core/config/parse.ts",
   "box/log.ts -> std/log.ts",
   "master/master.ts -> core/config/parse.ts",
@@ -95,6 +95,21 @@ Deno.test("findCircles() names each circle once, and returns [] for a graph with
   ]);
   assertEquals(findCircles(graphOf("a.ts -> a.ts")), ["Circle: a.ts -> a.ts"]);
   assertEquals(findCircles(graphOf("a.ts -> b.ts", "b.ts ~> a.ts")), []);
+});
+
+Deno.test("betweenFolders() shows a circle of folders whose files form none", () => {
+  const circles = (...lines: string[]) => findCircles(betweenFolders(graphOf(...lines)));
+  const down = "sim/runs/run.ts -> sim/world/world.ts";
+  assertEquals(circles(down, "sim/world/disk.ts -> sim/runs/plan.ts"), [
+    "Circle: sim/runs/ -> sim/world/ -> sim/runs/",
+  ]);
+  assertEquals(circles(down, "sim/world/disk_test.ts -> sim/runs/plan.ts"), []);
+  assertEquals(circles(down, "sim/world/world.ts -> sim/world/disk.ts"), []);
+  // A registry above the folders, and a helper below them.
+  assertEquals(
+    circles(down, "sim/all.ts -> sim/runs/run.ts", "sim/world/disk.ts -> sim/ids.ts"),
+    [],
+  );
 });
 
 Deno.test("readGraph() reads imports of types, re-exports and imports at run time, and names broken files", async () => {

@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import type { Json } from "../../core/data.ts";
 import { lengths, lengthsOf } from "../../core/lengths.ts";
-import { builtInMachines } from "../machine/registry.ts";
+import { builtInMachines } from "../machines.ts";
 import type { GobbyOperation } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
 import { longest } from "../../tests/rigs/gobby_trial.ts";

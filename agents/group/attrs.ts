@@ -1,17 +1,10 @@
 // The attrs of a replica in a grid, with their defaults.
 
 import { z } from "zod";
-import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { lengths } from "../../core/lengths.ts";
-import type { Machines } from "../machine/registry.ts";
+import { agentIdAttr } from "../ids.ts";
+import type { Machines } from "../machine/machine.ts";
 import { replicasMax } from "./protocol.ts";
-
-/** The id of an agent of the grid, as a number or a word. */
-export const agentIdAttr = z
-  .union([z.int().nonnegative(), z.string().refine(isToken)], {
-    error: "expected the id of an agent",
-  })
-  .transform((id): AgentId => agentId(String(id)));
 
 /** The founders of a group, in the order in which they take turns as primary. */
 export const replicasAttr = z.array(agentIdAttr).min(1).max(replicasMax).refine(

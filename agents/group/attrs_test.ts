@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { lengths } from "../../core/lengths.ts";
 import { rig } from "../../sim/stories/rig.ts";
-import { builtInMachines } from "../machine/registry.ts";
+import { builtInMachines } from "../machines.ts";
 import { replicaAttrs } from "./attrs.ts";
 import { vrClient } from "./client.ts";
 

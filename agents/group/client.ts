@@ -8,7 +8,8 @@ import type { DeepReadonly } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { AgentId } from "../../core/id.ts";
 import { lengths, sizeFault } from "../../core/lengths.ts";
-import { agentIdAttr, replicasAttr } from "./attrs.ts";
+import { replicasAttr } from "./attrs.ts";
+import { agentIdAttr } from "../ids.ts";
 import { learnGroup, learnView, newGroupView, primaryOfView } from "./view.ts";
 import {
   type Call,

@@ -1,8 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
-import type { Json } from "../../core/data.ts";
 import { lengths } from "../../core/lengths.ts";
-import { rig } from "../../sim/stories/rig.ts";
 import {
   type Client,
   client,

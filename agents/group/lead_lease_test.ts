@@ -7,7 +7,7 @@ import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { World } from "../../sim/world/world.ts";
 import { paxosMember } from "../paxos/member.ts";
 import type { PaxosState } from "../paxos/state.ts";
-import { agentIdAttr } from "./attrs.ts";
+import { agentIdAttr } from "../ids.ts";
 import { groupProtocol } from "./protocol.ts";
 import { vrReplica } from "../vr/replica.ts";
 import type { ReplicaState } from "../vr/state.ts";

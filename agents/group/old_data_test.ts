@@ -10,7 +10,7 @@ import { agentId } from "../../core/id.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { makeHost } from "../../tests/rigs/hosts.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
-import { builtInMachines } from "../machine/registry.ts";
+import { builtInMachines } from "../machines.ts";
 import { makePaxosMember } from "../paxos/member.ts";
 import { makeVrReplica } from "../vr/replica.ts";
 import { readApplication } from "./execute.ts";

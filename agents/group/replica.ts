@@ -11,8 +11,8 @@
 import type { AgentStatus, Done } from "../../core/agent.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/lengths.ts";
-import type { AnyMachine } from "../machine/machine.ts";
-import { builtInMachines, type Machines } from "../machine/registry.ts";
+import type { AnyMachine, Machines } from "../machine/machine.ts";
+import { builtInMachines } from "../machines.ts";
 import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
 import type { GroupMessage } from "./protocol.ts";
 import { onLook, onRequest, passBack, redirect } from "./requests.ts";

@@ -4,7 +4,7 @@
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import type { Json } from "../../core/data.ts";
-import { agentIdAttr } from "./attrs.ts";
+import { agentIdAttr } from "../ids.ts";
 import { type Call, groupProtocol } from "./protocol.ts";
 
 /** Asks its client for one operation after another, and notes the outcomes. */

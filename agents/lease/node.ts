@@ -4,7 +4,7 @@
 import { z } from "zod";
 import type { ContextOf, StateOf } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { agentIdAttr } from "../group/attrs.ts";
+import { agentIdAttr } from "../ids.ts";
 import { checkLease } from "./invariants.ts";
 import {
   acquire,

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { validate } from "../../core/schema.ts";
 import { counter } from "./counter.ts";
-import { builtInMachines } from "./registry.ts";
+import { builtInMachines } from "../machines.ts";
 
 Deno.test("counter: add answers the new total, read leaves it", () => {
   const state = counter.initial();

@@ -67,3 +67,6 @@ const quick = new QuickChecks();
 export function isOperation({ operation: schema }: AnyMachine, value: Json): boolean {
   return quick.of(schema)(value) || validate(schema, value).ok;
 }
+
+/** Machines by the names that grids give them. */
+export type Machines = ReadonlyMap<string, AnyMachine>;

@@ -11,7 +11,7 @@ import { renewForgottenPromises } from "../group/lease.ts";
 import { incarnationOf, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import { applicationOf, type Consensus } from "../group/step.ts";
-import { builtInMachines } from "../machine/registry.ts";
+import { builtInMachines } from "../machines.ts";
 import { onP1a, onP2a } from "./acceptor.ts";
 import { bottom, isSameBallot, viewOf } from "./ballot.ts";
 import {

@@ -6,7 +6,7 @@
 
 import { z } from "zod";
 import type { Received } from "../../core/agent.ts";
-import type { Machines } from "../machine/registry.ts";
+import type { Machines } from "../machine/machine.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { entrySchema, leaseClock, replicaProtocol } from "../group/protocol.ts";
 import { ballotSchema } from "./ballot.ts";

@@ -14,7 +14,7 @@ import { text } from "../../core/text.ts";
 import { virtualIdAttr } from "../ids.ts";
 import { enqueue } from "../group/requests.ts";
 import { applicationOf } from "../group/step.ts";
-import type { Machines } from "../machine/registry.ts";
+import type { Machines } from "../machine/machine.ts";
 import { pathAttr } from "../paths.ts";
 import { paxosAttrs, paxosProtocol } from "../paxos/protocol.ts";
 import { makeRoles, settle } from "../paxos/member.ts";

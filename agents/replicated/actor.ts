@@ -13,7 +13,7 @@ import { type AgentEntry, doorOn, type Grid, isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs, Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { lengths } from "../../core/lengths.ts";
-import { agentIdAttr } from "../group/attrs.ts";
+import { agentIdAttr } from "../ids.ts";
 import { groupProtocol } from "../group/protocol.ts";
 import { doorProtocol, formerProtocol, journalResult } from "./protocol.ts";
 

@@ -8,7 +8,7 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Json } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { shardOf } from "../../core/shard.ts";
-import { agentIdAttr } from "../group/attrs.ts";
+import { agentIdAttr } from "../ids.ts";
 import { doorProtocol } from "./protocol.ts";
 
 /** How many messages wait until it is known who runs the agent. */

@@ -10,7 +10,7 @@ import { makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica
 import { takeHeld } from "../group/requests.ts";
 import type { Consensus } from "../group/step.ts";
 import { release } from "../group/transfer.ts";
-import { builtInMachines } from "../machine/registry.ts";
+import { builtInMachines } from "../machines.ts";
 import {
   advance,
   checkpoint,

@@ -7,7 +7,7 @@ import {
   type Loaded,
   type LoaderOptions,
   loadTypes,
-} from "../../box/plugins/loader.ts";
+} from "../../box/loader.ts";
 import { checkGrid } from "../../core/config/check.ts";
 import type { Draft, DraftEntry } from "../../core/config/draft.ts";
 import { expandAgents } from "../../core/config/expand.ts";

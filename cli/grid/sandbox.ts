@@ -1,6 +1,6 @@
 // The flags that run plugins in sandboxes, and the processes of these sandboxes.
 
-import type { Loaded, LoaderOptions } from "../../box/plugins/loader.ts";
+import type { Loaded, LoaderOptions } from "../../box/loader.ts";
 import type { SandboxedType, SandboxOptions } from "../../box/sandbox/type.ts";
 import { type SandboxLimits, sandboxLimits } from "../../box/sandbox/limits.ts";
 import type { AgentDefinition } from "../../core/define.ts";

@@ -14,7 +14,7 @@ import {
 import { pluginsFlag } from "../grid/file.ts";
 import { definitionFrom, readSandbox, sandboxFlags } from "../grid/sandbox.ts";
 import { join, resolve } from "@std/path";
-import { listPlugins, loadTypes, type TypeNames } from "../../box/plugins/loader.ts";
+import { listPlugins, loadTypes, type TypeNames } from "../../box/loader.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";

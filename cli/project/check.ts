@@ -1,6 +1,6 @@
 // `ovid check`: validates a grid file, and shows what it would run.
 
-import { definitionsOf } from "../../box/plugins/loader.ts";
+import { definitionsOf } from "../../box/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { summariseGrid } from "../../core/config/summary.ts";

@@ -2,7 +2,7 @@
 // names.
 
 import { basename, resolve } from "@std/path";
-import { definitionsOf, findBelow } from "../../box/plugins/loader.ts";
+import { definitionsOf, findBelow } from "../../box/loader.ts";
 import { importDefault } from "../../box/plugins/load.ts";
 import { checkSimulation } from "../../core/config/check_simulation.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";

@@ -8,7 +8,7 @@ import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { refuseSandbox } from "../grid/sandbox.ts";
 import { findScenario } from "./call.ts";
 import { resolve, toFileUrl } from "@std/path";
-import { findBelow } from "../../box/plugins/loader.ts";
+import { findBelow } from "../../box/loader.ts";
 import { encodeData } from "../../core/data.ts";
 import type { Show } from "../../report/play.ts";
 import { readScenarioFile } from "./grid_scenario.ts";

@@ -1,7 +1,7 @@
 // An agent for simulations of replicated machines: passes on what is typed to a vr_client.
 
 import { z } from "zod";
-import { agentIdAttr } from "../../agents/group/attrs.ts";
+import { agentIdAttr } from "../../agents/ids.ts";
 import { callSchema, groupProtocol } from "../../agents/group/protocol.ts";
 import { defineAgent } from "../../core/define.ts";
 

@@ -1,5 +1,5 @@
 // The layout of a diagram of a simulated run: which events are drawn, and in which row and column. mermaid.ts and
-// diagram.ts decide what they say and look like.
+// svg.ts decide what they say and look like.
 
 import { agentOf, isLink, type LinkEvent, type Mail, type WorldEvent } from "../world/event.ts";
 

@@ -1,7 +1,7 @@
 // Checks that the built-in model knows the operations and results that a simulation declares, and that agents accept its
 // messages. A mistake there would otherwise look like a mistake of the agents.
 
-import { builtInMachines } from "../../agents/machine/registry.ts";
+import { builtInMachines } from "../../agents/machines.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import type { Problem } from "../../core/config/problem.ts";
 import { holesIn, type Simulation } from "../../core/config/simulation.ts";

@@ -8,7 +8,7 @@ import { execute } from "../../agents/vr/records.ts";
 import { vrReplica } from "../../agents/vr/replica.ts";
 import { vrRules } from "../../agents/vr/rules.ts";
 import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
-import { builtInMachines } from "../../agents/machine/registry.ts";
+import { builtInMachines } from "../../agents/machines.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { GroupClient } from "../../client/group_client.ts";
 import { ClientLink } from "../../client/link.ts";

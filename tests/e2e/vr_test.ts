@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { replicaAttrs } from "../../agents/group/attrs.ts";
-import { builtInMachines } from "../../agents/machine/registry.ts";
+import { builtInMachines } from "../../agents/machines.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import type { Json } from "../../core/data.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";

@@ -4,7 +4,7 @@
 
 import type { HttpRequest } from "../../../core/devices.ts";
 import { z } from "zod";
-import { agentIdAttr } from "../../group/attrs.ts";
+import { agentIdAttr } from "../../ids.ts";
 import { errorAnswer, type GatewayAnswer } from "./answer.ts";
 
 /** Whether only this machine can reach `hostname`. */

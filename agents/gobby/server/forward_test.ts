@@ -7,7 +7,7 @@ import { type PlainAgent, plainGrid } from "../../../sim/world/plain_grid.ts";
 import { World } from "../../../sim/world/world.ts";
 import { z } from "zod";
 import { builtIns } from "../../registry.ts";
-import { agentIdAttr } from "../../group/attrs.ts";
+import { agentIdAttr } from "../../ids.ts";
 import { gobbyClientProtocol } from "../protocol.ts";
 
 const names = ["1", "2", "3"];

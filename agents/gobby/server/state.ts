@@ -8,7 +8,7 @@ import type { Lengths } from "../../../core/lengths.ts";
 import { leaseAttrs } from "../../lease/node.ts";
 import { type LeaseState, newLeaseState } from "../../lease/state.ts";
 import type { LeaseStep } from "../../lease/step.ts";
-import { agentIdAttr } from "../../group/attrs.ts";
+import { agentIdAttr } from "../../ids.ts";
 import type { EventTarget, GobbyOperation } from "../machine/operation.ts";
 import type { ServerMessage, serverProtocol } from "../protocol.ts";
 import type { GobbyRules, Moment } from "../rules.ts";

@@ -1,8 +1,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { relative } from "@std/path";
-import { dummy } from "../../agents/dummy.ts";
+import { dummy } from "../agents/dummy.ts";
 import { listPlugins, loadTypes } from "./loader.ts";
-import { Folder, pluginText } from "../../tests/rigs/boxes.ts";
+import { Folder, pluginText } from "../tests/rigs/boxes.ts";
 
 const builtIns = new Map([["dummy", dummy]]);
 

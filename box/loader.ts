@@ -2,13 +2,13 @@
 // in a plugin folder, or a path relative to the grid file.
 
 import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
-import type { AgentDefinition } from "../../core/define.ts";
-import { messageOf } from "../../core/error.ts";
-import type { Json } from "../../core/data.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import type { LoadedPlugin, LoadOptions } from "./load.ts";
-import { ifThere } from "../if_there.ts";
-import type { SandboxedType, SandboxOptions } from "../sandbox/type.ts";
+import type { AgentDefinition } from "../core/define.ts";
+import { messageOf } from "../core/error.ts";
+import type { Json } from "../core/data.ts";
+import type { AgentId, BoxId } from "../core/id.ts";
+import type { LoadedPlugin, LoadOptions } from "./plugins/load.ts";
+import { ifThere } from "./if_there.ts";
+import type { SandboxedType, SandboxOptions } from "./sandbox/type.ts";
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {
@@ -145,11 +145,11 @@ async function loadFrom(
       id === undefined ? [] : [{ name: id, boxes, attrs }]
     );
     const attrs = own.map((each) => each.attrs ?? {});
-    const { bundleConfined, describeConfined } = await import("../sandbox/type.ts");
+    const { bundleConfined, describeConfined } = await import("./sandbox/type.ts");
     const sandboxed = await describeConfined(await bundleConfined(file), attrs, sandbox, entries);
     return { definition: sandboxed.definition, file, sandboxed };
   }
-  const { loadPlugin } = await import("./load.ts");
+  const { loadPlugin } = await import("./plugins/load.ts");
   const plugin = await loadPlugin(file, options);
   return { definition: plugin.definition, file, plugin };
 }
