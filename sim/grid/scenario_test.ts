@@ -166,7 +166,7 @@ Deno.test("mail: an agent that sends what its protocol does not have fails, with
   );
   assertMatch(
     failureOf(wrong("forgets", { type: "answer" })),
-    /Cannot send answer: the protocol of forgets refuses it: id: .*grid_scenario_test\.ts:\d+/,
+    /Cannot send answer: the protocol of forgets refuses it: id: .*grid\/scenario_test\.ts:\d+/,
   );
 });
 
