@@ -178,7 +178,7 @@ interface Group {
 
 /** Up to `length` bytes as text with one character per byte, for patterns and messages. */
 function latin1(bytes: Uint8Array, offset: number, length: number): string {
-  return String.fromCharCode(...bytes.subarray(offset, offset + length));
+  return Reflect.apply(String.fromCharCode, undefined, bytes.subarray(offset, offset + length));
 }
 
 function quote(bytes: Uint8Array, offset: number, length = groupHeaderBytes): string {

@@ -22,19 +22,20 @@ export function parseSeed(text: string): bigint {
 }
 
 // splitmix64, Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators" (2014). It spreads a seed over
-// the state of the generator below. It runs once per generator, so bigint arithmetic is fast enough.
-function splitmix(state: bigint): [next: bigint, output: bigint] {
-  const next = BigInt.asUintN(64, state + 0x9e37_79b9_7f4a_7c15n);
-  let z = next;
+// the state of the generator below. Its state is the seed, and grows by this much for each output.
+const gamma = 0x9e37_79b9_7f4a_7c15n;
+
+function splitmix(state: bigint): bigint {
+  let z = BigInt.asUintN(64, state + gamma);
   z = BigInt.asUintN(64, (z ^ (z >> 30n)) * 0xbf58_476d_1ce4_e5b9n);
   z = BigInt.asUintN(64, (z ^ (z >> 27n)) * 0x94d0_49bb_1331_11ebn);
-  return [next, z ^ (z >> 31n)];
+  return z ^ (z >> 31n);
 }
 
 /** A generator for `seed`: xoshiro128** of Blackman and Vigna (2018), on 32-bit integers alone. */
 export function seededRandom(seed: bigint): Random {
-  const [state, first] = splitmix(BigInt.asUintN(64, seed));
-  const [, second] = splitmix(state);
+  const first = splitmix(seed);
+  const second = splitmix(seed + gamma);
   let a = Number(first & 0xffff_ffffn) | 0;
   let b = Number(first >> 32n) | 0;
   let c = Number(second & 0xffff_ffffn) | 0;
@@ -56,9 +57,12 @@ export function seededRandom(seed: bigint): Random {
 
 /** Derives the seed of a named part, such as an agent of a box. It depends on every bit of the seed and the name. */
 export function deriveSeed(seed: bigint, name: string): bigint {
-  let [, hash] = splitmix(BigInt.asUintN(64, seed));
-  for (const unit of new TextEncoder().encode(name)) {
-    [, hash] = splitmix(hash ^ BigInt(unit));
+  let hash = splitmix(seed);
+  // The encoder takes longer than all the rest.
+  const isAscii = /^\p{ASCII}*$/u.test(name);
+  const bytes = isAscii ? undefined : new TextEncoder().encode(name);
+  for (let at = 0; at < (bytes ?? name).length; at++) {
+    hash = splitmix(hash ^ BigInt(bytes?.[at] ?? name.charCodeAt(at)));
   }
   return hash;
 }

@@ -61,6 +61,7 @@ export class Interruption {
   /** The exit code, once there was a signal. */
   code: number | undefined;
   readonly #stop = new AbortController();
+  #lookedAt = performance.now();
 
   get signal(): AbortSignal {
     return this.#stop.signal;
@@ -78,6 +79,13 @@ export class Interruption {
       listening.dispose();
     }));
     return listening;
+  }
+
+  /** Lets signals arrive during long work. That takes 2 ms, so it happens ten times a second, however often this is called. */
+  async look(): Promise<void> {
+    if (performance.now() - this.#lookedAt < 100) return;
+    await new Promise((resolve) => setTimeout(resolve));
+    this.#lookedAt = performance.now();
   }
 }
 

@@ -87,8 +87,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
   if (batch.jobs === 1 || batch.runsMax === 1) {
     for (let trial = next(); trial !== undefined; trial = next()) {
       await take(runOne(batch, trial));
-      // Lets timers and signals run.
-      await new Promise((resolve) => setTimeout(resolve));
+      await batch.interruption.look();
     }
     return;
   }

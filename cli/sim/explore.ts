@@ -121,7 +121,6 @@ async function search(
   using _listening = interruption.listen();
   using _silence = muteAgents();
   const steps = exploring(subject, bounds);
-  let pausedAt = performance.now();
   for (;;) {
     const { done, value } = steps.next(interruption.signal.aborted);
     if (done === true) {
@@ -131,10 +130,7 @@ async function search(
     progress.show(() =>
       `${formatCount(value.states)} states, depth ${value.depth}; Ctrl-C shows how far it got`
     );
-    if (performance.now() - pausedAt < 100) continue;
-    // Lets signals run.
-    await new Promise((resolve) => setTimeout(resolve));
-    pausedAt = performance.now();
+    await interruption.look();
   }
 }
 

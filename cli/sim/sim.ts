@@ -285,13 +285,9 @@ async function tellShrunk(
     return undefined;
   }
   const progress = new Progress();
-  let pausedAt = performance.now();
   const tried = async (runs: number) => {
     progress.show(() => `shrinking, ${runs} runs; Ctrl-C shows the shortest so far`);
-    if (performance.now() - pausedAt < 100) return;
-    // Lets signals run.
-    await new Promise((resolve) => setTimeout(resolve));
-    pausedAt = performance.now();
+    await interruption.look();
   };
   const listening = interruption.listen();
   const { signal } = interruption;

@@ -51,12 +51,13 @@ export function gridScenario(parts: GridSimulation): Scenario {
   const model = modelOf(parts);
   const types = new Map(definitions);
   for (const definition of workload.definitions ?? []) types.set(definition.type, definition);
+  const firstGrid = asNew(grid, definitions);
   return defineScenario({
     name,
     doc: simulation.doc ?? `The grid ${name}`,
     sizes: workload.sizes,
     // The first start is that of `ovid box --new`, later ones are not: an empty disk then means that it was lost.
-    grid: (sizes) => withAskers(asNew(grid, definitions), workload, sizes),
+    grid: (sizes) => withAskers(firstGrid, workload, sizes),
     laterGrid: (sizes) => withAskers(grid, workload, sizes),
     definitions: types,
     // No lease survives a clock that jumps forward.
