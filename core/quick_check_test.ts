@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { z } from "zod";
 import { quickCheck } from "./quick_check.ts";
 import type { Schema } from "./schema.ts";
+import { isShort } from "../tests/rigs/short.ts";
 
 /** A schema of which all is known, and values of which many fit. */
 interface Sample {
@@ -100,7 +101,7 @@ const cases = samples.chain(({ schema, values }) =>
   })
 );
 
-const runs = { numRuns: Deno.env.has("OVID_SHORT") ? 500 : 5000 };
+const runs = { numRuns: isShort ? 500 : 5000 };
 
 /** Whether zod accepts a value; undefined if its code throws, as on a length that is no number. */
 function accepts(schema: z.ZodType, value: unknown): boolean | undefined {

@@ -36,13 +36,16 @@ const CHECKS: readonly Step[] = [
   { name: "api", args: ["doc", "--lint", ...Object.values(config.exports)] },
 ];
 
-// Each group runs in one process, with its files as one module. `check` checks the types. The other tests of
-// tests/sim search through many seeds and take minutes, even with OVID_SHORT, so only `deno task test` runs them.
+// Each group runs in one process, with its files as one module; those that mostly wait come first. `check` checks the
+// types. The other tests of tests/sim search through many seeds and take minutes, even with OVID_SHORT, so only
+// `deno task test` runs them.
 const TESTS: Readonly<Record<string, RegExp>> = {
+  "client tests": /^client\//,
   "box tests": /^(box|transport)\//,
+  "command tests": /^cli\//,
   "protocol tests":
     /^(agents|proofs|sim)\/|^tests\/sim\/(durability|at_most_once|(lease|paxos)_cases)_test/,
-  "other unit tests": /^(?!(box|transport|agents|proofs|sim|tests|report|bench)\/)/,
+  "other unit tests": /^(?!(client|cli|box|transport|agents|proofs|sim|tests|report|bench)\/)/,
   "golden and property tests": /^tests\/(golden|property)\//,
   "smoke test": /^tests\/e2e\/smoke_test\.ts$/,
 };
@@ -108,13 +111,12 @@ if (import.meta.main) {
   const start = performance.now();
   const stop = new AbortController();
   Deno.addSignalListener("SIGTERM", () => stop.abort());
-  const checks = [await checkStep(), ...CHECKS];
   const folder = await Deno.makeTempDir({ prefix: "ovid-ok-" });
   const tests = isStatic ? [] : await testSteps(folder);
-  const steps = [...checks, ...tests];
+  const steps = [await checkStep(), ...tests, ...CHECKS];
   const failed = await runSteps(steps, {
-    // One more than there are processors, since tests of sockets and processes often wait.
-    stepsMax: Math.min(4, navigator.hardwareConcurrency + 1),
+    // More than there are processors, since tests of sockets and processes often wait.
+    stepsMax: Math.min(8, navigator.hardwareConcurrency + 2),
     run: (step) => runDeno(step, stop.signal),
     print: console.log,
   }).finally(() => Deno.remove(folder, { recursive: true }));

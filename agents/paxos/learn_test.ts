@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { lengths } from "../../core/lengths.ts";
 import { found, get, type GroupOptions, put, SimulatedGroup } from "./sim_group_test.ts";
+import { isShort } from "../../tests/rigs/short.ts";
 
 const large = "v".repeat(60_000);
 const count = 100;
@@ -22,7 +23,9 @@ function groupWithLaggard(options: GroupOptions = {}) {
   return { group, parts };
 }
 
-Deno.test("a member that is behind learns under load, from one snapshot and without a new leader", () => {
+Deno.test("a member that is behind learns under load, from one snapshot and without a new leader", {
+  ignore: isShort,
+}, () => {
   const { group, parts } = groupWithLaggard({ clients: 8, operations: 100_000, thinkMs: 0 });
   const { round } = group.member("r0").ballot;
   const operations = () => group.member("r0").application?.operations ?? 0;

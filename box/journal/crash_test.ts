@@ -13,6 +13,7 @@ import {
   type Misbehaviour,
   type Operation,
 } from "../../tests/rigs/lossy_files.ts";
+import { isShort } from "../../tests/rigs/short.ts";
 
 const agents: readonly AgentId[] = ["kv/acceptor/1", "2", "group"].map(agentId);
 const folder = "folder";
@@ -211,7 +212,9 @@ function disk(seed: number, misbehaviour: Misbehaviour = {}): LossyFiles {
   return files;
 }
 
-Deno.test("openJournal: recovers from a crash between any two operations, and during recovery", async () => {
+Deno.test("openJournal: recovers from a crash between any two operations, and during recovery", {
+  ignore: isShort,
+}, async () => {
   const torn = new Set<boolean>();
   for (const [i, wreck] of (await wrecksOf(disk(1), new Writer(), story, 1)).entries()) {
     const inside = await wrecksOf(
@@ -239,7 +242,7 @@ Deno.test("openJournal: recovers from a crash at any point of any story", async 
       assertEquals(writer.errors, []);
       for (const wreck of wrecks) await salvage(wreck);
     }),
-    { numRuns: 60 },
+    { numRuns: isShort ? 8 : 60 },
   );
 });
 

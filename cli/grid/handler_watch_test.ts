@@ -1,6 +1,9 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { isShort } from "../../tests/rigs/short.ts";
 
-Deno.test("HandlerWatch ends a program whose handler does not return, and names the handler", async () => {
+Deno.test("HandlerWatch ends a program whose handler does not return, and names the handler", {
+  ignore: isShort,
+}, async () => {
   const source = `
     const { HandlerWatch } = await import(${
     JSON.stringify(import.meta.resolve("./handler_watch.ts"))
@@ -22,7 +25,7 @@ Deno.test("HandlerWatch ends a program whose handler does not return, and names 
   assertStringIncludes(decoder.decode(stderr), "on.wait of a has not returned for 0.5 s");
 });
 
-Deno.test("HandlerWatch names a prepare that pauses for ever", async () => {
+Deno.test("HandlerWatch names a prepare that pauses for ever", { ignore: isShort }, async () => {
   const source = `
     const { HandlerWatch } = await import(${
     JSON.stringify(import.meta.resolve("./handler_watch.ts"))
@@ -36,7 +39,9 @@ Deno.test("HandlerWatch names a prepare that pauses for ever", async () => {
   assertStringIncludes(new TextDecoder().decode(stderr), "prepare of a has not returned");
 });
 
-Deno.test("watchAgents names the agent whose handler does not return, and lets a signal end it", async () => {
+Deno.test("watchAgents names the agent whose handler does not return, and lets a signal end it", {
+  ignore: isShort,
+}, async () => {
   const source = `
     const { watchAgents } = await import(${
     JSON.stringify(import.meta.resolve("./handler_watch.ts"))

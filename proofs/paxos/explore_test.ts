@@ -3,8 +3,7 @@ import { makePaxosMember } from "../../agents/paxos/member.ts";
 import type { PaxosRules } from "../../agents/paxos/rules.ts";
 import { explore } from "../../sim/explore/explore.ts";
 import { impatientPaxos, paxosSubject as subject, paxosSubjectOf } from "./explore.ts";
-
-const short = Deno.env.has("OVID_SHORT");
+import { isShort } from "../../tests/rigs/short.ts";
 
 function broken(rules: Partial<PaxosRules>) {
   return paxosSubjectOf(makePaxosMember({ rules: { ...impatientPaxos, ...rules } }));
@@ -18,7 +17,7 @@ Deno.test("explore() goes through all of paxos in which no timer fires, and find
 
 Deno.test({
   name: "explore() goes through all of paxos with a second leader, and finds nothing",
-  ignore: short,
+  ignore: isShort,
   fn() {
     const { complete, violation, states } = explore(subject);
     assertEquals([complete, violation], [true, undefined]);
@@ -43,7 +42,7 @@ Deno.test("explore() tells the shortest stories of broken rules of paxos", () =>
 
 Deno.test({
   name: "explore() finds a leader of paxos that does not wait for what is decided",
-  ignore: short,
+  ignore: isShort,
   fn() {
     const { violation } = explore(broken({ mayLead: () => true }));
     assertStringIncludes(violation?.what ?? "", "chooses []");

@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
-import { isShort, sideBySide } from "./case_support.ts";
+import { sideBySide } from "./case_support.ts";
+import { isShort } from "../rigs/short.ts";
 import { join } from "@std/path";
 import { eventually, ovid, Running, Workspace } from "./support.ts";
 

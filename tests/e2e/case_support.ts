@@ -9,12 +9,10 @@ import { dataFolder } from "../../cli/grid/boxes.ts";
 import { formatControl } from "../../cli/shell/terminal.ts";
 import { FaultyWay, type MailFaults, type Toll } from "./faulty_way.ts";
 import { eventually, freePorts, Running, Workspace } from "./support.ts";
+import { isShort } from "../rigs/short.ts";
 
 /** A generous time limit: a case should not fail because the machine is busy. */
 export const withinMs = 120_000;
-
-/** Whether to run only one case of each service. */
-export const isShort: boolean = Deno.env.has("OVID_SHORT");
 
 /**
  * Runs cases in parallel, each as a step with its name: most of the time they wait for lost or late mail. With

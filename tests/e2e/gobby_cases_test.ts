@@ -4,14 +4,8 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { GobbyClient } from "../../client/gobby.ts";
 import { RefusedError } from "../../client/gobby_error.ts";
-import {
-  type CaseAgent,
-  CaseBoxes,
-  freeBoxes,
-  isShort,
-  sideBySide,
-  withinMs,
-} from "./case_support.ts";
+import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide, withinMs } from "./case_support.ts";
+import { isShort } from "../rigs/short.ts";
 import type { FaultyWay, MailFaults, Toll } from "./faulty_way.ts";
 
 /** How often each client increments the number, which starts at 1. */

@@ -6,6 +6,7 @@ import type { GobbyClient } from "../../client/gobby.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import { GobbyBoxes } from "./gobby_support.ts";
 import { eventually, freePorts, ovid, Running } from "./support.ts";
+import { isShort } from "../rigs/short.ts";
 
 /** Increments a number under a lock, again and again, and counts the results. */
 class Counter {
@@ -72,10 +73,8 @@ async function statesOf(gobby: GobbyClient): Promise<string[]> {
 const changeMembers = (boxes: GobbyBoxes, ...args: string[]) =>
   boxes.run(["members", ...args, "--timeout", "20000"]);
 
-const short = Deno.env.has("OVID_SHORT");
-
 for (const engine of ["paxos_member", "vr_replica"]) {
-  const ignore = short && engine === "vr_replica";
+  const ignore = isShort && engine === "vr_replica";
   Deno.test({
     ignore,
     name:
@@ -112,7 +111,7 @@ for (const engine of ["paxos_member", "vr_replica"]) {
       );
       await more("with the spare");
 
-      if (!short) await takeInAgain(boxes, more);
+      if (!isShort) await takeInAgain(boxes, more);
 
       for (const counter of counters) await counter.end();
       const total = Number((await gobby.get("counter"))?.value);

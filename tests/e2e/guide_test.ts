@@ -4,13 +4,13 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { expressionOf, type Outcome, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { isShort } from "../rigs/short.ts";
 
 /** How many seeds a repaired program must pass. Those of the last chapter, with its replicas, take ten times as long. */
 const repairedRuns = (chapter: string) => chapter === "10_one_word" ? 100 : 300;
 
 /** The number of seeds that replaces a hundred and more if OVID_SHORT is set. */
 const shortRuns = 30;
-const isShort = Deno.env.has("OVID_SHORT");
 
 interface Command {
   readonly line: string;

@@ -3,7 +3,8 @@
 // there is only one owner. These tests check how often the lease was acquired, and who can keep it.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { type CaseAgent, CaseBoxes, freeBoxes, isShort, sideBySide } from "./case_support.ts";
+import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide } from "./case_support.ts";
+import { isShort } from "../rigs/short.ts";
 import { wasStarved } from "./support.ts";
 
 // Long enough that an owner loses it on a busy machine only after a second of silence, which boxes notice.

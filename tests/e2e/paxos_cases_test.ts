@@ -5,7 +5,8 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Json } from "../../core/data.ts";
 import { commandsOf, findDumpFault } from "../../proofs/paxos_chatroom/scenario.ts";
-import { type CaseAgent, CaseBoxes, freeBoxes, isShort, sideBySide } from "./case_support.ts";
+import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide } from "./case_support.ts";
+import { isShort } from "../rigs/short.ts";
 import type { MailFaults } from "./faulty_way.ts";
 
 const output = "replica.output";

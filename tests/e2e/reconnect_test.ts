@@ -3,8 +3,9 @@
 
 import { assertEquals, assertLess } from "@std/assert";
 import { eventually, freePorts, LineClient, Running, wasStarved, Workspace } from "./support.ts";
+import { isShort } from "../rigs/short.ts";
 
-const reconnects = Deno.env.has("OVID_SHORT") ? 200 : 1000;
+const reconnects = isShort ? 200 : 1000;
 const megabyte = 1024 * 1024;
 
 function residentBytes(pid: number): number {

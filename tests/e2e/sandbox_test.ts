@@ -19,6 +19,7 @@ import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { eventually } from "./support.ts";
+import { isShort } from "../rigs/short.ts";
 
 const file = fromFileUrl(new URL("./sandbox_probe.ts", import.meta.url));
 const probe = agentId("probe");
@@ -30,9 +31,6 @@ const bundling = { sanitizeOps: false, sanitizeResources: false };
 function test(name: string, fn: (t: Deno.TestContext) => Promise<void>): void {
   Deno.test({ ...bundling, name, fn });
 }
-
-/** Short runs do not test the machine's memory and the box's time limits. */
-const short = Deno.env.has("OVID_SHORT");
 
 function options(limits: Partial<SandboxOptions["limits"]> = {}): SandboxOptions {
   // The machine may be slow: tests that are not about time must not hit a time limit.
@@ -181,7 +179,7 @@ for (
   ] as const
 ) {
   const name = `a sandboxed agent that would ${what} is ended, and starts again`;
-  const ignore = short && !["flood", "babble"].includes(what);
+  const ignore = isShort && !["flood", "babble"].includes(what);
   Deno.test({ ...bundling, name, ignore }, async () => {
     await using grounds = await Grounds.open(options({ stepMs }));
     assertEquals((await grounds.ask({ type: "count", step: 1 })).count, 1);

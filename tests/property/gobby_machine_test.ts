@@ -17,8 +17,9 @@ import { type Draft, draft, operationOf, roomyLimits, smallLimits } from "./gobb
 import { applyToTwin } from "./gobby/twin_apply.ts";
 import { refusalsOf } from "./gobby/twin_refusals.ts";
 import { newTwin, type Twin } from "./gobby/twin.ts";
+import { isShort } from "../rigs/short.ts";
 
-const runs = Deno.env.has("OVID_SHORT") ? 150 : 2000;
+const runs = isShort ? 150 : 2000;
 const drafts = fc.array(draft, { maxLength: 120, size: "max" });
 
 interface Pair {
@@ -96,7 +97,9 @@ function exampleOf(result: GobbyResult): string {
   return result.why === "limit" ? `limit ${result.limit}` : `refused: ${result.why}`;
 }
 
-Deno.test("gobby: random operations meet every result, every refusal and every limit", () => {
+Deno.test("gobby: random operations meet every result, every refusal and every limit", {
+  ignore: isShort,
+}, () => {
   const seen = new Set<string>();
   for (const all of fc.sample(drafts, { seed: 20_261_126, numRuns: 600 })) {
     runAll(newPair(), all, (result) => void seen.add(exampleOf(result)));

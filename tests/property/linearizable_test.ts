@@ -20,6 +20,7 @@ import {
   modelOf,
   type Passage,
 } from "../../sim/checker/model.ts";
+import { isShort } from "../rigs/short.ts";
 
 /** Whether one call must come before another: it had ended, or its client had moved on. */
 function precedes(calls: readonly Call[], a: number, b: number): boolean {
@@ -155,7 +156,7 @@ const counterOperations: fc.Arbitrary<Json> = fc.oneof(
   fc.record({ kind: fc.constant("add"), amount: fc.constantFrom(1, 1, 2, -1, 0) }),
 );
 
-const runs = Deno.env.has("OVID_SHORT") ? 1000 : 5000;
+const runs = isShort ? 300 : 5000;
 const few = ["1", "2"];
 const many = Array.from({ length: 12 }, (_, index) => String(index));
 

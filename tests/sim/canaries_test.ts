@@ -3,8 +3,7 @@
 import { assertMatch } from "@std/assert";
 import { catchCanary } from "../../proofs/proof.ts";
 import { proofs } from "../../proofs/registry.ts";
-
-const short = Deno.env.has("OVID_SHORT");
+import { isShort } from "../rigs/short.ts";
 
 /** One of the seeds from 1 to this one must find each mistake. */
 const seeds = 200;
@@ -26,7 +25,7 @@ for (const { scenario: { name: protocol }, canaries } of proofs) {
     const known = rare.get(`${protocol}: ${name}`);
     Deno.test({
       name: `${protocol} canary: ${name} is found out within ${seeds} seeds`,
-      ignore: short && known !== undefined,
+      ignore: isShort && known !== undefined,
       fn() {
         const first = known ?? 1;
         for (let seed = first; seed <= seeds; seed++) {

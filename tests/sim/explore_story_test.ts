@@ -8,6 +8,7 @@ import { impatientVr, vrSubjectOf } from "../../proofs/vr/explore.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { vrScenarioOf } from "../../proofs/vr/scenario.ts";
 import { shrink } from "../../sim/runs/shrink.ts";
+import { isShort } from "../rigs/short.ts";
 
 const broken = makeVrReplica({
   rules: {
@@ -20,7 +21,7 @@ const name =
   "a new primary that takes the shortest log: the search tells a shorter story than any run";
 
 // Shrinking a run takes seconds.
-Deno.test({ name, ignore: Deno.env.has("OVID_SHORT") }, async () => {
+Deno.test({ name, ignore: isShort }, async () => {
   const scenario = vrScenarioOf(broken);
   let seed = 1n;
   while (runScenario(scenario, seed).verdict === "fine") seed++;

@@ -5,8 +5,7 @@ import { type GobbyRules, gobbyRules } from "../../agents/gobby/rules.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { gobbyCaseOf, gobbyCases } from "../../proofs/gobby/cases.ts";
 import { caseScenarios } from "../../proofs/registry.ts";
-
-const isShort = Deno.env.has("OVID_SHORT");
+import { isShort } from "../rigs/short.ts";
 
 Deno.test("caseScenarios has every case of Gobby", () => {
   assertEquals([...caseScenarios.keys()].filter((name) => name.startsWith("gobby-")), [

@@ -7,8 +7,8 @@ import type { Json } from "../../core/data.ts";
 import { gobbyAgents, gobbyGrid } from "../../proofs/gobby/grid.ts";
 import { boxOf } from "../../proofs/proof.ts";
 import { World } from "../../sim/world/world.ts";
+import { isShort } from "../rigs/short.ts";
 
-const isShort = Deno.env.has("OVID_SHORT");
 const kills = isShort ? 8 : 60;
 
 const leaseMs = 1000;

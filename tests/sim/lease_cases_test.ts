@@ -6,8 +6,9 @@ import { leaseRules } from "../../agents/lease/rules.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { leaseCaseOf, leaseCases } from "../../proofs/lease/cases.ts";
 import { caseScenarios } from "../../proofs/registry.ts";
+import { isShort } from "../rigs/short.ts";
 
-const seeds = Deno.env.has("OVID_SHORT") ? 10n : 200n;
+const seeds = isShort ? 10n : 200n;
 
 Deno.test("caseScenarios has every case of three, five and seven nodes", () => {
   assertEquals([...caseScenarios.keys()].filter((name) => name.startsWith("lease-3")), [

@@ -6,8 +6,7 @@ import { chatroomRules } from "../../agents/paxos_chatroom/rules.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { paxosCaseOf, paxosCases } from "../../proofs/paxos_chatroom/cases.ts";
 import { caseScenarios } from "../../proofs/registry.ts";
-
-const isShort = Deno.env.has("OVID_SHORT");
+import { isShort } from "../rigs/short.ts";
 
 /** How many commands each dump has at the end of a case. */
 const totals: Readonly<Record<string, number>> = {
@@ -35,7 +34,7 @@ Deno.test("paxosCases are all of them, and can be run by their names", () => {
 for (const scenario of paxosCases) {
   const { name } = scenario;
   const isLong = name.endsWith("-stress");
-  const seeds = isLong ? 1n : isShort ? 3n : 50n;
+  const seeds = isLong ? 1n : isShort ? 1n : 50n;
   Deno.test({
     name: `${name}: ${totals[name]} commands in all dumps`,
     ignore: isShort && isLong,

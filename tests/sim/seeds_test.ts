@@ -7,8 +7,8 @@ import { runScenario } from "../../sim/runs/run.ts";
 import { parseScript } from "../../sim/faults/script.ts";
 import { builtInScenarios } from "../../proofs/registry.ts";
 import { ovid } from "../e2e/support.ts";
+import { isShort } from "../rigs/short.ts";
 
-const isShort = Deno.env.has("OVID_SHORT");
 const newSeeds = 20;
 const seconds = 5;
 const seedsTwice = 10;
