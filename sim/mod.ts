@@ -45,7 +45,7 @@ export {
 } from "./grid/invariant.ts";
 export { type Asked, defineWorkload, type Workload } from "./grid/workload.ts";
 export { gridScenario, type GridSimulation } from "./grid/scenario.ts";
-export { type CheckedSimulation, checkSimulation } from "../core/config/check_simulation.ts";
+export { type CheckedSimulation, checkSimulation } from "./grid/check.ts";
 export type { MailSettings, Simulation, TerminalSettings } from "../core/config/simulation.ts";
 export type { FaultKind } from "../core/config/fault_kinds.ts";
 export type { Chase, Climate, Isolation } from "./faults/schedule.ts";

@@ -4,7 +4,7 @@
 import { basename, resolve } from "@std/path";
 import { definitionsOf, findBelow } from "../../box/loader.ts";
 import { importDefault } from "../../box/plugins/load.ts";
-import { checkSimulation } from "../../core/config/check_simulation.ts";
+import { checkSimulation } from "../../sim/grid/check.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { modelNames, type Simulation } from "../../core/config/simulation.ts";
 import { type Path, quote } from "../../core/config/wording.ts";

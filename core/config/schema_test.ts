@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { isToken } from "../id.ts";
 import { readBox } from "./address.ts";
-import { checkSimulation } from "./check_simulation.ts";
+import { checkSimulation } from "../../sim/grid/check.ts";
 import { agentKeys, gridKeys } from "./form.ts";
 import { parseGrid } from "./parse.ts";
 import { gridSchema } from "./schema.ts";

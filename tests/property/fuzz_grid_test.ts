@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { builtIns } from "../../agents/registry.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { checkGrid } from "../../core/config/check.ts";
-import { checkSimulation } from "../../core/config/check_simulation.ts";
+import { checkSimulation } from "../../sim/grid/check.ts";
 import { readJson, toJson } from "../../core/config/json.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem, type Problem } from "../../core/config/problem.ts";

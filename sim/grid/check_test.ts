@@ -1,10 +1,10 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { checkSimulation } from "./check_simulation.ts";
-import { parseGrid } from "./parse.ts";
-import { describeProblem } from "./problem.ts";
-import type { AgentShape, LookUp } from "./shape.ts";
-import { simulationLimits } from "./simulation.ts";
+import { checkSimulation } from "./check.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { describeProblem } from "../../core/config/problem.ts";
+import type { AgentShape, LookUp } from "../../core/config/shape.ts";
+import { simulationLimits } from "../../core/config/simulation.ts";
 
 const shapes: Record<string, AgentShape> = {
   tty: { type: "tty", doc: "Types.", attrs: z.object({}), devices: ["terminal"], on: {} },

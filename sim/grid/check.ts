@@ -1,11 +1,16 @@
 // Checks the "simulation" of a grid file with its schema, and against the agents of the grid. It does not check the
 // modules named there; that happens when they are loaded.
 
-import { agentId, type BoxId } from "../id.ts";
-import type { Draft } from "./draft.ts";
-import { readBy } from "./issues.ts";
-import { collectProblems, type Problem, type Report, type Source } from "./problem.ts";
-import { type AgentShape, fieldsOf, type LookUp } from "./shape.ts";
+import { agentId, type BoxId } from "../../core/id.ts";
+import type { Draft } from "../../core/config/draft.ts";
+import { readBy } from "../../core/config/issues.ts";
+import {
+  collectProblems,
+  type Problem,
+  type Report,
+  type Source,
+} from "../../core/config/problem.ts";
+import { type AgentShape, fieldsOf, type LookUp } from "../../core/config/shape.ts";
 import {
   drawnHoles,
   holesIn,
@@ -15,8 +20,8 @@ import {
   type Simulation,
   simulationSchema,
   type TerminalSettings,
-} from "./simulation.ts";
-import { oneOf, type Path, perhaps, quote } from "./wording.ts";
+} from "../../core/config/simulation.ts";
+import { oneOf, type Path, perhaps, quote } from "../../core/config/wording.ts";
 
 const root = "simulation";
 
