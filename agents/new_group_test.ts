@@ -5,7 +5,7 @@ import { defineAgent } from "../core/define.ts";
 import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
 import { asNew, strangersIn } from "./new_group.ts";
 import { makePaxosMember } from "./paxos/member.ts";
-import { paxosReplica } from "./paxos_chatroom/replica.ts";
+import { paxosReplica } from "./goovid/paxos_chatroom/replica.ts";
 import { makeVrReplica } from "./vr/replica.ts";
 
 /** A plugin that is no replica, but has an attribute of the same name. */

@@ -1,22 +1,22 @@
 // The agents that come with Ovid. A plugin needs no entry here: a grid finds it by its path or its folder.
 
 import type { AgentDefinition } from "../core/define.ts";
-import { chat } from "./chat.ts";
-import { dummy } from "./dummy.ts";
+import { chat } from "./goovid/chat.ts";
+import { dummy } from "./goovid/dummy.ts";
 import { gobbyClient } from "./gobby/client/client.ts";
 import { gobbyGateway } from "./gobby/gateway/gateway.ts";
 import { gobbyServer } from "./gobby/server/server.ts";
-import { kvsClient } from "./kvs/client.ts";
-import { kvsReplica } from "./kvs/replica.ts";
-import { kvsTty } from "./kvs/tty.ts";
+import { kvsClient } from "./goovid/kvs/client.ts";
+import { kvsReplica } from "./goovid/kvs/replica.ts";
+import { kvsTty } from "./goovid/kvs/tty.ts";
 import { leaseNode } from "./lease/node.ts";
 import { loadPlayer } from "./load/player.ts";
 import { loadSink } from "./load/sink.ts";
 import { loadSource } from "./load/source.ts";
 import { paxosMember } from "./paxos/member.ts";
-import { paxosClient } from "./paxos_chatroom/client.ts";
-import { paxosController } from "./paxos_chatroom/controller.ts";
-import { paxosReplica } from "./paxos_chatroom/replica.ts";
+import { paxosClient } from "./goovid/paxos_chatroom/client.ts";
+import { paxosController } from "./goovid/paxos_chatroom/controller.ts";
+import { paxosReplica } from "./goovid/paxos_chatroom/replica.ts";
 import { vrClient } from "./group/client.ts";
 import { vrReplica } from "./vr/replica.ts";
 import { vrTty } from "./group/tty.ts";

@@ -6,14 +6,10 @@ import { z } from "zod";
 import type { Received } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
 import { type AgentId, idLengthMax, isToken } from "../../core/id.ts";
-import { lengths } from "../../core/lengths.ts";
 import { sessionsMax } from "../machine/sessions.ts";
 
 /** The largest group. */
 export const replicasMax = 99;
-
-/** How many characters an operation may have as JSON, unless a type of replica is made with other lengths. */
-export const operationLengthMax = lengths.operation;
 
 /** The most characters of entries that are executed between two checkpoints, and that stay in the log before one. */
 export const keptLengthMax = 8 * 1024 * 1024;

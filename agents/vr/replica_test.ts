@@ -4,7 +4,8 @@ import type { Json } from "../../core/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { defineMachine } from "../machine/machine.ts";
 import { makeVrClient, vrClientRules } from "../group/client.ts";
-import { operationLengthMax, replicasMax, waitingMax } from "../group/protocol.ts";
+import { lengths } from "../../core/lengths.ts";
+import { replicasMax, waitingMax } from "../group/protocol.ts";
 import { makeVrReplica, vrReplica } from "./replica.ts";
 import { groupOf, SimulatedGroup } from "./sim_group_test.ts";
 import { z } from "zod";
@@ -390,15 +391,15 @@ Deno.test("vr_replica: limits the length of an operation", () => {
   agent.take();
   const frame = JSON.stringify({ kind: "apply", operation: "" }).length;
   const outcomes = [0, 1].map((more) => {
-    const operation = "x".repeat(operationLengthMax - frame + more);
+    const operation = "x".repeat(lengths.operation - frame + more);
     agent.deliver("c", request(1 + more, { kind: "apply", operation }));
     return agent.take().sent.at(-1)?.message.outcome;
   });
   assertEquals(outcomes, [{ kind: "applied", result: null }, {
     kind: "refused",
     why: `the operation has ${
-      operationLengthMax + 1
-    } characters, expected at most ${operationLengthMax}`,
+      lengths.operation + 1
+    } characters, expected at most ${lengths.operation}`,
   }]);
 });
 

@@ -5,23 +5,25 @@ import type { AgentDefinition } from "../../core/define.ts";
 type Load = () => Promise<AgentDefinition>;
 
 const loads: Readonly<Record<string, Load>> = {
-  chat: async () => (await import("../../agents/chat.ts")).chat,
-  dummy: async () => (await import("../../agents/dummy.ts")).dummy,
+  chat: async () => (await import("../../agents/goovid/chat.ts")).chat,
+  dummy: async () => (await import("../../agents/goovid/dummy.ts")).dummy,
   gobby_client: async () => (await import("../../agents/gobby/client/client.ts")).gobbyClient,
   gobby_gateway: async () => (await import("../../agents/gobby/gateway/gateway.ts")).gobbyGateway,
   gobby_server: async () => (await import("../../agents/gobby/server/server.ts")).gobbyServer,
-  kvs_client: async () => (await import("../../agents/kvs/client.ts")).kvsClient,
-  kvs_replica: async () => (await import("../../agents/kvs/replica.ts")).kvsReplica,
-  kvs_tty: async () => (await import("../../agents/kvs/tty.ts")).kvsTty,
+  kvs_client: async () => (await import("../../agents/goovid/kvs/client.ts")).kvsClient,
+  kvs_replica: async () => (await import("../../agents/goovid/kvs/replica.ts")).kvsReplica,
+  kvs_tty: async () => (await import("../../agents/goovid/kvs/tty.ts")).kvsTty,
   lease_node: async () => (await import("../../agents/lease/node.ts")).leaseNode,
   load_player: async () => (await import("../../agents/load/player.ts")).loadPlayer,
   load_sink: async () => (await import("../../agents/load/sink.ts")).loadSink,
   load_source: async () => (await import("../../agents/load/source.ts")).loadSource,
-  paxos_client: async () => (await import("../../agents/paxos_chatroom/client.ts")).paxosClient,
+  paxos_client: async () =>
+    (await import("../../agents/goovid/paxos_chatroom/client.ts")).paxosClient,
   paxos_controller: async () =>
-    (await import("../../agents/paxos_chatroom/controller.ts")).paxosController,
+    (await import("../../agents/goovid/paxos_chatroom/controller.ts")).paxosController,
   paxos_member: async () => (await import("../../agents/paxos/member.ts")).paxosMember,
-  paxos_replica: async () => (await import("../../agents/paxos_chatroom/replica.ts")).paxosReplica,
+  paxos_replica: async () =>
+    (await import("../../agents/goovid/paxos_chatroom/replica.ts")).paxosReplica,
   vr_client: async () => (await import("../../agents/group/client.ts")).vrClient,
   vr_replica: async () => (await import("../../agents/vr/replica.ts")).vrReplica,
   vr_tty: async () => (await import("../../agents/group/tty.ts")).vrTty,

@@ -1,7 +1,7 @@
 // People in a chat. Each of them reads the lines of another person in order, and each line at most once. Once no more
 // messages are lost, they read all lines.
 
-import { chat } from "../../agents/chat.ts";
+import { chat } from "../../agents/goovid/chat.ts";
 import { boxOf, namesOf } from "../proof.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { defineScenario, type Sizes } from "../../sim/runs/scenario.ts";

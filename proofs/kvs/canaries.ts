@@ -1,6 +1,6 @@
 // The key-value store, broken on purpose: one canary for each kind of mistake that the simulator claims to catch.
 
-import { kvsReplica } from "../../agents/kvs/replica.ts";
+import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Verdict } from "../../sim/runs/run.ts";
 import type { Canary } from "../proof.ts";

@@ -2,9 +2,9 @@
 // answer, and no put is executed twice.
 
 import { faultMarks, namesOf } from "../proof.ts";
-import { kvsClient } from "../../agents/kvs/client.ts";
-import { kvsReplica } from "../../agents/kvs/replica.ts";
-import { kvsTty } from "../../agents/kvs/tty.ts";
+import { kvsClient } from "../../agents/goovid/kvs/client.ts";
+import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
+import { kvsTty } from "../../agents/goovid/kvs/tty.ts";
 import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";

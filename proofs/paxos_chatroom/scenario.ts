@@ -2,10 +2,10 @@
 // beginning of one order, which has each client's commands once each, in the client's own order.
 
 import { faultMarks } from "../proof.ts";
-import { paxosClient } from "../../agents/paxos_chatroom/client.ts";
-import { paxosController } from "../../agents/paxos_chatroom/controller.ts";
-import { controllerId, generateGrid } from "../../agents/paxos_chatroom/grid.ts";
-import { paxosReplica } from "../../agents/paxos_chatroom/replica.ts";
+import { paxosClient } from "../../agents/goovid/paxos_chatroom/client.ts";
+import { paxosController } from "../../agents/goovid/paxos_chatroom/controller.ts";
+import { controllerId, generateGrid } from "../../agents/goovid/paxos_chatroom/grid.ts";
+import { paxosReplica } from "../../agents/goovid/paxos_chatroom/replica.ts";
 import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { agentsOf, type Grid } from "../../core/grid.ts";
@@ -22,7 +22,7 @@ import {
 import type { World } from "../../sim/world/world.ts";
 import { groupTimes } from "../group/scenario.ts";
 import { PaxosWatch } from "../paxos/judge.ts";
-import { type Dump, findDifference } from "../../agents/paxos_chatroom/consistency.ts";
+import { type Dump, findDifference } from "../../agents/goovid/paxos_chatroom/consistency.ts";
 
 const sizes = {
   failures: [1, 2],

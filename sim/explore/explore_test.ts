@@ -6,7 +6,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { z } from "zod";
-import { kvsReplica } from "../../agents/kvs/replica.ts";
+import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
 import { makeVrReplica } from "../../agents/vr/replica.ts";
 import type { VrRules } from "../../agents/vr/rules.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";

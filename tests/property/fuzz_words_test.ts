@@ -2,9 +2,14 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { commandText, parseCommand, parseReply, replyText } from "../../agents/kvs/command.ts";
-import { findDifference } from "../../agents/paxos_chatroom/consistency.ts";
-import * as paxos from "../../agents/paxos_chatroom/texts.ts";
+import {
+  commandText,
+  parseCommand,
+  parseReply,
+  replyText,
+} from "../../agents/goovid/kvs/command.ts";
+import { findDifference } from "../../agents/goovid/paxos_chatroom/consistency.ts";
+import * as paxos from "../../agents/goovid/paxos_chatroom/texts.ts";
 import { parseOperation } from "../../agents/group/tty.ts";
 import { type Call, parseCall, UsageError } from "../../cli/shell/command.ts";
 import { findWord, splitWords } from "../../cli/gobby/words.ts";

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { idLengthMax } from "../../core/id.ts";
-import { oneLine } from "../../core/text.ts";
+import { idLengthMax } from "../../../core/id.ts";
+import { oneLine } from "../../../core/text.ts";
 import {
   commandText,
   findCommandFault,

@@ -1,10 +1,10 @@
 // Lets a person at a terminal chat with a few others. Messages to a box that is down are lost.
 
 import { z } from "zod";
-import { defineAgent } from "../core/define.ts";
-import { text } from "../core/text.ts";
-import { virtualIdAttr } from "./ids.ts";
-import { speech } from "./words.ts";
+import { defineAgent } from "../../core/define.ts";
+import { text } from "../../core/text.ts";
+import { virtualIdAttr } from "../ids.ts";
+import { speech } from "../words.ts";
 
 export const chat = defineAgent({
   type: "chat",

@@ -2,12 +2,12 @@
 // was committed.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
-import { text } from "../../core/text.ts";
-import { virtualIdAttr } from "../ids.ts";
-import { replicasMax } from "../group/protocol.ts";
-import { splitWord } from "../words.ts";
+import type { ContextOf, StateOf } from "../../../core/agent.ts";
+import { defineAgent } from "../../../core/define.ts";
+import { text } from "../../../core/text.ts";
+import { virtualIdAttr } from "../../ids.ts";
+import { replicasMax } from "../../group/protocol.ts";
+import { splitWord } from "../../words.ts";
 import { commandText, messageLengthMax, parseCommitted } from "./texts.ts";
 
 /** How many commands may wait. Further ones are dropped. */

@@ -2,13 +2,13 @@
 // their decisions to files.
 
 import { z } from "zod";
-import type { ContextOf } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
-import { type VirtualId, virtualId } from "../../core/id.ts";
-import { text } from "../../core/text.ts";
-import { virtualIdAttr } from "../ids.ts";
-import { replicasMax } from "../group/protocol.ts";
-import { splitWord } from "../words.ts";
+import type { ContextOf } from "../../../core/agent.ts";
+import { defineAgent } from "../../../core/define.ts";
+import { type VirtualId, virtualId } from "../../../core/id.ts";
+import { text } from "../../../core/text.ts";
+import { virtualIdAttr } from "../../ids.ts";
+import { replicasMax } from "../../group/protocol.ts";
+import { splitWord } from "../../words.ts";
 import { clientsMax } from "./rules.ts";
 import { messageLengthMax, parseCount } from "./texts.ts";
 

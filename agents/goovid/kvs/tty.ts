@@ -1,8 +1,8 @@
 // The key-value store's terminal: a person, or a pipe, types commands and gets an answer to each, in order.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
+import type { ContextOf, StateOf } from "../../../core/agent.ts";
+import { defineAgent } from "../../../core/define.ts";
 import { call, type Callee, finish, newCaller, takeText, tryAgain } from "./call.ts";
 import {
   type Command,

@@ -1,8 +1,8 @@
 // The text messages between clients, replicas and the controller of GoOvid's paxos_chatroom. Replicas send each other
 // typed messages: those of agents/paxos.
 
-import { idLengthMax, isToken } from "../../core/id.ts";
-import { splitWord } from "../words.ts";
+import { idLengthMax, isToken } from "../../../core/id.ts";
+import { splitWord } from "../../words.ts";
 
 /** How long a message of a client may be, in characters. */
 export const messageLengthMax = 10_000;

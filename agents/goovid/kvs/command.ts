@@ -1,8 +1,8 @@
 // The commands and outcomes of the key-value store, and how both are written as text.
 
-import { idLengthMax, isToken } from "../../core/id.ts";
-import { oneLine } from "../../core/text.ts";
-import { splitWord } from "../words.ts";
+import { idLengthMax, isToken } from "../../../core/id.ts";
+import { oneLine } from "../../../core/text.ts";
+import { splitWord } from "../../words.ts";
 
 /** A command. Its key is a word and its value a line of text, so that GoOvid's texts can carry both. */
 export type Command =

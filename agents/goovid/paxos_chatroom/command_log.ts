@@ -1,7 +1,7 @@
 // The machine that a paxos_chatroom replicates: all commands in the order in which they were decided.
 
 import { z } from "zod";
-import { defineMachine } from "../machine/machine.ts";
+import { defineMachine } from "../../machine/machine.ts";
 import { type Command, messageLengthMax } from "./texts.ts";
 
 /** The most commands that a log may have. */

@@ -2,7 +2,7 @@
 // messages get the request with its mark. The others, such as GoOvid's agents, get a text, and their answers do not say
 // which text they belong to. So an agent gets no text while it may still answer one of an older request.
 
-import type { AgentId } from "../../core/id.ts";
+import type { AgentId } from "../../../core/id.ts";
 import type { Request } from "./protocol.ts";
 
 /** How long an answer is awaited before the request is sent again; doubled each time, up to the maximum. */

@@ -1,10 +1,10 @@
 // A single replica that is its whole group, and groups in a simulated world.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import type { Json } from "../../core/data.ts";
-import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
-import { type Rig, rig } from "../../sim/stories/rig.ts";
-import { World } from "../../sim/world/world.ts";
+import type { Json } from "../../../core/data.ts";
+import { type PlainAgent, plainGrid } from "../../../sim/world/plain_grid.ts";
+import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { World } from "../../../sim/world/world.ts";
 import { paxosClient } from "./client.ts";
 import { paxosController } from "./controller.ts";
 import { generateGrid } from "./grid.ts";

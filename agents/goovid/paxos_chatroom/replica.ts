@@ -5,30 +5,30 @@
 // Complex". So a new leader proposes them without being asked again.
 
 import { z } from "zod";
-import type { Context, Done, Received } from "../../core/agent.ts";
-import type { Json } from "../../core/data.ts";
-import { defineAgent } from "../../core/define.ts";
-import { assert } from "../../core/error.ts";
-import { virtualId } from "../../core/id.ts";
-import { text } from "../../core/text.ts";
-import { virtualIdAttr } from "../ids.ts";
-import { enqueue } from "../group/requests.ts";
-import { applicationOf } from "../group/step.ts";
-import type { Machines } from "../machine/machine.ts";
+import type { Context, Done, Received } from "../../../core/agent.ts";
+import type { Json } from "../../../core/data.ts";
+import { defineAgent } from "../../../core/define.ts";
+import { assert } from "../../../core/error.ts";
+import { virtualId } from "../../../core/id.ts";
+import { text } from "../../../core/text.ts";
+import { virtualIdAttr } from "../../ids.ts";
+import { enqueue } from "../../group/requests.ts";
+import { applicationOf } from "../../group/step.ts";
+import type { Machines } from "../../machine/machine.ts";
 import { pathAttr } from "../paths.ts";
-import { paxosAttrs, paxosProtocol } from "../paxos/protocol.ts";
-import { makeRoles, settle } from "../paxos/member.ts";
-import type { PaxosRules } from "../paxos/rules.ts";
+import { paxosAttrs, paxosProtocol } from "../../paxos/protocol.ts";
+import { makeRoles, settle } from "../../paxos/member.ts";
+import type { PaxosRules } from "../../paxos/rules.ts";
 import {
   checkMember,
   newVolatile,
   type PaxosRecord,
   type PaxosState,
   recordSchema,
-} from "../paxos/state.ts";
-import { isLeading, type PaxosTimer, type Step } from "../paxos/leadership.ts";
-import { lengths } from "../../core/lengths.ts";
-import { splitWord } from "../words.ts";
+} from "../../paxos/state.ts";
+import { isLeading, type PaxosTimer, type Step } from "../../paxos/leadership.ts";
+import { lengths } from "../../../core/lengths.ts";
+import { splitWord } from "../../words.ts";
 import { type CommandLog, commandLog } from "./command_log.ts";
 import { chatroomRules, clientsMax } from "./rules.ts";
 import { type Command, committedText, dumpLine, parseCommand, parseCount } from "./texts.ts";

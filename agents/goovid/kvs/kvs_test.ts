@@ -2,13 +2,13 @@
 // and every request is answered in the end.
 
 import { assert, assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
-import type { AgentDefinition } from "../../core/define.ts";
-import { plainGrid } from "../../sim/world/plain_grid.ts";
-import { World, type WorldOptions } from "../../sim/world/world.ts";
+import type { AgentDefinition } from "../../../core/define.ts";
+import { plainGrid } from "../../../sim/world/plain_grid.ts";
+import { World, type WorldOptions } from "../../../sim/world/world.ts";
 import { kvsClient } from "./client.ts";
 import { kvsReplica } from "./replica.ts";
 import { kvsTty } from "./tty.ts";
-import { isShort } from "../../tests/rigs/short.ts";
+import { isShort } from "../../../tests/rigs/short.ts";
 
 const seeds = isShort ? 300 : 1000;
 const canarySeeds = 60;

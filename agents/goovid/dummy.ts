@@ -1,8 +1,8 @@
 // An agent that only prints what it receives, for boxes that need some agent to host.
 
-import { defineAgent } from "../core/define.ts";
-import { text } from "../core/text.ts";
-import { speech } from "./words.ts";
+import { defineAgent } from "../../core/define.ts";
+import { text } from "../../core/text.ts";
+import { speech } from "../words.ts";
 
 export const dummy = defineAgent({
   type: "dummy",
