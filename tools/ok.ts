@@ -36,15 +36,15 @@ const CHECKS: readonly Step[] = [
   { name: "api", args: ["doc", "--lint", ...Object.values(config.exports)] },
 ];
 
-// Each group runs in one process, with its files as one module; those that mostly wait come first. `check` checks the
+// Each group runs in one process, with its files as one module; the long ones come first. `check` checks the
 // types. The other tests of tests/sim search through many seeds and take minutes, even with OVID_SHORT, so only
 // `deno task test` runs them.
 const TESTS: Readonly<Record<string, RegExp>> = {
   "client tests": /^client\//,
-  "box tests": /^(box|transport)\//,
-  "command tests": /^cli\//,
   "protocol tests":
     /^(agents|proofs|sim)\/|^tests\/sim\/(durability|at_most_once|(lease|paxos)_cases)_test/,
+  "box tests": /^(box|transport)\//,
+  "command tests": /^cli\//,
   "other unit tests": /^(?!(client|cli|box|transport|agents|proofs|sim|tests|report|bench)\/)/,
   "golden and property tests": /^tests\/(golden|property)\//,
   "smoke test": /^tests\/e2e\/smoke_test\.ts$/,
