@@ -179,6 +179,7 @@ for (
   ] as const
 ) {
   const name = `a sandboxed agent that would ${what} is ended, and starts again`;
+  // Short runs do not test the machine's memory and the box's time limits.
   const ignore = isShort && !["flood", "babble"].includes(what);
   Deno.test({ ...bundling, name, ignore }, async () => {
     await using grounds = await Grounds.open(options({ stepMs }));
