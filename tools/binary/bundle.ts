@@ -162,7 +162,7 @@ function adaptSources(named: Map<string, string>): esbuild.Plugin {
         if (!path.startsWith(ROOT) || how["type"] === "text") return undefined;
         const text = await Deno.readTextFile(path);
         const contents = text.replaceAll(
-          /new URL\("(\.\.?\/[^"]*[^"/])", import\.meta\.url\)/g,
+          /new URL\(\s*"(\.\.?\/[^"]*[^"/])",\s*import\.meta\.url,?\s*\)/g,
           (_, neighbour: string) => {
             const target = join(dirname(path), neighbour);
             const source = relative(ROOT, target);
