@@ -58,7 +58,8 @@ function readSnapshot(input: string): Reading {
   const content = decodeSnapshot(bytesOf(input));
   if (content.corrupt !== undefined) return { refused: content.corrupt.reason };
   const { generation, agents } = content;
-  return { taken: content, printed: textOf(encodeSnapshot(generation, agents)) };
+  // Without `isMended`: a snapshot with one wrong bit is printed with the right one.
+  return { taken: { generation, agents }, printed: textOf(encodeSnapshot(generation, agents)) };
 }
 
 const plain = fc.jsonValue({ maxDepth: 3 }).filter((value) =>

@@ -50,7 +50,9 @@ function requirePlaces(problems: readonly Problem[], text: string): void {
     }
     assert(line >= 1 && line <= lines.length, describeProblem(problem));
     assert(column >= 1 && column <= (lines[line - 1]?.length ?? 0) + 1, describeProblem(problem));
-    assert(/^g\.json:\d+:\d+: .+, expected ./s.test(describeProblem(problem)));
+    // No other key is expected in the place of `__proto__`.
+    const form = /^g\.json:\d+:\d+: .+(, expected .| is not allowed as a key$)/s;
+    assert(form.test(describeProblem(problem)), describeProblem(problem));
     assert(!/[\p{Cc}\u2028\u2029]/u.test(describeProblem(problem)));
   }
 }
