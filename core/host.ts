@@ -321,6 +321,12 @@ export class Host {
     return { status, state, definition, tainted };
   }
 
+  /** The state of an agent that is running, to read only. Unlike `inspect`, this allocates nothing. */
+  stateOf(agent: AgentId): object | undefined {
+    const cell = this.#contexts.get(agent)?.cell;
+    return cell?.status === "running" ? cell.state : undefined;
+  }
+
   /** The agents that are not running or say something of themselves, with what they say. */
   statuses(now: number): { agent: AgentId; life: Cell["status"]; says: AgentStatus }[] {
     this.#desk.now = now;

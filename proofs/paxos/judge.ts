@@ -12,6 +12,7 @@ import { type Application, type PaxosState, recordSchema } from "../../agents/pa
 import { type DeepReadonly, encodeData, type Json } from "../../core/data.ts";
 import type { Note } from "../../core/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
+import { quickParse } from "../../core/quick_check.ts";
 import type { Count } from "../../sim/faults/injector.ts";
 import type { World } from "../../sim/world/world.ts";
 import type { Mail, WorldEvent } from "../../sim/world/event.ts";
@@ -28,6 +29,10 @@ const answerSchema = z.object({
   asked: ballotSchema,
   slot: z.int().optional(),
 });
+
+const readAnswer = quickParse(answerSchema);
+const readPing = quickParse(paxosProtocol.ping);
+const readRecord = quickParse(recordSchema);
 
 /** What the judge of leases asks the state of a member. */
 const leadership: Leadership<PaxosState> = {
@@ -120,7 +125,7 @@ export class PaxosWatch {
       }
       case "append":
         if (event.append.agent !== agent) return this.#disks.appended(agent, undefined);
-        this.#disks.appended(agent, recordSchema.parse(JSON.parse(event.append.record)));
+        this.#disks.appended(agent, readRecord(JSON.parse(event.append.record)));
         break;
       case "sync":
         this.#disks.synced(agent, event.records);
@@ -153,10 +158,10 @@ export class PaxosWatch {
 
   #hear({ envelope: { from, message }, sentAtUs, fate }: Mail, to: string | undefined): void {
     if (fate === "unsent") return;
-    if (message.type === "ping") return this.#hearPing(paxosProtocol.ping.parse(message), sentAtUs);
+    if (message.type === "ping") return this.#hearPing(readPing(message), sentAtUs);
     if (message.type === "decisions") return this.#hearPart(from, message["part"]);
     if (message.type !== "p1b" && message.type !== "p2b") return;
-    const answer = answerSchema.parse(message);
+    const answer = readAnswer(message);
     this.#disks.heardPromise(from, answer.epoch, answer.ballot, sentAtUs);
     if (fate !== "delivered") return;
     if (to !== undefined) this.#expectRefusal(to, from, answer);

@@ -13,6 +13,7 @@ export interface OneWay {
 export class Boxes {
   readonly #grid: Grid;
   readonly #boxes = new Map<string, SimulatedBox>();
+  readonly #homes = new Map<string, SimulatedBox>();
 
   constructor(grid: Grid, make: (box: BoxId) => SimulatedBox) {
     this.#grid = grid;
@@ -56,6 +57,16 @@ export class Boxes {
       }
     }
     return links;
+  }
+
+  /**
+   * The box of an agent. Judges ask this many times for each event.
+   *
+   * @throws {RangeError} if the grid has no such agent.
+   */
+  of(agent: string): SimulatedBox {
+    const known = this.#homes.get(agent);
+    return known ?? this.#homes.getOrInsert(agent, this.get("find", this.entry(agent).box));
   }
 
   /** @throws {RangeError} if the grid has no such agent. */

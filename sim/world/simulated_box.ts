@@ -103,9 +103,9 @@ export class SimulatedBox {
     return this.#clock;
   }
 
-  /** The state of one of the box's agents, for checkers; undefined while the box is down. */
-  inspect(agent: AgentId): ReturnType<Host["inspect"]> {
-    return this.#life?.host.inspect(agent);
+  /** What checkers may see of the box's agents; undefined while the box is down. */
+  get agents(): Pick<Host, "inspect" | "stateOf"> | undefined {
+    return this.#life?.host;
   }
 
   /** Starts the box with what its disk holds; `loss` applies to this life. */

@@ -348,19 +348,17 @@ export class World {
 
   /** The state of an agent, read-only; undefined while its box is down. */
   inspect(agent: string): ReturnType<Host["inspect"]> {
-    const { id, box } = this.#boxes.entry(agent);
-    return this.#boxes.get("inspect", box).inspect(id);
+    return this.#boxes.of(agent).agents?.inspect(agent as AgentId);
   }
 
   /** The state of an agent that is running, read-only; undefined if it has ended, or its box is down. */
   stateOf(agent: string): object | undefined {
-    const inspected = this.inspect(agent);
-    return inspected?.status === "running" ? inspected.state : undefined;
+    return this.#boxes.of(agent).agents?.stateOf(agent as AgentId);
   }
 
   /** The box of an agent. */
   boxOf(agent: string): BoxId {
-    return this.#boxes.entry(agent).box;
+    return this.#boxes.of(agent).id;
   }
 
   /** Shows `observer` every event from now on. */
