@@ -7,6 +7,7 @@ import type { GobbyOperation } from "../../agents/gobby/machine/operation.ts";
 import type { GobbyView } from "../../agents/gobby/machine/state.ts";
 import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { GobbyRules } from "../../agents/gobby/rules.ts";
+import type { AgentDefinition } from "../../core/define.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
 import { kvModel } from "../../sim/checker/model.ts";
@@ -317,6 +318,8 @@ function judgeLocks(locking: GobbyLocks, { count, violated }: Stage<keyof GobbyS
  * @param parts Tests break one of them, to check that it is caught.
  */
 export function gobbyScenarioOf(parts: GobbyParts): Scenario {
+  // Runs share their definitions: the engine would have to compile and optimize new ones for each run.
+  const made = new Map<string, AgentDefinition[]>();
   return defineScenario({
     name: "gobby",
     doc: "Gobby's locks, keys, sessions and watches: one master, fenced writes, nothing missed.",
@@ -324,12 +327,11 @@ export function gobbyScenarioOf(parts: GobbyParts): Scenario {
     grid: (sizes) => grid(sizes, true, parts.reseated),
     laterGrid: (sizes) => grid(sizes, false, parts.reseated),
     definitions: gobbyAgents(parts, limits),
-    definitionsFor: ({ line, clients, remembered }) =>
-      gobbyAgents(
-        parts,
-        remembered === 0 ? limits : { ...limits, clients: clients + remembered },
-        lengthsOfSize(line),
-      ),
+    definitionsFor({ line, clients, remembered }) {
+      const own = remembered === 0 ? limits : { ...limits, clients: clients + remembered };
+      const make = () => gobbyAgents(parts, own, lengthsOfSize(line));
+      return made.getOrInsertComputed(`${line} ${own.clients}`, make);
+    },
     exposure,
     // The lease and the sessions assume that clocks only drift; by how much is a size here.
     spares: ["jump", "drift"],
