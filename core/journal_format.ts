@@ -178,6 +178,7 @@ interface Group {
 
 /** Up to `length` bytes as text with one character per byte, for patterns and messages. */
 function latin1(bytes: Uint8Array, offset: number, length: number): string {
+  // A spread would iterate over the bytes, which is slower.
   return Reflect.apply(String.fromCharCode, undefined, bytes.subarray(offset, offset + length));
 }
 

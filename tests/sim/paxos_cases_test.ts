@@ -34,7 +34,7 @@ Deno.test("paxosCases are all of them, and can be run by their names", () => {
 for (const scenario of paxosCases) {
   const { name } = scenario;
   const isLong = name.endsWith("-stress");
-  const seeds = isLong ? 1n : isShort ? 1n : 50n;
+  const seeds = isLong || isShort ? 1n : 50n;
   Deno.test({
     name: `${name}: ${totals[name]} commands in all dumps`,
     ignore: isShort && isLong,
