@@ -5,8 +5,8 @@ import {
   type GroupOptions,
   put as paxosPut,
   SimulatedGroup as PaxosGroup,
-} from "../paxos/sim_group_test.ts";
-import { groupOf, put, stored } from "../vr/sim_group_test.ts";
+} from "../../tests/rigs/paxos_group.ts";
+import { groupOf, put, stored } from "../../tests/rigs/vr_group.ts";
 
 function pairsOf(replicas: number): [string, string][] {
   const ids = Array.from({ length: replicas }, (_, index) => `br${index}`);

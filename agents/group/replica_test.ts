@@ -17,7 +17,7 @@ import {
   said,
   says,
   stateOf,
-} from "../vr/one_replica_test.ts";
+} from "../../tests/rigs/vr_replica.ts";
 import { makeVrReplica, vrReplica } from "../vr/replica.ts";
 import { waitingMax } from "./protocol.ts";
 

@@ -1,6 +1,12 @@
 import { assert, assertEquals } from "@std/assert";
 import { lengths } from "../../core/lengths.ts";
-import { found, get, type GroupOptions, put, SimulatedGroup } from "./sim_group_test.ts";
+import {
+  found,
+  get,
+  type GroupOptions,
+  put,
+  SimulatedGroup,
+} from "../../tests/rigs/paxos_group.ts";
 import { isShort } from "../../tests/rigs/short.ts";
 
 const large = "v".repeat(60_000);

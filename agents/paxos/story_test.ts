@@ -3,7 +3,14 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { PaxosRules } from "./rules.ts";
-import { found, get, type GroupOptions, put, SimulatedGroup, stored } from "./sim_group_test.ts";
+import {
+  found,
+  get,
+  type GroupOptions,
+  put,
+  SimulatedGroup,
+  stored,
+} from "../../tests/rigs/paxos_group.ts";
 
 const others = (
   group: SimulatedGroup,

@@ -3,7 +3,7 @@
 import { assert } from "@std/assert";
 import type { Json } from "../../core/data.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { type GroupOptions, SimulatedGroup } from "./sim_group_test.ts";
+import { type GroupOptions, SimulatedGroup } from "../../tests/rigs/vr_group.ts";
 
 const safetyMs = 3000;
 const livenessMs = 60_000;

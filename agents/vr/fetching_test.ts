@@ -15,7 +15,7 @@ import {
   said,
   says,
   stateOf,
-} from "./one_replica_test.ts";
+} from "../../tests/rigs/vr_replica.ts";
 import { makeVrReplica } from "./replica.ts";
 
 const { commit, newState, prepare, startEpoch, startView, startViewChange } = says;

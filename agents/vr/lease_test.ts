@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { countedMs } from "../group/lease.ts";
-import { countMail, found, get, groupOf, put } from "./sim_group_test.ts";
+import { countMail, found, get, groupOf, put } from "../../tests/rigs/vr_group.ts";
 import type { VrRules } from "./rules.ts";
 
 Deno.test("countedMs() ends before the promise does, however wrong the two clocks are", () => {

@@ -12,7 +12,7 @@ import {
   said,
   says,
   stateOf,
-} from "./one_replica_test.ts";
+} from "../../tests/rigs/vr_replica.ts";
 import { makeVrReplica } from "./replica.ts";
 
 const { prepare, prepareOk, commit, startView, doViewChange } = says;

@@ -1,7 +1,14 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { VrRules } from "./rules.ts";
 import { opNumber } from "./state.ts";
-import { found, get, groupOf, put, type SimulatedGroup, stored } from "./sim_group_test.ts";
+import {
+  found,
+  get,
+  groupOf,
+  put,
+  type SimulatedGroup,
+  stored,
+} from "../../tests/rigs/vr_group.ts";
 
 function statuses(group: SimulatedGroup): string[] {
   return [...group.replicas, ...group.spares].map((id) => group.replica(id)?.status ?? "down");

@@ -3,7 +3,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { agentId } from "../../core/id.ts";
 import { kv } from "../machine/kv.ts";
-import { openings } from "./one_replica_test.ts";
+import { openings } from "../../tests/rigs/vr_replica.ts";
 import { applyRecord } from "./records.ts";
 import { vrRules } from "./rules.ts";
 import { type Durable, newDurable, type VrRecord } from "./state.ts";

@@ -9,7 +9,7 @@ import {
   said,
   says,
   stateOf,
-} from "./one_replica_test.ts";
+} from "../../tests/rigs/vr_replica.ts";
 
 const { startView, startEpoch, startViewChange } = says;
 const patient = { viewChangeMs: 60_000 };

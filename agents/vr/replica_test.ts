@@ -7,7 +7,7 @@ import { makeVrClient, vrClientRules } from "../group/client.ts";
 import { lengths } from "../../core/lengths.ts";
 import { replicasMax, waitingMax } from "../group/protocol.ts";
 import { makeVrReplica, vrReplica } from "./replica.ts";
-import { groupOf, SimulatedGroup } from "./sim_group_test.ts";
+import { groupOf, SimulatedGroup } from "../../tests/rigs/vr_group.ts";
 import { z } from "zod";
 
 const attrs = { replicas: ["r0", "r1", "r2"], machine: "kv", bootstrap: true, leaseMs: 0 };

@@ -11,7 +11,7 @@ import {
   type GroupOptions,
   put,
   type SimulatedGroup,
-} from "./sim_group_test.ts";
+} from "../../tests/rigs/vr_group.ts";
 import { vrReplica } from "./replica.ts";
 
 const large = "v".repeat(60_000);

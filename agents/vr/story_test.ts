@@ -11,7 +11,7 @@ import {
   put,
   type SimulatedGroup,
   stored,
-} from "./sim_group_test.ts";
+} from "../../tests/rigs/vr_group.ts";
 
 Deno.test("normal operation: a put is prepared by a quorum, answered, and executed by all", () => {
   const group = groupOf();

@@ -10,7 +10,7 @@ import {
   said,
   says,
   stateOf,
-} from "./one_replica_test.ts";
+} from "../../tests/rigs/vr_replica.ts";
 
 const { startViewChange, doViewChange, startView, preVoted } = says;
 /** So that a replica waits for its primary, whatever happens. */

@@ -1,10 +1,10 @@
-// One replica of a group; the test plays all others, and looks at every message. This file has no tests.
+// One replica of a group; the test plays all others, and looks at every message.
 
 import type { AnyMessage } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
-import { makeVrReplica } from "./replica.ts";
-import type { ReplicaState } from "./state.ts";
+import { makeVrReplica } from "../../agents/vr/replica.ts";
+import type { ReplicaState } from "../../agents/vr/state.ts";
 
 /** Fields of a message, or attrs. */
 export interface Fields {

@@ -1,15 +1,15 @@
-// A group in a simulated world, for the tests beside this file: replicas, spares and clients, each on a box of its
-// own, and observers that see every step. It has no tests of its own.
+// A VR group in a simulated world: replicas, spares and clients, each on a box of its own, and observers that see
+// every step.
 
 import { assert, assertEquals } from "@std/assert";
 import type { AgentDefinition } from "../../core/define.ts";
 import { encodeData, type Json } from "../../core/data.ts";
-import { vrClient } from "../group/client.ts";
-import type { CallOutcome } from "../group/protocol.ts";
-import { makeVrReplica, vrReplica } from "./replica.ts";
-import { administrator, asker } from "../group/sim_agents_test.ts";
-import { type VrRules, vrRules } from "./rules.ts";
-import { entryAt, opNumber, type ReplicaState } from "./state.ts";
+import { vrClient } from "../../agents/group/client.ts";
+import type { CallOutcome } from "../../agents/group/protocol.ts";
+import { makeVrReplica, vrReplica } from "../../agents/vr/replica.ts";
+import { administrator, asker } from "./group_agents.ts";
+import { type VrRules, vrRules } from "../../agents/vr/rules.ts";
+import { entryAt, opNumber, type ReplicaState } from "../../agents/vr/state.ts";
 import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import { World, type WorldOptions } from "../../sim/world/world.ts";
 

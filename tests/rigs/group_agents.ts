@@ -1,11 +1,10 @@
-// The agents that send operations to a simulated group: one by itself, and one when the test types a line. This file
-// has no tests.
+// The agents that send operations to a simulated group: one by itself, and one when the test types a line.
 
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import type { Json } from "../../core/data.ts";
-import { agentIdAttr } from "../ids.ts";
-import { type Call, groupProtocol } from "./protocol.ts";
+import { agentIdAttr } from "../../agents/ids.ts";
+import { type Call, groupProtocol } from "../../agents/group/protocol.ts";
 
 /** Asks its client for one operation after another, and notes the outcomes. */
 export const asker = defineAgent({

@@ -1,5 +1,4 @@
-// A group in a simulated world, for the other tests of this folder: members, spares and clients, each on its own box.
-// This file has no tests.
+// A Paxos group in a simulated world: members, spares and clients, each on its own box.
 
 import type { Json } from "../../core/data.ts";
 import { encodeData } from "../../core/data.ts";
@@ -7,12 +6,12 @@ import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import type { GroupJudge } from "../../sim/grid/replicated.ts";
 import { PaxosWatch } from "../../proofs/paxos/judge.ts";
 import { World } from "../../sim/world/world.ts";
-import { vrClient } from "../group/client.ts";
-import type { CallOutcome } from "../group/protocol.ts";
-import { administrator, asker } from "../group/sim_agents_test.ts";
-import { makePaxosMember } from "./member.ts";
-import { type PaxosRules, paxosRules } from "./rules.ts";
-import type { PaxosState } from "./state.ts";
+import { vrClient } from "../../agents/group/client.ts";
+import type { CallOutcome } from "../../agents/group/protocol.ts";
+import { administrator, asker } from "./group_agents.ts";
+import { makePaxosMember } from "../../agents/paxos/member.ts";
+import { type PaxosRules, paxosRules } from "../../agents/paxos/rules.ts";
+import type { PaxosState } from "../../agents/paxos/state.ts";
 
 /** The options of a simulated group. */
 export interface GroupOptions {
