@@ -50,10 +50,16 @@ const TESTS: Readonly<Record<string, RegExp>> = {
   "smoke test": /^tests\/e2e\/smoke_test\.ts$/,
 };
 
-/** Type-checks all sources, and the code in doc comments and in Markdown. */
+/** Whether the gate checks the types of a file. The tests in examples/ count as source, since users copy them. */
+export function isTypeChecked(path: string): boolean {
+  const isTest = path.startsWith("tests/") || /^(?!examples\/).*_(test|bench)\.ts$/.test(path);
+  return !isTest && /\.(ts|md)$/.test(path);
+}
+
+/** Type-checks the source, and the code in its doc comments and in Markdown. */
 async function checkStep(): Promise<Step> {
-  const pages = (await projectFiles(ROOT)).filter((path) => /^(?!tests\/).*\.md$/.test(path));
-  return { name: "check", args: ["check", "--quiet", "--doc", ".", ...pages] };
+  const files = (await projectFiles(ROOT)).filter(isTypeChecked);
+  return { name: "check", args: ["check", "--quiet", "--doc", ...files] };
 }
 
 /** @param folder The folder for the generated modules that import the tests. */

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { type Outcome, runSteps, type Step } from "./ok.ts";
+import { isTypeChecked, type Outcome, runSteps, type Step } from "./ok.ts";
 
 function step(name: string): Step {
   return { name, args: [] };
@@ -51,4 +51,10 @@ Deno.test("runSteps() runs as many steps at a time as it may, and no more", asyn
   const all = { a: FINE, b: FINE, c: FINE, d: FINE, e: FINE };
   for (const stepsMax of [1, 2, 5]) assertEquals((await gate(all, stepsMax)).most, stepsMax);
   assertEquals(await gate({}, 2), { failed: [], lines: [], most: 0 });
+});
+
+Deno.test("isTypeChecked() holds for the source, the pages and the examples, and for no test", () => {
+  const checked = ["core/id.ts", "tools/ok.ts", "docs/gobby.md", "examples/a/a_test.ts"];
+  const others = ["core/id_test.ts", "tests/rigs/hosts.ts", "tests/golden/README.md", "deno.json"];
+  assertEquals([...checked, ...others].filter(isTypeChecked), checked);
 });
