@@ -5,7 +5,7 @@ import { join } from "@std/path";
 import { conclude, projectFiles, ROOT } from "./files.ts";
 
 const SOURCE_LINES_MAX = 600;
-const README_LINES_MAX = 80;
+const README_LINES_MAX = 140;
 
 const TEXT = /\.(ts|md|json|txt|lock)$|^\.ci\/run$|^LICENSE$/;
 

@@ -45,9 +45,9 @@ Deno.test("findUntidy() limits the lines of sources and of the README, from both
   assertEquals(findUntidy("core/a.ts", lines(601)), [
     "core/a.ts: has 601 lines, expected at most 600",
   ]);
-  assertEquals(findUntidy("README.md", lines(80)), []);
-  assertEquals(findUntidy("README.md", lines(81)), [
-    "README.md: has 81 lines, expected at most 80",
+  assertEquals(findUntidy("README.md", lines(140)), []);
+  assertEquals(findUntidy("README.md", lines(141)), [
+    "README.md: has 141 lines, expected at most 140",
   ]);
   assertEquals(findUntidy("docs/a.md", lines(1000)), []);
 });

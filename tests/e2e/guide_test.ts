@@ -180,16 +180,6 @@ for (const chapter of chapters) {
   });
 }
 
-Deno.test("README.md: every session prints what it says", async () => {
-  // Without a grid, `deno task box` runs the key-value example; here on free ports, like all grids of these pages.
-  using workspace = new Workspace().copy("examples", "kvs");
-  const page = Deno.readTextFileSync(projectPath("README.md"))
-    .replaceAll("$ npx -y deno@2.9.5 task box\n", "$ ovid box examples/guide/grid.json\n");
-  const sessions = sessionsOf(page);
-  assertEquals(sessions.length, 2);
-  for (const session of sessions) await follow(session, workspace);
-});
-
 Deno.test("docs/guide/04_small_world.md: the broken counter fails the test of the repaired one", async () => {
   using workspace = new Workspace().copy("examples", "guide", "04_small_world");
   const test = workspace.file("counter_test.ts");

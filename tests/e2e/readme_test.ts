@@ -1,0 +1,143 @@
+// Runs the README as a new user would: its commands, in their order, in a shell, in a copy of the project. Only the ports
+// differ, and `npx` stands for the Deno that runs this test.
+
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { dirname, join } from "@std/path";
+import { projectFiles } from "../../tools/files.ts";
+import {
+  eventually,
+  expressionOf,
+  onFreePorts,
+  projectPath,
+  Running,
+  Workspace,
+} from "./support.ts";
+
+const readme = Deno.readTextFileSync(projectPath("README.md"));
+
+interface Command {
+  readonly line: string;
+  typed: string;
+  /** Undefined if the page does not show the output. */
+  printed: string | undefined;
+  /** Undefined between `echo $?` and the line after it. */
+  code: number | undefined;
+}
+
+/** The commands of all `sh` and `console` blocks, each with what is typed into it, and what it prints. */
+function commandsOf(page: string): Command[] {
+  const commands: Command[] = [];
+  for (const [, kind, body = ""] of page.matchAll(/^```(sh|console)\n(.*?)^```$/gms)) {
+    for (const text of body.trimEnd().split("\n")) {
+      const last = commands.at(-1);
+      if (kind === "sh") commands.push({ line: text, typed: "", printed: undefined, code: 0 });
+      else if (last !== undefined && text === "$ echo $?") last.code = undefined;
+      else if (last === undefined || text.startsWith("$ ")) {
+        commands.push({ line: text.slice(2), typed: "", printed: "", code: 0 });
+      } else if (last.code === undefined) last.code = Number(text);
+      else if (text.startsWith("> ")) last.typed += `${text.slice(2)}\n`;
+      else last.printed += `${text}\n`;
+    }
+  }
+  return commands;
+}
+
+/** A shell that keeps its folder and its path from one command to the next. */
+class Terminal {
+  constructor(public cwd: string, public env: Record<string, string>) {}
+
+  /** Starts a command that runs until it is stopped. */
+  start(line: string): Running {
+    return this.#bash(`exec ${line}`);
+  }
+
+  /** Runs a command to its end, and compares its exit code and its output with the page. */
+  async run({ line, typed, printed, code }: Command): Promise<void> {
+    await using shell = this.#bash(`${line}\ncode=$?; printf '\\0%s' "$PWD" "$PATH"; exit $code`);
+    await shell.type(typed);
+    await shell.endInput();
+    const status = await shell.end();
+    const [stdout = "", cwd = "", path = ""] = shell.stdout.split("\0");
+    const what = `$ ${line}\n${stdout}${shell.stderr}`;
+    assertEquals(status.code, code, what);
+    if (printed !== undefined) assertMatch(stdout, expressionOf(printed), what);
+    this.cwd = cwd;
+    this.env = { ...this.env, PATH: path };
+  }
+
+  #bash(script: string): Running {
+    return new Running([], { command: "bash", line: ["-c", script], cwd: this.cwd, env: this.env });
+  }
+}
+
+function moveToFreePorts(grid: string): void {
+  Deno.writeTextFileSync(grid, onFreePorts(Deno.readTextFileSync(grid)));
+}
+
+/** Copies the project into `home`, and returns a terminal in that copy. */
+async function openClone(home: string): Promise<Terminal> {
+  const clone = join(home, "ovid");
+  for (const path of await projectFiles(projectPath())) {
+    Deno.mkdirSync(dirname(join(clone, path)), { recursive: true });
+    Deno.copyFileSync(projectPath(path), join(clone, path));
+  }
+  moveToFreePorts(join(clone, "examples/kvs/grid.json"));
+  Deno.mkdirSync(join(home, "bin"));
+  const npx = `#!/bin/sh\nshift 2\nexec '${Deno.execPath()}' "$@"\n`;
+  Deno.writeTextFileSync(join(home, "bin/npx"), npx, { mode: 0o755 });
+  const info = await new Deno.Command(Deno.execPath(), { args: ["info", "--json"] }).output();
+  return new Terminal(clone, {
+    HOME: home,
+    PATH: `${join(home, "bin")}:${Deno.env.get("PATH")}`,
+    // The packages stay where they are, though the home has moved.
+    DENO_DIR: JSON.parse(new TextDecoder().decode(info.stdout)).denoDir,
+    OVID_CACHE: join(home, "cache"),
+    // With this base, the build downloads nothing, and writes the self-extracting executable.
+    DENORT_BIN: "/bin/echo",
+  });
+}
+
+Deno.test("README.md: every command works, and prints what the page says", async () => {
+  const commands = commandsOf(readme);
+  const next = (start: string) => {
+    const command = commands.shift();
+    assert(command !== undefined, `found no more commands, expected ${start}`);
+    assert(command.line.startsWith(start), `found ${command.line}, expected ${start}`);
+    return command;
+  };
+  using workspace = new Workspace();
+  const first = await openClone(workspace.path);
+  const clone = first.cwd;
+  const [npx] = /npx -y deno@\S+ task/.exec(readme) ?? [];
+  await first.run(next(`${npx} box`));
+  await first.run(next(`${npx} compile`));
+  // The tests cannot run themselves. CI runs this very line.
+  assertStringIncludes(Deno.readTextFileSync(projectPath(".ci/run")), next(`${npx} test`).line);
+
+  await first.run(next("ovid new"));
+  moveToFreePorts(join(first.cwd, "counter.json"));
+  const second = new Terminal(clone, first.env);
+  const { line: box } = next("ovid box");
+  await using crashed = first.start(box);
+  await crashed.up();
+  await second.run(next("cd "));
+  await second.run(next("ovid send"));
+  const logged = () => /\bprocess (\d+)/.exec(crashed.stdout + crashed.stderr)?.[1];
+  Deno.kill(Number(await eventually("the box logs its process id", logged)), "SIGKILL");
+  await crashed.end();
+  assertStringIncludes(readme, `run \`${box}\` again`);
+  await using restarted = first.start(box);
+  await restarted.up();
+  await second.run(next("ovid send"));
+  await second.run(next("ovid send"));
+  restarted.kill("SIGINT");
+  await restarted.end();
+
+  await new Terminal(clone, first.env).run(next("ovid sim"));
+  assertEquals(
+    Deno.readTextFileSync(join(clone, "run.svg")),
+    Deno.readTextFileSync(projectPath("docs/lost_total.svg")),
+    "docs/lost_total.svg is stale: run the README's command, and move run.svg there",
+  );
+  assertEquals(commands, []);
+});
