@@ -5,101 +5,122 @@ import type { Command } from "./shell/command.ts";
 /** A subcommand that has not been loaded. */
 export interface CommandEntry {
   readonly name: string;
+  /** The heading under which the help lists it. */
+  readonly group: string;
   readonly summary: string;
   load(): Promise<Command>;
 }
 
 type Load = () => Promise<{ readonly command: Command }>;
 
-const table: Readonly<Record<string, readonly [summary: string, load: Load]>> = {
-  box: ["Run the boxes of a grid, all of them or one", () => import("./box/box.ts")],
-  chatroom: ["Run one server of the numeric chatroom", () => import("./grade/chatroom.ts")],
-  lab: ["Run one of Ovid's own servers of a course's lab", () => import("./grade/lab.ts")],
-  master: [
-    "Start, command and crash boxes, by script or by hand",
-    () => import("./grade/master.ts"),
-  ],
-  grade: [
-    "Run a folder of scripts and compare their output with what is expected",
-    () => import("./grade/grade.ts"),
-  ],
-  sim: [
-    "Simulate a grid in virtual time, with faults drawn from a seed",
-    () => import("./sim/sim.ts"),
-  ],
-  play: [
-    "Watch a simulated grid in the browser, and break it by hand",
-    () => import("./sim/play.ts"),
-  ],
-  explore: ["Try every order of events in a small grid", () => import("./sim/explore.ts")],
-  judge: [
-    "Check whether a history of calls and answers is linearizable",
-    () => import("./sim/judge.ts"),
-  ],
-  maelstrom: [
-    "Run a program written for Maelstrom's challenges, in any language, and check it",
-    () => import("./sim/maelstrom.ts"),
-  ],
-  check: [
-    "List every mistake in a grid file, or what it would run",
-    () => import("./project/check.ts"),
-  ],
-  keys: [
-    "Write certificates for the boxes and clients of a grid",
-    () => import("./operate/keys.ts"),
-  ],
-  graph: ["Draw the boxes, agents and routes of a grid", () => import("./graph/graph.ts")],
-  send: [
-    "Send a message to an agent of a running grid, and print the answer",
-    () => import("./operate/send.ts"),
-  ],
-  status: [
-    "Show the boxes of a running grid, their groups, links and journals",
-    () => import("./operate/status.ts"),
-  ],
-  backup: [
-    "Copy the data of a running grid, all of it as of one moment",
-    () => import("./operate/backup.ts"),
-  ],
-  restore: ["Write the data of a grid's boxes from a backup", () => import("./operate/restore.ts")],
-  trace: ["Print each message of a running grid", () => import("./operate/trace.ts")],
-  watch: ["Watch a running grid in the browser", () => import("./operate/watch.ts")],
-  agents: ["List the types of agents, or describe one", () => import("./project/agents.ts")],
-  bench: [
-    "Measure messages, round trips, puts and starts, and compare them with bare sockets",
-    () => import("./bench.ts"),
-  ],
-  new: [
-    "Write a small working agent with its tests, or an assignment for a class",
-    () => import("./project/new.ts"),
-  ],
-  pack: ["Write an assignment as an archive for Gradescope", () => import("./grade/pack.ts")],
-  test: ["Run the tests of agents of your own", () => import("./project/test.ts")],
-  vr: ["Run a replica of a key-value store, or a client", () => import("./box/vr.ts")],
-  gobby: [
-    "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
-    () => import("./gobby/gobby.ts"),
-  ],
-  export: [
-    "Write a file that runs a grid under Docker Compose, Kubernetes or systemd",
-    () => import("./export/export.ts"),
-  ],
-  generate: [
-    "Write the grid of a paxos_chatroom that survives the loss of F replicas",
-    () => import("./project/generate.ts"),
-  ],
-  completions: ["Print a script for shell completion", () => import("./completions.ts")],
-  consistency: [
-    "Compare the dumps of paxos_replicas line by line",
-    () => import("./grade/consistency.ts"),
-  ],
+type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
+
+/** The subcommands by task. The first group has those that a newcomer needs. */
+const groups: Readonly<Record<string, Group>> = {
+  "Start here": {
+    new: [
+      "Write a small working agent with its tests, or an assignment for a class",
+      () => import("./project/new.ts"),
+    ],
+    box: ["Run the boxes of a grid, all of them or one", () => import("./box/box.ts")],
+    send: [
+      "Send a message to an agent of a running grid, and print the answer",
+      () => import("./operate/send.ts"),
+    ],
+    sim: [
+      "Simulate a grid in virtual time, with faults drawn from a seed",
+      () => import("./sim/sim.ts"),
+    ],
+    test: ["Run the tests of agents of your own", () => import("./project/test.ts")],
+  },
+  Build: {
+    check: [
+      "List every mistake in a grid file, or what it would run",
+      () => import("./project/check.ts"),
+    ],
+    graph: ["Draw the boxes, agents and routes of a grid", () => import("./graph/graph.ts")],
+    agents: ["List the types of agents, or describe one", () => import("./project/agents.ts")],
+    completions: ["Print a script for shell completion", () => import("./completions.ts")],
+  },
+  Test: {
+    explore: ["Try every order of events in a small grid", () => import("./sim/explore.ts")],
+    play: [
+      "Watch a simulated grid in the browser, and break it by hand",
+      () => import("./sim/play.ts"),
+    ],
+    judge: [
+      "Check whether a history of calls and answers is linearizable",
+      () => import("./sim/judge.ts"),
+    ],
+    bench: [
+      "Measure messages, round trips, puts and starts, and compare them with bare sockets",
+      () => import("./bench.ts"),
+    ],
+  },
+  Operate: {
+    status: [
+      "Show the boxes of a running grid, their groups, links and journals",
+      () => import("./operate/status.ts"),
+    ],
+    watch: ["Watch a running grid in the browser", () => import("./operate/watch.ts")],
+    trace: ["Print each message of a running grid", () => import("./operate/trace.ts")],
+    gobby: [
+      "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
+      () => import("./gobby/gobby.ts"),
+    ],
+    backup: [
+      "Copy the data of a running grid, all of it as of one moment",
+      () => import("./operate/backup.ts"),
+    ],
+    restore: [
+      "Write the data of a grid's boxes from a backup",
+      () => import("./operate/restore.ts"),
+    ],
+    keys: [
+      "Write certificates for the boxes and clients of a grid",
+      () => import("./operate/keys.ts"),
+    ],
+    export: [
+      "Write a file that runs a grid under Docker Compose, Kubernetes or systemd",
+      () => import("./export/export.ts"),
+    ],
+  },
+  Teach: {
+    grade: [
+      "Run a folder of scripts and compare their output with what is expected",
+      () => import("./grade/grade.ts"),
+    ],
+    pack: ["Write an assignment as an archive for Gradescope", () => import("./grade/pack.ts")],
+    lab: ["Run one of Ovid's own servers of a course's lab", () => import("./grade/lab.ts")],
+    master: [
+      "Start, command and crash boxes, by script or by hand",
+      () => import("./grade/master.ts"),
+    ],
+    maelstrom: [
+      "Run a program written for Maelstrom's challenges, in any language, and check it",
+      () => import("./sim/maelstrom.ts"),
+    ],
+  },
+  "Originals (programs that Ovid replaces)": {
+    chatroom: ["Run one server of the numeric chatroom", () => import("./grade/chatroom.ts")],
+    vr: ["Run a replica of a key-value store, or a client", () => import("./box/vr.ts")],
+    generate: [
+      "Write the grid of a paxos_chatroom that survives the loss of F replicas",
+      () => import("./project/generate.ts"),
+    ],
+    consistency: [
+      "Compare the dumps of paxos_replicas line by line",
+      () => import("./grade/consistency.ts"),
+    ],
+  },
 };
 
 /** All subcommands, in the order of the help. */
-export const commands: readonly CommandEntry[] = Object.entries(table).map((
-  [name, [summary, load]],
-) => ({
-  name,
-  summary,
-  load: async () => (await load()).command,
-}));
+export const commands: readonly CommandEntry[] = Object.entries(groups).flatMap(([group, table]) =>
+  Object.entries(table).map(([name, [summary, load]]) => ({
+    name,
+    group,
+    summary,
+    load: async () => (await load()).command,
+  }))
+);

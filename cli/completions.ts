@@ -11,6 +11,9 @@ import {
 } from "./shell/command.ts";
 import { commands } from "./commands.ts";
 
+/** The help lists commands by task, but a shell offers them by name. */
+const byName = commands.toSorted((a, b) => a.name < b.name ? -1 : 1);
+
 const shells = ["bash", "zsh", "fish"] as const;
 
 export const command: Command = {
@@ -32,7 +35,7 @@ export const command: Command = {
       throw new UsageError(unknownWord(`shell ${name}`, name, shells));
     }
     const loaded = await Promise.all(
-      commands.map(async ({ summary, load }) => ({ ...await load(), summary })),
+      byName.map(async ({ summary, load }) => ({ ...await load(), summary })),
     );
     console.log(writers[shell]([...loaded, helpCommand]).join("\n"));
     return exitCodes.fine;
@@ -46,7 +49,7 @@ const helpCommand: Completed = {
   name: "help",
   summary: "Show the help of a command",
   flags: {},
-  words: commands.map(({ name }) => name),
+  words: byName.map(({ name }) => name),
 };
 
 function flagsOf({ flags }: Completed): readonly Flag[] {

@@ -63,13 +63,15 @@ async function run(name: string, args: readonly string[]): Promise<number> {
 
 async function help([topic]: readonly string[]): Promise<number> {
   if (topic !== undefined && topic !== "help") return await run(topic, ["--help"]);
+  const rows = inColumns(commands.map(({ name, summary }) => [`  ${name}`, summary]));
   console.log([
     `ovid ${version}: distributed services made of agents`,
     "",
     "Usage: ovid COMMAND [ARGS...]",
-    "",
-    "Commands:",
-    ...inColumns(commands.map(({ name, summary }) => [`  ${name}`, summary])),
+    ...commands.flatMap(({ group }, index) => [
+      ...group === commands[index - 1]?.group ? [] : ["", `${group}:`],
+      rows[index],
+    ]),
     "",
     "`ovid help COMMAND` shows the help of one. `ovid box` alone runs a key-value store in two boxes.",
   ].join("\n"));
