@@ -1,5 +1,5 @@
 // Elections, semaphores, barriers and the current value of a key, made of locks, ephemeral keys and watches:
-// docs/gobby.md, Recipes.
+// docs/gobby/client.md, Recipes.
 
 import type { EventTarget, KeyRange } from "../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../agents/gobby/machine/result.ts";

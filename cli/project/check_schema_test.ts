@@ -47,7 +47,7 @@ Deno.test("docs/grid.schema.json is what `ovid check --schema` prints", async ()
   const text = `${JSON.stringify(builtInSchema, undefined, 2)}\n`;
   assert(
     await Deno.readTextFile(kept) === text,
-    "It is stale: deno task ovid check --schema > docs/grid.schema.json",
+    "It is stale: run deno task docs",
   );
 });
 

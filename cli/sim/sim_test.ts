@@ -1,16 +1,15 @@
 import { assertEquals } from "@std/assert";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { flagsIn } from "../shell/command.ts";
 import { leaveAllToSeed } from "./grid_scenario.ts";
-import { command } from "./sim.ts";
 
-Deno.test("docs/simulation.md explains every fault, flag and exit code of ovid sim", async () => {
-  const page = await Deno.readTextFile(new URL("../../docs/simulation.md", import.meta.url));
-  const explained = Array.from(page.matchAll(/^\| `?(?:--)?([\w-]+)[^|]*\|/gm), ([, name]) => name);
-  const flags = flagsIn(command.flags).filter(({ doc }) => doc !== "").map(({ name }) => name);
-  const codes = ["0", "1", "2", "3", "10", "11", "12"];
-  const names = [...faultNames, ...flags, ...codes];
-  assertEquals(names.filter((name) => !explained.includes(name)), []);
+Deno.test("the docs explain every fault and exit code of ovid sim", async () => {
+  const missing = async (path: string, names: readonly string[]) => {
+    const page = await Deno.readTextFile(new URL(`../../docs/${path}`, import.meta.url));
+    const explained = Array.from(page.matchAll(/^\| `?(\w+)[^|]*\|/gm), ([, name]) => name);
+    return names.filter((name) => !explained.includes(name));
+  };
+  assertEquals(await missing("simulation/faults.md", faultNames), []);
+  assertEquals(await missing("troubleshooting.md", ["0", "1", "2", "3", "10", "11", "12"]), []);
 });
 
 Deno.test("a simulated handler gets the same hours on machines in different time zones", () => {

@@ -55,7 +55,7 @@ export function gridSchema(definitions: readonly AgentShape[]): Json {
       grid: objectOf<typeof gridKeys[number]>(["agents"], {
         agents: ref("agents"),
         plugins: {
-          description: "Types of agents from elsewhere: name -> path, relative to this file.",
+          description: "Names for plugins, each with its path relative to this file.",
           type: "object",
           propertyNames: ref("name"),
           additionalProperties: text,
@@ -65,7 +65,11 @@ export function gridSchema(definitions: readonly AgentShape[]): Json {
         security: {
           description:
             "The certificates of boxes and clients, relative to this file. {name} stands for the name of each.",
-          ...objectOf(securityKeys, { ca: text, cert: text, key: text }),
+          ...objectOf(securityKeys, {
+            ca: { description: "The certificate of the authority.", ...text },
+            cert: { description: "The certificate of each box or client.", ...text },
+            key: { description: "The private key of each box or client.", ...text },
+          }),
         },
         links: {
           description: "How boxes reach each other; default: by a TCP connection between any two.",
@@ -77,7 +81,7 @@ export function gridSchema(definitions: readonly AgentShape[]): Json {
             },
           }),
         },
-        $schema: text,
+        $schema: { description: "The path of this JSON Schema, for editors.", ...text },
       }),
       agents: {
         description: "The agents by their ids.",
@@ -109,7 +113,7 @@ export function gridSchema(definitions: readonly AgentShape[]): Json {
       },
       routes: {
         description:
-          "Where the agent sends: virtual destination -> the agents behind it, as a list, or each with the port at which text reaches it. In a list all ports are 0.",
+          "For each route, the agents that get its messages: a list, or an object with the port at which text reaches each. In a list all ports are 0.",
         type: "object",
         propertyNames: ref("name"),
         additionalProperties: {
@@ -151,7 +155,7 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
       },
       boxes: {
         description:
-          "The addresses of several boxes, in the place of box: the agent survives the loss of a minority of them.",
+          "The addresses of several boxes, instead of box: the agent survives the loss of a minority of them.",
         type: "array",
         items: address,
         minItems: 1,
@@ -175,10 +179,15 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
           "Divides the agent by a field that all its messages have, so that several boxes share the load.",
         ...objectOf(["by", "into"], {
           by: { description: "The field, such as key.", ...ref("name") },
-          into: { type: "integer", minimum: 1, maximum: gridLimits.shardsMax },
+          into: {
+            description: "The number of shards.",
+            type: "integer",
+            minimum: 1,
+            maximum: gridLimits.shardsMax,
+          },
         }),
       },
-      attrs: { description: "What its type wants to know.", type: "object" },
+      attrs: { description: "The settings that its type takes.", type: "object" },
       routes: ref("routes"),
       sandbox: {
         description:

@@ -39,20 +39,22 @@ function range(most: number, what: string) {
   const part = z.int().min(1).max(most);
   return z.tuple([part, part], { error: "expected two numbers, the least and the most" })
     .refine(([least, most]) => least <= most, "expected the least before the most")
-    .describe(`${what}: least and most; a seed draws from between`);
+    .describe(`${what}: the least and the most; the seed picks a number between them`);
 }
 
 const operation = z.unknown()
-  .describe("The request as the model takes it; without it, the request as it is written");
+  .describe("The request in the form that the model expects; default: as it is written");
 
 function answers(what: string, result: string) {
   return z.union([
     z.array(z.string().min(1)).max(simulationLimits.choicesMax),
     z.record(z.string().min(1), z.unknown()),
-  ]).describe(`${what}. As a list, the result is ${result}; as an object, what it is mapped to.`);
+  ]).describe(
+    `${what}. With a list, the model's result is ${result}. An object maps each answer to its result.`,
+  );
 }
 
-const requests = range(simulationLimits.requestsMax, "How many requests each of them makes")
+const requests = range(simulationLimits.requestsMax, "How many requests each client makes")
   .default([1, 20]);
 const keys = range(simulationLimits.keysMax, "How many keys {key} is drawn from").default([1, 3]);
 
@@ -61,20 +63,20 @@ const line = z.string().min(1).max(gridLimits.nameLengthMax);
 const terminal = z.strictObject({
   type: z.literal("terminal"),
   agents: z.array(agent).min(1).max(simulationLimits.clientsMax)
-    .describe("The agents at whose terminals somebody types"),
+    .describe("The agents at whose terminals the lines are typed"),
   lines: z.array(z.union([
     line,
     z.strictObject({
-      line,
+      line: line.describe("The text that is typed"),
       operation: operation.optional(),
       answers: answers(
-        "The lines that answer it, with {text} and {number} for what may be anything; none if none does",
+        "The lines that answer it, in which {text} and {number} match any text and any number; [] if it has no answer",
         "the line that was printed",
       ).optional(),
     }),
   ])).min(1).max(simulationLimits.choicesMax)
     .describe(
-      "What is typed, drawn from these, with {key}, {otherKey}, {value} and {amount} filled in",
+      "The lines to draw from, in which {key}, {otherKey}, {value} and {amount} are filled in",
     ),
   requests,
   keys,
@@ -85,49 +87,65 @@ const message = z.looseObject({ type: z.string().min(1) });
 const mail = z.strictObject({
   type: z.literal("mail"),
   to: z.union([agent, z.array(agent).min(1).max(simulationLimits.clientsMax)])
-    .describe("The agent that is asked, or several, of which each request goes to one"),
+    .describe("The agent that receives the requests, or a list; each request goes to one of them"),
   messages: z.array(z.strictObject({
-    message,
+    message: message.describe("The message that is sent, with its type"),
     operation: operation.optional(),
     answers: answers(
       "The types of the messages that answer it",
-      "the message; in an object {reply.FIELD} is a field of it",
+      "the message",
     ),
   })).min(1).max(simulationLimits.choicesMax)
     .describe(
-      "What is sent, drawn from these, with {key}, {otherKey}, {value}, {amount} and {id} filled in",
+      "The requests to draw from, in which {key}, {otherKey}, {value}, {amount} and {id} are filled in",
     ),
   clients: range(simulationLimits.clientsMax, "How many clients ask at once").default([1, 4]),
   requests,
   keys,
   patienceMs: millis.default(1000)
-    .describe("How long a client waits before it gives a request up and makes the next"),
+    .describe(
+      "How long a client waits for an answer; the request may still take effect after that",
+    ),
   retryMs: millis.optional()
-    .describe("How long a client waits before it sends a request once more; without it, never"),
+    .describe(
+      "How long a client waits before it sends a request again, perhaps to another agent; default: for ever",
+    ),
 }).describe("Messages sent to agents by clients that are put into the grid for it");
 
 /** The schema of {@linkcode Simulation}. */
 export const simulationSchema = z.strictObject({
   doc: z.string().min(1).max(gridLimits.nameLengthMax).optional()
-    .describe("What the simulation shows, a sentence"),
+    .describe("The purpose of the simulation, in a sentence"),
   workload: z.union([modulePath, z.discriminatedUnion("type", [terminal, mail])])
-    .describe("Who asks what: a built-in workload, or a module with defineWorkload"),
+    .describe(
+      "The clients' requests: the workload mail or terminal, or a module with defineWorkload",
+    ),
   model: z.union([z.enum(modelNames), modulePath]).optional()
-    .describe("What the answers must be explained by, one request after the other"),
+    .describe(
+      "The model that the answers must match: a built-in one, or a module whose default export is a Model",
+    ),
   invariants: z.array(modulePath).max(simulationLimits.choicesMax).default([])
     .describe("Modules with defineInvariant: what must be true after every event"),
   faults: z.strictObject({
     spares: z.array(z.enum([...faultNames])).default([])
-      .describe("Kinds of faults that it does not promise to survive"),
+      .describe("Kinds of faults to leave out, because the agents do not promise to survive them"),
     victims: z.array(agent).optional()
-      .describe("Agents whose boxes may crash, stand still and so on; without it, all of the grid"),
-    disks: z.strictObject({ agents: z.array(agent).min(1), max: z.int().min(1) }).optional()
-      .describe("Agents whose boxes may lose their disks, and how many of them in one run"),
-    quorum: z.strictObject({ agents: z.array(agent).min(1), size: z.int().min(1) }).optional()
-      .describe("Of these so many are healed in the end; without it, all"),
+      .describe("Agents whose boxes may crash, pause and so on; default: all"),
+    disks: z.strictObject({
+      agents: z.array(agent).min(1).describe("The agents whose boxes may lose their disks"),
+      max: z.int().min(1).describe("How many disks may be lost in one run"),
+    }).optional()
+      .describe("Which disks may be lost; default: those of agents with boxes"),
+    quorum: z.strictObject({
+      agents: z.array(agent).min(1).describe("The agents that form a group"),
+      size: z.int().min(1).describe("How many of them are healed, at least"),
+    }).optional()
+      .describe("Heals only a part of a group at the end; all requests must still be answered"),
   }).default({ spares: [] }).describe("Where faults may strike"),
   sometimes: z.array(z.string().min(1)).default([])
-    .describe("What many runs must reach, as the summary of a batch counts it: fault.kill"),
+    .describe(
+      "Events that a large batch must reach, by their names in its summary, such as fault.kill",
+    ),
 });
 
 /** @internal */

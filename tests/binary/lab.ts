@@ -53,9 +53,9 @@ Deno.test({
   assertEquals([packed.stdout, packed.stderr], ["wrote chat.zip\n", ""]);
 
   const { root, write } = await openArchive(join(cwd, "chat.zip"));
-  const page = await Deno.readTextFile(projectPath("docs", "class.md"));
+  const page = await Deno.readTextFile(projectPath("docs", "grading", "solutions.md"));
   const [, start = "", server = ""] =
-    /^### Python\n.*?^```sh\n(.*?)^```.*?^```python\n(.*?)^```/ms.exec(page) ?? [];
+    /^## Python\n.*?^```sh\n(.*?)^```.*?^```python\n(.*?)^```/ms.exec(page) ?? [];
   await write("submission/process", start);
   await write("submission/server.py", server);
 

@@ -18,7 +18,7 @@ const hasPython = await runs("python3 --version");
 Deno.test(
   { name: "the handout's server passes the handout's test", ignore: !hasPython },
   async () => {
-    const [, handout = ""] = (await read("docs/grading.md")).split("## Handout for students");
+    const handout = await read("docs/grading/handout.md");
     const [start, server, input, output] = Array.from(
       handout.matchAll(/^```\w+\n(.*?)^```$/gms),
       ([, block = ""]) => block,
@@ -38,7 +38,7 @@ Deno.test(
   },
 );
 
-const [, solutions = ""] = (await read("docs/class.md")).split("## Solutions");
+const solutions = await read("docs/grading/solutions.md");
 const needed: Readonly<Record<string, boolean>> = {
   Python: hasPython,
   Go: await runs("go version"),
@@ -48,8 +48,8 @@ const needed: Readonly<Record<string, boolean>> = {
 for (const [language, isThere] of Object.entries(needed)) {
   const name = `the solution in ${language} passes the assignment that ovid new lab writes`;
   Deno.test({ name, ignore: !isThere }, async () => {
-    const [, section = ""] = solutions.split(`### ${language}\n`);
-    const files = section.split("\n### ")[0]?.matchAll(/^`(\S+)`:\n\n```\w+\n(.*?)^```$/gms) ?? [];
+    const [, section = ""] = solutions.split(`## ${language}\n`);
+    const files = section.split("\n## ")[0]?.matchAll(/^`(\S+)`:\n\n```\w+\n(.*?)^```$/gms) ?? [];
     const ports = freePorts(6);
     using folder = new Folder();
     for (const [, file = "", text = ""] of files) {

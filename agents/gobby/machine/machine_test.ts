@@ -36,8 +36,8 @@ Deno.test("gobby: isRead() names what changes no state", () => {
   assertEquals(kinds.length, new Set(kinds).size);
 });
 
-Deno.test("docs/gobby.md shows what the machine answers", async () => {
-  const page = await Deno.readTextFile(new URL("../../../docs/gobby.md", import.meta.url));
+Deno.test("docs/gobby/design.md shows what the machine answers", async () => {
+  const page = await Deno.readTextFile(new URL("../../../docs/gobby/design.md", import.meta.url));
   const lines = page.split("\n");
   const asked = lines.filter((line) => line.startsWith("> {")).map((line) => line.slice(2));
   const answered = lines.filter((line) => line.startsWith("< {")).map((line) => line.slice(2));
@@ -47,7 +47,7 @@ Deno.test("docs/gobby.md shows what the machine answers", async () => {
   assertEquals(asked.length, 5);
 });
 
-Deno.test("docs/gobby.md lists every limit", async () => {
-  const page = await Deno.readTextFile(new URL("../../../docs/gobby.md", import.meta.url));
+Deno.test("docs/limits.md lists every limit", async () => {
+  const page = await Deno.readTextFile(new URL("../../../docs/limits.md", import.meta.url));
   assertEquals(Object.keys(gobbyLimits).filter((name) => !page.includes(`\`${name}\``)), []);
 });

@@ -1,0 +1,46 @@
+// The generated parts of docs/contract.md: the members of the contract's interfaces, with their doc comments.
+
+import { join } from "@std/path";
+import ts from "typescript";
+import { ROOT } from "../files.ts";
+import { table } from "./markdown.ts";
+
+export function contractBlocks(): Record<string, string> {
+  return {
+    definition: membersOf("core/agent.ts", "Agent"),
+    context: membersOf("core/agent.ts", "Context"),
+    ask: membersOf("core/agent.ts", "AskOptions"),
+    devices: membersOf("core/devices.ts", "DeviceOutputs"),
+  };
+}
+
+function membersOf(path: string, name: string): string {
+  const text = Deno.readTextFileSync(join(ROOT, path));
+  const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
+  const found = source.statements.filter(ts.isInterfaceDeclaration)
+    .find((each) => each.name.text === name);
+  if (found === undefined) throw new Error(`Cannot document ${name}: ${path} does not declare it`);
+  const rows = found.members.map((member) => [`\`${signatureOf(member)}\``, commentOf(member)]);
+  return table(["name", "meaning"], rows);
+}
+
+/** Such as `setTimer(timer, ms, key?)`. The types are left to the editor. */
+function signatureOf(member: ts.TypeElement): string {
+  const name = member.name?.getText() ?? "";
+  if (!ts.isMethodSignature(member)) return name;
+  const parameters = member.parameters.map((each) =>
+    each.name.getText() + (each.questionToken ? "?" : "")
+  );
+  return `${name}(${parameters.join(", ")})`;
+}
+
+function commentOf(member: ts.TypeElement): string {
+  const comment = ts.getJSDocCommentsAndTags(member).find(ts.isJSDoc)?.getText();
+  if (comment === undefined) throw new Error(`Cannot document ${signatureOf(member)}: no comment`);
+  return comment
+    .replaceAll(/^\/\*\*|\*\/$|^ *\*(?!\/)/gm, "")
+    .replaceAll(/\{@linkcode ([^}]+)\}/g, "`$1`")
+    .replace("@returns", "Returns")
+    .replace(/@throws \{(\w+)\}/, "Throws a `$1`")
+    .trim();
+}

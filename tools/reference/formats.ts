@@ -1,0 +1,57 @@
+// The generated parts of docs/formats.md: versions and samples, from the code that writes the formats.
+
+import { builtIns } from "../../agents/registry.ts";
+import { type Data, encodeData } from "../../core/data.ts";
+import { agentId } from "../../core/id.ts";
+import {
+  concat,
+  encodeGroup,
+  encodeJournalHeader,
+  encodeSnapshot,
+  encodeSynced,
+} from "../../core/journal_format.ts";
+import { traceVersion } from "../../report/trace.ts";
+import { wireVersion } from "../../transport/wire.ts";
+import { table, verbatim } from "./markdown.ts";
+
+export function formatBlocks(): Record<string, string> {
+  const agent = agentId("counter");
+  const decoder = new TextDecoder();
+  const journal = decoder.decode(concat([
+    encodeJournalHeader({ generation: 2, sequence: 120 }),
+    encodeGroup(120, [{ agent, record: '{"amount":2}' }, { agent, record: '{"amount":3}' }]),
+    encodeSynced(120),
+  ]));
+  const state = { version: 1, durable: [encodeData({ total: 5 })] };
+  const snapshot = decoder.decode(encodeSnapshot(2, new Map([[agent, state]])));
+  const versionIn = (file: string) => file.split(" ")[2] ?? "";
+  const durable = [...builtIns.values()].filter((each) => each.durable !== undefined);
+  return {
+    versions: table(["format", "version", "stands in"], [
+      ["journal", versionIn(journal), "its first line"],
+      ["snapshot", versionIn(snapshot), "its first line"],
+      ["lines between boxes", `${wireVersion}`, "the field `ovid` of each `hello`"],
+      ["trace of a simulated run", `${traceVersion}`, "the field `version` of its first line"],
+      ...durable.map(({ type, version }) => [
+        `data of \`${type}\``,
+        `${version}`,
+        "snapshots and `agents.json`",
+      ]),
+    ]),
+    journal: verbatim(journal),
+    snapshot: verbatim(snapshot),
+    data: table(
+      ["value", "is written as"],
+      samples.map(([shown, value]) => [`\`${shown}\``, `\`${encodeData(value)}\``]),
+    ),
+  };
+}
+
+const samples: readonly (readonly [shown: string, value: Data])[] = [
+  ['new Map([["a", 1]])', new Map([["a", 1]])],
+  ["new Set([1, 2])", new Set([1, 2])],
+  ["Uint8Array.of(1, 2)", Uint8Array.of(1, 2)],
+  ["5n", 5n],
+  ["undefined", undefined],
+  ["{ $price: 1 }", { $price: 1 }],
+];

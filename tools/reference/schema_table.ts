@@ -1,0 +1,93 @@
+// Describes the keys of a JSON Schema as a table.
+
+import { typeOf } from "../../cli/project/agents.ts";
+import { table } from "./markdown.ts";
+
+/** The parts of a JSON Schema that the table shows. */
+export type JsonSchema = {
+  readonly type?: string;
+  readonly description?: string;
+  readonly default?: unknown;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly required?: readonly string[];
+  readonly items?: JsonSchema;
+  readonly prefixItems?: readonly JsonSchema[];
+  readonly anyOf?: readonly JsonSchema[];
+  readonly oneOf?: readonly JsonSchema[];
+  readonly $ref?: string;
+  readonly $defs?: Readonly<Record<string, JsonSchema>>;
+};
+
+/** What a table needs besides its schema. */
+export interface TableOptions {
+  /** The heading of the first column. */
+  readonly head: string;
+  /** The schemas that `$ref` may name. */
+  readonly definitions?: JsonSchema["$defs"];
+  /** Keys whose own keys have another table. */
+  readonly closed?: readonly string[];
+}
+
+/**
+ * A row for each key, including those of nested objects: `batch.operations`.
+ *
+ * @throws {Error} if a key has no description.
+ */
+export function schemaTable(schema: JsonSchema, options: TableOptions): string {
+  return table([options.head, "type", "default", "meaning"], rowsOf(schema, options, ""));
+}
+
+function rowsOf(parent: JsonSchema, options: TableOptions, prefix: string): string[][] {
+  return Object.entries(parent.properties ?? {}).flatMap(([name, given]) => {
+    const schema = { ...options.definitions?.[given.$ref?.split("/").at(-1) ?? ""], ...given };
+    const path = `${prefix}${name}`;
+    const inner = options.closed?.includes(path) ? [] : [
+      ...rowsOf(schema, options, `${path}.`),
+      ...rowsOf(
+        choicesOf(schema.items).find((each) => each.properties) ?? {},
+        options,
+        `${path}[].`,
+      ),
+    ];
+    // Such a key has one value, which the text above its table names.
+    if ("const" in schema) return [];
+    if (schema.description === undefined) {
+      if (inner.length > 0) return inner;
+      throw new Error(`Cannot document ${path}: its schema has no description`);
+    }
+    const preset = "default" in schema && inner.length === 0
+      ? `\`${JSON.stringify(schema.default)}\``
+      : "";
+    const row = [
+      `\`${path}\``,
+      typeName(schema),
+      parent.required?.includes(name) ? "required" : preset,
+      schema.description.replace(/\.$/, ""),
+    ];
+    return [row, ...inner];
+  });
+}
+
+/** The alternatives of a union, also of nested ones; for another schema, that one alone. */
+export function choicesOf(schema: JsonSchema | undefined): JsonSchema[] {
+  if (schema === undefined) return [];
+  return (schema.anyOf ?? schema.oneOf)?.flatMap(choicesOf) ?? [schema];
+}
+
+function typeName(schema: JsonSchema): string {
+  const { type, minimum, maximum, items, prefixItems, $ref } = schema;
+  if (prefixItems !== undefined) return `two of: ${typeName(prefixItems[0] ?? {})}`;
+  if (type === "integer" && maximum !== undefined && maximum !== Number.MAX_SAFE_INTEGER) {
+    return `integer, ${minimum} to ${maximum}`;
+  }
+  if (type === undefined && $ref !== undefined) return "string";
+  // A list of choices is long, and has a page of its own.
+  if (items !== undefined && "enum" in items) return "string[]";
+  const choices = choicesOf(schema);
+  // Names that an editor offers, beside any other text.
+  if (choices.length > 5) return "string";
+  const name = [...new Set(choices.map(typeOf))].join(" | ").replace(/integer \| string/, "id");
+  return choicesOf(items).length > 1 ? name.replace(/^(.* \| .*)\[\]$/, "($1)[]") : name;
+}
