@@ -38,26 +38,5 @@
  * @module
  */
 
-export type {
-  Agent,
-  AgentParts,
-  AnyMessage,
-  AskOptions,
-  Context,
-  ContextOf,
-  Protocol,
-  Received,
-  State,
-  StateOf,
-} from "./core/agent.ts";
-export { type AgentDefinition, defineAgent } from "./core/define.ts";
-export { text } from "./core/text.ts";
-export type { Json } from "./core/data.ts";
-export { type AgentId, agentId, type VirtualId, virtualId } from "./core/id.ts";
-export { randomInteger } from "./core/random.ts";
-export { plainGrid } from "./sim/world/plain_grid.ts";
-export { Box } from "./box/box.ts";
-export type { BoxOptions, Guest } from "./box/box_options.ts";
-export { type Rig, rig } from "./sim/stories/rig.ts";
-export { World } from "./sim/world/world.ts";
-export type { WorldOptions } from "./sim/world/world.ts";
+export * from "./essentials.ts";
+export * from "./deprecated.ts";

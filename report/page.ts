@@ -86,12 +86,15 @@ const missing = `Map.prototype.getOrInsertComputed ??= function (key, make) {
   return this.get(key);
 };`;
 
+/** The URL of another module than the one that the runtime would give the file `importer`, if any. */
+type Redirect = (specifier: string, importer: string) => string | undefined;
+
 /**
  * Bundles a module's source with all that it imports, as a script.
  *
  * @throws {Error} that says what is wrong, and where.
  */
-export async function bundleForBrowser(source: string): Promise<string> {
+export async function bundleForBrowser(source: string, redirect?: Redirect): Promise<string> {
   const esbuild = await import("esbuild");
   try {
     const { outputFiles: [script] } = await esbuild.build({
@@ -108,7 +111,7 @@ export async function bundleForBrowser(source: string): Promise<string> {
       define: { "import.meta.url": '"file:///ovid/program.js"', "import.meta.main": "false" },
       tsconfigRaw: {},
       logLevel: "silent",
-      plugins: [ownFiles],
+      plugins: [ownFiles(redirect)],
     });
     return script?.text ?? "";
   } finally {
@@ -117,14 +120,14 @@ export async function bundleForBrowser(source: string): Promise<string> {
 }
 
 // Finds modules as the runtime does, and reads them itself: an executable can have them inside.
-const ownFiles: Plugin = {
+const ownFiles = (redirect: Redirect | undefined): Plugin => ({
   name: "own files",
   setup(build) {
-    build.onResolve({ filter: /.*/ }, ({ path, resolveDir }) => {
+    build.onResolve({ filter: /.*/ }, ({ path, resolveDir, importer }) => {
       if (path.startsWith("node:")) return { path, namespace: "node" };
       const url = /^(\.{0,2}\/|file:)/.test(path)
         ? new URL(path, toFileUrl(`${resolveDir}/`)).href
-        : import.meta.resolve(path);
+        : redirect?.(path, importer) ?? import.meta.resolve(path);
       if (url.startsWith("file:")) return { path: fromFileUrl(url) };
       // Only modules of users' own name their origin.
       const text = `Cannot put ${path} into a page, expected a file`;
@@ -146,4 +149,4 @@ const ownFiles: Plugin = {
       };
     });
   },
-};
+});

@@ -89,7 +89,7 @@ function layerOf(path: string): string {
   if (/_(test|bench)\.ts$/.test(path) || path.startsWith("tests/")) return "tests";
   if (path.startsWith("core/config/")) return "core/config";
   // `ovid/sim` also has what proofs/ tells stories with.
-  if (path === "sim/mod.ts") return "mod.ts";
+  if (["sim/mod.ts", "essentials.ts", "deprecated.ts"].includes(path)) return "mod.ts";
   return path.split("/", 1)[0] ?? path;
 }
 

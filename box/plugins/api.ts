@@ -13,21 +13,15 @@ import { oneLine, portMax, text } from "../../core/text.ts";
 /** The key of the global in which a sandbox keeps the host's modules, by name. */
 export const hostModules = "ovid.modules";
 
+// `ovid` has these too, as deprecated names.
+const dataAndSchemas = {
+  ...{ compareBytes, copyData, copyJson, decodeData, deriveSeed, describeIssues, encodeData },
+  ...{ isAgentDefinition, isToken, oneLine, OvidError, parseSeed, portMax, seededRandom },
+  ...{ seedMax, toJsonSchema, validate },
+};
+
 /** The exports of Ovid's modules in a sandbox, by the name of the module. */
 export const pluginApi: { readonly [module: string]: { readonly [name: string]: unknown } } = {
-  "ovid": { agentId, defineAgent, randomInteger, text, virtualId },
-  "ovid/grid": {
-    ...{ compareBytes, copyData, copyJson, decodeData, defineService, deriveSeed, describeIssues },
-    ...{
-      encodeData,
-      isAgentDefinition,
-      isToken,
-      oneLine,
-      OvidError,
-      parseSeed,
-      portMax,
-      seededRandom,
-    },
-    ...{ seedMax, toJsonSchema, validate },
-  },
+  "ovid": { agentId, defineAgent, randomInteger, text, virtualId, ...dataAndSchemas },
+  "ovid/grid": { ...dataAndSchemas, defineService },
 };

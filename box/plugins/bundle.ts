@@ -6,6 +6,7 @@ import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
 import type { BuildOptions, Loader, Message, OnLoadResult, OnResolveResult, Plugin } from "esbuild";
 import { messageOf } from "../../core/error.ts";
 import { hostModules } from "./api.ts";
+import { shortcut } from "./shortcut.ts";
 
 /**
  * A bundled plugin.
@@ -115,12 +116,14 @@ function importsOf(file: string, inputs: Set<string>, modules: BundleOptions["co
   return {
     name: "plugin",
     setup(build) {
-      build.onResolve({ filter: /.*/ }, async ({ path, resolveDir }): Promise<OnResolveResult> => {
+      build.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult> => {
+        const { path, resolveDir, importer } = args;
         if (path.startsWith(metaModule)) {
           return { path: path.slice(metaModule.length), namespace: "meta" };
         }
         if (modules !== undefined) return await confine(path, resolveDir, dirname(file), modules);
-        return fileOf(path, resolveDir) ?? { path, external: true };
+        return fileOf(path, resolveDir) ??
+          { path: shortcut(path, importer) ?? path, external: true };
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
         const isText = type === "text" && modules === undefined;

@@ -1,9 +1,10 @@
 // Runs a plugin's code and takes its default export, a definition made by `defineAgent`.
 
-import { basename, toFileUrl } from "@std/path";
+import { basename } from "@std/path";
 import { type AgentDefinition, findFault, isAgentDefinition } from "../../core/define.ts";
 import { exists } from "../if_there.ts";
 import { bundlePlugin, type PluginBundle } from "./bundle.ts";
+import { importWithShortcut } from "./shortcut.ts";
 import { PluginSource } from "./source.ts";
 
 /** A plugin that has been run. */
@@ -73,7 +74,7 @@ async function importFile(
   const source = new PluginSource(file);
   return await naming(what, source, async () => {
     if (bundled) return await importBundle(await bundlePlugin(file), what);
-    const module: { default?: unknown } = await import(toFileUrl(file).href);
+    const module: { default?: unknown } = await importWithShortcut(file);
     return { value: module.default, source };
   });
 }
@@ -113,7 +114,7 @@ async function naming(
   } catch (error) {
     if (error instanceof LoadError) throw error;
     const why = exists(source.file) ? source.messageOf(error) : missing(source.file);
-    const hint = /'ovid' does not provide an export/.test(why)
+    const hint = /(?:'ovid|\/(?:mod|essentials)\.[jt]s)' does not provide an export/.test(why)
       ? `; other names are in ${entryPoints}`
       : "";
     throw new LoadError(`Cannot load ${what} ${source.file}: ${why}${hint}`, { cause: error });

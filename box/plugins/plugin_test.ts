@@ -99,10 +99,10 @@ export const words = [text, url, filename, dirname, main, import.meta.resolve(".
 
 test("loadPlugin() says where else a name may be that ovid does not have", async () => {
   using folder = new Folder();
-  const file = folder.write("own.ts", "import { defineInvariant } from 'ovid'; defineInvariant;");
+  const file = folder.write("own.ts", "import { defineService } from 'ovid'; defineService;");
   for (const bundled of [false, true]) {
     const { message } = await assertRejects(() => loadPlugin(file, { bundled }), Error);
-    assertStringIncludes(message, "defineInvariant");
+    assertStringIncludes(message, "defineService");
     assertStringIncludes(message, "other names are in ovid/sim, ovid/grid");
   }
 });

@@ -46,7 +46,7 @@ export function testCommand(args: readonly string[]): ToolCommand {
   if (!isBuilt) return toolCommand([...run, "--config", configFile(), ...args]);
   const settings = ["--no-config", "--no-lock", "--no-npm", "--no-remote"];
   const sanitizers = ["--sanitize-ops", "--sanitize-resources"];
-  const map = `--import-map=${join(programFolder(), "import_map.json")}`;
+  const map = `--import-map=${join(programFolder(), "test_import_map.json")}`;
   return toolCommand([...run, ...settings, ...sanitizers, map, ...args]);
 }
 

@@ -1,6 +1,7 @@
 // `ovid play`: a page in which a simulated grid runs, and in which one can kill its boxes by hand.
 
 import { builtInScenarios, caseScenarios } from "../../proofs/registry.ts";
+import { shortcut } from "../../box/plugins/shortcut.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../report/page.ts";
 import { type Call, type Command, exitCodes, readSeed } from "../shell/command.ts";
 import { writeOutput } from "../shell/file_fault.ts";
@@ -89,7 +90,7 @@ export async function playProgram(shown: readonly Shown[], call: Call): Promise<
     );
   }
   const play = source.import("play", programs.play);
-  return await bundleForBrowser(`${source.imports}${play}([${shows.join(", ")}]);`);
+  return await bundleForBrowser(`${source.imports}${play}([${shows.join(", ")}]);`, shortcut);
 }
 
 /** The expression for a show. */

@@ -67,6 +67,25 @@ const own: Twice = twice;
   assertEquals([outcome.code, outcome.stdout], [0, "abab function true true\n"], outcome.stderr);
 });
 
+Deno.test("a plugin finds the deprecated names of ovid, however it asks for them", async () => {
+  const head = `import { defineAgent } from "ovid";\nimport { z } from "zod";\n`;
+  const ways = {
+    'import { oneLine } from "ovid";': [[], ["--watch"], ["--sandbox"]],
+    'import { oneLine } from "./inner.ts";': [[], ["--watch"]],
+    'const { oneLine } = await import("./in" + "ner.ts");': [[]],
+  };
+  for (const [way, flagLists] of Object.entries(ways)) {
+    for (const flags of flagLists) {
+      const cwd = await makeGrid({
+        "answers.ts": agent(`${head}${way}\n`, "oneLine(line + '\\nc')"),
+        "inner.ts": 'export * from "ovid";\n',
+      });
+      const outcome = await ovid(["box", "grid.json", ...flags], { cwd, stdin: "ab\n" });
+      assertEquals([outcome.code, outcome.stdout], [0, "ab c\n"], `${way}: ${outcome.stderr}`);
+    }
+  }
+});
+
 Deno.test("a plugin in JavaScript works beside a package.json that says otherwise", async () => {
   const folder = await makeGrid({
     "answers.js": agent(`${imports}const seen = Object.keys(Deno.env.toObject());\n`, "seen"),

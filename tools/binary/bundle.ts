@@ -22,8 +22,10 @@ const OFFERED: Readonly<Record<string, string>> = {
 
 /** The program's own module. */
 export const MAIN = "main.js";
-/** The import map for a plugin's bare names, relative to itself. */
+/** The import map for a plugin's bare names, relative to itself. Its `ovid` is explained in box/plugins/shortcut.ts. */
 export const IMPORT_MAP = "import_map.json";
+/** The same for `ovid test`, which does not go through that file. */
+const TEST_IMPORT_MAP = "test_import_map.json";
 
 /** Files by name, below the program's folder. */
 export type Files = ReadonlyMap<string, Uint8Array>;
@@ -77,12 +79,14 @@ function moduleName(bare: string): string {
 }
 
 /** The import map from the bare names to the modules beside it. */
-function importMap(): string {
+function importMap(instead: Readonly<Record<string, string>>): string {
   const imports = Object.entries(OFFERED).map(([name, target]) => [
     name,
     `./${moduleName(target)}.js`,
   ]);
-  return `${JSON.stringify({ imports: Object.fromEntries(imports) }, undefined, 2)}\n`;
+  return `${
+    JSON.stringify({ imports: { ...Object.fromEntries(imports), ...instead } }, undefined, 2)
+  }\n`;
 }
 
 /** The project's import map, in the form that a bundler for Node packages expects. */
@@ -203,6 +207,7 @@ async function addFiles(
   if (text.includes(`"./${BUNDLER}"`)) {
     for (const [name, bytes] of await bundlerFiles()) files.set(name, bytes);
   }
-  files.set(IMPORT_MAP, new TextEncoder().encode(importMap()));
+  files.set(IMPORT_MAP, new TextEncoder().encode(importMap({ ovid: "./essentials.js" })));
+  files.set(TEST_IMPORT_MAP, new TextEncoder().encode(importMap({})));
   return files;
 }
