@@ -1,7 +1,7 @@
 // A convenient interface to the replicated key-value machine.
 
 import type { Json } from "../core/data.ts";
-import { kvResult } from "../agents/machine/kv.ts";
+import { readKvResult } from "../agents/machine/kv.ts";
 import type { GroupClient, InvokeOptions } from "./group_client.ts";
 
 /**
@@ -68,7 +68,7 @@ export class KvClient {
   }
 
   async #ask(operation: Json, options?: InvokeOptions) {
-    return kvResult.parse(await this.#group.invoke(operation, options));
+    return readKvResult(await this.#group.invoke(operation, options));
   }
 }
 

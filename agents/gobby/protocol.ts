@@ -18,6 +18,14 @@ const json = z.unknown() as unknown as z.ZodType<Json>;
 const count = z.int().nonnegative();
 const client = clientName;
 
+/**
+ * Which results today's client understands; it says so in each request. Clients that say nothing refuse fields that they
+ * do not know: see server/older_clients.ts.
+ */
+export const clientVersion = 1;
+
+const version = count.optional();
+
 /** A server's answer to a request. */
 export const replyOutcome = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("opened"), seat: count }),
@@ -69,7 +77,7 @@ const clientProtocol = {
     forwards: z.boolean().optional(),
   }),
   open: z.object({ client }),
-  request: z.object({ client, seat: count, request: count, operation: gobbyOperation }),
+  request: z.object({ client, seat: count, request: count, operation: gobbyOperation, version }),
   /** Answers `open` with request 0. */
   reply: z.object({ client, request: count, term: count, outcome: replyOutcome }),
   keepAlive: z.object({ client, session: count, number: count }),
@@ -98,7 +106,7 @@ const clientProtocol = {
     events: z.array(gobbyEvent),
   }),
   /** A read that any server may answer, from its own replica's copy. */
-  staleRead: z.object({ client, number: count, operation: gobbyOperation }),
+  staleRead: z.object({ client, number: count, operation: gobbyOperation, version }),
   /** `ageMs` is the maximum age of the state that was read; both are null if the server cannot tell. */
   staleReply: z.object({
     client,

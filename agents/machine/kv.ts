@@ -38,6 +38,15 @@ export const kvResult = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("full") }),
 ]);
 
+/** The same for clients, which ignore fields that they do not know. */
+export function readKvResult(result: unknown): KvResult {
+  return (lenient ??= z.union(kvResult.options.map(({ shape }) => z.object(shape)))).parse(
+    result,
+  ) as KvResult;
+}
+
+let lenient: z.ZodType | undefined;
+
 /** An operation of the key-value machine. */
 export type KvOperation = z.infer<typeof kvOperation>;
 

@@ -32,9 +32,22 @@ export function variants<
   Shapes extends Readonly<Record<string, Shape>>,
   Common extends Shape = Readonly<Record<never, never>>,
 >(key: Key, shapes: Shapes, common?: Common): Variants<Key, Shapes, Common> {
+  return unionOf(z.strictObject, key, shapes, common) as Variants<Key, Shapes, Common>;
+}
+
+/** The same for what clients are told. They ignore fields that they do not know, so a later version may add some. */
+export const answerVariants: typeof variants = (key, shapes, common) =>
+  unionOf(z.object, key, shapes, common) as never;
+
+function unionOf(
+  object: (shape: Shape) => z.ZodObject,
+  key: string,
+  shapes: Readonly<Record<string, Shape>>,
+  common: Shape | undefined,
+): unknown {
   const [first, ...others] = Object.entries(shapes).map(([kind, shape]) =>
-    z.strictObject({ ...common, [key]: z.literal(kind), ...shape })
+    object({ ...common, [key]: z.literal(kind), ...shape })
   );
   if (first === undefined) throw new TypeError("There are no kinds");
-  return z.discriminatedUnion(key, [first, ...others]) as unknown as Variants<Key, Shapes, Common>;
+  return z.discriminatedUnion(key, [first, ...others]);
 }

@@ -9,7 +9,7 @@ import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { messageOf } from "../../core/error.ts";
 import { builtIns } from "../../agents/registry.ts";
-import { type KvOperation, type KvResult, kvResult } from "../../agents/machine/kv.ts";
+import { type KvOperation, type KvResult, readKvResult } from "../../agents/machine/kv.ts";
 import { parseOperation } from "../../agents/group/tty.ts";
 import { exists } from "../../box/if_there.ts";
 import { openJournal } from "../../box/journal/journal.ts";
@@ -213,7 +213,7 @@ const notUnderstood: Answer = {
 
 async function answer(group: GroupClient, operation: KvOperation): Promise<Answer> {
   try {
-    return kvResult.parse(await group.invoke(operation));
+    return readKvResult(await group.invoke(operation));
   } catch (error) {
     const certain = error instanceof OperationError && error.certain;
     return { kind: "failed", certain, why: messageOf(error) };

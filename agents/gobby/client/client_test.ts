@@ -34,6 +34,7 @@ Deno.test("gobby_client takes its seat first, and asks one thing at a time", () 
     type: "request",
     client: nameOf(agent),
     seat: 9,
+    version: 1,
     request: 1,
     operation: get,
   });

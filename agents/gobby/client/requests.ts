@@ -22,7 +22,7 @@ import {
 import { isRead } from "../machine/machine.ts";
 import { type Gobby, type GobbyOperation, gobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
-import type { AskOutcome, ClientMessage } from "../protocol.ts";
+import { type AskOutcome, type ClientMessage, clientVersion as version } from "../protocol.ts";
 import { momentOf } from "../rules.ts";
 import { closeWatch, openWatch } from "./watches.ts";
 import type { GobbyEvent } from "../machine/event.ts";
@@ -153,7 +153,7 @@ export function transmit(step: ClientStep): void {
     ctx.sendTo(master, { type: "open", client });
   } else {
     const { request: number, operation } = request;
-    ctx.sendTo(master, { type: "request", client, seat, request: number, operation });
+    ctx.sendTo(master, { type: "request", client, seat, request: number, operation, version });
   }
   const { retryMs, retryMsMax } = ctx.attrs;
   let ms = retryMs;

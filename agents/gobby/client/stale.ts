@@ -6,7 +6,7 @@ import { answer, ask, failed, faultOfLength } from "./requests.ts";
 import { asksMax, type ClientStep, type StaleAsk } from "./state.ts";
 import { isRead } from "../machine/machine.ts";
 import { gobbyOperation } from "../machine/operation.ts";
-import type { ClientMessage } from "../protocol.ts";
+import { type ClientMessage, clientVersion } from "../protocol.ts";
 import { momentOf } from "../rules.ts";
 
 export function askStale(
@@ -46,6 +46,7 @@ function send(step: ClientStep, number: number): void {
     client: state.name,
     number,
     operation,
+    version: clientVersion,
   });
   const ms = Math.min(retryMs * (round + 1), retryMsMax);
   ctx.setTimer("stale", [ms, 1.5 * ms], String(number));

@@ -3,7 +3,7 @@
 
 import { z } from "zod";
 import type { Infer } from "../../../core/schema.ts";
-import { variants } from "../../machine/variants.ts";
+import { answerVariants } from "../../machine/variants.ts";
 import { lockMode } from "./operation.ts";
 
 const revision = z.int().min(1);
@@ -12,7 +12,7 @@ const session = z.int().min(1);
 const ms = z.int().min(1);
 
 /** See {@linkcode KeyEntry}. */
-export const keyEntry = z.strictObject({
+export const keyEntry = z.object({
   key,
   value: z.string(),
   createRevision: revision,
@@ -26,7 +26,7 @@ const token = z.int().min(1);
 const sessionEnd = z.enum(["closed", "expired"]);
 
 /** An event. Events of one revision happened at once. */
-export const gobbyEvent = variants("kind", {
+export const gobbyEvent = answerVariants("kind", {
   keyStored: { revision, entry: keyEntry },
   keyDeleted: { revision, key, how: z.enum(["deleted", "expired", "sessionEnded"]) },
   /** `ticket` is that of the wait that it ends, or null. The token is the revision. */

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { Infer } from "../../../core/schema.ts";
-import { variants } from "../../machine/variants.ts";
+import { answerVariants } from "../../machine/variants.ts";
 import { gobbyEvent, keyEntry } from "./event.ts";
 import { type GobbyLimits, gobbyLimits, type LimitName } from "./limits.ts";
 import { lockMode } from "./operation.ts";
@@ -18,7 +18,7 @@ const atLeastOne = z.int().min(1);
 const limitNames = Object.keys(gobbyLimits) as [LimitName, ...LimitName[]];
 
 /** Why an operation was refused. */
-export const refusal = variants("why", {
+export const refusal = answerVariants("why", {
   /** More was found than allowed, or less for a limit that ends in `Min`. */
   limit: { limit: z.enum(limitNames), found: z.int(), allowed: z.int() },
   /** The key has another modify revision; 0 for none. */
@@ -58,9 +58,9 @@ const stepResults = {
   deleted: { revision, count, more: z.boolean() },
 };
 
-export const stepResult = variants("kind", stepResults);
+export const stepResult = answerVariants("kind", stepResults);
 
-const results = variants("kind", {
+const results = answerVariants("kind", {
   ...stepResults,
   /** `succeeded` says which branch was carried out: `then`, or else `else`. */
   transaction: { revision, succeeded: z.boolean(), results: z.array(stepResult) },
@@ -83,11 +83,11 @@ const results = variants("kind", {
   /** The first holders and waiters, and how many there are. */
   lock: {
     revision,
-    holders: z.array(z.strictObject({ session, token, mode: lockMode })),
-    waiters: z.array(z.strictObject({ session, ticket: token, mode: lockMode })),
+    holders: z.array(z.object({ session, token, mode: lockMode })),
+    waiters: z.array(z.object({ session, ticket: token, mode: lockMode })),
     holderCount: count,
     waiterCount: count,
-    delay: z.strictObject({ token, delayMs: atLeastOne }).nullable(),
+    delay: z.object({ token, delayMs: atLeastOne }).nullable(),
   },
 
   /** Whole revisions, up to but not including `next`, the revision to go on from. */

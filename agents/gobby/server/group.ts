@@ -2,6 +2,7 @@
 // next.
 
 import type { DeepReadonly } from "../../../core/data.ts";
+import { outcomesFor } from "./older_clients.ts";
 import { jsonLength } from "../../../core/lengths.ts";
 import type { GobbyOperation } from "../machine/operation.ts";
 import { begin, end, follow, newClock, prolong, putBack } from "./clock.ts";
@@ -336,7 +337,10 @@ function takeAnswer(step: ServerStep, part: Part, answer: ReplyOutcome): void {
       state.waiting.delete(part.client);
       if (answer.kind === "done" && answer.repeated) ctx.note("gobby.repeated", { ...part });
       const { client, request } = part;
-      return speak(step, waiting.from, { type: "reply", client, request, outcome: answer });
+      for (const outcome of outcomesFor(waiting.version, answer)) {
+        speak(step, waiting.from, { type: "reply", client, request, outcome });
+      }
+      return;
     }
     case "timed": {
       state.due.delete(part.name);

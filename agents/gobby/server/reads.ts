@@ -17,6 +17,7 @@
 import type { AgentId } from "../../../core/id.ts";
 import { isRead } from "../machine/machine.ts";
 import type { ServerMessage } from "../protocol.ts";
+import { outcomesFor, resultsFor } from "./older_clients.ts";
 import {
   type Asker,
   batchCallsMax,
@@ -100,7 +101,9 @@ export function onLooked(step: ServerStep, { id, result }: ServerMessage<"looked
     if (outcome === undefined) state.reads.add(client);
     else {
       state.waiting.delete(client);
-      answer(step, waiting.from, { client, request, outcome });
+      for (const form of outcomesFor(waiting.version, outcome)) {
+        answer(step, waiting.from, { client, request, outcome: form });
+      }
     }
   }
 }
@@ -182,12 +185,12 @@ function learn({ state }: ServerStep, found: Evidence): void {
 
 export function onStaleRead(
   step: ServerStep,
-  { client, number, operation }: ServerMessage<"staleRead">,
+  { client, number, operation, version }: ServerMessage<"staleRead">,
 ): void {
   const { state, ctx } = step;
   const { staleReads } = state;
   const { replica } = ctx.attrs;
-  const read = { from: ctx.from, client, number };
+  const read = { from: ctx.from, client, number, version };
   if (replica === undefined || !isRead(operation)) return answerStale(step, read);
   for (const [oldest, left] of staleReads) {
     if (staleReads.size < staleReadsMax) break;
@@ -216,7 +219,7 @@ export function onStaleLooked(step: ServerStep, { id, result }: ServerMessage<"l
   const ageMs = rules.lastedMs(since.at, ctx, ctx.attrs.clockDriftPpm);
   const { result: copied } = done;
   ctx.note("gobby.old_read", { revision: "revision" in copied ? copied.revision : null, ageMs });
-  answerStale(step, read, { result: copied, ageMs });
+  for (const result of resultsFor(read.version, copied)) answerStale(step, read, { result, ageMs });
 }
 
 function answerStale(

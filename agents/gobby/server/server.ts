@@ -261,7 +261,7 @@ function tellMaster(step: ServerStep): void {
 }
 
 function onRequest(step: ServerStep, message: ServerMessage<"request">): void {
-  const { client, request, seat, operation } = message;
+  const { client, request, seat, operation, version } = message;
   const length = jsonLength({ kind: "request", client, seat, request, operation });
   const refuse = (why: string) => {
     const outcome = { kind: "refused" as const, why };
@@ -273,7 +273,7 @@ function onRequest(step: ServerStep, message: ServerMessage<"request">): void {
     return refuse(`the request has ${length} characters, expected at most ${step.lengths.answer}`);
   }
   if (!isForClients(operation)) return refuse(`${operation.kind} is for the master alone`);
-  letWait(step, client, { request, seat, operation, length });
+  letWait(step, client, { request, seat, operation, version, length });
 }
 
 type Request = Omit<WaitingRequest, "from" | "byLog">;

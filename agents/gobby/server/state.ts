@@ -69,6 +69,8 @@ export interface WaitingRequest {
   readonly request: number;
   readonly seat: number;
   readonly operation: DeepReadonly<GobbyOperation> | undefined;
+  /** The client's version, if it has said one. */
+  readonly version?: number | undefined;
   /** How many characters its call has as JSON. */
   readonly length: number;
   /** Whether it goes through the log, in the next batch; a read need not. */
@@ -98,6 +100,8 @@ export interface Asker {
   readonly from: AgentId;
   readonly client: string;
   readonly number: number;
+  /** The client's version, if it has said one. */
+  readonly version?: number | undefined;
 }
 
 /** A state at `place` in the log has everything that was acknowledged before the moment `at`. */
