@@ -5,17 +5,19 @@
 
 import type { Json } from "../../core/data.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../core/lengths.ts";
-import { type AnyMachine, defineMachine } from "../machine/machine.ts";
-import { judge, open, type Sessions } from "../machine/sessions.ts";
+import { type AnyMachine, defineMachine, type Machine } from "../machine/machine.ts";
+import { judge, open } from "../machine/sessions.ts";
 import { applyGobby, isRead } from "./machine/machine.ts";
 import { passTime } from "./machine/ages.ts";
 import { type Deadline, deadlinesOf } from "./machine/deadlines.ts";
 import type { GobbyEvent } from "./machine/event.ts";
+import { applyFormat1, format1Limits } from "./machine/format1.ts";
 import { firstKnown, jsonLengthAtMost } from "./machine/history.ts";
 import { type GobbyLimits, gobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
 import type { GobbyOperation } from "./machine/operation.ts";
 import type { GobbyResult } from "./machine/result.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
+import { type Execute, executeUnversioned, type Executors } from "./readings.ts";
 import { type GobbyRules, gobbyRules } from "./rules.ts";
 import {
   type Service,
@@ -27,18 +29,12 @@ import {
   type ServiceResult,
   serviceResult,
 } from "./service_operation.ts";
+import type { ServiceState } from "./service_state.ts";
 
 /** The limits of Gobby where it is replicated. */
 export const serviceLimits: GobbyLimits = gobbyLimits;
 
-export interface ServiceState {
-  readonly clients: Sessions;
-  /** How many seats were given to clients. */
-  seats: number;
-  /** How many operations were carried out that may have changed something. */
-  place: number;
-  readonly gobby: GobbyState;
-}
+export type { ServiceState };
 
 export interface ServiceOptions {
   /** Every replica must have the same. */
@@ -49,45 +45,78 @@ export interface ServiceOptions {
   readonly rules?: GobbyRules;
 }
 
-/** Makes the machine with custom limits. */
+/** Makes the machine with custom limits. It knows the present rules only. */
 export function makeGobbyService(options: ServiceOptions = {}): AnyMachine {
-  const { lengths = lengthsDefault, limits = gobbyLimitsOf(lengths), rules = gobbyRules } = options;
-  const made: Made = { lengths, limits, rules };
+  return defineService(executorOf(options));
+}
+
+type ServiceMachine = Machine<ServiceState, ServiceOperation, ServiceResult>;
+
+function defineService(apply: ServiceMachine["apply"]): AnyMachine {
   return defineMachine<ServiceState, ServiceOperation, ServiceResult>({
     name: "gobby_service",
     doc: "What gobby_servers keep: Gobby's keys, locks and sessions, and which requests are done.",
     operation: serviceOperation,
     result: serviceResult,
     initial: () => ({ clients: new Map(), seats: 0, place: 0, gobby: initialState() }),
-    apply(state, operation) {
-      if (!readsOnly(operation)) state.place++;
-      switch (operation.kind) {
-        case "beginTerm":
-          return beginTerm(state, operation, limits);
-        case "batch":
-          return batch(state, operation, made);
-        case "reads":
-          return reads(state, operation, made);
-        case "deadlines":
-          return deadlines(state, operation, made);
-        case "events": {
-          const result = applyGobby(state.gobby, operation, limits);
-          // Reading events gives events or a refusal.
-          if (result.kind === "refused") return result;
-          const { place } = state;
-          return result.kind === "events"
-            ? { ...result, place }
-            : { kind: "events", events: [], next: operation.from, place };
-        }
-      }
-    },
+    apply,
     isRead: readsOnly,
   });
 }
 
-type Made = Required<ServiceOptions>;
+interface Made extends Required<ServiceOptions> {
+  readonly operate: Operate;
+}
 
-export const gobbyService: AnyMachine = makeGobbyService();
+type Operate = (state: GobbyState, operation: GobbyOperation, limits: GobbyLimits) => GobbyResult;
+
+function executorOf(options: ServiceOptions, operate: Operate = applyGobby): Execute {
+  const { lengths = lengthsDefault, limits = gobbyLimitsOf(lengths), rules = gobbyRules } = options;
+  const made: Made = { lengths, limits, rules, operate };
+  return (state, operation) => {
+    if (!readsOnly(operation)) state.place++;
+    switch (operation.kind) {
+      case "beginTerm":
+        return beginTerm(state, operation, limits);
+      case "batch":
+        return batch(state, operation, made);
+      case "reads":
+        return reads(state, operation, made);
+      case "deadlines":
+        return deadlines(state, operation, made);
+      case "events": {
+        const result = applyGobby(state.gobby, operation, limits);
+        // Reading events gives events or a refusal.
+        if (result.kind === "refused") return result;
+        const { place } = state;
+        return result.kind === "events"
+          ? { ...result, place }
+          : { kind: "events", events: [], next: operation.from, place };
+      }
+    }
+  };
+}
+
+/** In format 1 an answer had at most 80,000 characters, and a batch was cut once its answers had 40,000. */
+const format1Lengths: Lengths = { ...lengthsDefault, answer: 80_000, operation: 80_000 + 39_999 };
+const executeFormat1 = executorOf({ lengths: format1Lengths, limits: format1Limits }, applyFormat1);
+
+const executors: Executors = {
+  // A store had no name, and its revisions began at 0.
+  1: (state, operation) =>
+    executeFormat1(
+      state,
+      operation.kind === "beginTerm" ? { kind: "beginTerm", master: operation.master } : operation,
+    ),
+  2: executorOf({}),
+};
+
+/** The machine `gobby_service`, which also executes the logs of all releases. */
+export const gobbyService: AnyMachine = defineService((state, operation, version) =>
+  version === 1 && (operation.kind === "beginTerm" || operation.kind === "batch")
+    ? executeUnversioned(state, operation, executors)
+    : executors[2](state, operation)
+);
 
 function readsOnly({ kind }: ServiceOperation): boolean {
   return kind === "deadlines" || kind === "events" || kind === "reads";
@@ -205,7 +234,11 @@ function done(result: GobbyResult): ServiceAnswer {
   return { kind: "done", result, repeated: false };
 }
 
-function carryOut(state: ServiceState, call: ServiceCall, { limits, rules }: Made): Measured {
+function carryOut(
+  state: ServiceState,
+  call: ServiceCall,
+  { limits, rules, operate }: Made,
+): Measured {
   const { clients, gobby } = state;
   if (call.kind === "open") {
     // A client's name is unique to one life, so it has only one incarnation.
@@ -215,7 +248,7 @@ function carryOut(state: ServiceState, call: ServiceCall, { limits, rules }: Mad
     return measure({ kind: "opened", seat: opening.session });
   }
   const { operation } = call;
-  const perform = () => done(applyGobby(gobby, operation, limits));
+  const perform = () => done(operate(gobby, operation, limits));
   // A repeated read is simply read again, so its result need not be remembered.
   if (call.kind === "own" || isRead(operation)) return measure(perform());
   const mark = { client: call.client, session: call.seat, request: call.request };

@@ -79,7 +79,7 @@ export function* copyCheckpoint(
 
 /** Executes an operation of the log, which another version of the machine may have written. */
 function apply(machine: AnyMachine, state: GroupApplication["state"], operation: Json): Json {
-  if (isOperation(machine, operation)) return machine.apply(state, operation);
+  if (isOperation(machine, operation)) return machine.apply(state, operation, 1);
   const text = JSON.stringify(operation).slice(0, 200);
   throw new TypeError(`Machine ${machine.name} does not take operation ${text} of its log`);
 }

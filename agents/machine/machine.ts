@@ -24,7 +24,7 @@ export interface Machine<S, Op, Result> {
    * Executes an operation, changing `state` in place. The same state and operation must give the same new state and
    * result on every machine at any time: no clock, no random numbers, no exceptions.
    */
-  apply(state: S, operation: Op): Result;
+  apply(state: S, operation: Op, version?: number): Result;
   /** Whether the operation leaves every state as it is, so that it need not be in the log. */
   isRead(operation: Op): boolean;
   /** The only part of the state that the operation concerns. Histories are checked part by part. */

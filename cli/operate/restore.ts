@@ -2,6 +2,7 @@
 // have other addresses than before.
 
 import { join } from "@std/path";
+import { markedName } from "../../agents/gobby/readings.ts";
 import { restoredStore } from "../../agents/gobby/restored.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { formerReplicas, resizedJournal } from "../../agents/replicated/resized.ts";
@@ -199,7 +200,7 @@ function restoreGobby(
     .flatMap((group) => [
       ...restoredStore({
         ...{ replicas: group, definitions, images, wallNow: Date.now() },
-        store: `restored/${crypto.randomUUID()}`,
+        store: markedName(`restored/${crypto.randomUUID()}`),
         seed: drawSeed(),
       }),
     ]);

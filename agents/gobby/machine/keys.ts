@@ -274,7 +274,8 @@ function isWrite(step: TransactionStep): step is Write {
   return step.kind === "put" || step.kind === "delete";
 }
 
-function judgeSteps(
+/** A refusal if the steps of a branch cannot all be carried out. */
+export function judgeSteps(
   state: GobbyView,
   steps: readonly TransactionStep[],
   limits: GobbyLimits,

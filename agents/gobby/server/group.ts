@@ -7,6 +7,7 @@ import { jsonLength } from "../../../core/lengths.ts";
 import type { GobbyOperation } from "../machine/operation.ts";
 import { begin, end, follow, newClock, prolong, putBack } from "./clock.ts";
 import type { ReplyOutcome, ServerMessage } from "../protocol.ts";
+import { markedName } from "../readings.ts";
 import { tellSeekers } from "./forward.ts";
 import {
   type Asked,
@@ -57,7 +58,7 @@ export function pump(step: ServerStep): void {
 function beginTerm(step: ServerStep): void {
   const { state, ctx } = step;
   // The name is unique, because `state.asked` starts at a random number below 2^40 in each life of a server.
-  const store = `${ctx.self}/${Math.floor(ctx.wallNow)}/${state.asked}`;
+  const store = markedName(`${ctx.self}/${Math.floor(ctx.wallNow)}/${state.asked}`);
   const first = step.rules.firstRevision(ctx.wallNow);
   ask(step, { kind: "beginTerm" }, { kind: "beginTerm", master: ctx.self, store, first });
 }
