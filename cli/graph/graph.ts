@@ -4,7 +4,7 @@ import { basename } from "@std/path";
 import type { Draft } from "../../core/config/draft.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { type Call, type Command, exitCodes } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, warnIgnored } from "../shell/command.ts";
 import { printOrWrite } from "../shell/file_fault.ts";
 import { graphMermaid } from "./mermaid.ts";
 import { graphOf, type GridGraph } from "./model.ts";
@@ -19,7 +19,6 @@ export const command: Command = {
 that is named in attrs. If many agents use a route of the same name, their arrows meet in a bar.
 Plugins are not loaded, so none of their code runs.`,
   operands: [1, 1],
-  alternatives: [["json", "mermaid"]],
   flags: {
     "--out FILE": "Output file; default: standard output",
     "--mermaid": "Write a Mermaid flowchart instead of an SVG",
@@ -32,6 +31,7 @@ Plugins are not loaded, so none of their code runs.`,
   },
   async run(call) {
     const [path = ""] = call.operands;
+    if (call.has("json") && call.has("mermaid")) warnIgnored("mermaid", "beside --json");
     const graph = await readGraph(path, call);
     const text = call.has("json")
       ? `${JSON.stringify(graph, undefined, 2)}\n`

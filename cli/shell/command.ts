@@ -105,6 +105,11 @@ export function givenByUser<T>(read: () => T): T {
   }
 }
 
+/** Says that a flag has no effect. For uses that a release has accepted, which must not become errors. */
+export function warnIgnored(flag: string, where: string): void {
+  console.error(`ovid: warning: --${flag} has no effect ${where}`);
+}
+
 /** A grid that cannot run, with its problems in the message: exit code 3. */
 export class BadGridError extends Error {
   override readonly name = "BadGridError";
@@ -141,15 +146,14 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   if (parsed.help === true) return undefined;
   const [first] = unknown;
   if (first !== undefined) throw unknownFlag(first, flags);
-  // The parser would drop all values but the last.
+  // The parser drops all values but the last.
   const valued = flagsOf(spelled).flatMap((arg) => {
     const name = /^--?([^=]+)/.exec(arg)?.[1] ?? "";
     const flag = flags.find((each) => each.name === name || each.name === aliases[name]);
     return flag?.value === undefined ? [] : [flag.name];
   });
-  const repeated = valued.find((name, index) => valued.indexOf(name) !== index);
-  if (repeated !== undefined) {
-    throw new UsageError(`Cannot use --${repeated} twice, expected one value`);
+  for (const name of new Set(valued.filter((name, index) => valued.indexOf(name) !== index))) {
+    warnIgnored(name, "before its last use");
   }
   for (const group of command.alternatives ?? []) {
     const [one, other] = group.filter((flag) =>
@@ -168,11 +172,13 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   for (const { name, value } of flags) {
     const file = parsed[name];
     if (value !== "FILE" || typeof file !== "string") continue;
-    const refuse = (why: string) => {
-      throw new UsageError(`Cannot use ${JSON.stringify(file)} for --${name}${why}`);
-    };
-    if (read.includes(normalize(file))) refuse(" as well, expected another file");
-    if (/\.(png|jpe?g|gif|webp|pdf)$/i.test(file)) refuse(", expected a name such as run.svg");
+    const use = `${JSON.stringify(file)} for --${name}`;
+    if (read.includes(normalize(file))) {
+      throw new UsageError(`Cannot use ${use} as well, expected another file`);
+    }
+    if (/\.(png|jpe?g|gif|webp|pdf)$/i.test(file)) {
+      console.error(`ovid: warning: ${use} will not be in that format; pictures are SVG`);
+    }
   }
   const valueOf = (flag: string): string | undefined => {
     const given = parsed[flag];

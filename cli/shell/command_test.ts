@@ -19,27 +19,39 @@ Deno.test("parseCall: reads flags with one dash as Go's programs write them", ()
   assertEquals(parseCall(command, ["--", "-h_"])?.operands, ["-h_"]);
 });
 
-Deno.test("parseCall: refuses a flag that another one, or itself, would replace", () => {
+Deno.test("parseCall: refuses a flag that another one would replace, and warns of one given twice", () => {
   const either = { ...command, alternatives: [["runs", "debug"]] };
   assertEquals(parseCall(either, ["--runs", "5"])?.value("runs"), "5");
   const fault = "Cannot use --runs with --debug, expected one of them";
   assertThrows(() => parseCall(either, ["--debug", "--runs=5"]), UsageError, fault);
-  const twice = "Cannot use --runs twice, expected one value";
-  assertThrows(() => parseCall(command, ["-runs=5", "--runs", "6"]), UsageError, twice);
+  const twice = warningsOf(() => {
+    assertEquals(parseCall(command, ["-runs=5", "--runs", "6"])?.value("runs"), "6");
+  });
+  assertEquals(twice, ["ovid: warning: --runs has no effect before its last use"]);
   assertEquals(parseCall(command, ["--runs=5", "--", "--runs=6"])?.value("runs"), "5");
 });
 
-Deno.test("parseCall: refuses to write an SVG under the name of a PNG, or to the file that the command reads", () => {
+Deno.test("parseCall: warns of an SVG under the name of a PNG, and refuses to write to the file that the command reads", () => {
   const draws = { ...command, flags: { "--out FILE": "Output" } };
   assertEquals(parseCall(draws, ["a.json", "--out=b.json"])?.value("out"), "b.json");
   const fault = 'Cannot use "./a.json" for --out as well, expected another file';
   assertThrows(() => parseCall(draws, ["a.json", "--out=./a.json"]), UsageError, fault);
-  assertThrows(
-    () => parseCall(draws, ["b.json", "--out=a.png"]),
-    UsageError,
-    "such as run.svg",
-  );
+  assertEquals(warningsOf(() => parseCall(draws, ["b.json", "--out=a.png"])), [
+    'ovid: warning: "a.png" for --out will not be in that format; pictures are SVG',
+  ]);
 });
+
+function warningsOf(act: () => void): string[] {
+  const { error } = console;
+  const lines: string[] = [];
+  console.error = (line: string) => lines.push(line);
+  try {
+    act();
+  } finally {
+    console.error = error;
+  }
+  return lines;
+}
 
 Deno.test("parseCall: refuses what would break its parser, or take it very long", () => {
   for (const arg of ["-_", "-h_", "--_", "--_=1", "-hx", "-5", `-${"1e9".repeat(7000)}x`]) {

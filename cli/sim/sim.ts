@@ -24,6 +24,7 @@ import {
   exitCodes,
   readSeed,
   UsageError,
+  warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/file_fault.ts";
 import { type Batch, runBatch, trialOf, work } from "./batch.ts";
@@ -82,9 +83,9 @@ does not always give the same run, 1 a history is too hard to judge or a batch o
 reached what it should, 2 wrong usage, such as a bad seed.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
-  alternatives: [["json", "mermaid"], ["guided", "steps"]],
+  alternatives: [["guided", "steps"]],
   flags: {
-    "--seed N": "Seed of a comparison; default: random",
+    "--seed N": "Seed of a comparison, or in place of SEED; default: random",
     "--runs N": "Run N seeds, counting up from SEED",
     "--seconds S": "Start no new seed after S seconds",
     "--guided": "Aim more faults at moments that few runs have reached; for long searches",
@@ -119,13 +120,13 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       "Messages and latencies of agents of your own",
   },
   async run(call) {
-    const [name = "", seed] = call.operands;
+    const [name = "", seed = call.value("seed")] = call.operands;
     refuseSandbox(call, "in a simulation, whose steps cannot wait for another process");
     if (name === "compare") {
-      refuseFlags(call, notCompared, "in a comparison");
+      for (const flag of given(call, notCompared)) warnIgnored(flag, "in a comparison");
       return runComparison(call);
     }
-    refuseFlags(call, ["seed"], "except in a comparison: write the seed after the scenario");
+    if ((call.value("seed") ?? seed) !== seed) warnIgnored("seed", `beside the seed ${seed}`);
     if (call.operands.length > 2) {
       throw new UsageError(`Cannot use ${call.operands[2]}, expected one SEED`);
     }
@@ -168,10 +169,14 @@ const notCompared = [
   ...["trace", "history", "diagram", "report", "against", "mermaid"],
 ];
 
+function given(call: Call, flags: readonly string[]): string[] {
+  return flags.filter((flag) => call.has(flag) || call.value(flag) !== undefined);
+}
+
 /** @throws {UsageError} if one of these flags was given. */
 function refuseFlags(call: Call, flags: readonly string[], where: string): void {
-  const given = flags.find((flag) => call.has(flag) || call.value(flag) !== undefined);
-  if (given !== undefined) throw new UsageError(`Cannot use --${given} ${where}`);
+  const [flag] = given(call, flags);
+  if (flag !== undefined) throw new UsageError(`Cannot use --${flag} ${where}`);
 }
 
 /** Waits for `act`, in which agents print nothing by `console.log`: it repeats a run, or it is one of many. */
@@ -198,7 +203,7 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   let result: Result | undefined;
   await aloud(() => runBatch({ ...batch, jobs: 1 }, (each) => result = each));
   if (result === undefined) return exitCodes.failure;
-  if (call.has("json")) say(JSON.stringify(result));
+  if (call.has("json")) console.log(JSON.stringify(result));
   else if (result.verdict !== "fine") {
     say(
       call.has("shrink")

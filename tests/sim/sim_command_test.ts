@@ -44,8 +44,6 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
     [["kvs", "1", "--without", "los"], "did you mean loss"],
     [["kvs", "1", "--steps", "x"], "expected numbers of steps"],
     [["kvs", "1", "--runs", "0"], "expected a whole number from 1"],
-    [["compare", "vr", "--shrink"], "Cannot use --shrink in a comparison"],
-    [["kvs", "--seed", "1"], "write the seed after the scenario"],
     [["kvs", "1", "--guided"], "Cannot use --guided for one run"],
     [["kvs", "1", "--runs", "2", "--trace", "x"], "Cannot use --trace for more than one run"],
     [["tests/sim/canaries_test.ts", "1"], "Cannot load scenario tests/sim/canaries_test.ts"],
@@ -58,6 +56,17 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
     assertStringIncludes(run?.err ?? "", words);
   }
   assertEquals((await sim("kvs", "18446744073709551615")).code, 0);
+});
+
+Deno.test("ovid sim takes --seed, and warns of flags that have no effect", async () => {
+  const flag = await sim("kvs", "--seed", "7", "--json");
+  assertEquals([flag.code, JSON.parse(flag.out).seed, flag.err], [0, "7", ""]);
+  const both = await sim("kvs", "1", "--seed", "7", "--json", "--mermaid");
+  assertEquals([both.code, JSON.parse(both.out.split("\n")[0] ?? "").seed], [0, "1"]);
+  assertStringIncludes(both.err, "--seed has no effect beside the seed 1");
+  const compared = await sim("compare", "vr", "--seed", "1", "--shrink");
+  assertEquals(compared.code, 0);
+  assertStringIncludes(compared.err, "--shrink has no effect in a comparison");
 });
 
 Deno.test("ovid sim --runs: a batch is the same on one process and on two", async () => {
