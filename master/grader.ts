@@ -1,5 +1,5 @@
 // Grades a folder of scripts. A master runs each script, and the output is compared with the expected one. All servers
-// of a script are gone before the next one starts.
+// of a script are gone before another one gets their ports.
 
 import { join, resolve } from "@std/path";
 import { quote } from "../core/config/wording.ts";
@@ -11,10 +11,10 @@ import { LabMaster } from "./lab_master.ts";
 import { type Lab, recogniseLab } from "./labs.ts";
 import { Master, type Outcome, type Question } from "./master.ts";
 import type { Platform } from "./platform.ts";
+import { PortBlock } from "./port_block.ts";
 import type { Launcher } from "./process.ts";
 import {
   comparable,
-  earned,
   findTests,
   type FoundTest,
   type FoundTests,
@@ -25,12 +25,12 @@ import {
   readPoints,
   textOf,
   type Worth,
-  worthDefault,
 } from "./suite.ts";
-import type { ComparedLine, Report, TestResult, TestRun, Verdict } from "./report.ts";
+import type { ComparedLine, Report, TestRun, Verdict } from "./report.ts";
+import { gradeTests, type Job, type ScheduleOptions, weigh } from "./schedule.ts";
 import { type Dialect, recogniseDialect } from "./script.ts";
 
-export interface GradeOptions {
+export interface GradeOptions extends ScheduleOptions {
   readonly launcher: Launcher;
   /** Whose servers are graded: scripts with a secret seed depend on it. */
   readonly submission?: string;
@@ -45,26 +45,7 @@ export interface GradeOptions {
   readonly portOffset?: number;
   /** Includes the servers' output in the notes. */
   readonly debug?: boolean;
-  readonly onProgress?: (progress: Progress) => void;
-  /** Called after each test with a report on all: those that have not run yet are ungraded. */
-  readonly onReport?: (report: Report) => void;
-  /** Stops the grading at once; the report has the tests that had ended. */
-  readonly signal?: AbortSignal;
 }
-
-export type Progress =
-  | {
-    readonly kind: "begun";
-    readonly name: string;
-    readonly index: number;
-    readonly total: number;
-  }
-  | {
-    readonly kind: "ended";
-    readonly result: TestResult;
-    readonly index: number;
-    readonly total: number;
-  };
 
 // A server that has not answered by then never will. In a first run it may just be slow, but a failure there does not
 // count.
@@ -78,7 +59,7 @@ const notesMax = 10_000;
 const namedMax = 5;
 
 /**
- * Grades all tests of a folder, one after the other, since scripts use fixed ports.
+ * Grades all tests of a folder. They run side by side only if the launcher's servers can move to other ports.
  *
  * @example
  * ```ts ignore
@@ -92,39 +73,37 @@ const namedMax = 5;
 export async function gradeFolder(folder: string, options: GradeOptions): Promise<Report> {
   const { scripts, worth } = await readTests(folder, options.submission);
   const original = await filesOf(options.launcher);
-  const grade = (test: FoundTest, { seconds }: Worth) => {
+  const optionsFor = ({ seconds }: Worth, signal: AbortSignal) => {
     const timeoutMs = seconds === undefined ? options.timeoutMs : seconds * 1000;
-    return gradeTest(test, { ...options, timeoutMs }, original);
+    return { ...options, timeoutMs, signal };
   };
-  return await gradeTests(folder, scripts, { ...options, worth, grade });
+  const openJob = (): Job | undefined => {
+    const block = options.launcher.linkPorts && PortBlock.claim();
+    return block && {
+      grade: (test, worth, signal) => gradeInBlock(test, optionsFor(worth, signal), block),
+      [Symbol.dispose]: () => block[Symbol.dispose](),
+    };
+  };
+  return await gradeTests(folder, scripts, {
+    ...{ ...options, worth, openJob },
+    grade: (test, worth, signal) => gradeTest(test, optionsFor(worth, signal), original),
+  });
 }
 
-/** How the tests of a folder are graded. */
-export interface Grading extends Pick<GradeOptions, "onProgress" | "onReport" | "signal"> {
-  readonly worth: ReadonlyMap<string, Worth>;
-  readonly grade: (test: FoundTest, worth: Worth) => Promise<TestRun>;
-}
-
-/** Grades tests of a folder, one after the other. */
-export async function gradeTests(
-  folder: string,
-  found: readonly FoundTest[],
-  { worth, grade, onProgress, onReport, signal }: Grading,
-): Promise<Report> {
-  const start = performance.now();
-  const tests: TestResult[] = [];
-  const ms = () => performance.now() - start;
-  for (const [index, test] of found.entries()) {
-    if (signal?.aborted) break;
-    onProgress?.({ kind: "begun", name: test.name, index, total: found.length });
-    const result = weigh(await grade(test, worth.get(test.name) ?? worthDefault), worth);
-    if (signal?.aborted) break;
-    tests.push(result);
-    onProgress?.({ kind: "ended", result, index, total: found.length });
-    const rest = found.slice(tests.length).map(({ name }) => weigh(notRun(name), worth));
-    onReport?.({ folder, tests: [...tests, ...rest], ms: ms(), interrupted: rest.length > 0 });
-  }
-  return { folder, tests, ms: ms(), interrupted: signal?.aborted ?? false };
+/** Runs a test on the ports of a block; undefined if its servers cannot move there. */
+async function gradeInBlock(
+  test: FoundTest,
+  options: GradeOptions & { readonly signal: AbortSignal },
+  block: PortBlock,
+): Promise<TestRun | undefined> {
+  const { launcher, platform, refused } = block.move(options.launcher);
+  const signal = AbortSignal.any([options.signal, refused]);
+  const run = await runTest(
+    test,
+    { ...options, launcher, platform: () => platform, signal },
+    "beside",
+  );
+  return refused.aborted ? undefined : run;
 }
 
 /** The tests of a folder, each kind by name, and what they are worth. */
@@ -141,21 +120,6 @@ export async function readTests(
   }
   scripts.sort((a, b) => compareBytes(a.name, b.name));
   return { scripts, simulations, worth };
-}
-
-function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
-  const mine = worth.get(run.name) ?? worthDefault;
-  const points = earned(run, mine);
-  return {
-    ...run,
-    ...points === undefined ? {} : { points },
-    ...{ pointsMax: mine.points, visibility: mine.visibility },
-  };
-}
-
-function notRun(name: string): TestRun {
-  const why = "It was not run: the grading ended before";
-  return { name, verdict: "ungraded", runs: 0, ms: 0, faults: [why], notes: [why] };
 }
 
 /** The report on servers that cannot be built: no test is correct, and each says why. */
@@ -200,12 +164,12 @@ async function gradeTest(
   original: ChangeTimes,
 ): Promise<TestRun> {
   const { launcher, signal } = options;
-  const first = await runTest(test, options, false);
+  const first = await runTest(test, options, "quick");
   const ran = first.actual !== undefined;
   const isFinal = first.verdict === "correct" || !ran || launcher.needsPauses !== true;
   if (isFinal || signal?.aborted) return first;
   const before = await filesOf(launcher);
-  const second = await runTest(test, options, true);
+  const second = await runTest(test, options, "pauses");
   const note =
     `Run again with the full pauses of the original master; without them: ${first.verdict}`;
   const result = { ...second, runs: 2, ms: first.ms + second.ms, notes: [note, ...second.notes] };
@@ -221,7 +185,10 @@ function keptFault(files: readonly string[]): string {
     "If they read them, ./stopall must remove them";
 }
 
-async function runTest(test: FoundTest, options: GradeOptions, pauses: boolean): Promise<TestRun> {
+/** How a script is run: beside others, or alone; and then without the original's pauses, or with them. */
+type Mode = "beside" | "quick" | "pauses";
+
+async function runTest(test: FoundTest, options: GradeOptions, mode: Mode): Promise<TestRun> {
   const start = performance.now();
   const ms = () => performance.now() - start;
   const notes: string[] = [];
@@ -232,15 +199,15 @@ async function runTest(test: FoundTest, options: GradeOptions, pauses: boolean):
     const fault = lab === undefined ? options.launcher.fault?.() : undefined;
     if (fault !== undefined) return failed(test.name, "error", ms(), fault);
     const lengthMax = 2 * expected.length + excessLengthMax;
-    const runOptions = { ...options, pauses, lengthMax };
+    const runOptions = { ...options, mode, lengthMax };
     const { outcome, output } = await runScript(test, script, lab, runOptions, notes);
     const actual = comparable(output.map(({ text }) => text).join("\n"));
     const diff = lab === undefined
       ? expected === actual ? [] : diffLines(expected, actual)
       : compareOutputs(expected, actual);
     const isRight = diff.every(({ side }) => side === "both");
-    // Servers that do nothing also print nothing.
-    const isProof = lab !== undefined && expected !== "";
+    // Servers that do nothing also print nothing. Beside others, a script that was cut short might have printed more.
+    const isProof = lab !== undefined && expected !== "" && mode !== "beside";
     const verdict = judge(outcome, isRight, isProof);
     // The user has no file with a script that was drawn.
     const drawn = test.drawn === undefined ? [] : [`The script:\n${script.trimEnd()}`];
@@ -289,10 +256,11 @@ async function runScript(
   test: FoundTest,
   script: string,
   lab: Lab | undefined,
-  options: GradeOptions & { readonly pauses: boolean; readonly lengthMax: number },
+  options: GradeOptions & { readonly mode: Mode; readonly lengthMax: number },
   notes: string[],
 ): Promise<{ outcome: Outcome; output: readonly OutputLine[] }> {
   const { config, launcher, platform, portOffset = 0, debug = false, lengthMax } = options;
+  const pauses = options.mode === "pauses";
   const dialect = lab === undefined ? await dialectOf(test, script, config) : "numeric";
   const grid = dialect === "box" ? await readGridOf(test.input, config) : undefined;
   const over = new AbortController();
@@ -318,9 +286,9 @@ async function runScript(
       },
     };
     const outcome = lab !== undefined
-      ? await new LabMaster({ ...common, lab, isSlow: options.pauses }).run(script)
+      ? await new LabMaster({ ...common, lab, isSlow: pauses }).run(script)
       : await new Master({
-        ...{ ...common, dialect, pauses: options.pauses },
+        ...{ ...common, dialect, pauses },
         ...{ gridFile: grid && resolve(grid.file), boxes: grid?.boxes },
       }).run(ReadableStream.from(script.split("\n")));
     if (over.signal.aborted) {
@@ -336,13 +304,13 @@ async function runScript(
 }
 
 function answerLimit(
-  { answerMsMax, launcher, pauses }: GradeOptions & { readonly pauses: boolean },
+  { answerMsMax, launcher, mode }: GradeOptions & { readonly mode: Mode },
   lab: Lab | undefined,
 ): number | undefined {
-  if (launcher.needsPauses !== true) return answerMsMax;
+  if (launcher.needsPauses !== true && mode !== "beside") return answerMsMax;
   const [firstMsMax, msDefault] = lab === undefined ? answerMs : labAnswerMs;
   const ms = answerMsMax ?? msDefault;
-  return pauses ? ms : Math.min(ms, firstMsMax);
+  return mode === "pauses" ? ms : Math.min(ms, firstMsMax);
 }
 
 /** The files below a folder, by path, and when each was last changed. */

@@ -38,6 +38,12 @@ export interface LaunchCommand {
 export interface Launcher {
   /** @throws {Error} if there can be no such server. */
   launch(launch: Launch): LaunchCommand;
+  /**
+   * The ports at which the servers of this run link to each other, all of which move with `portOffset`. Undefined if the
+   * server uses more than these, its master port and its data folder, or would behave differently on other ports. Scripts
+   * run side by side only with a launcher that knows this.
+   */
+  linkPorts?(launch: Launch): readonly number[] | undefined;
   /** Why it can start no server at all; undefined if it may. Labs have further programs, which are not looked at. */
   fault?(): string | undefined;
   /**

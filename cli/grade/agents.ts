@@ -4,16 +4,17 @@
 import { basename, dirname, join } from "@std/path";
 import { repeatCommand } from "../../sim/runs/plan.ts";
 import type { Result } from "../../sim/runs/run.ts";
-import { gradeTests, type Grading, readTests } from "../../master/grader.ts";
+import { readTests } from "../../master/grader.ts";
 import { timeoutMsDefault } from "../../master/master.ts";
 import type { Report, TestRun, Verdict } from "../../master/report.ts";
+import { gradeTests, type Grading, type ScheduleOptions } from "../../master/schedule.ts";
 import type { FoundTest } from "../../master/suite.ts";
 import { exitCodes } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
 import { verdictWords } from "../sim/report.ts";
 import { readLines } from "../shell/terminal.ts";
 
-export interface AgentOptions extends Omit<Grading, "worth" | "grade"> {
+export interface AgentOptions extends ScheduleOptions {
   /** The folder with the agents. */
   readonly submission: string;
   /** For each simulation; two minutes by default. */
@@ -29,31 +30,40 @@ const errorLengthMax = 10_000;
 /** Grades a submission by all simulations below a folder. */
 export async function gradeAgents(lab: string, options: AgentOptions): Promise<Report> {
   const { simulations, worth } = await readTests(lab);
-  const grade: Grading["grade"] = async (test, { runs = runsDefault, seconds }) => {
+  const grader = (isAlone: boolean): Grading["grade"] => async (test, worth, signal) => {
+    const { runs = runsDefault, seconds } = worth;
     const folder = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-grade-" }));
     try {
       await copyFolder(options.submission, folder);
       // The files of the test replace those of the same name: a submission cannot bring its own invariants.
       await copyFolder(dirname(test.input), folder);
       const timeoutMs = seconds === undefined ? options.timeoutMs : seconds * 1000;
-      return await simulate(test, folder, runs, { ...options, timeoutMs });
+      return await simulate(test, folder, runs, { timeoutMs, signal, isAlone });
     } finally {
       await Deno.remove(folder, { recursive: true });
     }
   };
-  return await gradeTests(lab, simulations, { ...options, worth, grade });
+  const openJob = () => ({ grade: grader(false), [Symbol.dispose]() {} });
+  return await gradeTests(lab, simulations, { ...options, worth, grade: grader(true), openJob });
+}
+
+interface SimulateOptions {
+  readonly timeoutMs: number | undefined;
+  readonly signal: AbortSignal;
+  /** A failure beside other tests does not count, so it needs no explanation. */
+  readonly isAlone: boolean;
 }
 
 async function simulate(
   { name, input }: FoundTest,
   folder: string,
   runs: number,
-  { timeoutMs = timeoutMsDefault, signal }: Pick<AgentOptions, "timeoutMs" | "signal">,
+  { timeoutMs = timeoutMsDefault, signal, isAlone }: SimulateOptions,
 ): Promise<TestRun> {
   const start = performance.now();
   const grid = basename(input);
   const late = AbortSignal.timeout(timeoutMs);
-  const stop = signal === undefined ? late : AbortSignal.any([signal, late]);
+  const stop = AbortSignal.any([signal, late]);
   const flags = ["--runs", `${runs}`, "--until-failure", "--jobs", "1", "--json"];
   let fine = 0;
   let failed: Result | undefined;
@@ -70,7 +80,7 @@ async function simulate(
   };
   if (failed !== undefined) {
     const verdict = failed.verdict === "unknown" ? "ungraded" : "wrong";
-    return end(verdict, await explain(failed, grid, folder, signal));
+    return isAlone ? end(verdict, await explain(failed, grid, folder, signal)) : end(verdict);
   }
   if (late.aborted) {
     return end(
@@ -91,11 +101,10 @@ async function explain(
   { verdict, seed, failure }: Result,
   grid: string,
   folder: string,
-  signal: AbortSignal | undefined,
+  signal: AbortSignal,
 ): Promise<string> {
   const heading = verdictWords[verdict];
-  const late = AbortSignal.timeout(shrinkMs);
-  const stop = signal === undefined ? late : AbortSignal.any([signal, late]);
+  const stop = AbortSignal.any([signal, AbortSignal.timeout(shrinkMs)]);
   const lines: string[] = [];
   await run(["sim", grid, seed, "--shrink"], folder, stop, (line) => {
     if (line === heading || lines.length > 0) lines.push(line);

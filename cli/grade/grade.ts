@@ -1,16 +1,12 @@
 // `ovid grade`: runs a folder of scripts against their expected output.
 
+import { availableMemory } from "node:process";
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { Cell, keepLoopbackOnly } from "../../master/cell.ts";
 import { runBuild } from "../../master/foreign.ts";
-import {
-  gradeFolder,
-  type GradeOptions,
-  type Progress,
-  reportFailedBuild,
-} from "../../master/grader.ts";
+import { gradeFolder, type GradeOptions, reportFailedBuild } from "../../master/grader.ts";
 import { labs } from "../../master/labs.ts";
 import { timeoutMsDefault } from "../../master/master.ts";
 import {
@@ -21,6 +17,7 @@ import {
   type Report,
   type ReportStyle,
 } from "../../master/report.ts";
+import type { Progress } from "../../master/schedule.ts";
 import { type Writer, writers } from "../../master/writers.ts";
 import { blameUser, type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { fileFault, updateFile } from "../shell/file_fault.ts";
@@ -34,6 +31,11 @@ import { simulated } from "./simulated_platform.ts";
 /** A test could not be graded, through no fault of the servers. */
 const ungradedCode = 4;
 
+// Scripts mostly wait. Each needs a processor for a sixth of its time, and its servers need about half of this memory.
+const scriptsPerProcessor = 8;
+const jobBytes = 512 * 1024 ** 2;
+const jobsMax = 256;
+
 const formats = Object.keys(writers).join(", ");
 
 export const command: Command = {
@@ -45,6 +47,10 @@ the ends aside. Each script gets fresh data, kept across its crashes. DIR/points
 draw further scripts from seeds.
 Exit code 0 only if all pass, 1 if one fails or no test is found, 2 if a file cannot be read or written, and 4 if a test
 could not be graded through no fault of the servers.
+
+Tests run side by side, and are reported in the order of their names. One that does not pass beside others runs again
+alone, and only that verdict counts. With --process they run one at a time, since such servers have fixed ports and
+share a folder.
 
 With --agents, the tests are the grid files below DIR that have a "simulation". Ovid lays the files beside each over a
 copy of FOLDER, which has the agents, and runs it there as ovid sim does. points.json may say how many "runs" (default 100).
@@ -71,10 +77,12 @@ ${labs.map(({ title }) => title).join(", ")}.`,
       "Whom scripts with a secret seed are drawn for; default: the name of the server's folder",
     "--simulated":
       "Run the scripts on Ovid's own servers in virtual time: the same verdicts, much sooner",
+    "--jobs N":
+      `Run up to N tests at once; default ${scriptsPerProcessor} per processor, or 1 per processor with --agents`,
     "--timeout S": "Time limit per script, in seconds; default 120",
     "--answer-timeout S":
       "Time limit per answer, in seconds; default 10 with --process (30 in later labs), otherwise none",
-    "--port-offset N": "Add N to the ports of Ovid's own boxes",
+    "--port-offset N": "Add N to the ports of Ovid's own boxes; makes --jobs 1 the default",
     ...sandboxFlags,
     "--json": "Print the report as JSON",
     "--report FORMAT=FILE,...": `Also write it to files, after each test: ${formats}`,
@@ -109,16 +117,17 @@ ${labs.map(({ title }) => title).join(", ")}.`,
     const ofSubmission = (report: Report) =>
       submission === undefined ? report : { submission, ...report };
     const targets = readTargets(call);
+    const jobs = readJobs(call);
     const save = (report: Report) => saveReport(ofSubmission(report), targets);
     await using cell = call.has("untrusted")
       ? await openCell(call, [folder, ...targets.map(({ file }) => dirname(file))])
       : undefined;
-    const watching = { onProgress: show(call, style), onReport: save, signal: stop.signal };
-    const options = { ...readOptions(call, cell), ...watching };
+    const schedule = { jobs, onProgress: show(call, style), onReport: save, signal: stop.signal };
+    const options = { ...readOptions(call, cell), ...schedule };
     const unbuilt = call.has("build") ? await build(call, options, cell) : undefined;
     if (unbuilt !== undefined) console.error(`ovid: ${unbuilt}`);
     const grading = agents !== undefined
-      ? gradeAgents(folder, { ...watching, submission: agents, timeoutMs: options.timeoutMs })
+      ? gradeAgents(folder, { ...schedule, submission: agents, timeoutMs: options.timeoutMs })
       : unbuilt === undefined
       ? gradeFolder(folder, options)
       : reportFailedBuild(folder, unbuilt);
@@ -260,22 +269,55 @@ function readOptions(call: Call, cell: Cell | undefined) {
   };
 }
 
-// Prints a line for each test as it ends; on a terminal also a progress bar, which the next line replaces.
+function readJobs(call: Call): number {
+  const jobs = call.integer("jobs", 1, jobsMax);
+  const why = call.value("process") !== undefined
+    ? "with --process, scripts run one at a time: the servers have fixed ports and share a folder"
+    : call.has("simulated")
+    ? "with --simulated, scripts run one at a time: they never wait"
+    : undefined;
+  if (why !== undefined) {
+    if (jobs !== undefined && jobs > 1) console.error(`ovid: ${why}`);
+    return 1;
+  }
+  if (jobs !== undefined) return jobs;
+  // The user has chosen the ports, and scripts that run side by side would leave them.
+  if (call.value("port-offset") !== undefined) return 1;
+  const perProcessor = call.value("agents") === undefined ? scriptsPerProcessor : 1;
+  const inMemory = Math.floor(availableMemory() / jobBytes);
+  return Math.max(1, Math.min(perProcessor * navigator.hardwareConcurrency, inMemory));
+}
+
+// Prints a line for each test in its turn; on a terminal also a progress bar, which the next line replaces.
 function show(call: Call, style: ReportStyle): (progress: Progress) => void {
   const bar = Deno.stderr.isTerminal();
-  const write = (text: string) => void Deno.stderr.writeSync(new TextEncoder().encode(text));
   return (progress) => {
-    if (bar) write("\r\x1b[K");
+    if (bar) writeError("\r\x1b[K");
     if (progress.kind === "ended" && !call.has("json")) {
       console.log(formatResult(progress.result, style));
     }
-    if (!bar || progress.kind === "ended" && progress.index + 1 === progress.total) return;
-    const done = progress.kind === "ended" ? progress.index + 1 : progress.index;
-    const width = 24;
-    const filled = Math.round(done * width / progress.total);
-    const name = progress.kind === "begun" ? ` ${progress.name}` : "";
-    write(
-      `[${"#".repeat(filled)}${".".repeat(width - filled)}] ${done} of ${progress.total}${name}`,
-    );
+    // The lines of all later tests wait for this one, so the silence needs a reason.
+    if (progress.kind === "postponed" && !call.has("json")) {
+      const what = progress.run === undefined
+        ? "cannot run beside other tests, and will run alone"
+        : "did not pass, and will run again alone";
+      console.error(`ovid: ${progress.name} ${what}`);
+    }
+    if (bar && progress.running.length > 0) writeError(formatBar(progress));
   };
+}
+
+function formatBar({ done, total, running }: Progress): string {
+  const width = 24;
+  const filled = Math.round(done * width / total);
+  const more = running.length > 1 ? ` and ${running.length - 1} more` : "";
+  const line = `[${"#".repeat(filled).padEnd(width, ".")}] ${done} of ${total} ${
+    running[0]
+  }${more}`;
+  // Only the last row of a line that wraps could be erased.
+  return line.slice(0, (Deno.consoleSize().columns || 80) - 1);
+}
+
+function writeError(text: string): void {
+  Deno.stderr.writeSync(new TextEncoder().encode(text));
 }

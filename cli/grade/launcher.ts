@@ -2,12 +2,17 @@
 // supervised, as a box or as a numeric server.
 
 import { join } from "@std/path";
+import { masterPortMin } from "../../box/master_port.ts";
+import { isLoopback } from "../../core/config/address.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import type { BoxId } from "../../core/id.ts";
 import type { Cell } from "../../master/cell.ts";
 import { foreignLauncher } from "../../master/foreign.ts";
 import type { Launch, Launcher } from "../../master/process.ts";
 import type { LabLaunch } from "../../master/script.ts";
 import type { Call } from "../shell/command.ts";
-import { ownArgs } from "./lab_servers.ts";
+import { serversMax } from "./chatroom.ts";
+import { labServer, ownArgs } from "./lab_servers.ts";
 import { passSandbox, refuseSandbox } from "../grid/sandbox.ts";
 import { selfCommand } from "../shell/self.ts";
 
@@ -38,7 +43,26 @@ function ownLauncher(boxFlags: readonly string[]): Launcher {
       if (launch.debug) args.push("--debug");
       return { ...selfCommand([...args, "--supervised"]), supervised: true };
     },
+    linkPorts,
   };
+}
+
+function linkPorts({ lab, count, gridFile, masterPort, portOffset }: Launch): number[] | undefined {
+  // A server refuses such a port, and must not pass because it has moved to a higher one.
+  if (masterPort < masterPortMin) return undefined;
+  const portOf = (box: BoxId) => Number(box.slice(box.lastIndexOf(":") + 1)) + portOffset;
+  if (lab !== undefined) return labServer(ownArgs(lab), basePort).grid.boxes.map(portOf);
+  if (gridFile !== undefined) return plainBoxes(gridFile)?.map(portOf);
+  if (count === undefined || count > serversMax) return undefined;
+  return Array.from({ length: count }, (_, id) => basePort + portOffset + id);
+}
+
+/** The boxes of a grid that does nothing but link them on this machine. Agents may have ports and files of their own. */
+function plainBoxes(gridFile: string): readonly BoxId[] | undefined {
+  const { grid } = parseGrid(Deno.readTextFileSync(gridFile), gridFile);
+  if (grid === undefined || grid.links !== undefined) return undefined;
+  const isIdle = grid.agents.values().every(({ type }) => type === "dummy");
+  return isIdle && grid.boxes.every(isLoopback) ? grid.boxes : undefined;
 }
 
 function labArgs({ masterPort, portOffset, dataDir }: Launch, lab: LabLaunch): string[] {

@@ -70,7 +70,7 @@ run when Gradescope builds the image: it installs the languages of your students
           "a simulation of agents, expected one kind of tests",
       );
     }
-    const flags = scripts.length > 0 ? serversFlags : "--agents submission";
+    const flags = scripts.length > 0 ? serversFlags : "--agents submission --jobs 1";
     const program = await readExecutable();
     const files: Zippable = {
       "setup.sh": script(setup),

@@ -30,7 +30,7 @@ export function readAddresses(
   call: Call,
   { boxes, security }: Pick<Grid, "boxes" | "security">,
 ): ReadonlyMap<BoxId, string> {
-  const offset = call.integer("port-offset", 0, 60_000) ?? 0;
+  const offset = call.integer("port-offset", 0, 65_535) ?? 0;
   const addresses = new Map(boxes.map((box) => [box, shiftPort(box, offset)]));
   for (const part of call.value("at")?.split(",") ?? []) {
     const [, boxText = "", address = ""] = /^([^=]+)=(.+)$/.exec(part) ?? [];

@@ -33,7 +33,7 @@ Deno.test("readAddresses() refuses unknown boxes, invalid addresses, and other m
       ["--at=127.0.0.1:5000=localhost:65536"],
       ["--at=127.0.0.1:5000=localhost:0"],
       ["--at=127.0.0.1:5000=store:1"],
-      ["--port-offset=60001"],
+      ["--port-offset=60536"],
       ["--port-offset=-1"],
     ]
   ) assertThrows(() => addresses(...args), UsageError, undefined, args.join(" "));

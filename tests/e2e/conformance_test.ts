@@ -1,4 +1,4 @@
-// The original's tests, unmodified, against Ovid's own boxes.
+// The original's tests, unmodified, against Ovid's own boxes. With one job, a script that fails gets no second run.
 
 import { assertEquals } from "@std/assert";
 import { originalPorts } from "../ports.ts";
@@ -9,7 +9,12 @@ const suite = projectPath("tests", "conformance", "goovid");
 for (const folder of ["grid", "chatroom"]) {
   Deno.test(`ovid grade passes the original's ${folder} tests`, async () => {
     using _ = await originalPorts();
-    const { code, stdout, stderr } = await ovid(["grade", `${suite}/${folder}`, "--json"]);
+    const { code, stdout, stderr } = await ovid([
+      "grade",
+      `${suite}/${folder}`,
+      "--json",
+      "--jobs=1",
+    ]);
     assertEquals(code, 0, stdout + stderr);
     const report: { tests: { name: string; verdict: string }[] } = JSON.parse(stdout);
     assertEquals(report.tests.map(({ verdict }) => verdict), Array(7).fill("correct"));
@@ -21,6 +26,7 @@ Deno.test("ovid grade passes scripts with sixteen servers, crashes and restarts,
   const { code, stdout, stderr } = await ovid([
     "grade",
     projectPath("tests", "conformance", "ovid"),
+    "--jobs=1",
   ]);
   assertEquals(code, 0, stdout + stderr);
   assertEquals(stdout.includes("2 of 2 correct"), true, stdout);

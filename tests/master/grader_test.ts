@@ -3,8 +3,9 @@
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { accepts } from "../../master/conversation.ts";
 import { foreignLauncher } from "../../master/foreign.ts";
-import { gradeFolder, type Progress } from "../../master/grader.ts";
+import { gradeFolder } from "../../master/grader.ts";
 import { allPass, type Report, type TestResult } from "../../master/report.ts";
+import type { Progress } from "../../master/schedule.ts";
 import { Folder, freePorts, type Mode, ownLauncher } from "./support.ts";
 
 interface Graded {
@@ -157,7 +158,7 @@ Deno.test("gradeFolder: finds tests in folders below, by name, and reports how f
   );
   assertEquals(report.tests[0]?.faults, ['There is no "y.output" beside the script']);
   assertEquals(
-    progress.map((each) => [each.kind, each.kind === "begun" ? each.name : each.result.name]),
+    progress.map((each) => [each.kind, each.kind === "ended" ? each.result.name : each.name]),
     ["a/y", "a/z", "b"].flatMap((name) => [["begun", name], ["ended", name]]),
   );
 });

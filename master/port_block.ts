@@ -1,0 +1,119 @@
+// Ports for a script that runs beside others. All scripts name the same ports, so each gets a block of its own, and its
+// servers move there. The master does not notice: it launches and dials by the ports of the script.
+
+import { type Platform, thisMachine } from "./platform.ts";
+import type { Launch, Launcher } from "./process.ts";
+
+// Linux gives outgoing connections the ports up to 60999, so none of them takes the port of a server that is down.
+const firstPort = 61_000;
+const blockPorts = 100;
+const blocks = 45;
+/** A block has the port that claims it, then the master ports, and from here on the ports of links. */
+const linksAt = 50;
+
+export class PortBlock implements Disposable {
+  readonly #claim: Deno.Listener;
+  readonly #first: number;
+
+  private constructor(claim: Deno.Listener, first: number) {
+    this.#claim = claim;
+    this.#first = first;
+  }
+
+  /**
+   * Claims a block whose ports are all free; undefined if all are in use. The port of a server that is down looks free, so
+   * the claim listens on the first port, which other graders see too.
+   */
+  static claim(): PortBlock | undefined {
+    for (let first = firstPort; first < firstPort + blocks * blockPorts; first += blockPorts) {
+      const claim = listen(first);
+      if (claim === undefined) continue;
+      const others = Array.from({ length: blockPorts - 1 }, (_, index) => first + 1 + index);
+      if (others.every(isFree)) return new PortBlock(claim, first);
+      claim.close();
+    }
+    return undefined;
+  }
+
+  /** Moves the servers of one run of a script into this block. */
+  move(launcher: Launcher): Move {
+    return new Move(launcher, this.#first);
+  }
+
+  [Symbol.dispose](): void {
+    this.#claim.close();
+  }
+}
+
+/** The launcher and the platform for one run in a block. */
+export class Move {
+  readonly launcher: Launcher;
+  readonly platform: Platform;
+  readonly #first: number;
+  readonly #refusal = new AbortController();
+  /** The master ports in the block, by those of the script. */
+  readonly #masters = new Map<number, number>();
+  /** The ports of links, as they would be without the move. */
+  readonly #links = new Set<number>();
+
+  constructor(launcher: Launcher, first: number) {
+    this.#first = first;
+    this.launcher = {
+      launch: (launch) => launcher.launch(this.#moved(launch, launcher.linkPorts?.(launch))),
+    };
+    this.platform = {
+      ...thisMachine,
+      dial: (port, hostname) => {
+        const moved = this.#masterPort(port);
+        return moved === undefined ? Promise.resolve(undefined) : thisMachine.dial(moved, hostname);
+      },
+      freePort: () => this.#masterPort(this.#nextPort) ?? this.#refuse(),
+    };
+  }
+
+  /** Aborts if a server cannot move, or would behave differently in the block. The run then says nothing. */
+  get refused(): AbortSignal {
+    return this.#refusal.signal;
+  }
+
+  get #nextPort(): number {
+    return this.#first + 1 + this.#masters.size;
+  }
+
+  #masterPort(port: number): number | undefined {
+    if (!this.#masters.has(port) && this.#nextPort < this.#first + linksAt) {
+      this.#masters.set(port, this.#nextPort);
+    }
+    return this.#masters.get(port);
+  }
+
+  #moved(launch: Launch, links: readonly number[] | undefined): Launch {
+    const masterPort = this.#masterPort(launch.masterPort);
+    if (masterPort === undefined || links === undefined) return this.#refuse();
+    for (const port of links) this.#links.add(port);
+    const lowest = Math.min(...this.#links);
+    const shift = this.#first + linksAt - lowest;
+    const fits = shift >= 0 && Math.max(...this.#links) - lowest < blockPorts - linksAt;
+    // A script that gives one port to a link and to a master must fail, but the move would part the two.
+    if (!fits || !this.#links.isDisjointFrom(this.#masters)) return this.#refuse();
+    return { ...launch, masterPort, portOffset: launch.portOffset + shift };
+  }
+
+  #refuse(): never {
+    this.#refusal.abort();
+    throw new Error("Cannot move the servers to other ports");
+  }
+}
+
+function listen(port: number): Deno.Listener | undefined {
+  try {
+    return Deno.listen({ hostname: "127.0.0.1", port });
+  } catch {
+    return undefined;
+  }
+}
+
+function isFree(port: number): boolean {
+  using listener = listen(port);
+  return listener !== undefined;
+}

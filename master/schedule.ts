@@ -1,0 +1,191 @@
+// Decides when each test of a folder runs, and reports the results in the order of the tests. Tests first run side by
+// side, where they can. Only a pass counts there, since a test may fail because its neighbours took the processor. All
+// other tests then run alone, one after the other.
+
+import type { Report, TestResult, TestRun } from "./report.ts";
+import { earned, type FoundTest, type Worth, worthDefault } from "./suite.ts";
+
+/** What has happened to the test at `index`. */
+export type Step =
+  | { readonly kind: "begun"; readonly name: string }
+  /** It has run beside others, and must run alone: it did not pass, or it has no `run` because it could not go on. */
+  | { readonly kind: "postponed"; readonly name: string; readonly run: TestRun | undefined }
+  /** It has its result, which waits for those of earlier tests. */
+  | { readonly kind: "held"; readonly name: string }
+  /** These come in the order of the tests. */
+  | { readonly kind: "ended"; readonly result: TestResult };
+
+export type Progress = Step & {
+  readonly index: number;
+  readonly total: number;
+  /** How many tests have their result. */
+  readonly done: number;
+  /** The names of the tests that run now, the oldest first. */
+  readonly running: readonly string[];
+};
+
+export interface ScheduleOptions {
+  /** How many tests may run at once; one by default. */
+  readonly jobs?: number | undefined;
+  readonly onProgress?: (progress: Progress) => void;
+  /** Called after each test with a report on all: those that have not ended yet are ungraded. */
+  readonly onReport?: (report: Report) => void;
+  /** Stops the grading at once; the report has the tests that had ended. */
+  readonly signal?: AbortSignal;
+}
+
+type Grade<T> = (test: FoundTest, worth: Worth, signal: AbortSignal) => Promise<T>;
+
+/** Runs one test after another, beside other jobs. */
+export interface Job extends Disposable {
+  /** Undefined if this test can only run alone. */
+  readonly grade: Grade<TestRun | undefined>;
+}
+
+/** How the tests of a folder are graded. */
+export interface Grading extends ScheduleOptions {
+  readonly worth: ReadonlyMap<string, Worth>;
+  /** Grades a test while no other one runs. */
+  readonly grade: Grade<TestRun>;
+  /** Undefined if there is no room for another job. */
+  readonly openJob: () => Job | undefined;
+}
+
+/** Grades tests of a folder. None of them runs any more when this returns or throws. */
+export async function gradeTests(
+  folder: string,
+  found: readonly FoundTest[],
+  grading: Grading,
+): Promise<Report> {
+  return await new Schedule(folder, found, grading).run();
+}
+
+/** A run with its points. */
+export function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
+  const mine = worth.get(run.name) ?? worthDefault;
+  const points = earned(run, mine);
+  return {
+    ...run,
+    ...points === undefined ? {} : { points },
+    ...{ pointsMax: mine.points, visibility: mine.visibility },
+  };
+}
+
+class Schedule {
+  readonly #folder: string;
+  readonly #found: readonly FoundTest[];
+  readonly #grading: Grading;
+  readonly #start = performance.now();
+  readonly #failure = new AbortController();
+  readonly #signal: AbortSignal;
+  readonly #running = new Set<string>();
+  /** By the index of the test, as are the failures beside others. */
+  readonly #results = new Map<number, TestResult>();
+  readonly #failures = new Map<number, TestRun>();
+  /** The results before this index have been passed on. */
+  #turn = 0;
+
+  constructor(folder: string, found: readonly FoundTest[], grading: Grading) {
+    this.#folder = folder;
+    this.#found = found;
+    this.#grading = grading;
+    const { signal } = grading;
+    this.#signal = AbortSignal.any([this.#failure.signal, ...signal === undefined ? [] : [signal]]);
+  }
+
+  async run(): Promise<Report> {
+    await this.#runSideBySide();
+    await this.#runAlone();
+    // After an interruption, results may still wait for tests that will never end.
+    for (; this.#turn < this.#found.length; this.#turn++) this.#passOn(this.#turn);
+    const tests = this.#found.flatMap((_, index) => this.#results.get(index) ?? []);
+    return this.#report(tests, this.#signal.aborted);
+  }
+
+  async #runSideBySide(): Promise<void> {
+    const wanted = Math.min(this.#grading.jobs ?? 1, this.#found.length);
+    if (wanted < 2) return;
+    const jobs = Array.from({ length: wanted }).flatMap(() => this.#grading.openJob() ?? []);
+    // All jobs draw from this one iterator.
+    const queue = this.#found.entries();
+    // An error in one job ends the others, which must first end their servers.
+    await Promise.all(
+      jobs.map((job) => this.#work(job, queue).catch((error) => this.#failure.abort(error))),
+    );
+    this.#failure.signal.throwIfAborted();
+  }
+
+  async #work(job: Job, queue: Iterable<[number, FoundTest]>): Promise<void> {
+    using _ = job;
+    for (const [index, test] of queue) {
+      if (this.#signal.aborted) return;
+      const run = await this.#attempt(index, test, job.grade);
+      if (this.#signal.aborted) return;
+      if (run?.verdict === "correct") {
+        this.#end(index, run);
+      } else {
+        if (run !== undefined) this.#failures.set(index, run);
+        this.#tell(index, { kind: "postponed", name: test.name, run });
+      }
+    }
+  }
+
+  async #runAlone(): Promise<void> {
+    for (const [index, test] of this.#found.entries()) {
+      if (this.#signal.aborted) return;
+      if (this.#results.has(index)) continue;
+      const run = await this.#attempt(index, test, this.#grading.grade);
+      if (this.#signal.aborted) return;
+      const { verdict = run.verdict } = this.#failures.get(index) ?? {};
+      const notes = verdict === run.verdict ? [] : [`Run again alone; beside others: ${verdict}`];
+      this.#end(index, { ...run, notes: [...notes, ...run.notes] });
+    }
+  }
+
+  async #attempt<T>(
+    index: number,
+    test: FoundTest,
+    grade: Grade<T>,
+  ): Promise<T> {
+    const { name } = test;
+    this.#running.add(name);
+    try {
+      this.#tell(index, { kind: "begun", name });
+      return await grade(test, this.#grading.worth.get(name) ?? worthDefault, this.#signal);
+    } finally {
+      this.#running.delete(name);
+    }
+  }
+
+  #end(index: number, run: TestRun): void {
+    const { worth, onReport } = this.#grading;
+    this.#results.set(index, weigh(run, worth));
+    if (index > this.#turn) this.#tell(index, { kind: "held", name: run.name });
+    for (; this.#results.has(this.#turn); this.#turn++) this.#passOn(this.#turn);
+    const all = this.#found.map(({ name }, at) =>
+      this.#results.get(at) ?? weigh(notRun(name), worth)
+    );
+    onReport?.(this.#report(all, this.#results.size < all.length));
+  }
+
+  #passOn(index: number): void {
+    const result = this.#results.get(index);
+    if (result !== undefined) this.#tell(index, { kind: "ended", result });
+  }
+
+  #tell(index: number, step: Step): void {
+    this.#grading.onProgress?.({
+      ...{ ...step, index, total: this.#found.length },
+      ...{ done: this.#results.size, running: [...this.#running] },
+    });
+  }
+
+  #report(tests: readonly TestResult[], interrupted: boolean): Report {
+    return { folder: this.#folder, tests, ms: performance.now() - this.#start, interrupted };
+  }
+}
+
+function notRun(name: string): TestRun {
+  const why = "It was not run: the grading ended before";
+  return { name, verdict: "ungraded", runs: 0, ms: 0, faults: [why], notes: [why] };
+}
