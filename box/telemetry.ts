@@ -21,7 +21,7 @@ export interface BoxTelemetry {
   /** The box has started: its gauges can be read until it ends. */
   started(gauges: BoxGauges): void;
   /** A message was delivered to an agent or a guest. Returns the `trace` of what the agent sends in answer. */
-  mail(envelope: Envelope): string | undefined;
+  mail(envelope: Envelope): string | void;
   /** A step that began at `begunAt` has ended; both in milliseconds of `performance.now()`. */
   stepped(begunAt: number, endedAt: number): void;
 }

@@ -225,8 +225,11 @@ export class Host {
   /**
    * Restarts an agent that was rebuilt, unless it was stopped. Mail that arrived for it meanwhile has been dropped, as
    * for a crashed box.
+   *
+   * @param given Its state on disk, to rebuild it in the same call, without pauses.
    */
-  revive(now: number, agent: AgentId): Batch {
+  revive(now: number, agent: AgentId, ...given: [image?: DurableImage | undefined]): Batch {
+    if (given.length > 0) finish(this.rebuild(agent, given[0]));
     const cell = this.#contexts.get(agent)?.cell;
     assert(cell !== undefined && !cell.tainted, `agent ${agent} has been rebuilt`);
     if (cell.status === "faulted") {

@@ -70,7 +70,10 @@ export function* replay(
   attrs: unknown,
 ): Generator<void, unknown> {
   const { snapshot, copy, records = [] } = image ?? {};
-  const base = snapshot ? { ...snapshot, durable: yield* readPieces(snapshot.durable) } : copy;
+  // Programs for the first release give a snapshot as one string.
+  const base = snapshot
+    ? { ...snapshot, durable: yield* readPieces([snapshot.durable].flat()) }
+    : copy;
   const durable = base === undefined
     ? definition.durable?.(attrs)
     : upgraded(definition, base.durable, base.version, attrs);

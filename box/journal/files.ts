@@ -24,9 +24,9 @@ export interface JournalFile {
 export interface JournalFiles {
   /**
    * A journal in use has a multiple of this length, in bytes: its file grows ahead of its data, since a sync takes a
-   * third less time if it has no new length to write.
+   * third less time if it has no new length to write. Default 1.
    */
-  readonly roomBytes: number;
+  readonly roomBytes?: number;
   /** Creates the folder and its missing parents, durably. */
   makeFolder(folder: string): Promise<void>;
   /** Claims the folder for this process, until it ends or releases the lock. */

@@ -481,7 +481,7 @@ class FileJournal implements Journal {
   /** Lets the file grow ahead of its data. */
   async #makeRoom(bytes: number): Promise<void> {
     if (bytes <= this.#room) return;
-    const { roomBytes } = this.#files;
+    const { roomBytes = 1 } = this.#files;
     this.#room = roomBytes * Math.ceil((bytes + Math.min(bytes, spareBytesMax)) / roomBytes);
     await attempt("write", this.#current().path, () => this.#file.truncate(this.#room));
   }

@@ -167,7 +167,7 @@ interface Reading extends JournalContent {
 }
 
 /** A journal without the zeroes that follow its data while it is in use. */
-function withoutRoom(bytes: Uint8Array, roomBytes: number): Uint8Array {
+function withoutRoom(bytes: Uint8Array, roomBytes = 1): Uint8Array {
   if (bytes.length % roomBytes !== 0) return bytes;
   return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
 }

@@ -17,6 +17,8 @@ export interface SandboxedType {
   readonly bundle: PluginBundle;
   /** The plugin's files, to find the place of an error in them. */
   readonly source: PluginSource;
+  /** @deprecated Use `definition.version`. */
+  readonly version: number;
   /** The definition that stands for it. It has no handlers, and judges attrs as the sandbox did. */
   readonly definition: AgentDefinition;
 }
@@ -67,7 +69,7 @@ export async function describeConfined(
         return agents;
       },
     };
-    return { bundle, source, definition };
+    return { bundle, source, version: definition.version, definition };
   } catch (error) {
     throw new Error(`Cannot load plugin ${bundle.file}: ${source.messageOf(error)}`);
   } finally {

@@ -42,6 +42,8 @@ export type Verdict =
     readonly part: string;
     /** How many calls concern the part. */
     readonly calls: number;
+    /** At least so many of their answers, in the order in which they came, can be explained together. */
+    readonly explainedAnswers: number;
     /** What the contradiction relies on besides the answers in `clash`. */
     readonly premise: Premise;
     /**
@@ -120,10 +122,10 @@ export function checkLinearizable<S>(
       shrinkBudget,
       shrinkStepsMin + shrinkShare * cost,
     );
-    if (found !== undefined) {
-      return { kind: "not linearizable", part, calls: calls.length, ...found };
-    }
     const explainedAnswers = finding.answers;
+    if (found !== undefined) {
+      return { kind: "not linearizable", part, calls: calls.length, explainedAnswers, ...found };
+    }
     const limit = stepsLeft === 0 ? "stepsMax" : "configurationsMax";
     unknown ??= { kind: "unknown", part, calls: calls.length, explainedAnswers, limit };
   }

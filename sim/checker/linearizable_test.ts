@@ -270,6 +270,7 @@ Deno.test("verdictLines() lists the calls of a clash, and the last of the others
   const others = Array.from({ length: 12 }, (_, index) => put("2", [index]));
   const verdict: Verdict = {
     kind: "not linearizable",
+    explainedAnswers: 0,
     part: "",
     calls: 14,
     premise: "initial state",

@@ -48,7 +48,7 @@ export function drive(options: DriverOptions): CommitPath {
       const durationUs = disk.startSync();
       if (durationUs === undefined) return options.full();
       after(durationUs, () => {
-        tell({ kind: "sync", records: disk.endSync() });
+        tell({ kind: "sync", records: disk.endSync(), compacted: false });
         commit.synced();
       });
     },
