@@ -6,12 +6,14 @@ import type { Envelope } from "../../core/envelope.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";
+import { afterMarker, markerOf } from "./markers.ts";
 
 const fileName = "heard";
 
 /** The replicas that those with data in the journal `folder` have heard from. */
 export function readHeard(folder: string): AgentId[] {
-  const text = ifThere(() => Deno.readTextFileSync(join(folder, fileName))) ?? "";
+  const path = join(folder, fileName);
+  const text = afterMarker("heard", ifThere(() => Deno.readTextFileSync(path)) ?? "", path);
   return text.split("\n").filter((line) => line !== "") as AgentId[];
 }
 
@@ -50,6 +52,8 @@ export class HeardReplicas {
     this.#silent.delete(from);
     this.#heard.add(from);
     if (this.#folder === undefined) return;
-    Deno.writeTextFileSync(join(this.#folder, fileName), `${from}\n`, { append: true });
+    const path = join(this.#folder, fileName);
+    const marker = ifThere(() => Deno.statSync(path).size) ? "" : `${markerOf("heard")}\n`;
+    Deno.writeTextFileSync(path, `${marker}${from}\n`, { append: true });
   }
 }

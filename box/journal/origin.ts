@@ -6,9 +6,26 @@ import { join } from "@std/path";
 import type { Json } from "../../core/data.ts";
 import type { BoxId } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";
+import { afterMarker, markerOf } from "./markers.ts";
 import { replaceFile } from "./replace_file.ts";
 
 const fileName = "restored";
+
+/**
+ * A unique name for a restore. The marker is a part of it: boxes compare the whole text of the file, and so do those of
+ * releases that know no marker.
+ */
+export function drawRestoreName(): string {
+  return `${markerOf("restored")} ${crypto.randomUUID()}`;
+}
+
+/** The name of the restore that the data in the journal `folder` come from, if any. */
+export function readRestored(folder: string): string | undefined {
+  const path = join(folder, fileName);
+  const name = ifThere(() => Deno.readTextFileSync(path));
+  afterMarker("restored", name ?? "", path);
+  return name;
+}
 
 /** Marks the data in the journal `folder` as those of a restore with this unique name. */
 export function markRestored(folder: string, name: string): void {
@@ -25,7 +42,7 @@ export class Origin {
   /** @param folder The journal's; undefined if that is in memory. */
   constructor(folder: string | undefined, hasReplicas: boolean) {
     this.#folder = folder;
-    const name = folder && ifThere(() => Deno.readTextFileSync(join(folder, fileName)));
+    const name = folder && readRestored(folder);
     this.#name = name ?? (hasReplicas ? "" : undefined);
   }
 

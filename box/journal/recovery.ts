@@ -16,6 +16,7 @@ import {
   type SnapshotContent,
 } from "../../core/journal_format.ts";
 import { type JournalFile, type JournalFiles, syncNames } from "./files.ts";
+import { newerAdvice } from "./markers.ts";
 import { inTurns } from "../turns.ts";
 
 /** A torn tail that was cut: the partly written records that a crash left. */
@@ -137,7 +138,9 @@ export async function createJournal(
 }
 
 function corrupt(path: string, { offset, reason }: Damage): OvidError {
-  return new OvidError("journal.corrupt", `Cannot read "${path}": at byte ${offset} ${reason}`);
+  const advice = reason.startsWith("found version") ? `. ${newerAdvice}` : "";
+  const message = `Cannot read "${path}": at byte ${offset} ${reason}${advice}`;
+  return new OvidError("journal.corrupt", message);
 }
 
 /** The snapshot of a generation, or of one agent in it, and its size. */

@@ -15,7 +15,11 @@ import {
   partPattern,
 } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
+import { readHeard } from "./heard.ts";
+import { formatVersions, requireVersion } from "./markers.ts";
+import { readRestored } from "./origin.ts";
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
 
@@ -55,17 +59,27 @@ function keepersOf({ grid, box, definitions }: RosterOptions) {
   });
 }
 
-const textOf = (roster: Roster) => JSON.stringify(roster, undefined, 2) + "\n";
+/** The key of the file's version. Its value is a number, which that of an agent never is. */
+const versionKey = "$version";
+
+const textOf = (roster: Roster) =>
+  JSON.stringify({ [versionKey]: formatVersions.agents, ...roster }, undefined, 2) + "\n";
 
 /** The roster of a folder, by the present names of its agents; empty if the folder has none. */
 export async function readRoster(folder: string, grid: Grid): Promise<Roster> {
   const path = join(folder, fileName);
   try {
-    const written: Roster = JSON.parse(await Deno.readTextFile(path));
+    const written: Record<string, Writer> = JSON.parse(await Deno.readTextFile(path));
+    const version: unknown = written[versionKey];
+    if (typeof version === "number") {
+      requireVersion("agents", version, path);
+      delete written[versionKey];
+    }
     const named = Object.entries(written).map(([id, writer]) => [agentId(id), writer] as const);
     return Object.fromEntries(byPresentNames(named, grid));
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return {};
+    if (error instanceof OvidError) throw error;
     throw new OvidError("journal.corrupt", `Cannot read "${path}": ${messageOf(error)}`);
   }
 }
@@ -74,7 +88,8 @@ export async function readRoster(folder: string, grid: Grid): Promise<Roster> {
  * The new roster of a folder when these agents write to it.
  *
  * @throws {OvidError} `journal.foreign` if the folder has data of an agent that another type wrote, or a newer version;
- * or that the grid has under another name; `journal.elsewhere` if the grid has that agent on another box.
+ * or that the grid has under another name; `journal.elsewhere` if the grid has that agent on another box;
+ * `format.newer` if a file of the folder has a newer format.
  */
 export async function requireOwn(
   folder: string,
@@ -83,6 +98,8 @@ export async function requireOwn(
 ): Promise<Roster> {
   const { grid, box, images } = options;
   before ??= await readRoster(folder, grid);
+  readHeard(folder);
+  readRestored(folder);
   const roster: { [agent: string]: Roster[string] } = {};
   for (const id of images.keys()) {
     const writer = before[id];
@@ -170,8 +187,8 @@ function removal(grid: string): string {
 export async function enrol(folder: string, options: RosterOptions): Promise<void> {
   const before = await readRoster(folder, options.grid);
   const text = textOf(await requireOwn(folder, options, before));
-  if (text === textOf(before)) return;
-  replaceFile(join(folder, fileName), text);
+  const path = join(folder, fileName);
+  if (text !== (ifThere(() => Deno.readTextFileSync(path)) ?? textOf({}))) replaceFile(path, text);
 }
 
 /**

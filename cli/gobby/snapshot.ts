@@ -4,6 +4,7 @@
 import { z } from "zod";
 import { type KeyEntry, keyEntry } from "../../agents/gobby/machine/event.ts";
 import type { TransactionStep } from "../../agents/gobby/machine/operation.ts";
+import { formatVersions, versionFault } from "../../box/journal/markers.ts";
 import type { GobbyClient } from "../../client/gobby.ts";
 import type { GobbyOptions } from "../../client/gobby_options.ts";
 import { messageOf } from "../../core/error.ts";
@@ -12,7 +13,7 @@ import { describeIssues, type Schema, validate } from "../../core/schema.ts";
 import { fileFault, updateFile } from "../shell/file_fault.ts";
 
 const header = z.strictObject({
-  gobby: z.literal(1),
+  gobby: z.literal(formatVersions.gobby),
   revision: z.int().min(0),
   keys: z.int().min(0),
 });
@@ -29,7 +30,7 @@ export async function snapshot(
 ): Promise<{ revision: number; keys: number }> {
   const { entries, revision } = await readAll(gobby, options);
   const sorted = [...entries.values()].sort((a, b) => a.key < b.key ? -1 : 1);
-  const lines = [{ gobby: 1, revision, keys: sorted.length }, ...sorted];
+  const lines = [{ gobby: formatVersions.gobby, revision, keys: sorted.length }, ...sorted];
   updateFile(file, () => lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   return { revision, keys: sorted.length };
 }
@@ -117,6 +118,12 @@ export function readEntries(text: string, file: string): KeyEntry[] {
   const refuse = (fault: string): never => {
     throw new SyntaxError(`Cannot restore ${JSON.stringify(file)}: ${fault}`);
   };
+  // The rest of a newer header may be anything.
+  const fault = versionFault(
+    "gobby",
+    readLine(z.object({ gobby: z.int() }), first, 1, refuse).gobby,
+  );
+  if (fault !== undefined) refuse(`line 1: ${fault}`);
   const { keys } = readLine(header, first, 1, refuse);
   if (lines.length !== keys) refuse(`it has ${lines.length} keys, expected ${keys}`);
   return lines.map((line, index) => readLine(keyEntry, line, index + 2, refuse));

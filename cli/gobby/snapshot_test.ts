@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import type { GobbyClient } from "../../client/gobby.ts";
 import { Place } from "../../tests/gobby/place.ts";
 import { readEntries, snapshot } from "./snapshot.ts";
@@ -31,4 +31,9 @@ Deno.test("snapshot() has all keys as of one revision, though the store soon for
   } finally {
     await Deno.remove(file);
   }
+});
+
+Deno.test("readEntries() refuses a file of a newer format", () => {
+  const read = () => readEntries('{"gobby":2,"pages":[]}\n', "keys.jsonl");
+  assertThrows(read, SyntaxError, "version 2, expected 1. A newer version of Ovid wrote it");
 });

@@ -5,7 +5,9 @@ import { basename, dirname, join, resolve } from "@std/path";
 import { makeBackupSchema } from "../../box/backup.ts";
 import { exists } from "../../box/if_there.ts";
 import { realFiles, syncNames } from "../../box/journal/files.ts";
+import { afterMarker, markerOf } from "../../box/journal/markers.ts";
 import { readData } from "../../box/journal/recovery.ts";
+import { replaceFile } from "../../box/journal/replace_file.ts";
 import { ClientLink } from "../../client/link.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
@@ -19,6 +21,9 @@ import { createHash } from "node:crypto";
 
 const name = "SHA256SUMS";
 
+/** The file with the version of a backup. */
+const markerName = "FORMAT";
+
 /** Writes the checksums of these files, whose paths are relative to the folder. */
 export async function writeSums(folder: string, files: readonly string[]): Promise<void> {
   const lines = await Promise.all(
@@ -31,8 +36,11 @@ export async function writeSums(folder: string, files: readonly string[]): Promi
  * Checks all files that have a checksum. A copy of the data of a stopped grid has none.
  *
  * @throws {UsageError} if a file is missing, or is not what the backup has written.
+ * @throws {OvidError} `format.newer`
  */
 export async function requireWhole(folder: string): Promise<void> {
+  const marker = join(folder, markerName);
+  afterMarker("backup", await Deno.readTextFile(marker).catch(() => ""), marker);
   const text = await Deno.readTextFile(join(folder, name)).catch(() => "");
   for (const [, sum, file = ""] of text.matchAll(/^([\da-f]{64}) [ *](.+)$/gm)) {
     const found = await sumOf(join(folder, file)).catch(fileFault);
@@ -102,7 +110,8 @@ export async function copyGrid(
   );
   for (const journal of journals.values()) await Deno.mkdir(journal, { recursive: true });
   await receiveAll(transport, addresses, journals);
-  const files: string[] = [];
+  replaceFile(join(folder, markerName), `${markerOf("backup")}\n`);
+  const files = [markerName];
   for (const [box, journal] of journals) {
     await verify(journal);
     const names = await realFiles.list(journal);

@@ -9,7 +9,7 @@ import { formerReplicas, resizedJournal } from "../../agents/replicated/resized.
 import { exists } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { openJournal } from "../../box/journal/journal.ts";
-import { markRestored } from "../../box/journal/origin.ts";
+import { drawRestoreName, markRestored } from "../../box/journal/origin.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import {
   enrol,
@@ -79,7 +79,7 @@ lock tokens go on above all earlier ones.`,
     for (const options of boxes) await requireOwn(backup, options, roster);
     const home = gridFolder(path);
     await Deno.mkdir(home, { recursive: true });
-    const name = crypto.randomUUID();
+    const name = drawRestoreName();
     // With the data of only some boxes the grid would start, and the rest would be missing.
     await withDraft({ dir: home, prefix: ".restored-" }, async (draft) => {
       for (const options of boxes) {

@@ -1,6 +1,7 @@
 // The generated parts of docs/formats.md: versions and samples, from the code that writes the formats.
 
 import { builtIns } from "../../agents/registry.ts";
+import { formatVersions } from "../../box/journal/markers.ts";
 import { type Data, encodeData } from "../../core/data.ts";
 import { agentId } from "../../core/id.ts";
 import {
@@ -30,6 +31,11 @@ export function formatBlocks(): Record<string, string> {
     versions: table(["format", "version", "stands in"], [
       ["journal", versionIn(journal), "its first line"],
       ["snapshot", versionIn(snapshot), "its first line"],
+      ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
+      ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
+      ["`restored`", `${formatVersions.restored}`, "its first words, `ovid restored N`"],
+      ["backup", `${formatVersions.backup}`, "its file `FORMAT`, `ovid backup N`"],
+      ["snapshot file of Gobby", `${formatVersions.gobby}`, "the field `gobby` of its first line"],
       ["lines between boxes", `${wireVersion}`, "the field `ovid` of each `hello`"],
       ["trace of a simulated run", `${traceVersion}`, "the field `version` of its first line"],
       ...durable.map(({ type, version }) => [

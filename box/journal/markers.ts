@@ -1,0 +1,37 @@
+// The version markers of the small files that Ovid stores. A file without one is of a release that wrote none, and counts
+// as version 1. Each marker is written in a way that those releases read past.
+
+import { OvidError } from "../../core/error.ts";
+
+/** The version of each format that this build writes, and the newest that it reads. */
+export const formatVersions = { agents: 1, heard: 1, restored: 1, backup: 1, gobby: 1 } as const;
+
+export type FormatName = keyof typeof formatVersions;
+
+/** What to do about a file of a newer format. */
+export const newerAdvice = "A newer version of Ovid wrote it; use that version";
+
+/** Why this build cannot read a file of version `found`; undefined if it can. */
+export function versionFault(format: FormatName, found: number): string | undefined {
+  const known = formatVersions[format];
+  if (found <= known) return undefined;
+  return `its format has version ${found}, expected ${known}. ${newerAdvice}`;
+}
+
+/** @throws {OvidError} `format.newer` if the file at `path` has a version that this build cannot read. */
+export function requireVersion(format: FormatName, found: number, path: string): void {
+  const fault = versionFault(format, found);
+  if (fault !== undefined) throw new OvidError("format.newer", `Cannot read "${path}": ${fault}`);
+}
+
+/** The words with which a text file begins, such as `ovid heard 1`. */
+export function markerOf(format: FormatName): string {
+  return `ovid ${format} ${formatVersions[format]}`;
+}
+
+/** A file's text after its marker; throws what {@linkcode requireVersion} throws. */
+export function afterMarker(format: FormatName, text: string, path: string): string {
+  const [marker = "", version = "1"] = new RegExp(`^ovid ${format} (\\d+)\\s?`).exec(text) ?? [];
+  requireVersion(format, Number(version), path);
+  return text.slice(marker.length);
+}
