@@ -12,10 +12,19 @@ import type { PluginSource } from "./plugins/source.ts";
 /** A log that discards everything. */
 export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
 
-/** The notes of a box itself that are always logged as warnings, and the explanation to log for each. */
+/** The notes of a box or its replicas that are always logged as warnings, and the explanation to log for each. */
 const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["journal.full", "the journal goes on, and grows until the disk has room for a snapshot"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
+  [
+    "replicas.differ",
+    "the same log has given two replicas different states. Either the code has changed under the same version, " +
+    "or apply() is not deterministic",
+  ],
+  [
+    "replica.outdated",
+    "its data are newer than its code. It keeps the log, but cannot run the agent until its box has the new version",
+  ],
 ]);
 
 const quiet: ReadonlySet<string> = new Set(["agent.faulted", "agent.stopped"]);

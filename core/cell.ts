@@ -81,7 +81,9 @@ export class Cell {
     const { definition, entry } = this;
     const empty = image === undefined ||
       ((image.snapshot ?? image.copy) === undefined && image.records.length === 0);
-    this.#durable = definition.durable === undefined ? undefined : yield* this.#replay(image);
+    this.#durable = definition.durable === undefined
+      ? undefined
+      : yield* this.#named(replay(definition, this.#quick, image, this.attrs));
     this.startReason = empty ? "new" : "recovered";
     const volatile = definition.init(this.attrs, entry.id);
     this.state = Object.defineProperty(volatile, "durable", {
@@ -89,7 +91,7 @@ export class Cell {
       enumerable: true,
       configurable: true,
     });
-    yield* definition.prepare?.(this.state) ?? [];
+    if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
     this.tainted = false;
   }
 
@@ -174,9 +176,10 @@ export class Cell {
     };
   }
 
-  *#replay(image: DurableImage | undefined): Generator<void, unknown> {
+  /** Does a part of the start, and names the agent in its errors. */
+  *#named<T>(work: Iterable<void, T>): Generator<void, T> {
     try {
-      return yield* replay(this.definition, this.#quick, image, this.attrs);
+      return yield* work;
     } catch (error) {
       throw new Error(`Cannot start agent ${this.entry.id}: ${messageOf(error)}`, { cause: error });
     }

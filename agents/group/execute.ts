@@ -32,7 +32,7 @@ interface Place {
  * @param name The machine that the grid wanted at this start, if that is known.
  */
 export function requireMachine(
-  { state }: DeepReadonly<GroupApplication>,
+  { state, version = 1 }: DeepReadonly<GroupApplication>,
   machine: AnyMachine,
   name = machine.name,
 ): void {
@@ -41,7 +41,8 @@ export function requireMachine(
     const names = [name, machine.name].sort().join(" and ");
     throw new TypeError(`The grid has changed the machine of these data: found ${names}`);
   }
-  const fault = shapeFault(machine.initial(), state);
+  // A machine makes only the state of version 1.
+  const fault = version === 1 ? shapeFault(machine.initial(), state) : undefined;
   if (fault !== undefined) throw new TypeError(`The data do not fit machine ${name}: ${fault}`);
 }
 
@@ -58,6 +59,7 @@ export function readApplication<A extends GroupApplication>(
   const read = typeof source === "string" ? decodeData(source) : fetchedState(source);
   const application = read as unknown as A;
   requireMachine(application, machine);
+  requireRules(machine, application.version ?? 1);
   return application;
 }
 
@@ -77,9 +79,35 @@ export function* copyCheckpoint(
   state.checkpointCopy = yield* copyInSlices(state.durable.checkpoint.application);
 }
 
+/** @throws {TypeError} if the machine lacks the rules of a version. */
+function requireRules({ name, version: own = 1 }: AnyMachine, version: number): void {
+  if (version <= own) return;
+  throw new TypeError(
+    `The group runs version ${version} of machine ${name}, and this box has only version ${own}`,
+  );
+}
+
+/** Takes the state to a later version, one step at a time. */
+function upgrade(machine: AnyMachine, application: GroupApplication, to: number): void {
+  requireRules(machine, to);
+  for (let from = application.version ?? 1; from < to; from++) {
+    machine.upgrade?.(application.state, from);
+    application.version = from + 1;
+  }
+}
+
+/** Executes an operation by the rules of the version that the state has reached. */
+export function applyTo(
+  { state, version = 1 }: GroupApplication,
+  machine: AnyMachine,
+  operation: Json,
+): Json {
+  return machine.apply(state, operation, version);
+}
+
 /** Executes an operation of the log, which another version of the machine may have written. */
-function apply(machine: AnyMachine, state: GroupApplication["state"], operation: Json): Json {
-  if (isOperation(machine, operation)) return machine.apply(state, operation, 1);
+function apply(machine: AnyMachine, application: GroupApplication, operation: Json): Json {
+  if (isOperation(machine, operation)) return applyTo(application, machine, operation);
   const text = JSON.stringify(operation).slice(0, 200);
   throw new TypeError(`Machine ${machine.name} does not take operation ${text} of its log`);
 }
@@ -89,11 +117,13 @@ function apply(machine: AnyMachine, state: GroupApplication["state"], operation:
  * client no longer waits for it.
  */
 export function executeOnce(
-  { state, sessions }: GroupApplication,
+  application: GroupApplication,
   entry: DeepReadonly<Entry>,
   { machine, rules, epoch, number, reconfigure }: Place,
 ): Outcome | undefined {
+  const { sessions } = application;
   const { client, request, command } = entry;
+  if (command.kind === "upgrade") return void upgrade(machine, application, command.version);
   if (command.kind === "open") return open(sessions, client, request, number);
   const verdict = rules.judge(sessions, entry);
   if (verdict.kind === "repeated") return verdict.result as Outcome;
@@ -101,7 +131,7 @@ export function executeOnce(
   if (verdict.kind === "stale") return undefined;
   let outcome: Outcome;
   if (command.kind === "apply") {
-    outcome = { kind: "applied", result: apply(machine, state, command.operation) };
+    outcome = { kind: "applied", result: apply(machine, application, command.operation) };
   } else if (command.kind === "checkEpoch") outcome = { kind: "epoch", epoch };
   else if (command.epoch === epoch) outcome = reconfigure(command);
   else {
@@ -136,17 +166,36 @@ export function reply(
   step.ctx.sendTo(to, { type: "reply", client, session, request, ...stamp, outcome });
 }
 
-/** Makes a checkpoint if enough was executed since the last one, so that the log need not be kept for ever. */
-export function checkpointIfDue(step: Step, operations: number): void {
-  const { state, ctx, rules, consensus } = step;
-  const isDue = operations >= ctx.attrs.checkpointOperations ||
-    state.supply.uncoveredLength >= keptLengthMax;
-  if (!isDue || operations === 0) return;
-  release(state.supply, ctx.now);
-  if (!rules.mayCheckpoint(state.supply)) return;
-  const { base } = state.durable;
-  cutLengths(state.supply, consensus.checkpoint(step));
-  if (state.durable.base !== base) {
-    ctx.note(`${consensus.name}.truncated`, { base: state.durable.base });
+/**
+ * Makes a checkpoint if enough was executed since the last one, so that the log need not be kept for ever; or if an audit
+ * wants one.
+ */
+export function checkpointIfDue(step: Step): void {
+  const { state: { supply, audit: { own }, durable }, ctx, rules, consensus } = step;
+  const executed = consensus.position(step);
+  const operations = consensus.uncovered(step);
+  const audited = own !== undefined && own.sum === undefined ? own.position : Infinity;
+  const excess = Math.max(
+    operations / ctx.attrs.checkpointOperations,
+    supply.uncoveredLength / keptLengthMax,
+  );
+  if (operations === 0 || (excess < 1 && executed < audited)) return;
+  const from = consensus.checkpointOf(step).position;
+  let to = Math.min(executed, audited);
+  if (to <= from) return;
+  release(supply, ctx.now);
+  if (!rules.mayCheckpoint(supply)) return;
+  if (excess > excessMax && supply.uncoveredLength > catchUpLength) {
+    // A checkpoint executes its entries again. After a long wait, it catches up over several steps of the box.
+    if (supply.caughtUpAt === ctx.now) return;
+    supply.caughtUpAt = ctx.now;
+    to = Math.min(to, from + Math.ceil((executed - from) * excessMax / excess));
   }
+  const { base } = durable;
+  cutLengths(supply, consensus.checkpoint(step, to), executed - to);
+  if (durable.base !== base) ctx.note(`${consensus.name}.truncated`, { base: durable.base });
 }
+
+/** One checkpoint covers at most so many times what makes one due, unless that has fewer characters than this. */
+const excessMax = 2;
+const catchUpLength = 256 * 1024;

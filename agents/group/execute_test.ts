@@ -42,12 +42,18 @@ Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so 
     let notes = 0;
     const durable = { base: 0 };
     const step = {
-      state: { supply, durable },
+      state: { supply, durable, audit: {} },
       ctx: { attrs: { checkpointOperations: 10 }, now: 0, note: () => notes++ },
       rules: groupRules,
-      consensus: { name: "vr", checkpoint: () => durable.base = operations - 5 },
+      consensus: {
+        name: "vr",
+        position: () => operations,
+        uncovered: () => operations,
+        checkpointOf: () => ({ position: 0 }),
+        checkpoint: () => durable.base = operations - 5,
+      },
     };
-    checkpointIfDue(step as unknown as Step, operations);
+    checkpointIfDue(step as unknown as Step);
     return [durable.base, notes, supply.uncoveredLength === 0];
   };
   assertEquals([made(9, 1), made(10, 1)], [[0, 0, false], [5, 1, true]]);

@@ -44,6 +44,8 @@ export const commandSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("reconfigure"), epoch: count, replicas: members }),
   /** CHECKEPOCH of section 7.3: answers the epoch in which it is executed. */
   z.object({ kind: z.literal("checkEpoch") }),
+  /** Raises the version of the group's machine. Only a leader may log it. */
+  z.object({ kind: z.literal("upgrade"), version: count }),
 ]);
 
 /** See {@linkcode commandSchema}. */
@@ -134,7 +136,31 @@ export const checkpointPartSchema = z.object({
   offset: count,
   length: count,
   text: z.string(),
+  source: z.string().optional(),
 });
+
+/** What a heartbeat says of an audit: the position to compare, and the digests that the leader has so far. */
+export const auditCall = z.object({
+  position: count,
+  sums: z.array(z.object({ agent: agentSchema, sum: count })).max(replicasMax).readonly(),
+});
+
+/** See {@linkcode auditCall}. */
+export type AuditCall = z.infer<typeof auditCall>;
+
+/** What a member tells its leader in an acknowledgement. */
+export const memberReport = z.object({
+  /** The version of its code; default 1. */
+  version: count.optional(),
+  /** It cannot run its agent: its box stops, or its code is older than its data. */
+  unfit: z.boolean().optional(),
+  /** It was in no audit since it started again. */
+  restarted: z.boolean().optional(),
+  digest: z.object({ position: count, sum: count }).optional(),
+});
+
+/** See {@linkcode memberReport}. */
+export type Report = z.infer<typeof memberReport>;
 
 /** The messages between a group, its clients, and those who call the clients. */
 export const groupProtocol = {
@@ -162,7 +188,8 @@ export const groupProtocol = {
 
   /** An agent asks to be told whether this replica leads, now and whenever that changes. The latest to ask is told. */
   follow: z.object({}),
-  leading: z.object({ leads: z.boolean() }),
+  /** With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. */
+  leading: z.object({ leads: z.boolean(), waits: z.boolean().optional() }),
 
   /** Reads a replica's own copy of the state, which may be out of date. */
   look: z.object({ id: count, operation: json }),

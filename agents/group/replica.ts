@@ -6,18 +6,36 @@
 //           -> execute.ts: executed once, its client answered, a checkpoint from time to time
 //
 // leader.ts replaces a silent leader, lease.ts lets one read alone, and transfer.ts brings replicas that are behind up to
-// date.
+// date. versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
 
 import type { AgentStatus, Done } from "../../core/agent.ts";
+import type { DeepReadonly } from "../../core/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/lengths.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { builtInMachines } from "../machines.ts";
+import { advanceAudit, auditStatus } from "./audit.ts";
+import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
-import type { GroupMessage } from "./protocol.ts";
+import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
-import { type Consensus, type GroupContext, type GroupState, othersOf, type Step } from "./step.ts";
+import {
+  type Consensus,
+  type GroupApplication,
+  type GroupContext,
+  type GroupState,
+  isMember,
+  othersOf,
+  type Step,
+} from "./step.ts";
+import {
+  isFitToLead,
+  leadingOf,
+  requireReadable,
+  settleVersion,
+  versionStatus,
+} from "./versions.ts";
 
 /** The options of a type of replica. */
 export interface ReplicaOptions<R extends GroupRules> {
@@ -52,7 +70,9 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     return (state: S, message: M, ctx: C): Done => {
       const step = stepOf(state, ctx);
       handler(step, message);
+      settleVersion(step);
       consensus.settle(step);
+      advanceAudit(step);
       tellFollower(step);
       endIfReplaced(step);
     };
@@ -92,6 +112,18 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     asMember,
     alone,
     onStop: alone(onStop),
+    /** Refuses data that the code cannot read, and copies the checkpoint, before a replica starts. */
+    *prepare(
+      state: S & {
+        readonly durable: { readonly checkpoint: { application: DeepReadonly<GroupApplication> } };
+      },
+      log: Iterable<DeepReadonly<Entry>>,
+    ): Generator<void, void> {
+      const machine = machineOf(state.durable.machine);
+      requireReadable(machine, state.durable.checkpoint.application, log);
+      yield* copyCheckpoint(state);
+      machine.journal?.open((state.checkpointCopy as GroupApplication).state);
+    },
     /** What `ovid status` shows. A replica that hears no leader is ready: it must not keep others from starting. */
     status(state: S, ctx: C): AgentStatus {
       const step = stepOf(state, ctx);
@@ -103,6 +135,8 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         ...consensus.stamp(step),
         position,
         ready: !(hears && consensus.isBehind(step)),
+        ...versionStatus(step),
+        ...auditStatus(step),
       };
     },
     /** Messages from clients, and from agents of the same box. */
@@ -111,7 +145,10 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       reply: open(passBack),
       locate: open((step: Step<S, C, R>) => redirect(step, step.ctx.from)),
       look: open<GroupMessage<"look">>(onLook),
-      lead: open((step: Step<S, C, R>) => consensus.lead(step)),
+      lead: open((step: Step<S, C, R>) => {
+        // With other code than the group's, it would only hand over again.
+        if (isFitToLead(step) || isMember(step, step.ctx.from)) consensus.lead(step);
+      }),
       stepDown: open(onStepDown),
       follow: open(({ state, ctx }: Step<S, C, R>) => {
         state.follower = { agent: ctx.from, told: undefined };
@@ -122,13 +159,14 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
 
 /** Tells the agent that asked for it whether this replica leads, if that has changed. */
 function tellFollower(step: Step): void {
-  const { state, ctx, consensus } = step;
+  const { state, ctx } = step;
   if (state.follower === undefined) return;
   const { agent, told } = state.follower;
-  const leads = consensus.leads(step) && consensus.isCurrent(step);
-  if (leads === told) return;
-  state.follower = { agent, told: leads };
-  ctx.sendTo(agent, { type: "leading", leads });
+  const leading = leadingOf(step);
+  const now = leading.waits ? "waits" : leading.leads;
+  if (now === told) return;
+  state.follower = { agent, told: now };
+  ctx.sendTo(agent, { type: "leading", ...leading });
 }
 
 /** The incarnation of a replica that starts: that of its disk, or a new one if the disk is empty. */

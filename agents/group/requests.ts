@@ -4,7 +4,7 @@ import type { DeepReadonly } from "../../core/data.ts";
 import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { type Lengths, sizeFault } from "../../core/lengths.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
-import { reply } from "./execute.ts";
+import { applyTo, reply } from "./execute.ts";
 import { mayRead } from "./lease.ts";
 import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./protocol.ts";
 import { applicationOf, isMember, type Step } from "./step.ts";
@@ -52,7 +52,7 @@ function take(step: Step, from: AgentId, message: GroupMessage<"request">): void
   const fault = findFault(step, command, length);
   if (fault !== undefined) return reply(step, from, message, { kind: "refused", why: fault });
   if (command.kind === "apply" && mayRead(step, command.operation)) {
-    const result = machine.apply(applicationOf(step).state, command.operation);
+    const result = applyTo(applicationOf(step), machine, command.operation);
     ctx.note(`${consensus.name}.lease_read`);
     return reply(step, from, message, { kind: "applied", result });
   }
@@ -82,6 +82,7 @@ export function findFault(
   if (command.kind === "apply" && !isOperation(machine, command.operation)) {
     return `the operation is not one of the machine ${machine.name}`;
   }
+  if (command.kind === "upgrade") return "a group raises its version by itself";
   if (command.kind === "reconfigure") {
     const agents = new Set(command.replicas.map(({ agent }) => agent));
     if (agents.size < command.replicas.length) return "a replica is named twice";
@@ -155,6 +156,6 @@ export function redirect(step: Step, client: AgentId): void {
 export function onLook(step: Step, { id, operation }: GroupMessage<"look">): void {
   const { machine, ctx } = step;
   const isRead = isOperation(machine, operation) && machine.isRead(operation);
-  const result = isRead ? machine.apply(applicationOf(step).state, operation) : null;
+  const result = isRead ? applyTo(applicationOf(step), machine, operation) : null;
   ctx.reply({ type: "looked", id, result });
 }

@@ -3,6 +3,7 @@
 
 import type { Context } from "../../core/agent.ts";
 import type { Data, DeepReadonly } from "../../core/data.ts";
+import type { Digest } from "../../core/digest.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Lengths } from "../../core/lengths.ts";
@@ -19,6 +20,47 @@ export interface GroupApplication {
   readonly state: Data;
   /** The outcome of each client's latest request. */
   readonly sessions: Sessions;
+  /** The version of the machine's rules that the log has reached; left out for 1. */
+  version?: number;
+}
+
+/** What a replica knows of the members' code: see versions.ts. */
+export interface Versions {
+  /** Only at a leader: what each member has said last, and when. */
+  readonly codes: Map<
+    AgentId,
+    { readonly version: number; readonly isUnfit: boolean; readonly heardAt: number }
+  >;
+  /** Since when this replica has led with other code than the group's. */
+  ledAt: number | undefined;
+  /** When it may next ask another member to lead. */
+  handsOverAt: number;
+  /** Whether it has noted that its code is older than its data. */
+  isNoted: boolean;
+}
+
+/** What a replica knows of the comparison of states: see audit.ts. */
+export interface Audit {
+  /** Only at a leader: the position that is compared, the digests so far, and when to tell the members again. */
+  round:
+    | { readonly position: number; readonly sums: Map<AgentId, number>; repeatAt: number }
+    | undefined;
+  /** This replica's digest. No checkpoint passes `position` while `sum` is undefined; null if it cannot be had. */
+  own: {
+    readonly position: number;
+    digest: Digest | undefined;
+    /** Up to which `Supply.uncoveredLength` the work on the digest has kept pace. */
+    paidLength: number;
+    sum: number | null | undefined;
+    /** Whether the leader has `sum`, or it is on its way. */
+    isKnown: boolean;
+  } | undefined;
+  /** When the next audit may begin, if this replica leads then. */
+  dueAt: number | undefined;
+  /** Whether a leader has asked for a digest since this replica started. */
+  wasAsked: boolean;
+  /** The members whose latest digest differed from this replica's. */
+  readonly differing: Set<AgentId>;
 }
 
 /** Another replica's promise, and when it ends by each of the leader's two clocks. */
@@ -61,7 +103,7 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   promisedUntil: number;
 
   /** The agent that is told whether this replica leads, and what it was told last. */
-  follower: { readonly agent: AgentId; readonly told: boolean | undefined } | undefined;
+  follower: { readonly agent: AgentId; readonly told: boolean | "waits" | undefined } | undefined;
 
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */
   toRedirect: Set<AgentId> | undefined;
@@ -70,6 +112,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly epochStarted: Set<AgentId>;
   /** What is kept for replicas that are behind. */
   readonly supply: Supply;
+  readonly versions: Versions;
+  readonly audit: Audit;
 }
 
 /** What every replica knows. */
@@ -105,6 +149,14 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     toRedirect: undefined,
     epochStarted: new Set(),
     supply: newSupply(),
+    versions: { codes: new Map(), ledAt: undefined, handsOverAt: 0, isNoted: false },
+    audit: {
+      round: undefined,
+      own: undefined,
+      dueAt: undefined,
+      wasAsked: false,
+      differing: new Set(),
+    },
   };
 }
 
@@ -154,8 +206,14 @@ export interface Consensus<T extends Step = Step> {
   mayPropose(step: T, command: DeepReadonly<Command>): boolean;
   /** Whether this replica may soon lead, or know who does. */
   awaitsLeader(step: T): boolean;
-  /** Writes a checkpoint of what was executed. Returns how many positions before it stay in the log. */
-  checkpoint(step: T): number;
+  /** The latest checkpoint. */
+  checkpointOf(
+    step: T,
+  ): { readonly position: number; readonly application: DeepReadonly<GroupApplication> };
+  /** How many operations were executed since. */
+  uncovered(step: T): number;
+  /** Writes a checkpoint at a position that was executed. Returns how many positions before it stay in the log. */
+  checkpoint(step: T, position: number): number;
 
   /** The shortest wait for a silent leader. */
   patienceMs(step: T): number;

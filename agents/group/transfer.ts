@@ -3,12 +3,16 @@
 // same log gives the same text everywhere. Each part is written to disk when it arrives, so that a transfer continues
 // after a crash, and no single record carries a whole state. Parts are decoded one by one, so that no step takes long.
 //
+// The journal of an agent is an exception: replicas with different code may hold the same checkpoint as different texts.
+// Its parts name their source, one life of one replica, and parts of two sources are never joined.
+//
 // The replicas that have it keep the text, and the log after it, while another fetches them. Under load new checkpoints
 // soon truncate the log, and a transfer would have to start again with each of them. Nothing is kept for ever.
 
 import type { Data, DeepReadonly } from "../../core/data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "../../core/data_reader.ts";
 import { type DataSlices, isComplete, nextSlice, sliceData } from "../../core/data_slices.ts";
+import { digestOf } from "../../core/digest.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength, type Lengths } from "../../core/lengths.ts";
 import { keptLengthMax, replicasMax } from "./protocol.ts";
@@ -21,6 +25,8 @@ export interface CheckpointPart {
   /** The length of the whole text; {@linkcode lengthUnknown} while its sender is still encoding it. */
   readonly length: number;
   readonly text: string;
+  /** Set if another source may have another text for the same checkpoint. */
+  readonly source?: string | undefined;
 }
 
 /** The parts of a checkpoint that have arrived. */
@@ -35,6 +41,8 @@ export interface Fetched {
   readonly texts: Map<number, string>;
   /** The sender of the latest part. */
   from: AgentId;
+  /** The source of all parts, if they name one. */
+  readonly source?: string;
 }
 
 /** What a replica remembers of its requests since the last useful answer. */
@@ -96,12 +104,18 @@ function hasPart(fetched: DeepReadonly<Fetched>, offset: number): boolean {
   return offset < decodedLength(fetched) || fetched.texts.has(offset);
 }
 
+/** Replicas of earlier releases name no source. */
+function isOtherSource(one: string | undefined, other: string | undefined): boolean {
+  return one !== undefined && other !== undefined && one !== other;
+}
+
 /** Whether a part continues what has arrived. */
 function isContinuation(
   fetched: DeepReadonly<Fetched> | undefined,
-  { op, offset, length, text }: CheckpointPart,
+  { op, offset, length, text, source }: CheckpointPart,
 ): boolean {
   if (fetched?.op !== op || hasPart(fetched, offset) || offset % fetched.size !== 0) return false;
+  if (isOtherSource(fetched.source, source)) return false;
   if (fetched.length !== lengthUnknown && length !== lengthUnknown && length !== fetched.length) {
     return false;
   }
@@ -114,14 +128,15 @@ function isContinuation(
  */
 function isBetter(
   fetched: DeepReadonly<Fetched> | undefined,
-  { op, offset, text }: CheckpointPart,
+  { op, offset, text, source }: CheckpointPart,
   { silent }: Inquiry,
   from: AgentId,
   others: number,
 ): boolean {
   if (offset !== 0 || text === "") return false;
   if (fetched === undefined) return true;
-  return fetched.from === from ? op > fetched.op : silent > patience + others;
+  if (fetched.from !== from) return silent > patience + others;
+  return op > fetched.op || isOtherSource(fetched.source, source);
 }
 
 /** Adds a part to those that it continues, or begins with the first one of another checkpoint. */
@@ -130,9 +145,9 @@ export function addPart(
   part: CheckpointPart,
   from: AgentId,
 ): Fetched {
-  const { op, offset, length, text } = part;
+  const { op, offset, length, text, source } = part;
   if (fetched === undefined || !isContinuation(fetched, part)) {
-    fetched = { op, length, size: text.length, texts: new Map(), from };
+    fetched = { op, length, size: text.length, texts: new Map(), from, ...source && { source } };
   }
   fetched.texts.set(offset, text);
   fetched.length = Math.min(length, fetched.length);
@@ -225,6 +240,8 @@ export interface Supply {
   readonly lengths: number[];
   /** How many characters of entries were executed since the last checkpoint. */
   uncoveredLength: number;
+  /** When a checkpoint last covered only a part of those. */
+  caughtUpAt?: number;
 }
 
 /** The text of a checkpoint, as far as it is encoded. */
@@ -258,6 +275,7 @@ interface Offerable {
 interface PartName {
   readonly op: number;
   readonly offset: number;
+  readonly source?: string | undefined;
 }
 
 /** How long to wait for a silent reader: it may be decoding a large checkpoint, or be gone. */
@@ -283,10 +301,14 @@ export function countEntry(supply: Supply, length: number): void {
   supply.uncoveredLength += length;
 }
 
-/** Call this after a checkpoint was made or fetched. The log keeps `kept` entries before it. */
-export function cutLengths(supply: Supply, kept: number): void {
-  supply.lengths.splice(0, supply.lengths.length - kept);
-  supply.uncoveredLength = 0;
+/**
+ * Call this after a checkpoint was made or fetched. The log keeps `kept` entries before it, and `later` entries after it
+ * were executed.
+ */
+export function cutLengths(supply: Supply, kept: number, later = 0): void {
+  const { lengths } = supply;
+  lengths.splice(0, lengths.length - kept - later);
+  supply.uncoveredLength = lengths.slice(lengths.length - later).reduce((a, b) => a + b, 0);
 }
 
 /** Forgets readers that have been silent for too long, and the checkpoint when no replica fetches it. */
@@ -316,16 +338,16 @@ function heldLengthMax({ offer }: Supply): number {
 
 /**
  * How many entries before a checkpoint at `op` stay in the log: those that readers need, and up to `most` for replicas
- * that are slightly behind, as far as {@linkcode keptLengthMax} allows.
+ * that are slightly behind, as far as {@linkcode keptLengthMax} allows. `later` entries after it were executed.
  */
-export function entriesToKeep(supply: Supply, op: number, most: number): number {
+export function entriesToKeep(supply: Supply, op: number, most: number, later = 0): number {
   const { lengths, readers } = supply;
   const needs = [...readers.values()].map((reader) => op - reader.op);
   const lengthMax = heldLengthMax(supply);
   let length = 0;
   let kept = 0;
   for (let count = 1; count <= Math.max(most, ...needs); count++) {
-    length += lengths[lengths.length - count] ?? 0;
+    length += lengths[lengths.length - later - count] ?? 0;
     if (length > lengthMax) break;
     if ((count <= most && length <= keptLengthMax) || needs.includes(count)) kept = count;
   }
@@ -338,23 +360,30 @@ export function entriesToKeep(supply: Supply, op: number, most: number): number 
  */
 export function supplyAfter<E>(
   step: Carrying & {
-    readonly state: { readonly supply: Supply; readonly durable: { readonly base: number } };
-    readonly ctx: { readonly from: AgentId; readonly now: number };
+    readonly state: {
+      readonly supply: Supply;
+      readonly durable: Readonly<Record<"base" | "incarnation" | "starts", number>>;
+    };
+    readonly ctx: { readonly self: AgentId; readonly from: AgentId; readonly now: number };
+    readonly machine: { readonly journal?: object };
   },
   { after, part }: { readonly after: number; readonly part?: PartName | undefined },
   checkpoint: Omit<Offerable, "size">,
   entries: () => readonly E[],
 ): { readonly after: number; readonly entries: readonly E[]; readonly part?: CheckpointPart } {
-  const { state: { supply, durable: { base } }, ctx: { from, now } } = step;
+  const { state: { supply, durable: { base, incarnation, starts } }, ctx: { from, now } } = step;
+  const source = step.machine.journal &&
+    digestOf([step.ctx.self, incarnation, starts]).toString(36);
+  const asked = isOtherSource(part?.source, source) ? undefined : part;
   const offered = after < base
-    ? partOfCheckpoint(supply, { ...checkpoint, size: partLengthOf(step) }, base, part)
+    ? partOfCheckpoint(supply, { ...checkpoint, size: partLengthOf(step) }, base, asked)
     : undefined;
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {
     supply.readers.set(from, { op, askedAt: now });
   }
-  if (offered !== undefined) return { after: op, entries: [], part: offered };
-  return { after, entries: firstPart(step, entries()) };
+  if (offered === undefined) return { after, entries: firstPart(step, entries()) };
+  return { after: op, entries: [], part: { ...offered, ...source && { source } } };
 }
 
 /**

@@ -259,7 +259,7 @@ Deno.test("supplyAfter() remembers who fetches what, as many as a group can have
   const supply = newSupply();
   const ask = (from: string, now: number) => {
     const ctx = { attrs: { partLength: 100 }, from: agentId(from), now };
-    const step = { lengths, state: { supply, durable: { base: 0 } }, ctx };
+    const step = { lengths, state: { supply, durable: { base: 0 } }, ctx, machine: {} };
     supplyAfter(step, { after: 3 }, { op: 5, application: [] }, () => []);
   };
   for (let count = 0; count <= replicasMax; count++) ask(`r${count}`, 0);

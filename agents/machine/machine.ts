@@ -14,21 +14,51 @@ export interface Machine<S, Op, Result> {
   readonly name: string;
   /** What the machine keeps, in one sentence. */
   readonly doc: string;
+  /**
+   * The version of its rules, from 1, which is the default. Raise it whenever an operation gets another effect or result.
+   * Every group begins at version 1, and logs each step to a later one once all of its members have that code.
+   */
+  readonly version?: number;
   /** The schema of operations. Every replica trusts that the operations in the log have passed it. */
   readonly operation: Schema<Op>;
   /** The schema of results, for programs that ask the machine. */
   readonly result: Schema<Result>;
-  /** The state before the first operation. It must be the same on every replica. */
+  /** The state before the first operation, at version 1. It must be the same on every replica. */
   initial(): S;
   /**
    * Executes an operation, changing `state` in place. The same state and operation must give the same new state and
    * result on every machine at any time: no clock, no random numbers, no exceptions.
+   *
+   * @param version The group's version at this position of its log; 1 if it is left out. Follow the rules of that
+   * version: old logs are executed again at each start.
    */
   apply(state: S, operation: Op, version?: number): Result;
+  /** Changes `state` in place from version `from` to the next one. As deterministic as `apply`. */
+  upgrade?(state: S, from: number): void;
   /** Whether the operation leaves every state as it is, so that it need not be in the log. */
   isRead(operation: Op): boolean;
   /** The only part of the state that the operation concerns. Histories are checked part by part. */
   key?(operation: Op): string;
+  /** Only for the journal of an agent on several boxes, which keeps its version itself. */
+  readonly journal?: JournalVersions<S, Op>;
+}
+
+/**
+ * What a group asks the journal of an agent about versions.
+ *
+ * @internal
+ */
+export interface JournalVersions<S, Op> {
+  /** The group's version; undefined before the first actor has begun. */
+  agreed(state: S): number | undefined;
+  /** The newest version of anything in the state. */
+  held(state: S): number;
+  /** The version of the code that has written an operation, if older code cannot go on after it; otherwise 1. */
+  writer(operation: Op): number;
+  /** The part of the state that is the same on all replicas; undefined while this one has a form of its own. */
+  shared(state: S): Data;
+  /** Brings a state that was read from the disk to the version of the code, or throws. */
+  open(state: S): void;
 }
 
 /** A machine whose types are erased, as protocols hold it. Only {@linkcode defineMachine} makes one. */
@@ -56,6 +86,12 @@ export type AnyMachine = Machine<Data, Json, Json>;
  * ```
  */
 export function defineMachine<S, Op, Result>(machine: Machine<S, Op, Result>): AnyMachine {
+  const { name, version = 1 } = machine;
+  if (!Number.isSafeInteger(version) || version < 1) {
+    throw new TypeError(
+      `Cannot define machine ${name}: version is ${version}, expected a whole number from 1`,
+    );
+  }
   // The only place where the types of a machine are erased. This is safe: operations are checked against their schema
   // before they enter a log, and states come only from `initial` and `apply`.
   return Object.freeze(machine) as unknown as AnyMachine;

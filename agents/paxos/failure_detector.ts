@@ -1,6 +1,7 @@
 // The failure detector (section 3). A leader sends pings, and a member that hears none for long enough tries to lead,
 // once a quorum misses the leader: agents/group/leader.ts.
 
+import { auditStamp, reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import {
   beginPatience,
   hearThroughOther,
@@ -39,7 +40,14 @@ export function onHeartbeat(step: Step): void {
   const { epoch } = configurationOf(step);
   const { ballot } = leader;
   const decided = announce(step, leader);
-  sendToOthers(step, { type: "ping", epoch, ballot, decided, ...leaseStamp(step) });
+  sendToOthers(step, {
+    type: "ping",
+    epoch,
+    ballot,
+    decided,
+    ...leaseStamp(step),
+    ...auditStamp(step),
+  });
   leader.announced = state.decided;
   writeDecisions(step);
   ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
@@ -53,11 +61,13 @@ export function onPing(step: Step, message: Paxos<"ping">): void {
   hearLeader(step, ballot);
   learnUpTo(step, ctx.from, ballot, decided);
   if (!isAcceptor(step)) return;
+  if (isSameBallot(ballot, state.ballot)) takeAudit(step, message.audit);
   ctx.reply({
     type: "pong",
     ...stampOf(step),
     decided: state.decided,
     ...grant(step, ballot, message),
+    ...reportStamp(step),
   });
 }
 
@@ -70,6 +80,7 @@ export function onPong(step: Step, message: Paxos<"pong">): void {
   // The acceptor is alive even if it has not promised this ballot.
   state.heard.set(ctx.from, ctx.now);
   if (isSameBallot(leader.ballot, message.ballot)) takeGrant(step, message);
+  takeReport(step, message.report);
 }
 
 /** The wait for a silent leader is over. */

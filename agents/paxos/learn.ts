@@ -93,7 +93,7 @@ function ask(step: Step, learning: Learning, agent: AgentId): void {
   learning.askedAt = ctx.now;
   if (fetched === undefined) return ctx.sendTo(agent, question);
   for (const offset of partsToAsk(fetched, learning, agent)) {
-    ctx.sendTo(agent, { ...question, part: { slot: fetched.op, offset } });
+    ctx.sendTo(agent, { ...question, part: { slot: fetched.op, offset, source: fetched.source } });
   }
 }
 
@@ -131,7 +131,10 @@ export function onLearn(step: Step, { after, part }: Paxos<"learn">): void {
   const { state: { durable, decided }, ctx } = step;
   const { configuration: { epoch }, window } = applicationOf(step);
   const { slot: op, application } = durable.checkpoint;
-  const asked = { after, part: part && { op: part.slot, offset: part.offset } };
+  const asked = {
+    after,
+    part: part && { op: part.slot, offset: part.offset, source: part.source },
+  };
   const sent = supplyAfter(step, asked, { op, application }, () => decisionsAfter(step, after));
   const answer = { type: "decisions", epoch, decided, window, after: sent.after } as const;
   if (sent.part === undefined) return ctx.reply({ ...answer, values: sent.entries });

@@ -5,7 +5,6 @@ import { requestTypes } from "../group/protocol.ts";
 import type { Done } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { copyCheckpoint } from "../group/execute.ts";
 import { beginPatience, drawPatience } from "../group/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import { incarnationOf, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
@@ -93,6 +92,12 @@ const paxos: Consensus<Step> = {
     isLeading(step) && (kind !== "reconfigure" || applicationOf(step).next === null),
   awaitsLeader: (step) =>
     step.state.leader !== undefined || (isAcceptor(step) && step.state.ballot.round === 0),
+  checkpointOf({ state }) {
+    const { slot, application } = state.durable.checkpoint;
+    return { position: slot, application };
+  },
+  uncovered: (step) =>
+    applicationOf(step).operations - step.state.durable.checkpoint.application.operations,
   checkpoint,
   patienceMs: ({ state }) => state.backOffMs,
   lasts(step) {
@@ -137,6 +142,11 @@ export function makeRoles(options: PaxosMemberOptions) {
     },
     apply(durable: Durable, record: DeepReadonly<PaxosRecord>): Done {
       applyRecord(durable, record, machineOf(durable.machine), rules);
+    },
+    prepare(state: PaxosState): Generator<void, void> {
+      const { log, accepted } = state.durable;
+      const values = [...log, ...Array.from(accepted.values(), ({ value }) => value)];
+      return handlers.prepare(state, values.flat());
     },
     start: alone(onStart),
     /** Messages from members. */
@@ -183,7 +193,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
     durable: roles.durable,
     apply: roles.apply,
     init: newVolatile,
-    prepare: copyCheckpoint,
+    prepare: roles.prepare,
     start: roles.start,
     on: { ...roles.onClient, ...roles.onMember },
     onTimer: roles.onTimer,

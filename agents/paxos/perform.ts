@@ -23,8 +23,7 @@ export function perform(step: Step): void {
     for (const [index, entry] of value.entries()) answer(step, entry, outcomes[index]);
     if (configurationOf(step).epoch > epoch) step.consensus.enterEpoch(step);
   }
-  const operations = applicationOf(step).operations - durable.checkpoint.application.operations;
-  checkpointIfDue(step, operations);
+  checkpointIfDue(step);
 }
 
 /** Executes the log on disk after a start. It sends no answers, since no client waits for them any more. */
@@ -67,12 +66,13 @@ function answer(step: Step, entry: DeepReadonly<Entry>, outcome: Outcome | undef
   } else reply(step, waiting, entry, outcome);
 }
 
-/** Writes a checkpoint of what was executed. Returns how many slots before it stay in the log. */
-export function checkpoint(step: Step): number {
+/** Writes a checkpoint of the state after `slot`. Returns how many slots before it stay in the log. */
+export function checkpoint(step: Step, slot: number): number {
   const { state, ctx } = step;
   writeDecisions(step);
-  const { durable, executed: slot } = state;
-  const kept = entriesToKeep(state.supply, slot, slotsOf(durable, slot, ctx.attrs.keepOperations));
+  const { durable, executed, supply } = state;
+  const most = slotsOf(durable, slot, ctx.attrs.keepOperations);
+  const kept = entriesToKeep(supply, slot, most, executed - slot);
   let keep = 0;
   for (let count = 0; count < kept; count++) keep += operationsIn(durable, slot - count);
   ctx.append({ kind: "checkpoint", slot, keep });

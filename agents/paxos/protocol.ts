@@ -8,7 +8,13 @@ import { z } from "zod";
 import type { Received } from "../../core/agent.ts";
 import type { Machines } from "../machine/machine.ts";
 import { replicaAttrs } from "../group/attrs.ts";
-import { entrySchema, leaseClock, replicaProtocol } from "../group/protocol.ts";
+import {
+  auditCall,
+  entrySchema,
+  leaseClock,
+  memberReport,
+  replicaProtocol,
+} from "../group/protocol.ts";
 import { ballotSchema } from "./ballot.ts";
 
 const count = z.int().nonnegative();
@@ -40,6 +46,8 @@ const asked = { asked: ballotSchema };
 const decided = { decided: count };
 /** The leader's clock and its number of starts, which the acceptor sends back. Only used with leases. */
 const lease = { lease: leaseClock.optional() };
+/** See `CheckpointPart`. */
+const source = { source: z.string().optional() };
 /** The messages that members receive and send. */
 export const paxosProtocol = {
   ...replicaProtocol,
@@ -60,8 +68,8 @@ export const paxosProtocol = {
   p2b: z.object({ ...stamp, ...asked, ...lease, slot: count }),
 
   /** Section 3: a leader shows that it is alive. Every ping repeats `decided`, since messages can be lost. */
-  ping: z.object({ ...stamp, ...decided, ...lease }),
-  pong: z.object({ ...stamp, ...decided, ...lease }),
+  ping: z.object({ ...stamp, ...decided, ...lease, audit: auditCall.optional() }),
+  pong: z.object({ ...stamp, ...decided, ...lease, report: memberReport.optional() }),
 
   /** Asks whether others miss the leader too: `granted` if so. They last heard it `silentMs` ago. */
   preVote: z.object(stamp),
@@ -71,7 +79,7 @@ export const paxosProtocol = {
   learn: z.object({
     epoch: count,
     after: count,
-    part: z.object({ slot: count, offset: count }).optional(),
+    part: z.object({ slot: count, offset: count, ...source }).optional(),
   }),
   /** The values of the slots that follow `after`, as many as fit in one message. */
   decisions: z.object({
@@ -82,7 +90,8 @@ export const paxosProtocol = {
     after: count,
     values: z.array(valueSchema).readonly(),
     /** A part of a snapshot's text, if the sender's log no longer has the slots that were asked for. */
-    part: z.object({ slot: count, offset: count, length: count, text: z.string() }).optional(),
+    part: z.object({ slot: count, offset: count, length: count, text: z.string(), ...source })
+      .optional(),
   }),
 
   /** Tells that a configuration has begun, and that all slots before it are decided. */

@@ -9,19 +9,26 @@ import type { Json } from "../../core/data.ts";
 import { type Copy, takeStep } from "../../core/data_copy.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Batch, DurableImage, Input, Outgoing } from "../../core/envelope.ts";
+import { assert } from "../../core/error.ts";
 import { type AgentEntry, doorOn, type Grid, isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs, Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { lengths } from "../../core/lengths.ts";
 import { agentIdAttr } from "../ids.ts";
 import { groupProtocol } from "../group/protocol.ts";
+import { versionOf } from "./journal.ts";
+import { beginText, nextPart, type StateText } from "./state_text.ts";
 import { doorProtocol, formerProtocol, journalResult } from "./protocol.ts";
+import { type ActorRules, actorRules } from "./rules.ts";
 
 /** How often an actor reminds the replica on its box, which may have restarted, to say when it leads. */
 const followMs = 1000;
 
 /** How often an actor that should run the agent asks the group to make its replica the leader. */
 const leadMs = 10_000;
+
+/** How long new code waits for boxes with the old code that are down, unless a message needs the agent sooner. */
+const upgradeMs = 10_000;
 
 /** How long an actor that gave up waits before it may run the agent again. */
 const lookMs = 40;
@@ -47,19 +54,6 @@ const attrs = z.strictObject({
     .describe("Whether this actor is to run the agent whenever its box is up"),
 });
 
-/** The rules of an actor. A test can break one to check that the error is noticed. */
-export type ActorRules = typeof actorRules;
-
-/** See {@linkcode ActorRules}. */
-export const actorRules = {
-  /** Whether the mail of a step may leave, by whether the group has committed the step, and how much it appended. */
-  mayLeave: (isCommitted: boolean, _appends: number) => isCommitted,
-  /** Whether another actor may have a message, by whether it is certain that nothing of it was committed. */
-  mayReturn: (isCertain: boolean) => isCertain,
-  /** Whether an actor may go on, and append records, by its own term and that of the group. */
-  isLatest: (own: number, latest: number | undefined) => own === latest,
-};
-
 /** A step of the agent: what it appended, and what may leave once that is committed. */
 interface Held {
   readonly records: readonly string[];
@@ -81,11 +75,25 @@ interface Mail {
 interface Actor {
   /**
    * `idle`: another actor runs the agent, or none. `taking`, `reading`, `building`: this one begins to. `adopting`: it
-   * first takes over the data that the agent had on a single box. `failed`: the agent has failed for good, and this
-   * actor is about to.
+   * first takes over the data that the agent had on a single box. `upgrading`: it first gives the group the state
+   * with which its newer code begins. `failed`: the agent has failed for good, and this actor is about to.
    */
-  status: "idle" | "taking" | "reading" | "adopting" | "building" | "acting" | "failed";
+  status:
+    | "idle"
+    | "taking"
+    | "reading"
+    | "adopting"
+    | "building"
+    | "upgrading"
+    | "acting"
+    | "failed";
   term: number;
+  /** The group's version when this term began. */
+  agreed: number;
+  /** The state for the group, while it is `upgrading`. */
+  text: StateText | undefined;
+  /** Since when this actor could run the agent, but only by upgrading it without some of its boxes. */
+  hesitatesSince: number | undefined;
   /** The copy of the durable state so far, and how many slices it has. The box does other work between two slices. */
   copied: { readonly copy: Copy; slices: number };
   /** Builds the agent from that copy, with pauses, and returns its host. */
@@ -137,6 +145,15 @@ export function actorOf(
   definitions: ReadonlyMap<string, AgentDefinition>,
   rules: ActorRules = actorRules,
 ): AgentDefinition {
+  const version = versionOf(inner);
+  const marked = version === 1 ? {} : { version };
+
+  function takeOver(state: Actor, ctx: ActorContext): void {
+    state.status = "taking";
+    state.hesitatesSince = undefined;
+    ask(state, { kind: "take", attrs: ctx.attrs.agent as Json, ...marked }, ctx);
+  }
+
   function begin(state: Actor, image: DurableImage | undefined, ctx: ActorContext): void {
     const { name, agent } = ctx.attrs;
     const routes = grid.agents.get(ctx.self)?.routes ?? new Map();
@@ -166,13 +183,37 @@ export function actorOf(
       if (next?.done) state.host = next.value;
     }
     if (state.host === undefined) return pause(state, ctx);
+    state.building = undefined;
+    if (state.agreed >= version) return act(state, state.host, ctx);
+    state.status = "upgrading";
+    state.text = beginText(state.host.inspect(ctx.attrs.name)?.state);
+    upgrade(state, ctx);
+  }
+
+  /** Gives the group the next part of the upgraded state, or starts the agent once the group has all of it. */
+  function upgrade(state: Actor, ctx: ActorContext): void {
+    const { text, host, term } = state;
+    assert(
+      text !== undefined && host !== undefined,
+      "an actor upgrades an agent that it has built",
+    );
+    const part = nextPart(text);
+    if (part === undefined) {
+      ctx.note("agent.upgraded", { version });
+      return act(state, host, ctx);
+    }
+    ask(state, { kind: "upgrade", term, version, ...part }, ctx);
+    sayBusy(state, ctx);
+  }
+
+  function act(state: Actor, host: Host, ctx: ActorContext): void {
     // Another replica may have begun to lead meanwhile, and its actor would soon take over.
     if (state.busyAt !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
-    state.building = undefined;
+    state.text = undefined;
     state.status = "acting";
     state.wallNow = ctx.wallNow;
     announce("ovid.acting", state, ctx);
-    take(state, state.host.boot(ctx.now), ctx);
+    take(state, host.boot(ctx.now), ctx);
   }
 
   /**
@@ -181,6 +222,10 @@ export function actorOf(
    */
   function pause(state: Actor, ctx: ActorContext): void {
     ctx.setTimer("look", 0);
+    sayBusy(state, ctx);
+  }
+
+  function sayBusy(state: Actor, ctx: ActorContext): void {
     if (state.busyAt !== undefined && ctx.now < state.busyAt + busyMs) return;
     state.busyAt = ctx.now;
     announce("ovid.busy", state, ctx);
@@ -226,7 +271,7 @@ export function actorOf(
     if (fault !== undefined) return fail(state, fault.then === "stopped", ctx);
     if (busy) ctx.setTimer("wake", 0);
     else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
-    commit(state, ctx);
+    commit(state, marked, ctx);
   }
 
   /** Sends what followed from committed records, through the doors of its receivers' boxes. */
@@ -253,7 +298,7 @@ export function actorOf(
     if (isCommitted) release(state, term, sends, ctx);
     else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
     if (state.status !== "acting") return giveBack(state, ctx);
-    if (isCommitted) commit(state, ctx);
+    if (isCommitted) commit(state, marked, ctx);
     else resign(state, ctx);
   }
 
@@ -281,6 +326,9 @@ export function actorOf(
       ...{ status: "idle", term: 0, host: undefined, held: [], committing: undefined },
       ...{ request: 0, doors: new Map(), faultsAt: [], wallNow: 0, reads: 0, ledAt: 0 },
       ...{ busyAt: undefined, waitsUntil: 0 },
+      agreed: 1,
+      text: undefined,
+      hesitatesSince: undefined,
       ...{ copied: nothingCopied(), building: undefined, adopted: { length: 0, of: 0 } },
     }),
     start(state: Actor, ctx) {
@@ -290,12 +338,12 @@ export function actorOf(
       ask(state, { kind: "confirm" }, ctx);
     },
     on: {
-      leading(state: Actor, { leads }, ctx) {
+      leading(state: Actor, { leads, waits = false }, ctx) {
         if (state.status !== "idle" || ctx.from !== ctx.attrs.replica) return;
+        state.hesitatesSince = waits ? state.hesitatesSince ?? ctx.now : undefined;
         if (ctx.now < state.waitsUntil) return ctx.setTimer("look", state.waitsUntil - ctx.now);
         if (!leads) return claim(state, ctx);
-        state.status = "taking";
-        ask(state, { kind: "take", attrs: ctx.attrs.agent as Json }, ctx);
+        if (ctx.now >= (state.hesitatesSince ?? -Infinity) + upgradeMs) takeOver(state, ctx);
       },
       result(state: Actor, { id, outcome }, ctx) {
         const result = outcome.kind === "applied" ? journalResult.parse(outcome.result) : undefined;
@@ -312,19 +360,22 @@ export function actorOf(
           return read(state, ctx);
         }
         if (state.status === "idle") return;
-        if (state.status !== "adopting" || !rules.isLatest(state.term, result?.term)) {
-          return resign(state, ctx);
-        }
+        if (!rules.isLatest(state.term, result?.term)) return resign(state, ctx);
+        if (state.status === "upgrading") return upgrade(state, ctx);
+        if (state.status !== "adopting") return resign(state, ctx);
         if (state.adopted.length < state.adopted.of) return fetchOld(state, ctx);
         state.status = "reading";
         read(state, ctx);
       },
       looked(state: Actor, { id, result }, ctx) {
         if (id !== state.request || state.status !== "reading") return;
-        const { term, slice, adopted } = journalResult.parse(result);
+        const { term, slice, adopted, agreed = 1 } = journalResult.parse(result);
         if (term > state.term || ++state.reads > readsMax) return resign(state, ctx);
         // The replica on this box has not executed the beginning of the term yet.
         if (term < state.term) return ctx.setTimer("look", readMs);
+        // Old code never runs on newer data. The replica on this box hands over to one with the new code.
+        if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(state, ctx);
+        state.agreed = agreed;
         if (ctx.attrs.former !== undefined && !adopted) {
           if (slice === undefined) return fetchOld(state, ctx);
           const { name } = ctx.attrs;
@@ -358,6 +409,8 @@ export function actorOf(
       "ovid.busy": (state: Actor, { term }, ctx) => hearRival(state, term, followMs, ctx),
       "ovid.acting": (state: Actor, { term }, ctx) => hearRival(state, term, 0, ctx),
       "ovid.who"(state: Actor, { door, term }, ctx) {
+        const isFree = state.status === "idle" && ctx.now >= state.waitsUntil;
+        if (isFree && state.hesitatesSince !== undefined) return takeOver(state, ctx);
         if (state.status !== "acting") return;
         // An idle actor does not ask the group, and would never notice that another one has taken over.
         if (term > state.term) return resign(state, ctx);
@@ -463,21 +516,22 @@ function fetchOld(state: Actor, ctx: ActorContext): void {
 }
 
 /** Asks the group to commit all steps that wait, as far as one operation can hold them. */
-function commit(state: Actor, ctx: ActorContext): void {
+function commit(state: Actor, marked: { readonly version?: number }, ctx: ActorContext): void {
   if (state.committing !== undefined || state.held.length === 0) return;
   let length = 0;
   const end = state.held.findIndex((step) => (length += step.length) > lengths.operation / 2);
   const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
   const { term } = state;
   const records = steps.flatMap((step) => step.records);
-  ask(state, records.length === 0 ? { kind: "confirm" } : { kind: "append", term, records }, ctx);
+  const append = { kind: "append", term, records, ...marked };
+  ask(state, records.length === 0 ? { kind: "confirm" } : append, ctx);
   state.committing = { request: state.request, term, steps };
 }
 
 /** Another actor goes on, or this one later, from what is committed. */
 function resign(state: Actor, ctx: ActorContext): void {
   state.status = "idle";
-  state.host = state.building = undefined;
+  state.host = state.building = state.text = undefined;
   state.copied = nothingCopied();
   // What the group is committing comes first.
   if (state.committing === undefined) giveBack(state, ctx);

@@ -5,10 +5,11 @@ import type { AgentDefinition } from "../../core/define.ts";
 import { type Grid, partPattern } from "../../core/grid.ts";
 import { makePaxosMember } from "../paxos/member.ts";
 import { makeVrReplica } from "../vr/replica.ts";
-import { actorOf, type ActorRules } from "./actor.ts";
+import { actorOf } from "./actor.ts";
 import { doorOf, type DoorRules } from "./door.ts";
 import { formerDataOf } from "./former.ts";
 import { journalOf } from "./journal.ts";
+import type { ActorRules } from "./rules.ts";
 
 /** The definitions, with those of the parts that the grid has. */
 export function withParts(

@@ -1,16 +1,26 @@
 // The journal of an agent that lives on several boxes, as a machine that a group replicates. Its state is what the
 // agent's own `apply` makes of the committed records, so it takes no more room than the agent's state.
+//
+// During an upgrade the replicas have different code, and each holds the state in the form that its code allows:
+//
+//   newer than the group's   It upgrades its own copy at once, and applies older records, as a single box does.
+//   older than the group's   It keeps newer records in a backlog, until its box starts with the new code.
+//
+// Copies that were upgraded at different positions may differ, as when the new version counts something from 0. So the
+// entries that raise the group's version carry the state to begin with, and it replaces all copies.
 
 import { type Data, decodeData, encodeData, type Json } from "../../core/data.ts";
 import { type CopyStep, copySteps } from "../../core/data_copy.ts";
+import { copiesOf, type DataReader, newDataReader, readOn } from "../../core/data_reader.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { assert } from "../../core/error.ts";
 import { readJson } from "../../core/json.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
 import { readRecord, upgraded } from "../../core/replay.ts";
 import { type Infer, validate } from "../../core/schema.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
-import { type ActorRules, actorRules } from "./actor.ts";
-import { type formerProtocol, journalOperation, journalResult } from "./protocol.ts";
+import { journalOperation, journalResult } from "./protocol.ts";
+import { type ActorRules, actorRules } from "./rules.ts";
 
 interface Journal {
   /** How often an actor has begun to run the agent. Only the records of the latest are committed. */
@@ -24,7 +34,25 @@ interface Journal {
   old?: string;
   /** Whether the durable state began with such data. */
   adopted?: boolean;
+  /** The group's version, which never falls; left out for 1. */
+  agreed?: number;
+  /** The records that follow `durable`, if the code was too old for them, and how many characters they have. */
+  backlog?: { readonly records: string[]; length: number };
+  /** The state of the next version, as far as it has arrived. */
+  next?: { length: number; readonly reader: DataReader };
 }
+
+type Operation<K> = Extract<Infer<typeof journalOperation>, { kind: K }>;
+
+/** How many characters a backlog may have. */
+export const backlogLengthMax = 64 * 1024 * 1024;
+
+/** The version of the code of a type, for its journal. An agent without durable state has nothing to upgrade. */
+export function versionOf({ durable, version }: AgentDefinition): number {
+  return durable === undefined ? 1 : version;
+}
+
+const heldVersion = ({ version, agreed = 1 }: Journal): number => Math.max(version, agreed);
 
 /** How many steps of a copy a slice has. Each copies a small value. */
 const stepsAtOnce = 256;
@@ -44,40 +72,121 @@ export function journalOf(
   const quick = new QuickChecks();
   // A cursor saves going through all earlier slices. It changes no result, so it is no part of the state.
   const cursors = new WeakMap<Journal, Cursor>();
+  const version = versionOf(definition);
+
+  /** Makes the state one of this code, with all records applied, unless the code is too old for that. */
+  function catchUp(state: Journal): void {
+    const { backlog } = state;
+    const isBehind = backlog !== undefined || (state.version > 0 && state.version < version);
+    if (!isBehind || heldVersion(state) > version) return;
+    delete state.backlog;
+    applyRecords(state, backlog?.records ?? []);
+  }
+
+  function applyRecords(state: Journal, records: readonly string[]): void {
+    cursors.delete(state);
+    bringUpToDate(state, definition);
+    // As text, since `apply` may keep parts of a record and change them later.
+    for (const record of records) {
+      definition.apply?.(state.durable, readRecord(definition, quick, readJson(record)));
+    }
+  }
+
+  function write(state: Journal, operation: Operation<"append" | "adopt" | "upgrade">): void {
+    if (operation.kind === "adopt") return adopt(state, operation);
+    cursors.delete(state);
+    if (operation.kind === "upgrade") return takeUpgrade(state, operation);
+    agree(state, operation.version);
+    if (heldVersion(state) > version) keepForLater(state, operation.records, version);
+    else applyRecords(state, operation.records);
+  }
+
+  function copy(state: Journal, { term, slice }: Operation<"copy">): Infer<typeof journalResult> {
+    const { version, adopted = false, agreed } = state;
+    const result = { term: state.term, ...agreed !== undefined && { agreed } };
+    if (term !== state.term || version === 0) return result;
+    const cursor = moveTo(slice, state.durable, cursors.get(state));
+    cursors.set(state, cursor);
+    const { steps } = cursor;
+    return { ...result, slice: { version, steps, isLast: steps.length < stepsAtOnce }, adopted };
+  }
+
   return defineMachine({
     name: "journal",
     doc: "The durable state of an agent, and which of its actors may change it.",
+    version,
     operation: journalOperation,
     result: journalResult,
     initial: (): Journal => ({ term: 0, attrs: {}, version: 0, durable: null }),
     apply(state, operation) {
+      catchUp(state);
+      if (operation.kind === "copy") return copy(state, operation);
       if (operation.kind === "take") {
         cursors.delete(state);
-        state.term++;
+        if (state.term++ === 0) agree(state, operation.version);
         state.attrs = operation.attrs;
-      } else if (operation.kind === "append" && rules.isLatest(operation.term, state.term)) {
-        cursors.delete(state);
-        bringUpToDate(state, definition);
-        // As text, since `apply` may keep parts of a record and change them later.
-        for (const record of operation.records) {
-          definition.apply?.(state.durable, readRecord(definition, quick, readJson(record)));
-        }
-      } else if (operation.kind === "adopt" && rules.isLatest(operation.term, state.term)) {
-        adopt(state, operation);
-      } else if (operation.kind === "read" && state.version > 0) {
+        delete state.next;
+      } else if (operation.kind === "read") {
         const { term, version, durable, adopted = false } = state;
+        if (version === 0) return { term };
         return { term, snapshot: { version, durable: [encodeData(durable)] }, adopted };
-      } else if (operation.kind === "copy" && operation.term === state.term && state.version > 0) {
-        const { term, version, adopted = false } = state;
-        const cursor = moveTo(operation.slice, state.durable, cursors.get(state));
-        cursors.set(state, cursor);
-        const { steps } = cursor;
-        return { term, slice: { version, steps, isLast: steps.length < stepsAtOnce }, adopted };
+      } else if (operation.kind !== "confirm" && rules.isLatest(operation.term, state.term)) {
+        write(state, operation);
       }
       return { term: state.term };
     },
     isRead: ({ kind }) => kind === "confirm" || kind === "read" || kind === "copy",
+    journal: {
+      agreed: ({ term, agreed = 1 }) => term === 0 ? undefined : agreed,
+      held: (state) => definition.durable === undefined ? 1 : heldVersion(state),
+      writer(operation) {
+        const { kind } = operation;
+        const isFinal = kind === "upgrade"
+          ? operation.isLast
+          : kind === "append" || kind === "adopt";
+        return isFinal && "version" in operation ? operation.version ?? 1 : 1;
+      },
+      shared: ({ version, agreed = 1, backlog, durable }) =>
+        version === agreed && backlog === undefined ? durable : undefined,
+      open: catchUp,
+    },
   });
+}
+
+function agree(state: Journal, version = 1): void {
+  if (version > (state.agreed ?? 1)) state.agreed = version;
+}
+
+/** Old code never applies a newer record. */
+function keepForLater(state: Journal, records: readonly string[], version: number): void {
+  const backlog = state.backlog ??= { records: [], length: 0 };
+  for (const record of records) {
+    backlog.records.push(record);
+    backlog.length += record.length;
+  }
+  if (backlog.length <= backlogLengthMax) return;
+  throw new RangeError(
+    `More than ${backlogLengthMax} characters of records wait for version ${heldVersion(state)} ` +
+      `of the agent, and this box has version ${version}. Install the new one`,
+  );
+}
+
+/** Takes a part of the state of the next version. Each actor sends its parts in order, from the first. */
+function takeUpgrade(
+  state: Journal,
+  { version, offset, text, isLast }: Operation<"upgrade">,
+): void {
+  if (offset === 0) state.next = { length: 0, reader: newDataReader(1) };
+  const { next } = state;
+  assert(next?.length === offset, "the parts of a state are committed in order");
+  next.length += text.length;
+  readOn(next.reader, text, isLast);
+  if (!isLast) return;
+  state.durable = copiesOf(next.reader)[0];
+  state.version = version;
+  agree(state, version);
+  delete state.next;
+  delete state.backlog;
 }
 
 /** A cursor at a slice. It goes on from `last` if it can. Slices beyond the end are empty. */
@@ -101,7 +210,7 @@ function moveTo(slice: number, durable: Data, last: Cursor | undefined): Cursor 
 /** Takes a part of the data from before. Another actor may have begun to do so, and each begins anew. */
 function adopt(
   state: Journal,
-  { offset, length, version, text }: Infer<typeof formerProtocol["ovid.oldPart"]>,
+  { offset, length, version, text }: Operation<"adopt">,
 ): void {
   const before = offset === 0 ? "" : state.old ?? "";
   if (state.version > 0 || before.length !== offset) return;
@@ -111,7 +220,7 @@ function adopt(
   delete state.old;
 }
 
-/** Makes the state one of this version of the agent. All boxes must run the same version. */
+/** Makes the state one of this version of the agent. */
 function bringUpToDate(state: Journal, definition: AgentDefinition): void {
   const { version } = definition;
   if (state.version === version) return;

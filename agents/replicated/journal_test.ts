@@ -48,7 +48,9 @@ Deno.test("a journal on several boxes upgrades its state before it applies furth
   });
   assertEquals(run(cents, state, append({ amount: 2 })), { version: 2, durable: { cents: 700 } });
   assertEquals(run(cents, state, append({ amount: 1 })), { version: 2, durable: { cents: 800 } });
-  assertThrows(() => run(old, state, append({ amount: 1 })), Error, "version 2, expected 1");
+  // Old code leaves the state alone, and keeps the record for the new code.
+  assertEquals(run(old, state, append({ amount: 1 })), { version: 2, durable: { cents: 800 } });
+  assertEquals(run(cents, state), { version: 2, durable: { cents: 900 } });
 });
 
 Deno.test("a journal on several boxes refuses records that new code would misread", () => {

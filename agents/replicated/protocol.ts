@@ -56,12 +56,24 @@ export const formerProtocol = {
 /** The length of such a part. As JSON it is at most twice as long, since it is JSON itself. */
 export const oldPartLength: number = Math.floor(lengths.operation * 0.4);
 
+/** The version of the actor's code; left out for 1. Earlier releases left it out for all. */
+const version = count.optional();
+
 /** The operations of a journal. */
 export const journalOperation = z.discriminatedUnion("kind", [
   /** An actor begins to run the agent, and so ends the term of every other. */
-  z.object({ kind: z.literal("take"), attrs: json }),
+  z.object({ kind: z.literal("take"), attrs: json, version }),
   /** Commits records, as JSON, unless another actor has taken over. */
-  z.object({ kind: z.literal("append"), term: count, records: z.array(z.string()) }),
+  z.object({ kind: z.literal("append"), term: count, records: z.array(z.string()), version }),
+  /** A part of the text of the state with which a new version begins. The last one raises the group's version. */
+  z.object({
+    kind: z.literal("upgrade"),
+    term: count,
+    version: count,
+    offset: count,
+    text: z.string(),
+    isLast: z.boolean(),
+  }),
   /** Begins with the data from before, in parts, unless there are data already. */
   formerProtocol["ovid.oldPart"].extend({ kind: z.literal("adopt"), term: count }),
   /** Asks for the current term. */
@@ -74,7 +86,8 @@ export const journalOperation = z.discriminatedUnion("kind", [
 
 /**
  * The result of any operation: the term, and the durable state or a slice of it, if that was asked for and there is
- * one. `adopted` says that it began with data from before.
+ * one. `adopted` says that it began with data from before. `agreed` is the group's version, in the answer to `copy`;
+ * left out for 1.
  */
 export const journalResult = z.object({
   term: count,
@@ -85,4 +98,5 @@ export const journalResult = z.object({
     isLast: z.boolean(),
   }).optional(),
   adopted: z.boolean().optional(),
+  agreed: count.optional(),
 });

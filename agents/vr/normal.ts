@@ -1,6 +1,7 @@
 // Normal operation: section 4.1, with the batches of section 6.2.
 
 import { assert } from "../../core/error.ts";
+import { auditStamp, reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
@@ -53,6 +54,7 @@ export function onCommit(step: Step, message: Vr<"commit">): void {
   if (!follows(step, message.view)) return;
   // The paper's primary sends PREPARE again; ours says where its log ends, and the backup asks for what it lacks.
   if (message.op > opNumber(state.durable)) fetchMissing(step, ctx.from);
+  takeAudit(step, message.audit);
   acknowledge(step, message);
   commitTo(step, message.commit);
 }
@@ -64,6 +66,7 @@ function acknowledge(step: Step, message: Vr<"prepare" | "commit">): void {
     ...stampOf(step),
     op: opNumber(state.durable),
     ...ctx.now < state.promisesAgainAt ? {} : promise(step, message),
+    ...reportStamp(step),
   });
 }
 
@@ -101,6 +104,7 @@ export function onPrepareOk(step: Step, message: Vr<"prepareOk">): void {
   const before = state.acknowledged.get(ctx.from) ?? 0;
   if (op > before) state.acknowledged.set(ctx.from, op);
   takeGrant(step, message);
+  takeReport(step, message.report);
 }
 
 /** Commits what a quorum holds, and sends the next PREPARE. */
@@ -145,6 +149,7 @@ export function onHeartbeat(step: Step): void {
     op: opNumber(state.durable),
     commit: state.commit,
     ...leaseStamp(step),
+    ...auditStamp(step),
   });
   ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
 }
@@ -167,13 +172,12 @@ export function commitTo(step: Step, op: number): void {
     const ends = application.epoch > epoch && application.epoch === durable.epoch + 1;
     if (ends) consensus.enterEpoch(step);
   }
-  checkpointIfDue(step, state.commit - durable.checkpoint.op);
+  checkpointIfDue(step);
 }
 
-/** Section 5.1: writes a checkpoint of the state. Returns how many entries before it stay in the log. */
-export function checkpoint({ state, ctx }: Step): number {
-  const op = state.commit;
-  const keep = entriesToKeep(state.supply, op, ctx.attrs.keepOperations);
+/** Section 5.1: writes a checkpoint of the state after `op`. Returns how many entries before it stay in the log. */
+export function checkpoint({ state, ctx }: Step, op: number): number {
+  const keep = entriesToKeep(state.supply, op, ctx.attrs.keepOperations, state.commit - op);
   ctx.append({ kind: "checkpoint", op, keep });
   ctx.note("vr.checkpoint", { op });
   return keep;

@@ -7,11 +7,13 @@
 import { z } from "zod";
 import type { Received } from "../../core/agent.ts";
 import {
+  auditCall,
   checkpointPartSchema,
   commandSchema,
   groupProtocol,
   leaseClock,
   mark,
+  memberReport,
   members,
   stamp,
 } from "../group/protocol.ts";
@@ -37,8 +39,8 @@ export const vrProtocol = {
 
   /** Section 4.1. With leases, `lease` is the time and the life of the primary; the acknowledgement returns it. */
   prepare: z.object({ ...stamp, ...suffix, commit: count, ...lease }),
-  prepareOk: z.object({ ...stamp, op: count, ...lease }),
-  commit: z.object({ ...stamp, op: count, commit: count, ...lease }),
+  prepareOk: z.object({ ...stamp, op: count, ...lease, report: memberReport.optional() }),
+  commit: z.object({ ...stamp, op: count, commit: count, ...lease, audit: auditCall.optional() }),
 
   /** Asks whether others miss the primary of the view too: `granted` if so. They last heard it `silentMs` ago. */
   preVote: z.object(stamp),
@@ -68,7 +70,7 @@ export const vrProtocol = {
     want: z.enum(["view", "epoch"]),
     lastNormal: count,
     after: count,
-    part: z.object({ op: count, offset: count }).optional(),
+    part: z.object({ op: count, offset: count, source: z.string().optional() }).optional(),
   }),
   newState: z.object({
     ...stamp,

@@ -4,7 +4,6 @@
 import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
-import { copyCheckpoint } from "../group/execute.ts";
 import { drawPatience, onPatienceEnd } from "../group/leader.ts";
 import { makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
@@ -61,6 +60,11 @@ const vr: Consensus<Step> = {
     const { status } = step.state;
     return status === "normal" ? isActingPrimary(step) : vr.takesPart(step);
   },
+  checkpointOf({ state }) {
+    const { op, application } = state.durable.checkpoint;
+    return { position: op, application };
+  },
+  uncovered: ({ state }) => state.commit - state.durable.checkpoint.op,
   checkpoint,
   // Doubles after each view that did not last, so that a view can last even when links are slow.
   patienceMs: ({ state, ctx }) => ctx.attrs.viewChangeMs * 2 ** Math.min(state.attempts, 6),
@@ -113,12 +117,8 @@ const vr: Consensus<Step> = {
  */
 export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
   const { rules = vrRules, machines = builtInMachines } = options;
-  const { machineOf, stepOf, open, inEpoch, asMember, alone, onClient, onStop, status } =
-    makeHandlers(
-      vr,
-      rules,
-      options,
-    );
+  const handlers = makeHandlers(vr, rules, options);
+  const { machineOf, stepOf, open, inEpoch, asMember, alone, onClient, onStop, status } = handlers;
   return defineAgent({
     type: "vr_replica",
     version: 1,
@@ -141,7 +141,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       applyRecord(durable, record, machineOf(durable.machine), rules);
     },
     init: newVolatile,
-    prepare: copyCheckpoint,
+    prepare: (state) => handlers.prepare(state, state.durable.log),
     start: (state, ctx, why) => open(onStart)(state, why, ctx),
     on: {
       ...onClient,

@@ -191,6 +191,7 @@ function requireNew(
 /** The notes of agents whose part in a group has changed, and what to tell the user. */
 const changes: ReadonlyMap<string, string> = new Map([
   ["gobby.serves", "is Gobby's master now"],
+  ["agent.upgraded", "has taken its group to the new version"],
   ["paxos.leads", "leads its group now"],
   ["vr.view_change.completed", "leads its group now"],
   // After the warning of a replica that waits to be taken in, this says that it was.

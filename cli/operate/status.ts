@@ -2,10 +2,12 @@
 
 import { format as formatBytes } from "@std/fmt/bytes";
 import { format as formatDuration } from "@std/fmt/duration";
+import { z } from "zod";
 import type { BoxStatus } from "../../box/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/config/wording.ts";
-import type { BoxId } from "../../core/id.ts";
+import { type Grid, isReplica } from "../../core/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
@@ -29,7 +31,8 @@ export const command: Command = {
   doc:
     `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked and every group has a leader, and with
 1 otherwise. A box that does not answer within ${answerS} s counts as down. For each replica it shows the leader,
-and how many operations it is behind.
+and how many operations it is behind. It names the boxes that an upgrade waits for, and exits with 1 if the states of
+two replicas differ.
 --live and --ready are for supervisors, such as Kubernetes. They look at BOX alone and never wait for a quorum: a box
 is ready once it has linked to the boxes that are up, and its replicas have caught up with the leader that they hear. It
 is not ready if one of its agents has failed for good.
@@ -74,7 +77,8 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
     for (const warning of await warnOfExpiry(grid, source)) {
       console.error(`ovid: ${describeProblem(warning)}`);
     }
-    const show = call.has("json") ? asJson : asText;
+    const show = (answers: readonly Answer[]) =>
+      call.has("json") ? asJson(answers, grid) : asText(answers, grid);
     if (!call.has("watch")) {
       const isFine = (answers: readonly Answer[]) => troublesOf(answers).length === 0;
       const answers = await lookUntil(isFine, waitMs, () => askAll(transport, addresses));
@@ -167,20 +171,40 @@ function troublesAt(answer: Answer): string[] {
     ...awaits.length === 0 ? [] : [describe(answer)],
     ...down.length === 0 ? [] : [`${box} has no link to ${down.join(", ")}`],
     ...alone.map(({ agent }) => `${agent} hears no leader`),
+    ...statuses.flatMap(({ agent, says: { differsFrom, position } }) =>
+      position !== undefined && Array.isArray(differsFrom)
+        ? [`the state of ${agent} differs from that of ${differsFrom.join(" and ")}`]
+        : []
+    ),
   ];
 }
 
-function asJson(answers: readonly Answer[]): string {
+/** The upgrades that the leaders on a box know of. They are no trouble, or a script could not go on to the next box. */
+function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents"> | undefined): string[] {
+  const boxOf = (agent: string) => grid?.agents.get(agent as AgentId)?.box ?? agent;
+  return statuses.flatMap(({ agent, says }) => {
+    const { to, waitsFor } = upgradeSchema.safeParse(says["upgrade"]).data ?? {};
+    if (waitsFor === undefined) return [];
+    const boxes = waitsFor.map(boxOf).join(", ");
+    const isPart = isReplica(grid?.agents.get(agent as AgentId)?.type ?? "");
+    const what = isPart ? agent.slice(0, agent.lastIndexOf("/")) : `the group of ${agent}`;
+    return [`the upgrade of ${what} to version ${to} waits for ${boxes}`];
+  });
+}
+
+const upgradeSchema = z.object({ to: z.number(), waitsFor: z.array(z.string()) });
+
+function asJson(answers: readonly Answer[], grid: Grid): string {
   return answers.map((answer) => {
     const troubles = troublesAt(answer);
     if ("fault" in answer) return JSON.stringify({ ...answer, troubles });
     const { type: _, ...status } = answer.status;
-    return JSON.stringify({ ...status, troubles });
+    return JSON.stringify({ ...status, troubles, upgrades: upgradesAt(answer.status, grid) });
   }).join("\n");
 }
 
 /** What people read. */
-export function asText(answers: readonly Answer[]): string {
+export function asText(answers: readonly Answer[], grid?: Pick<Grid, "agents">): string {
   const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
   const boxes = up.map(({ box, status }) => [
     ...[
@@ -199,6 +223,9 @@ export function asText(answers: readonly Answer[]): string {
   const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
   const agents = statuses.map(({ agent, box, life, says }) => {
     const { ready: _, leader, position, ...rest } = says;
+    // A replica's remarks have lines of their own.
+    const isShown = (name: string) =>
+      position === undefined || (name !== "upgrade" && name !== "differsFrom");
     const lead = positions.get(String(leader)) ?? NaN;
     // The boxes answer at slightly different moments.
     const behind = Math.max(0, lead - Number(position)) || 0;
@@ -207,18 +234,22 @@ export function asText(answers: readonly Answer[]): string {
       ...leader === agent ? ["leads"] : typeof leader === "string" ? [`follows ${leader}`] : [],
       ...behind === 0 ? [] : [`${behind} behind`],
       ...position === undefined ? [] : [`position ${position}`],
-      ...Object.entries(rest).map(([name, value]) => {
+      ...Object.entries(rest).filter(([name]) => isShown(name)).map(([name, value]) => {
         if (typeof value === "boolean") return value ? name : `not ${name}`;
         return `${name} ${JSON.stringify(value)}`;
       }),
     ];
     return [agent, box, words.join(", ")];
   });
+  const remarks = [
+    ...up.flatMap(({ status }) => upgradesAt(status, grid)),
+    ...troublesOf(answers).map((trouble) => `! ${trouble}`),
+  ];
   const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL SYNC LINKS PING".split(" ");
   return [
     ...inColumns(boxes.length === 0 ? [] : [columns, ...boxes]),
     ...agents.length === 0 ? [] : ["", ...inColumns([["AGENT", "BOX", "STATUS"], ...agents])],
-    ...troublesOf(answers).map((trouble, index) => `${index === 0 ? "\n" : ""}! ${trouble}`),
+    ...remarks.length === 0 ? [] : ["", ...remarks],
   ].join("\n").trimStart();
 }
 

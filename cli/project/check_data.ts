@@ -1,13 +1,14 @@
 // `ovid check --data`: whether the agents of a grid can read data that older versions of them wrote.
 
 import { join } from "@std/path";
+import { replayLog, requireRunnable } from "../../agents/replay_log.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/roster.ts";
 import { finish } from "../../core/capture.ts";
 import { Cell } from "../../core/cell.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames } from "../../core/grid.ts";
+import { agentsOf, byPresentNames, isReplica, partPattern } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { requireWhole } from "../operate/backup.ts";
 import { UsageError } from "../shell/command.ts";
@@ -52,7 +53,9 @@ export async function checkData(
         if (definition?.durable === undefined || image === undefined) continue;
         const verdict = { box, agent: entry.id, records: image.records.length };
         try {
-          finish(new Cell(entry, definition, () => 0).rebuild(image));
+          const cell = new Cell(entry, definition, () => 0);
+          finish(cell.rebuild(image));
+          checkLog(cell, definitions);
           verdicts.push(verdict);
         } catch (error) {
           verdicts.push({ ...verdict, fault: messageOf(error) });
@@ -65,6 +68,18 @@ export async function checkData(
   if (verdicts.length > 0) return verdicts;
   const names = grid.boxes.map((box) => folderNames(box)[0]).join(", ");
   throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
+}
+
+/** Runs the code of a replica's machine, or of its agent, over the whole log. */
+function checkLog(cell: Cell, definitions: RunnableGrid["definitions"]): void {
+  const { id, type } = cell.entry;
+  const agent = isReplica(type) ? definitions.get(type.replace(partPattern, "")) : undefined;
+  try {
+    const application = replayLog(cell);
+    if (application !== undefined && agent !== undefined) requireRunnable(agent, application);
+  } catch (error) {
+    throw new Error(`Cannot execute the log of ${id}: ${messageOf(error)}`, { cause: error });
+  }
 }
 
 async function namesIn(folder: string): Promise<string[]> {

@@ -156,7 +156,8 @@ function apply(operation: Json): Json {
 function messageWords({ type, ...message }: AnyMessage): string {
   const { epoch, view, client: _, command, outcome, lease, replicas, incarnation, ...more } =
     message;
-  const { after, entries: suffix, part, old: __, ...rest } = more;
+  // Audits and reports are no part of the paper.
+  const { after, entries: suffix, part, old: __, audit: _audit, report: _report, ...rest } = more;
   const list = suffix === undefined ? undefined : entries.parse(suffix);
   const isPrepare = type === "prepare" && list !== undefined;
   return join([
@@ -234,6 +235,8 @@ function commandWords(command: DeepReadonly<Command>): string {
     }
     case "reconfigure":
       return `reconfigure epoch=${command.epoch} ${memberWords(command.replicas)}`;
+    case "upgrade":
+      return `upgrade version=${command.version}`;
     case "checkEpoch":
       return "checkEpoch";
   }

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import { defineAgent } from "ovid";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client.ts";
-import { type ActorRules, actorRules } from "../../agents/replicated/actor.ts";
+import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
 import { type DoorRules, doorRules } from "../../agents/replicated/door.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";

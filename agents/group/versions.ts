@@ -1,0 +1,184 @@
+// A log is executed by the rules that wrote it. So a group has one version at each position of its log, and raises it by
+// an entry of that log. Each member tells its leader which version its code has.
+//
+// A machine keeps its old rules: `apply` is told the group's version. Any member may lead, and the leader logs `upgrade`
+// once all members have the new code.
+//
+// An agent's new code no longer has its old handlers, so its journal keeps its own version (../replicated/journal.ts).
+// Here a leader whose code is not the group's hands over to a member whose code is. The last such member must stop to
+// get the new code; then the new code goes on without it, or there would be no service until it returns.
+
+import type { DeepReadonly, Json } from "../../core/data.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { AnyMachine } from "../machine/machine.ts";
+import type { Entry, GroupMessage, Report } from "./protocol.ts";
+import { enqueue } from "./requests.ts";
+import { applicationOf, type GroupApplication, othersOf, quorumOf, type Step } from "./step.ts";
+
+/** The name under which a leader logs an upgrade. */
+const upgradeClient = "ovid/upgrade";
+
+/** The version of this replica's code. */
+const codeVersion = ({ version = 1 }: AnyMachine): number => version;
+
+/** The group's version after what was executed. A journal that no actor has used takes that of the first. */
+function groupVersion(step: Step): number {
+  const { machine } = step;
+  const { state, version = 1 } = applicationOf(step);
+  return machine.journal === undefined
+    ? version
+    : machine.journal.agreed(state) ?? codeVersion(machine);
+}
+
+/** The newest version of anything in a replicated state. */
+function heldVersion(
+  machine: AnyMachine,
+  { state, version = 1 }: DeepReadonly<GroupApplication>,
+): number {
+  return machine.journal?.held(state) ?? version;
+}
+
+/** Whether this replica holds data that its code is too old for. It still votes, and keeps the log. */
+function isOutdated(step: Step): boolean {
+  return heldVersion(step.machine, applicationOf(step)) > codeVersion(step.machine);
+}
+
+/**
+ * Refuses the disk of a replica if newer code has written anything on it.
+ *
+ * @throws {TypeError} that names both versions.
+ */
+export function requireReadable(
+  machine: AnyMachine,
+  checkpoint: DeepReadonly<GroupApplication>,
+  log: Iterable<DeepReadonly<Entry>>,
+): void {
+  let version = heldVersion(machine, checkpoint);
+  for (const { command } of log) {
+    if (command.kind === "upgrade") version = Math.max(version, command.version);
+    else if (command.kind === "apply") {
+      version = Math.max(version, machine.journal?.writer(command.operation) ?? 1);
+    }
+  }
+  if (version <= codeVersion(machine)) return;
+  throw new TypeError(
+    `its data have version ${version}, and its code only version ${codeVersion(machine)}. ` +
+      `Install version ${version} again, or restore a backup from before the upgrade`,
+  );
+}
+
+/** What a member says of its code in each acknowledgement; undefined if it has version 1, and can lead. */
+export function codeReport(step: Step): Report | undefined {
+  const version = codeVersion(step.machine);
+  const isUnfit = step.machine.journal !== undefined &&
+    (step.state.toRedirect !== undefined || isOutdated(step));
+  if (isUnfit) return { version, unfit: true };
+  return version > 1 ? { version } : undefined;
+}
+
+/** The leader notes what a member says of its code. While all have version 1, it notes nothing. */
+export function takeCodeReport({ state, ctx, machine }: Step, report: Report | undefined): void {
+  const { codes } = state.versions;
+  const { version = 1, unfit: isUnfit = false } = report ?? {};
+  if (version === 1 && codeVersion(machine) === 1 && !codes.has(ctx.from)) return;
+  codes.set(ctx.from, { version, isUnfit, heardAt: ctx.now });
+}
+
+/** Whether this replica's code is the group's, or can act as if it was. */
+export function isFitToLead(step: Step): boolean {
+  if (step.machine.journal === undefined) return true;
+  return groupVersion(step) === codeVersion(step.machine) && !isOutdated(step);
+}
+
+/** Runs after each handler: a leader raises the group's version, or hands over to a member that has it. */
+export function settleVersion(step: Step): void {
+  const { state: { versions }, ctx, machine, consensus } = step;
+  if (machine.journal !== undefined) noteIfOutdated(step);
+  if (!consensus.leads(step)) {
+    if (versions.codes.size > 0) versions.codes.clear();
+    versions.ledAt = undefined;
+  } else if (machine.journal === undefined) proposeUpgrade(step);
+  else if (!isFitToLead(step) && consensus.isCurrent(step)) {
+    versions.ledAt ??= ctx.now;
+    giveWay(step);
+  }
+}
+
+function noteIfOutdated(step: Step): void {
+  const { state: { versions }, ctx, machine } = step;
+  if (versions.isNoted || !isOutdated(step)) return;
+  versions.isNoted = true;
+  const data = heldVersion(machine, applicationOf(step));
+  ctx.note("replica.outdated", { version: codeVersion(machine), data });
+}
+
+/** The latest version that all members have; 1 until each was heard. */
+function commonVersion(step: Step): number {
+  const { codes } = step.state.versions;
+  const others = othersOf(step).map((agent) => codes.get(agent)?.version ?? 1);
+  return Math.min(codeVersion(step.machine), ...others);
+}
+
+function proposeUpgrade(step: Step): void {
+  const { state, machine, consensus } = step;
+  if (codeVersion(machine) <= groupVersion(step) || state.pending.has(upgradeClient)) return;
+  const version = commonVersion(step);
+  const command = { kind: "upgrade", version } as const;
+  if (version <= groupVersion(step) || !consensus.mayPropose(step, command)) return;
+  const entry = { client: upgradeClient, session: 0, request: version, command };
+  enqueue(step, entry, JSON.stringify(command).length);
+}
+
+/** Hands over to a member that can run the agent, if one is there. */
+function giveWay(step: Step): void {
+  const { state: { versions }, ctx, machine, consensus } = step;
+  const mayServe = (version: number) => isOutdated(step) || version < codeVersion(machine);
+  const successor = othersOf(step).find((agent) => {
+    const code = versions.codes.get(agent);
+    return code !== undefined && !code.isUnfit && ctx.now - code.heardAt < ctx.attrs.viewChangeMs &&
+      code.version >= groupVersion(step) && mayServe(code.version);
+  });
+  if (successor === undefined || ctx.now < versions.handsOverAt) return;
+  versions.handsOverAt = ctx.now + ctx.attrs.resendMs;
+  ctx.note("replica.gives_way", { to: successor });
+  consensus.handOver(step, successor);
+}
+
+/**
+ * What to tell the actor beside this replica. It may run newer code than the group's once all members have that. It
+ * `waits` for a reason to do so if some members lack the code, but none of those can run the agent.
+ */
+export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  const { state: { versions }, ctx, machine, consensus } = step;
+  const leads = consensus.leads(step) && consensus.isCurrent(step);
+  if (!leads || isFitToLead(step)) return { leads };
+  if (isOutdated(step)) return { leads: false };
+  if (commonVersion(step) === codeVersion(machine)) return { leads };
+  const since = ctx.now - 2 * ctx.attrs.viewChangeMs;
+  let heard = 1;
+  for (const agent of othersOf(step)) {
+    const code = versions.codes.get(agent);
+    const isSilent = (code?.heardAt ?? versions.ledAt ?? ctx.now) <= since;
+    if (isSilent) continue;
+    const isOlder = code === undefined ||
+      (code.version < codeVersion(machine) && code.version >= groupVersion(step) && !code.isUnfit);
+    if (isOlder) return { leads: false };
+    heard++;
+  }
+  return heard >= quorumOf(step) ? { leads, waits: true } : { leads: false };
+}
+
+/** What `ovid status` shows of versions: nothing while all is version 1. Only a leader knows whom an upgrade waits for. */
+export function versionStatus(step: Step): { readonly [field: string]: Json } {
+  const { state: { versions: { codes } }, ctx, machine, consensus } = step;
+  const [own, group] = [codeVersion(machine), groupVersion(step)];
+  const others = consensus.leads(step) ? othersOf(step) : [];
+  const to = Math.max(own, group, ...others.map((agent) => codes.get(agent)?.version ?? 1));
+  if (to === 1) return {};
+  const versions = group === own ? { version: own } : { version: own, groupVersion: group };
+  if (!consensus.leads(step)) return versions;
+  const lacks = (agent: AgentId) =>
+    (agent === ctx.self ? own : codes.get(agent)?.version ?? group) < to;
+  const waitsFor = [ctx.self, ...others].filter(lacks);
+  return waitsFor.length === 0 ? versions : { ...versions, upgrade: { to, waitsFor } };
+}

@@ -1,0 +1,52 @@
+// Executes all that a replica's disk holds, to find out whether its code can. A replica that starts executes the end of
+// its log only once its group runs, which is too late for `ovid check --data`.
+
+import { finish } from "../core/capture.ts";
+import type { Cell } from "../core/cell.ts";
+import type { Json } from "../core/data.ts";
+import type { AgentDefinition } from "../core/define.ts";
+import { QuickChecks } from "../core/quick_check.ts";
+import { replay } from "../core/replay.ts";
+import { validate } from "../core/schema.ts";
+import type { GroupApplication } from "./group/step.ts";
+import * as paxos from "./paxos/state.ts";
+import { journalOf } from "./replicated/journal.ts";
+import { journalResult } from "./replicated/protocol.ts";
+import * as vr from "./vr/state.ts";
+
+/**
+ * Executes the whole log of a replica that was rebuilt, and returns the state; undefined for other agents. Entries that
+ * may not be committed count too, so the replica must not run afterwards.
+ *
+ * @throws {Error} if the code cannot execute an entry.
+ */
+export function replayLog(cell: Cell): GroupApplication | undefined {
+  const { record } = cell.definition;
+  if (record === vr.recordSchema) {
+    const { durable } = cell.state as { readonly durable: vr.Durable };
+    cell.apply({ kind: "checkpoint", op: vr.opNumber(durable), keep: 0 });
+    return durable.checkpoint.application;
+  }
+  if (record !== paxos.recordSchema) return undefined;
+  const { durable } = cell.state as { readonly durable: paxos.Durable };
+  let slot = paxos.logEnd(durable);
+  while (durable.accepted.has(slot + 1)) slot++;
+  cell.apply({ kind: "decided", to: slot });
+  cell.apply({ kind: "checkpoint", slot, keep: 0 });
+  return durable.checkpoint.application;
+}
+
+/**
+ * Builds an agent's durable state from that of its journal, as the actor that takes over would.
+ *
+ * @throws {Error} if the agent's code cannot read it.
+ */
+export function requireRunnable(
+  agent: AgentDefinition,
+  { state }: GroupApplication,
+): void {
+  const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
+  const checked = validate(agent.attrs, (state as { readonly attrs: Json }).attrs);
+  if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
+  finish(replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value));
+}

@@ -1,0 +1,14 @@
+// The rules of an actor that depend only on their arguments.
+
+/** The rules of an actor. A test can break one to check that the error is noticed. */
+export type ActorRules = typeof actorRules;
+
+/** See {@linkcode ActorRules}. */
+export const actorRules = {
+  /** Whether the mail of a step may leave, by whether the group has committed the step, and how much it appended. */
+  mayLeave: (isCommitted: boolean, _appends: number) => isCommitted,
+  /** Whether another actor may have a message, by whether it is certain that nothing of it was committed. */
+  mayReturn: (isCertain: boolean) => isCertain,
+  /** Whether an actor may go on, and append records, by its own term and that of the group. */
+  isLatest: (own: number, latest: number | undefined) => own === latest,
+};

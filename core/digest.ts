@@ -1,0 +1,158 @@
+// A digest of plain data, by which replicas notice that their states differ. It is computed a little at a time, so that
+// no step grows with the data. It guards against accidents, not against an attacker.
+//
+// The digest is a sum over all values, each mixed with the path that leads to it. So it ignores the order of the keys
+// of an object, a Map or a Set: `upgrade` and `durable` may well list the same fields in another order.
+
+import { dataDepthMax } from "./data.ts";
+
+/** The progress of a digest. The data must not change until it is complete. */
+export interface Digest {
+  /** An unsigned 32-bit number; final once `open` is empty. */
+  sum: number;
+  /** The work so far: one for each character or byte, and `valueCost` for each value. */
+  cost: number;
+  /** The values that are partly read, from the outermost to the innermost. */
+  readonly open: Open[];
+}
+
+type Open =
+  & { readonly path: number; readonly depth: number; next: number }
+  & (
+    | { readonly kind: "list"; readonly items: readonly unknown[] }
+    | { readonly kind: "object"; readonly fields: Fields; readonly names: readonly string[] }
+    | { readonly kind: "entries"; readonly entries: Iterator<readonly [unknown, unknown]> }
+    | { readonly kind: "text"; readonly text: string | Uint8Array }
+  );
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const valueCost = 16;
+
+/** Longer texts are read in pieces of this length. */
+const pieceLength = 4096;
+
+const tags = { list: 1, object: 2, map: 3, set: 4, bytes: 5, text: 6, number: 7, other: 8 };
+
+/** Begins a digest. */
+export function beginDigest(data: unknown, depth = 0): Digest {
+  const digest: Digest = { sum: 0, cost: 0, open: [] };
+  add(digest, data, 0, depth);
+  return digest;
+}
+
+/** Does about `cost` more work. Returns whether the digest is complete. */
+export function continueDigest(digest: Digest, cost: number): boolean {
+  const { open } = digest;
+  const until = digest.cost + cost;
+  for (let top = open.at(-1); top !== undefined && digest.cost < until; top = open.at(-1)) {
+    if (top.depth >= dataDepthMax) {
+      // Such data, which may be cyclic, cannot be stored either. All of it counts as equal.
+      open.length = digest.sum = 0;
+    } else if (!addNext(digest, top)) open.pop();
+  }
+  return open.length === 0;
+}
+
+/** The digest of some data, at once. */
+export function digestOf(data: unknown, depth = 0): number {
+  const digest = beginDigest(data, depth);
+  continueDigest(digest, Infinity);
+  return digest.sum;
+}
+
+/** Adds the next item of a value. Returns whether there was one. */
+function addNext(digest: Digest, top: Open): boolean {
+  const index = top.next++;
+  const depth = top.depth + 1;
+  switch (top.kind) {
+    case "list":
+      if (index >= top.items.length) return false;
+      add(digest, top.items[index], mix(top.path, index), depth);
+      return true;
+    case "object": {
+      const name = top.names[index];
+      if (name === undefined) return false;
+      const field = top.fields[name];
+      if (field !== undefined) add(digest, field, hashText(top.path, name), depth);
+      return true;
+    }
+    case "entries": {
+      const { done, value: entry } = top.entries.next();
+      if (done) return false;
+      const [key, value] = entry;
+      const isText = typeof key === "string";
+      const path = isText ? hashText(top.path, key) : mix(top.path, digestOf(key, depth));
+      digest.cost += isText ? key.length : valueCost;
+      // A Set has each element as both key and value.
+      add(digest, value === key ? undefined : value, mix(path, value === key ? 1 : 0), depth);
+      return true;
+    }
+    case "text": {
+      const start = index * pieceLength;
+      if (start >= top.text.length) return false;
+      const end = Math.min(start + pieceLength, top.text.length);
+      digest.sum = (digest.sum + hashText(mix(top.path, index), top.text, start, end)) >>> 0;
+      digest.cost += end - start;
+      return true;
+    }
+  }
+}
+
+/** Adds a simple value, or the kind of one whose items follow. */
+function add(digest: Digest, value: unknown, at: number, depth: number): void {
+  digest.cost += valueCost;
+  const path = mix(at, tagOf(value));
+  let hash = path;
+  if (typeof value === "object" && value !== null) digest.open.push(opened(value, path, depth));
+  else if (typeof value === "number" && (value | 0) === value) hash = mix(path, value);
+  else if (typeof value !== "string") hash = hashText(path, `${typeof value} ${String(value)}`);
+  else if (value.length > pieceLength) {
+    digest.open.push({ kind: "text", text: value, path, depth, next: 0 });
+  } else {
+    hash = hashText(path, value);
+    digest.cost += value.length;
+  }
+  digest.sum = (digest.sum + hash) >>> 0;
+}
+
+function tagOf(value: unknown): number {
+  if (typeof value === "string") return tags.text;
+  if (typeof value === "number") return tags.number;
+  if (typeof value !== "object" || value === null) return tags.other;
+  if (Array.isArray(value)) return tags.list;
+  if (value instanceof Map) return tags.map;
+  if (value instanceof Set) return tags.set;
+  return value instanceof Uint8Array ? tags.bytes : tags.object;
+}
+
+function opened(value: object, path: number, depth: number): Open {
+  if (Array.isArray(value)) return { kind: "list", items: value, path, depth, next: 0 };
+  if (value instanceof Uint8Array) return { kind: "text", text: value, path, depth, next: 0 };
+  if (value instanceof Date) return { kind: "list", items: [+value], path, depth, next: 0 };
+  if (value instanceof Map || value instanceof Set) {
+    // During a snapshot, a Map's own `entries` would first write all of its values: see capture.ts.
+    const entries = value instanceof Map ? Map.prototype.entries.call(value) : value.entries();
+    return { kind: "entries", entries, path, depth, next: 0 };
+  }
+  const names = Object.keys(value);
+  return { kind: "object", fields: value as Fields, names, path, depth, next: 0 };
+}
+
+/** FNV-1a, from a seed. */
+function hashText(seed: number, text: string | Uint8Array, start = 0, end = text.length): number {
+  let hash = seed;
+  for (let at = start; at < end; at++) {
+    const unit = typeof text === "string" ? text.charCodeAt(at) : text[at] ?? 0;
+    hash = Math.imul(hash ^ unit, 0x01000193);
+  }
+  return mix(hash, end - start);
+}
+
+/** Combines two numbers so that each bit of either changes about half of the result's bits. */
+function mix(first: number, second: number): number {
+  let hash = Math.imul(first, 0x9e3779b1) + second + 1 | 0;
+  hash = Math.imul(hash ^ hash >>> 16, 0x85ebca6b);
+  hash = Math.imul(hash ^ hash >>> 13, 0xc2b2ae35);
+  return hash ^ hash >>> 16;
+}
