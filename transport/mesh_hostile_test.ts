@@ -12,6 +12,7 @@ import {
   withRig,
 } from "../tests/rigs/mesh_rig.ts";
 import { tcp } from "./tcp.ts";
+import { descriptors, linuxTest } from "../tests/rigs/linux.ts";
 
 // Two linked boxes that record everything that happens to their link.
 async function withPair(
@@ -202,13 +203,9 @@ Deno.test("Mesh: random bytes never do harm", async () => {
   });
 });
 
-function openDescriptors(): number {
-  return Deno.build.os === "linux" ? [...Deno.readDirSync("/proc/self/fd")].length : 0;
-}
-
-Deno.test("Mesh: 2,000 connections, 50 at once, leave no descriptors behind", async () => {
+linuxTest("Mesh: 2,000 connections, 50 at once, leave no descriptors behind", async () => {
   await withPair({}, tcp, async (rig, _, b) => {
-    const before = openDescriptors();
+    const before = descriptors(Deno.pid);
     const bearable = ["", "ping ", "msg 1 2 1 x\n"];
     const broken = ["GET / HTTP/1.1\r\n\r\n", "\n", "ping x\n"];
     let opened = 0;
@@ -224,7 +221,7 @@ Deno.test("Mesh: 2,000 connections, 50 at once, leave no descriptors behind", as
     await Promise.all(Array.from({ length: 50 }, open));
     const timer = setInterval(() => rig.poke(), 10);
     // Other tests of this process open some at the same time.
-    await rig.until("b has closed them", () => openDescriptors() <= before + 200);
+    await rig.until("b has closed them", () => descriptors(Deno.pid) <= before + 200);
     clearInterval(timer);
     assertEquals(b.count("down a"), 0);
     assertGreater(b.notes.length, 0);

@@ -4,9 +4,14 @@ import { agentId } from "../../core/id.ts";
 import { OvidError } from "../../core/error.ts";
 import { lockData } from "./data_lock.ts";
 import { openJournal } from "./journal.ts";
+import { linuxTest } from "../../tests/rigs/linux.ts";
 
-function test(claim: string, act: (folder: string) => Promise<void> | void): void {
-  Deno.test(claim, async () => {
+function test(
+  claim: string,
+  act: (folder: string) => Promise<void> | void,
+  register = Deno.test,
+): void {
+  register(claim, async () => {
     const folder = await Deno.makeTempDir();
     try {
       await act(folder);
@@ -35,28 +40,31 @@ test("lockData: says which file where there can be no lock", (folder) => {
   assertThrows(() => lockData(join(folder, "missing")), Error, `Cannot lock "${path}": `);
 });
 
-test("lockData: leaves nothing open where its file cannot be opened, emptied or written", (folder) => {
-  // A device that accepts no bytes, like a full disk.
-  if (Deno.build.os !== "linux") return;
-  const path = join(folder, "lock");
-  const open = () =>
-    Array.from(Deno.readDirSync("/proc/self/fd"), ({ name }) => {
-      try {
-        return Deno.readLinkSync(`/proc/self/fd/${name}`);
-      } catch {
-        return ""; // Another test has closed it.
-      }
-    }).filter((file) => file.startsWith(folder) || file === "/dev/full");
-  const before = open();
-  Deno.symlinkSync("/dev/full", path);
-  assertThrows(() => lockData(folder), Error, `Cannot lock "${path}": `);
-  Deno.removeSync(path);
-  Deno.mkdirSync(path);
-  assertThrows(() => lockData(folder), Error, `Cannot lock "${path}": `);
-  Deno.removeSync(path);
-  assertEquals(open(), before);
-  lockData(folder).release();
-});
+test(
+  "lockData: leaves nothing open where its file cannot be opened, emptied or written",
+  (folder) => {
+    // A device that accepts no bytes, like a full disk.
+    const path = join(folder, "lock");
+    const open = () =>
+      Array.from(Deno.readDirSync("/proc/self/fd"), ({ name }) => {
+        try {
+          return Deno.readLinkSync(`/proc/self/fd/${name}`);
+        } catch {
+          return ""; // Another test has closed it.
+        }
+      }).filter((file) => file.startsWith(folder) || file === "/dev/full");
+    const before = open();
+    Deno.symlinkSync("/dev/full", path);
+    assertThrows(() => lockData(folder), Error, `Cannot lock "${path}": `);
+    Deno.removeSync(path);
+    Deno.mkdirSync(path);
+    assertThrows(() => lockData(folder), Error, `Cannot lock "${path}": `);
+    Deno.removeSync(path);
+    assertEquals(open(), before);
+    lockData(folder).release();
+  },
+  linuxTest,
+);
 
 test("openJournal: refuses a folder that is open already, and lets go of it when closed", async (folder) => {
   const agent = agentId("1");

@@ -14,6 +14,7 @@ import { openJournal } from "./journal.ts";
 import { journalContract } from "../../tests/rigs/journal_contract.ts";
 import { type JournalFile, type JournalFiles, realFiles } from "./files.ts";
 import { LossyFiles } from "../../tests/rigs/lossy_files.ts";
+import { linuxTest } from "../../tests/rigs/linux.ts";
 
 const agent = agentId("1");
 
@@ -288,31 +289,27 @@ function instead(file: (made: JournalFile) => JournalFile): JournalFiles {
   };
 }
 
-Deno.test({
-  name: "Journal: says that the disk is full",
-  // /dev/full makes the system itself report a full disk.
-  ignore: Deno.build.os !== "linux",
-  async fn() {
-    const folder = await Deno.makeTempDir();
-    const full = await realFiles.open("/dev/full", "existing");
-    const files = instead((made) => ({ ...made, write: full.write }));
-    const { journal } = await openJournal(folder, { files });
-    journal.append([record(1)]);
-    const error = await assertRejects(() => journal.commit(), Error);
-    assertStringIncludes(
-      error.message,
-      `Cannot write "${join(folder, "journal-1")}": the disk is full (No space left on device`,
-    );
-    assertInstanceOf(error.cause, Error);
-    journal.append([record(2)]);
-    assertEquals(await assertRejects(() => journal.commit()), error);
-    assertEquals(await assertRejects(() => journal.read(agent)), error);
-    assertEquals(await assertRejects(() => journal.compact(new Map())), error);
-    assertEquals(await assertRejects(() => journal.close()), error);
-    full.close();
-    assertEquals((await read(folder)).images.size, 0);
-    await Deno.remove(folder, { recursive: true });
-  },
+// /dev/full makes the system itself report a full disk.
+linuxTest("Journal: says that the disk is full", async () => {
+  const folder = await Deno.makeTempDir();
+  const full = await realFiles.open("/dev/full", "existing");
+  const files = instead((made) => ({ ...made, write: full.write }));
+  const { journal } = await openJournal(folder, { files });
+  journal.append([record(1)]);
+  const error = await assertRejects(() => journal.commit(), Error);
+  assertStringIncludes(
+    error.message,
+    `Cannot write "${join(folder, "journal-1")}": the disk is full (No space left on device`,
+  );
+  assertInstanceOf(error.cause, Error);
+  journal.append([record(2)]);
+  assertEquals(await assertRejects(() => journal.commit()), error);
+  assertEquals(await assertRejects(() => journal.read(agent)), error);
+  assertEquals(await assertRejects(() => journal.compact(new Map())), error);
+  assertEquals(await assertRejects(() => journal.close()), error);
+  full.close();
+  assertEquals((await read(folder)).images.size, 0);
+  await Deno.remove(folder, { recursive: true });
 });
 
 Deno.test("Journal: goes on without a snapshot that the disk has no room for, and makes one later", async () => {

@@ -2,6 +2,7 @@ import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { eventually } from "../../tests/rigs/boxes.ts";
 import { UsageError } from "./command.ts";
 import { startGuarded } from "./guarded_command.ts";
+import { linuxTest } from "../../tests/rigs/linux.ts";
 
 const graceMs = 5000;
 const silenceMs = 3000;
@@ -78,25 +79,19 @@ for (const [kind, scriptOf] of Object.entries(kinds)) {
   });
 }
 
-Deno.test({
-  name: "a guarded command ends with its guardian",
-  // The test finds the guardian through /proc.
-  ignore: Deno.build.os !== "linux",
-  async fn() {
-    const find = `grep -ls "$OVID_GUARD" /proc/[0-9]*/cmdline | grep -o "[0-9]*"`;
-    const command = startGuarded("sh", ["-c", `kill -9 $(${find}); sleep 60`], options);
-    assertEquals(await command.code, 137);
-    await command.end(graceMs);
-  },
+// The test finds the guardian through /proc.
+linuxTest("a guarded command ends with its guardian", async () => {
+  const find = `grep -ls "$OVID_GUARD" /proc/[0-9]*/cmdline | grep -o "[0-9]*"`;
+  const command = startGuarded("sh", ["-c", `kill -9 $(${find}); sleep 60`], options);
+  assertEquals(await command.code, 137);
+  await command.end(graceMs);
 });
 
 for (const signal of ["SIGKILL", "SIGHUP", "SIGSTOP"] as const) {
-  Deno.test({
-    name:
-      `a guarded command ends after a ${signal} for the program, even if it left its process group`,
-    // Such a process can only be found through /proc.
-    ignore: Deno.build.os !== "linux",
-    async fn() {
+  // Such a process can only be found through /proc.
+  linuxTest(
+    `a guarded command ends after a ${signal} for the program, even if it left its process group`,
+    async () => {
       using trace = new Trace();
       const module = new URL("./guarded_command.ts", import.meta.url).href;
       const script = `(setsid sh -c '${trace.work}') & ${trace.work}`;
@@ -120,5 +115,5 @@ for (const signal of ["SIGKILL", "SIGHUP", "SIGSTOP"] as const) {
       if (signal === "SIGSTOP") child.kill("SIGKILL");
       await child.status;
     },
-  });
+  );
 }

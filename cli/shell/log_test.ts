@@ -1,6 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { stripAnsiCode } from "@std/fmt/colors";
 import { join, toFileUrl } from "@std/path";
+import { linuxTest } from "../../tests/rigs/linux.ts";
 
 const log = toFileUrl(join(import.meta.dirname ?? "", "log.ts")).href;
 
@@ -43,23 +44,26 @@ Deno.test("openLog(): a file keeps what it had, and gets each line with its time
   }
 });
 
-Deno.test("openLog(): a full disk is reported once, and the log file goes on when there is room", async () => {
-  const folder = await Deno.makeTempDir();
-  try {
-    const file = join(folder, "box.log");
-    await Deno.symlink("/dev/full", file);
-    const text = await write({ debug: false, file }, `Deno.removeSync(${JSON.stringify(file)});`);
-    const lines = stripAnsiCode(text[0]).trimEnd().split("\n");
-    assertEquals([lines[0], ...lines.slice(2)], [
-      "info b",
-      "warn c",
-      "error d",
-      "info e",
-      "info f",
-    ]);
-    assertStringIncludes(lines[1] ?? "", `error Cannot write to log file "${file}": `);
-    assertEquals((await Deno.readTextFile(file)).match(/info \w$/gm), ["info e", "info f"]);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+linuxTest(
+  "openLog(): a full disk is reported once, and the log file goes on when there is room",
+  async () => {
+    const folder = await Deno.makeTempDir();
+    try {
+      const file = join(folder, "box.log");
+      await Deno.symlink("/dev/full", file);
+      const text = await write({ debug: false, file }, `Deno.removeSync(${JSON.stringify(file)});`);
+      const lines = stripAnsiCode(text[0]).trimEnd().split("\n");
+      assertEquals([lines[0], ...lines.slice(2)], [
+        "info b",
+        "warn c",
+        "error d",
+        "info e",
+        "info f",
+      ]);
+      assertStringIncludes(lines[1] ?? "", `error Cannot write to log file "${file}": `);
+      assertEquals((await Deno.readTextFile(file)).match(/info \w$/gm), ["info e", "info f"]);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);

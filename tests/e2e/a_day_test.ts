@@ -12,6 +12,7 @@ import {
   Running,
   Workspace,
 } from "./support.ts";
+import { linuxTest } from "../rigs/linux.ts";
 
 const hosts = 3;
 const daySecondsMax = 300;
@@ -55,11 +56,8 @@ function program(addresses: readonly string[], lan: Lan | undefined, older: stri
   ].join("\n");
 }
 
-Deno.test({
-  name: "docs/a_day.md: a day with three hosts loses no acknowledged write",
-  // Elsewhere there is no `timeout`, which ends all that the page has started.
-  ignore: Deno.build.os !== "linux",
-}, async () => {
+// Elsewhere there is no `timeout`, which ends all that the page has started.
+linuxTest("docs/a_day.md: a day with three hosts loses no acknowledged write", async () => {
   using stack = new DisposableStack();
   const workspace = stack.use(new Workspace());
   const lan = fault === undefined ? stack.use(new Lan(hosts + 1)) : undefined;

@@ -3,23 +3,9 @@
 import { existsSync } from "node:fs";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { eventually, freePorts, ovid, ovidCommand, Running, Workspace } from "./support.ts";
+import { linuxTest, processesWith } from "../rigs/linux.ts";
 
-/** The processes that have `word` in their command line. */
-function processesWith(word: string): number[] {
-  const found: number[] = [];
-  for (const entry of Deno.readDirSync("/proc")) {
-    const pid = Number(entry.name);
-    if (!Number.isInteger(pid) || pid === Deno.pid) continue;
-    try {
-      if (Deno.readTextFileSync(`/proc/${pid}/cmdline`).includes(word)) found.push(pid);
-    } catch {
-      // It ended in the meantime.
-    }
-  }
-  return found;
-}
-
-Deno.test("ovid box answers piped lines in order, exits 0, and keeps its data", async () => {
+linuxTest("ovid box answers piped lines in order, exits 0, and keeps its data", async () => {
   using workspace = new Workspace().copy("examples", "kvs");
   const grid = workspace.file("grid.json");
   const first = await ovid(["box", grid], {
@@ -51,7 +37,7 @@ for (
     ["SIGKILL", 137],
   ] as const
 ) {
-  Deno.test(`ovid box leaves nothing behind after ${signal}`, async () => {
+  linuxTest(`ovid box leaves nothing behind after ${signal}`, async () => {
     using workspace = new Workspace().copy("examples", "kvs");
     await using running = new Running(["box", workspace.file("grid.json")]);
     await running.type("put a 1\n");
@@ -77,30 +63,33 @@ Deno.test("ovid box under nohup goes on when its terminal is closed", async () =
 });
 
 for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-  Deno.test(`ovid box goes on when a box without the terminal gets ${signal}, and takes it back`, async () => {
-    using workspace = new Workspace().copy("examples", "kvs");
-    const grid = workspace.file("grid.json");
-    await using running = new Running(["box", grid]);
-    await running.type("put a 1\n");
-    await eventually("an answer", () => running.stdout === "ok\n");
-    const replica =
-      Object.values<{ type: string; box: string }>(JSON.parse(Deno.readTextFileSync(grid)))
-        .find((agent) => agent.type === "kvs_replica")?.box ?? "";
-    const [pid] = processesWith(replica);
-    assert(pid !== undefined);
-    Deno.kill(pid, signal);
-    const said = `box ${replica} was ended by ${signal}; the others go on without it`;
-    await eventually("word of it", () => running.stderr.includes(said));
-    await running.type("get a\n");
-    await using again = new Running(["box", grid, replica]);
-    await eventually("the answer of the box that came back", () => running.stdout === "ok\n1\n");
-    again.kill("SIGTERM");
-    assertEquals((await again.process.status).code, 143);
-    await running.endInput();
-    assertEquals((await running.end()).code, 0);
-  });
+  linuxTest(
+    `ovid box goes on when a box without the terminal gets ${signal}, and takes it back`,
+    async () => {
+      using workspace = new Workspace().copy("examples", "kvs");
+      const grid = workspace.file("grid.json");
+      await using running = new Running(["box", grid]);
+      await running.type("put a 1\n");
+      await eventually("an answer", () => running.stdout === "ok\n");
+      const replica =
+        Object.values<{ type: string; box: string }>(JSON.parse(Deno.readTextFileSync(grid)))
+          .find((agent) => agent.type === "kvs_replica")?.box ?? "";
+      const [pid] = processesWith(replica);
+      assert(pid !== undefined);
+      Deno.kill(pid, signal);
+      const said = `box ${replica} was ended by ${signal}; the others go on without it`;
+      await eventually("word of it", () => running.stderr.includes(said));
+      await running.type("get a\n");
+      await using again = new Running(["box", grid, replica]);
+      await eventually("the answer of the box that came back", () => running.stdout === "ok\n1\n");
+      again.kill("SIGTERM");
+      assertEquals((await again.process.status).code, 143);
+      await running.endInput();
+      assertEquals((await running.end()).code, 0);
+    },
+  );
 
-  Deno.test(`ovid box ends when the last of its boxes got ${signal}`, async () => {
+  linuxTest(`ovid box ends when the last of its boxes got ${signal}`, async () => {
     using workspace = new Workspace().copy("examples", "gobby");
     await using running = new Running(["box", workspace.file("grid.json"), "--new"]);
     const up = () => running.stderr.split(" | info up, seed").length === 4;

@@ -12,20 +12,12 @@ import {
   wasStarved,
   Workspace,
 } from "./support.ts";
+import { descriptors, linuxTest, residentBytes } from "../rigs/linux.ts";
 
 /** How many connections are opened to each port. */
 const opens = 10_000;
 const opensAtOnce = 50;
 const megabyte = 1024 * 1024;
-
-function residentBytes(pid: number): number {
-  const status = Deno.readTextFileSync(`/proc/${pid}/status`);
-  return Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1]) * 1024;
-}
-
-function descriptors(pid: number): number {
-  return [...Deno.readDirSync(`/proc/${pid}/fd`)].length;
-}
 
 /** The value of `look` once it has stayed the same for twenty calls in a row. */
 async function settled(look: () => number): Promise<number> {
@@ -73,7 +65,7 @@ function* endlessLine(): Generator<Uint8Array> {
   for (let i = 0; i < 512; i++) yield chunk;
 }
 
-Deno.test("a box outlives hostile input on both of its ports", async () => {
+linuxTest("a box outlives hostile input on both of its ports", async () => {
   using workspace = new Workspace().copy("tests", "conformance", "goovid", "grid");
   const grid = workspace.file("test.json");
   const agents = Object.values<{ box: string }>(JSON.parse(Deno.readTextFileSync(grid)));
@@ -136,7 +128,7 @@ Deno.test("a box outlives hostile input on both of its ports", async () => {
   assertLess(residentBytes(pid) - memory, 20 * megabyte);
 });
 
-Deno.test("two lines typed into a box's port do not make an agent hear another box's", async () => {
+linuxTest("two lines typed into a box's port do not make an agent hear another box's", async () => {
   using workspace = new Workspace();
   const grid = workspace.file("grid.json");
   const [first = "", second = ""] = freePorts(2).map((port) => `127.0.0.1:${port}`).sort();

@@ -5,6 +5,7 @@ import { join } from "@std/path";
 import { dataFolder } from "../../cli/grid/boxes.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { eventually, onFreePorts, ovid, Running, Workspace } from "./support.ts";
+import { linuxTest, processesWith } from "../rigs/linux.ts";
 
 interface Agent {
   readonly type: string;
@@ -90,61 +91,57 @@ function countLines(file: string): number {
   }
 }
 
-/** Whether any process has `word` in its command line. */
-function isNamed(word: string): boolean {
-  return Array.from(Deno.readDirSync("/proc")).some(({ name }) => {
-    if (!/^\d+$/.test(name) || Number(name) === Deno.pid) return false;
-    try {
-      return Deno.readTextFileSync(`/proc/${name}/cmdline`).includes(word);
-    } catch {
-      return false;
+const isNamed = (word: string) => processesWith(word).length > 0;
+
+linuxTest(
+  "paxos_chatroom: start, req, dump, kill and start again, and all is consistent",
+  async () => {
+    await using chatroom = await Chatroom.open("1", "1", "manual");
+    const { controller } = chatroom;
+    const replicas = ["1", "2", "3"];
+    assertEquals((await ovid(["check", chatroom.grid])).code, 0);
+    await chatroom.start(...replicas, "100");
+    await controller.type("req 100 good morning\n");
+    await chatroom.dump(replicas, 1);
+    assertEquals(Deno.readTextFileSync(chatroom.dumpOf("2")), "100, 1 : 'good morning'\n");
+
+    await controller.type(`kill ${chatroom.portOf("1")}\n`);
+    await eventually("word of it", () => controller.stdout.includes("has ended"));
+    await controller.type("req 100 without the first\n");
+    await chatroom.dump(["2", "3"], 2);
+    await chatroom.start("1");
+    await controller.type("req 100 all again\n");
+    await chatroom.dump(replicas, 3);
+    const dumps = replicas.map((replica) => chatroom.dumpOf(replica));
+    const compared = await ovid(["consistency", ...dumps]);
+    assertEquals([compared.stdout, compared.code], ["All good :)\n", 0], compared.stderr);
+
+    await controller.type("start 1 0\nnonsense\nexit\n");
+    assertEquals((await controller.end()).code, 0, controller.stderr);
+    assertStringIncludes(controller.stdout, "Nothing done about 127.0.0.1:1: expected one of ");
+    assertStringIncludes(controller.stdout, "Invalid command, expected start, kill, req");
+    assertEquals(isNamed(chatroom.workspace.path), false, "exit ends what was started");
+  },
+);
+
+linuxTest(
+  "paxos_chatroom: clients in mode script issue commands by themselves, also under loss",
+  async () => {
+    await using chatroom = await Chatroom.open("1", "2", "script");
+    const { controller } = chatroom;
+    for (const agent of ["1", "2", "3"]) {
+      await controller.type(`start ${chatroom.portOf(agent)} 0.1\n`);
     }
-  });
-}
-
-Deno.test("paxos_chatroom: start, req, dump, kill and start again, and all is consistent", async () => {
-  await using chatroom = await Chatroom.open("1", "1", "manual");
-  const { controller } = chatroom;
-  const replicas = ["1", "2", "3"];
-  assertEquals((await ovid(["check", chatroom.grid])).code, 0);
-  await chatroom.start(...replicas, "100");
-  await controller.type("req 100 good morning\n");
-  await chatroom.dump(replicas, 1);
-  assertEquals(Deno.readTextFileSync(chatroom.dumpOf("2")), "100, 1 : 'good morning'\n");
-
-  await controller.type(`kill ${chatroom.portOf("1")}\n`);
-  await eventually("word of it", () => controller.stdout.includes("has ended"));
-  await controller.type("req 100 without the first\n");
-  await chatroom.dump(["2", "3"], 2);
-  await chatroom.start("1");
-  await controller.type("req 100 all again\n");
-  await chatroom.dump(replicas, 3);
-  const dumps = replicas.map((replica) => chatroom.dumpOf(replica));
-  const compared = await ovid(["consistency", ...dumps]);
-  assertEquals([compared.stdout, compared.code], ["All good :)\n", 0], compared.stderr);
-
-  await controller.type("start 1 0\nnonsense\nexit\n");
-  assertEquals((await controller.end()).code, 0, controller.stderr);
-  assertStringIncludes(controller.stdout, "Nothing done about 127.0.0.1:1: expected one of ");
-  assertStringIncludes(controller.stdout, "Invalid command, expected start, kill, req");
-  assertEquals(isNamed(chatroom.workspace.path), false, "exit ends what was started");
-});
-
-Deno.test("paxos_chatroom: clients in mode script issue commands by themselves, also under loss", async () => {
-  await using chatroom = await Chatroom.open("1", "2", "script");
-  const { controller } = chatroom;
-  for (const agent of ["1", "2", "3"]) {
-    await controller.type(`start ${chatroom.portOf(agent)} 0.1\n`);
-  }
-  await chatroom.start("100", "101");
-  await eventually("commands of both clients", async () => {
-    await controller.type("dump\n");
-    return countLines(chatroom.dumpOf("1")) >= 4;
-  }, 90_000);
-  assertMatch(Deno.readTextFileSync(chatroom.dumpOf("1")), /^10[01], 1 : '\(10[01] : 1\)'\n/);
-  controller.kill("SIGKILL");
-  await eventually("the end of its children", () => !isNamed(chatroom.workspace.path), 20_000);
-});
+    await chatroom.start("100", "101");
+    await eventually("commands of both clients", async () => {
+      await controller.type("dump\n");
+      return countLines(chatroom.dumpOf("1")) >= 4;
+    }, 90_000);
+    assertMatch(Deno.readTextFileSync(chatroom.dumpOf("1")), /^10[01], 1 : '\(10[01] : 1\)'\n/);
+    controller.kill("SIGKILL");
+    await eventually("the end of its children", () => !isNamed(chatroom.workspace.path), 20_000);
+  },
+);
 
 Deno.test("ovid consistency names the first line that differs, and files that are not there", async () => {
   using workspace = new Workspace();
