@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { Capture, finish, slicingDefault } from "./capture.ts";
 import { copyData, decodeData, encodeData } from "./data.ts";
 import { readPieces } from "./data_reader.ts";

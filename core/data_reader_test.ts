@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { finish } from "./capture.ts";
 import { copyData, dataDepthMax, decodeData, encodeData } from "./data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "./data_reader.ts";

@@ -5,7 +5,7 @@ import {
   assertStrictEquals,
   assertThrows,
 } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { copyData, copyJson, dataDepthMax, decodeData, encodeData, parseJson } from "./data.ts";
 
 class Point {

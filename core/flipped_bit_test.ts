@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { finish } from "./capture.ts";
 import { crc32c, findFlippedBit, flipBit } from "./crc.ts";
 

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertFalse, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { agentId, compareBytes, idLengthMax, isToken, virtualId } from "./id.ts";
 
 Deno.test("isToken() takes what has no white space and no control characters", () => {

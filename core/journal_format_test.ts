@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { crc32c } from "./crc.ts";
 import type { Append } from "./envelope.ts";
 import { type AgentId, agentId } from "./id.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { z } from "zod";
 import { quickCheck } from "./quick_check.ts";
 import type { Schema } from "./schema.ts";

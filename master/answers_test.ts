@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { Answers } from "./answers.ts";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);

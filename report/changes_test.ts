@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import type { Json } from "../core/data.ts";
 import { type Change, followState } from "./changes.ts";
 import { applyChange, briefly } from "./replay.ts";

@@ -1,6 +1,6 @@
 // The project's own lint rules. An agent's step is a function of state, message and context, so that it gives the same
 // result on every machine, live, on replay and in the simulator. mod.ts only re-exports. Only the command line ends the
-// process. No test is committed with `.only`.
+// process. No test is committed with `.only`, or with properties that have no seed.
 
 type Node = Deno.lint.Node;
 type Report = (node: Node, message: string, hint: string) => void;
@@ -215,6 +215,16 @@ export default {
     "no-test-only": rule(isTest, (report) => ({
       "CallExpression > MemberExpression[property.name='only']"(node: Deno.lint.MemberExpression) {
         report(node, "One test keeps all others from running", "Remove `.only`");
+      },
+    })),
+    "seeded": rule((path) => path !== "tests/rigs/fast_check.ts", (report) => ({
+      ImportDeclaration({ source }) {
+        if (source.value !== "fast-check") return;
+        report(
+          source,
+          "fast-check draws a new seed for each run",
+          "Import fc from tests/rigs/fast_check.ts",
+        );
       },
     })),
     "only-re-exports": rule((path) => /(^|\/)mod\.ts$/.test(path), (report) => ({

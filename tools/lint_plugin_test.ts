@@ -144,6 +144,12 @@ Deno.test("ovid/no-test-only: .only is found in tests", () => {
   assertEquals(lint("box/box.ts", source), []);
 });
 
+Deno.test("ovid/seeded: only the rig that seeds fast-check imports it", () => {
+  const source = 'import fc from "fast-check";';
+  assertEquals(lint("core/host_test.ts", source), ['ovid/seeded "fast-check"']);
+  assertEquals(lint("tests/rigs/fast_check.ts", source), []);
+});
+
 Deno.test("ovid/only-re-exports: mod.ts holds nothing of its own", () => {
   const reExports = 'export * from "./a.ts";\nexport { b, type C } from "./b.ts";\n';
   assertEquals(lint("mod.ts", reExports), []);

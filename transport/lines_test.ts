@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertGreaterOrEqual, assertLess } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { LineDecoder } from "./lines.ts";
 
 const utf8 = new TextEncoder();

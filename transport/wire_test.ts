@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertFalse, assertMatch, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import type { AnyMessage } from "../core/agent.ts";
 import { agentId, isToken } from "../core/id.ts";
 import {

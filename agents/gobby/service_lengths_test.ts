@@ -1,7 +1,7 @@
 // Tests that a service can return everything it accepts: by itself, in a listing, and to watches.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { jsonLength, type Lengths, lengths, lengthsOf } from "../../core/lengths.ts";
 import { applyGobby } from "./machine/machine.ts";
 import { type GobbyEvent, gobbyEvent, type KeyEntry } from "./machine/event.ts";

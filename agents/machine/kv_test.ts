@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { copyData, decodeData, encodeData, type Json } from "../../core/data.ts";
 import { validate } from "../../core/schema.ts";
 import {

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { judge, open, remember, type Sessions, sessionsMax } from "./sessions.ts";
 
 function opened(client = "ann", incarnation = 1, position = 5): Sessions {

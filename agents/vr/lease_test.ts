@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { countedMs } from "../group/lease.ts";
 import { countMail, found, get, groupOf, put } from "../../tests/rigs/vr_group.ts";
 import type { VrRules } from "./rules.ts";

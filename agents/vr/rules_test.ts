@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import type { Entry } from "./protocol.ts";
 import { type Vote, vrRules } from "./rules.ts";

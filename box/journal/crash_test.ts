@@ -2,7 +2,7 @@
 // recovered records are a prefix of the appended ones.
 
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { type JsonFault, type JsonNode, readJson, toJson } from "./json.ts";
 import { showPath } from "./wording.ts";
 

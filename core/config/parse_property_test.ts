@@ -1,7 +1,7 @@
 // Properties of the parser, tested on generated grids and on broken texts.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { agentId, virtualId } from "../id.ts";
 import { parseBox } from "./address.ts";
 import { checkGrid } from "./check.ts";

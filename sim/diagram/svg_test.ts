@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { agentId } from "../../core/id.ts";
 import { diagramSvg } from "./svg.ts";
 import { mermaidText } from "./mermaid.ts";

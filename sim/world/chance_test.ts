@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertGreater, assertLess, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { seededRandom } from "../../core/random.ts";
 import { drawDelay, requireDelay, requireProbability } from "./chance.ts";
 

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import { seededRandom } from "../../core/random.ts";
 import { Clock, standstillPpm } from "./clock.ts";
 

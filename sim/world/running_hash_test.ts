@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../tests/rigs/fast_check.ts";
 import type { Json } from "../../core/data.ts";
 import { HashWords, RunningHash } from "./running_hash.ts";
 

@@ -2,6 +2,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
+import { seededRandom } from "../../core/random.ts";
 import { Cluster, NodeFault } from "../../maelstrom/cluster.ts";
 import { History } from "../../sim/checker/history.ts";
 import { ovid, ovidCommand, Workspace } from "../e2e/support.ts";
@@ -55,7 +56,7 @@ Deno.test("a node that does not end its line is reported with what it printed", 
       if (type === "init") process.stdout.write(JSON.stringify({ src: dest, dest: src, body }) + "\\n{}");
     });`;
   await using cluster = await Cluster.start({
-    ...{ command: "node", args: ["-e", program], nodeCount: 1, random: Math.random, loss: 0 },
+    ...{ command: "node", args: ["-e", program], nodeCount: 1, random: seededRandom(1n), loss: 0 },
     ...{ latency: { meanMs: 0, distribution: "constant" }, onLog: () => {} },
     signal: new AbortController().signal,
   });

@@ -2,7 +2,7 @@
 // of are on disk, and what an agent says keeps its order. Each message lists the records that its sender knows of.
 
 import { assert } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { z } from "zod";
 import { finish } from "../../core/capture.ts";
 import { CommitPath } from "../../core/commit.ts";

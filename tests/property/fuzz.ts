@@ -5,7 +5,7 @@
 // OVID_FUZZ_CASES sets the number of inputs for each reader: some hundreds by default, a million at night.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { isShort } from "../rigs/short.ts";
 
 /** The result of reading an input. */

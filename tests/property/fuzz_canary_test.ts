@@ -1,7 +1,7 @@
 // Readers that are broken on purpose, one for each law: the fuzz tests must catch each of them.
 
 import { assert, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { check, type Reading, refusing, type Subject } from "./fuzz.ts";
 
 // `(1,2)`: a pair of whole numbers.

@@ -1,7 +1,7 @@
 // Fuzz tests of data on disk: journals, snapshots, durable states, histories, and folders with strange names.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { readEntries } from "../../cli/gobby/snapshot.ts";
 import { decodeData, encodeData, parseJson } from "../../core/data.ts";
 import { type AgentId, agentId } from "../../core/id.ts";

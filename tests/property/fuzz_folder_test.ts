@@ -2,7 +2,7 @@
 // again, or it refuses, says why, and has changed nothing.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { LossyFiles } from "../rigs/lossy_files.ts";
 import { OvidError } from "../../core/error.ts";

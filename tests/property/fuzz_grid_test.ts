@@ -1,7 +1,7 @@
 // Fuzz tests of grid files and their parts: JSON with positions, addresses, simulations.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { checkGrid } from "../../core/config/check.ts";

@@ -2,7 +2,7 @@
 // agents inside programs, since a box must not be able to break a program's client.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { gobbyClient } from "../../agents/gobby/client/client.ts";
 import { vrClient } from "../../agents/group/client.ts";

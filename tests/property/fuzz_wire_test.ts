@@ -1,7 +1,7 @@
 // Fuzz tests of what arrives over a network: lines from boxes, clients and masters, and what is asked by HTTP.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { wantedOf } from "../../agents/gobby/gateway/routes.ts";
 import type { HttpRequest } from "../../core/devices.ts";
 import type { BoxId } from "../../core/id.ts";

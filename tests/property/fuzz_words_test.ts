@@ -1,7 +1,7 @@
 // Fuzz tests of human input: scripts, lines at prompts, flags, seeds, transcripts; and the texts of GoOvid's agents.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import {
   commandText,
   parseCommand,

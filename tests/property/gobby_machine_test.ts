@@ -2,7 +2,7 @@
 // hold after every step.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { applyGobby, isRead, makeGobby } from "../../agents/gobby/machine/machine.ts";
 import { checkGobby } from "../gobby/check.ts";
 import { eventsSince } from "../../agents/gobby/machine/history.ts";

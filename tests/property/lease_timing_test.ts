@@ -2,7 +2,7 @@
 // owner believes in its lease lies within the time in which its acceptors hold it, or are silent.
 
 import { assert } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { leaseRules } from "../../agents/lease/rules.ts";
 import { agentId } from "../../core/id.ts";
 import { isShort } from "../rigs/short.ts";

@@ -3,7 +3,7 @@
 // failure.
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { counter } from "../../agents/machine/counter.ts";
 import { kv } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";

@@ -1,16 +1,15 @@
-// Runs every seed that ever failed, and new ones for each scenario: twenty in the gate, and otherwise as many as all
-// processors can run in 5 s.
+// Runs every seed that ever failed, and a fixed number of others for each scenario. tests/nightly/ searches for longer.
 
 import { assertEquals } from "@std/assert";
 import { parseSeed } from "../../core/random.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { parseScript } from "../../sim/faults/script.ts";
 import { builtInScenarios } from "../../proofs/registry.ts";
-import { ovid } from "../e2e/support.ts";
-import { isShort } from "../rigs/short.ts";
+import { searchSeeds } from "../rigs/search.ts";
 
-const newSeeds = 20;
-const seconds = 5;
+/** How many seeds each scenario gets: fewer where a run is slow. */
+const seedsOf = { chat: 2000, kvs: 2000, lease: 200, gobby: 20 };
+const seedsDefault = 100;
 const seedsTwice = 10;
 
 /** The lines of seeds.txt: scenario, seed, script, and what had failed. */
@@ -38,30 +37,9 @@ for (
 }
 
 for (const [name, scenario] of builtInScenarios) {
-  Deno.test({
-    name: `${name}: ${newSeeds} new seeds find nothing`,
-    ignore: !isShort,
-    fn() {
-      const [first = 0n] = crypto.getRandomValues(new BigUint64Array(1));
-      for (let index = 0n; index < newSeeds; index++) {
-        const seed = BigInt.asUintN(64, first + index);
-        const { verdict, failure, story } = runScenario(scenario, seed);
-        assertEquals(verdict, "fine", `ovid sim ${name} ${seed}: ${failure}\n${story?.join("\n")}`);
-      }
-    },
-  });
-
-  Deno.test({
-    name: `${name}: ${seconds} s of new seeds find nothing, and reach what they should`,
-    ignore: isShort,
-    async fn() {
-      const { code, stdout, stderr } = await ovid(["sim", name, "--seconds", String(seconds)]);
-      const text = stdout + stderr;
-      // Print the commands that reproduce the failures last, where they are visible at the end of a log.
-      const again = text.match(/^ {2}ovid sim .*$/gm) ?? [];
-      assertEquals(code, 0, [text, ...new Set(again)].join("\n"));
-    },
-  });
+  const seeds = seedsOf[name] ?? seedsDefault;
+  Deno.test(`${name}: ${seeds} seeds find nothing, and reach what they should`, () =>
+    searchSeeds(name, ["--runs", `${seeds}`, "--jobs", "1"]));
 
   Deno.test(`${name}: the first ${seedsTwice} seeds have the same hash twice`, () => {
     for (let seed = 1n; seed <= seedsTwice; seed++) {

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../../tests/rigs/fast_check.ts";
 import { blockMax, countKeys, insertKey, keysIn, type Order, removeKey } from "./order.ts";
 
 function orderOf(keys: readonly string[]): Order {

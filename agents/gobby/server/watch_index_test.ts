@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../../tests/rigs/fast_check.ts";
 import type { GobbyEvent } from "../machine/event.ts";
 import { isOf } from "../machine/history.ts";
 import type { EventTarget } from "../machine/operation.ts";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../../tests/rigs/fast_check.ts";
 import { idLengthMax } from "../../../core/id.ts";
 import { oneLine } from "../../../core/text.ts";
 import {

@@ -1,7 +1,7 @@
 // Random operations of Gobby. A number that must fit the state, such as a session, a token or a revision, is drawn as a
 // small index into those of the state; sometimes it matches none of them.
 
-import fc from "fast-check";
+import { fc } from "../../rigs/fast_check.ts";
 import { type GobbyLimits, gobbyLimits } from "../../../agents/gobby/machine/limits.ts";
 import { type GobbyOperation, gobbyOperation } from "../../../agents/gobby/machine/operation.ts";
 import { find, type Twin } from "./twin.ts";
