@@ -1,144 +1,14 @@
-import {
-  assert,
-  assertEquals,
-  assertLess,
-  assertMatch,
-  assertRejects,
-  assertThrows,
-} from "@std/assert";
+import { assert, assertEquals, assertLess, assertMatch, assertThrows } from "@std/assert";
 import { seededRandom } from "../core/random.ts";
 import { type Faults, FaultyTransport } from "../tests/rigs/faulty_transport.ts";
 import { MemoryNetwork } from "./memory.ts";
-import { natsForTests } from "../tests/rigs/nats_server.ts";
+import { testMesh } from "../tests/rigs/mesh_contract.ts";
 import { type Member, Rig, textMail, typedMail, withRig } from "../tests/rigs/mesh_rig.ts";
-import { NatsTransport } from "./nats.ts";
 import { tcp } from "./tcp.ts";
 import type { Transport } from "./transport.ts";
 
-const nats = await natsForTests();
-const transports: [name: string, open: () => Transport][] = [
-  ["memory", () => new MemoryNetwork()],
-  ["tcp", () => tcp],
-  ...nats === undefined
-    ? []
-    : [["nats", () => new NatsTransport(nats)] as [string, () => Transport]],
-];
-
-for (const [name, open] of transports) {
-  Deno.test(`Mesh over ${name}: three boxes are fully linked, and carry mail and broadcasts`, async () => {
-    await withRig(new Rig(["a", "b", "c"], open()), async (rig) => {
-      const members = await rig.startAll();
-      for (const { box, mesh } of members) {
-        for (const other of rig.boxes) {
-          if (other === box) continue;
-          assert(mesh.takesTyped(other));
-          assertEquals(mesh.send(other, textMail(`text of ${box}`)), "sent");
-          assertEquals(mesh.send(other, typedMail(`typed of ${box}`)), "sent");
-        }
-        mesh.broadcastTo(rig.boxes, `all of ${box}`);
-      }
-      await rig.until("all have heard all", () => members.every(({ log }) => log.length === 8));
-      for (const { box, log } of members) {
-        for (const other of rig.boxes) {
-          if (other === box) continue;
-          assertEquals(log.filter((entry) => entry.split(" ")[1] === other), [
-            `up ${other}`,
-            `mail ${other} text text of ${other}`,
-            `mail ${other} put typed of ${other}`,
-            `broadcast ${other} all of ${other}`,
-          ]);
-        }
-      }
-    });
-  });
-
-  Deno.test(`Mesh over ${name}: a dropped link is down on both sides, and comes back`, async () => {
-    await withRig(new Rig(["a", "b", "c"], open()), async (rig) => {
-      const [a, b, c] = await rig.startAll();
-      assert(a && b && c);
-      a.mesh.drop(b.box, "a test wants it");
-      assertEquals(a.log.at(-1), "down b: a test wants it");
-      assertEquals(a.mesh.send(b.box, textMail("lost")), "down");
-      await rig.until("both are up again", () => a.count("up b") === 2 && b.count("up a") === 2);
-      assertEquals(b.log.filter((entry) => entry.endsWith("the peer closed")).length, 1);
-      assertEquals([a.count("down c"), b.count("down c"), c.log.length], [0, 0, 2]);
-      assertEquals(a.mesh.send(b.box, textMail("hi")), "sent");
-      await rig.until("the mail arrives", () => b.count("mail a text hi") === 1);
-    });
-  });
-
-  Deno.test(`Mesh over ${name}: a peer that stops is down at once, and up once restarted`, async () => {
-    await withRig(new Rig(["a", "b", "c"], open()), async (rig) => {
-      const [a, b, c] = await rig.startAll();
-      assert(a && b && c);
-      for (let round = 1; round <= 5; round++) {
-        await rig.stop(rig.last("b"));
-        await rig.until(
-          "b is down",
-          () => a.count("down b") === round && c.count("down b") === round,
-        );
-        const again = await rig.start("b");
-        await rig.untilLinked([a, again, c]);
-      }
-      for (const { log } of [a, c]) {
-        const states = log.filter((entry) => / b\b/.test(entry)).map((entry) =>
-          entry.split(" ")[0]
-        );
-        assertEquals(states, ["up", ...Array(5).fill(["down", "up"]).flat()]);
-      }
-      assertEquals(a.count("down c"), 0);
-    });
-  });
-
-  Deno.test(`Mesh over ${name}: start() rejects if the address is taken`, async () => {
-    await withRig(new Rig(["a", "b"], open()), async (rig) => {
-      await rig.start("a");
-      await assertRejects(
-        () => rig.start("a"),
-        Error,
-        `Cannot listen on ${rig.address("a")}: the address is in use`,
-      );
-    });
-  });
-
-  Deno.test(`Mesh over ${name}: close() lets out what was sent before it`, async () => {
-    await withRig(new Rig(["a", "b"], open()), async (rig) => {
-      // A busy machine may need longer than usual.
-      const [a, b] = await rig.startAll({ limits: { closeMs: 60_000 } });
-      assert(a !== undefined && b !== undefined);
-      const before = Array.from({ length: 5000 }, (_, i) => `line ${i}`);
-      for (const text of before) a.mesh.send(b.box, textMail(text));
-      await a.mesh.close();
-      await rig.until("the link is down", () => b.count("down a") === 1);
-      assertEquals(
-        b.log.filter((entry) => entry.startsWith("mail")),
-        before.map((text) => `mail a text ${text}`),
-      );
-    });
-  });
-
-  Deno.test(`Mesh over ${name}: close() while dialling, linked and under load leaves nothing`, async () => {
-    await withRig(new Rig(["a", "b", "c"], open()), async (rig) => {
-      const b = await rig.start("b");
-      await rig.stop(b);
-      const again = await rig.start("b");
-      const c = await rig.start("c");
-      await rig.until(
-        "b and c are linked",
-        () => again.count("up c") === 1 && c.count("up b") === 1,
-      );
-      for (let i = 0; i < 20_000; i++) c.mesh.send(again.box, textMail(`number ${i}`));
-      const { log } = again;
-      await rig.stop(again);
-      const told = log.length;
-      await rig.stop(c);
-      assertEquals(log.length, told);
-      assertEquals(again.count("down"), 0);
-      assertEquals(again.mesh.send(c.box, textMail("late")), "down");
-      await again.mesh.close();
-    });
-  });
-}
+testMesh("memory", () => new MemoryNetwork());
+testMesh("tcp", () => tcp);
 
 Deno.test("Mesh: a box that starts late is found within the longest pause", async () => {
   await withRig(new Rig(["a", "b"], new MemoryNetwork()), async (rig) => {

@@ -1,5 +1,6 @@
-// Limits on real time. A busy machine can miss any of them, so tests enforce them only with OVID_TIMED=1, which needs a
-// quiet machine. Simulations limit the time of a failover in every run, since their time is virtual.
+// Limits on real time. A busy machine can miss any of them, so they count only with OVID_TIMED=1. `deno task nightly`
+// sets it, and runs each test file that imports this one while no other runs. Simulations limit the time of a failover
+// in every run, since their time is virtual.
 
 import { assert } from "@std/assert";
 

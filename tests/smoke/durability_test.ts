@@ -2,10 +2,9 @@
 
 import { assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import { eventually, Running, Workspace } from "./support.ts";
+import { eventually, Running, Workspace } from "../e2e/support.ts";
 
-/** How often the box is killed; the gate sets a lower number in the environment. */
-const kills = Number(Deno.env.get("OVID_KILLS") ?? "30");
+const kills = 30;
 const keys = 7;
 
 Deno.test(`kill -9 of the store's box ${kills} times under load loses no acknowledged put`, async () => {

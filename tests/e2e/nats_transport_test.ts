@@ -1,21 +1,23 @@
-// What a NATS server adds to the contract of a transport: it may be lost, and so may a message. mesh_test.ts runs the
-// tests of the mesh over NATS, too.
+// What a NATS server adds to the contract of a transport: it may be lost, and so may a message. The tests of the mesh
+// run over NATS, too.
 
 import { connect as connectSocket, createServer, type Socket } from "node:net";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connect } from "@nats-io/transport-node";
-import { freePorts } from "../tests/e2e/support.ts";
-import { Rig, textMail, withRig } from "../tests/rigs/mesh_rig.ts";
-import { natsForTests, NatsServer } from "../tests/rigs/nats_server.ts";
-import { testTransport } from "../tests/rigs/transport_contract.ts";
-import { NatsTransport } from "./nats.ts";
-import { pause } from "./pause.ts";
-import type { Connection } from "./transport.ts";
+import { freePorts } from "./support.ts";
+import { testMesh } from "../rigs/mesh_contract.ts";
+import { Rig, textMail, withRig } from "../rigs/mesh_rig.ts";
+import { natsForTests, NatsServer } from "../rigs/nats_server.ts";
+import { testTransport } from "../rigs/transport_contract.ts";
+import { NatsTransport } from "../../transport/nats.ts";
+import { pause } from "../../transport/pause.ts";
+import type { Connection } from "../../transport/transport.ts";
 
 const never = new AbortController().signal;
 const server = await natsForTests();
 if (server !== undefined) {
   testTransport("nats", () => ({ transport: new NatsTransport(server), address: "127.0.0.1:0" }));
+  testMesh("nats", () => new NatsTransport(server));
 
   Deno.test("nats: names a server that cannot be reached", async () => {
     const transport = new NatsTransport({ url: "nats://127.0.0.1:1" });

@@ -1,0 +1,45 @@
+// The tiers of tests. The path of a test file decides its tier, so every file is in exactly one.
+
+/** The tiers, by the names of the tasks that run them. */
+export const TIERS = ["test", "test:e2e", "nightly"] as const;
+
+export type Tier = typeof TIERS[number];
+
+/** Folders of tests that start many processes, or need a browser, a NATS server or a built package. */
+const E2E = /(^|\/)e2e\/|^tests\/(binary|master|maelstrom)\//;
+
+/** The tier of a test file, given its path below the project's folder. */
+export function tierOf(path: string): Tier {
+  if (/(^|\/)nightly\//.test(path)) return "nightly";
+  return E2E.test(path) ? "test:e2e" : "test";
+}
+
+/** The tests that a task runs by default. The nightly run repeats the other tiers with its own seed. */
+function testsOf(tier: Tier, tests: readonly string[]): string[] {
+  return tests.filter((test) => tier === "nightly" || tierOf(test) === tier);
+}
+
+/**
+ * The tests that a task runs: all of its own, or those at or below `paths`. A path with none of its own runs whatever
+ * tests it has, so that any task can run any one file.
+ *
+ * @throws {RangeError} if there are no tests at a path.
+ */
+export function selectTests(
+  tier: Tier,
+  files: readonly string[],
+  paths: readonly string[],
+): string[] {
+  const tests = files.filter((file) => file.endsWith("_test.ts"));
+  if (paths.length === 0) return testsOf(tier, tests);
+  const selected = paths.flatMap((path) => {
+    const below = tests.filter((test) => path === "" || `${test}/`.startsWith(`${path}/`));
+    if (below.length === 0) {
+      const expected = "expected a file named *_test.ts, or a folder with such files";
+      throw new RangeError(`There are no tests at ${JSON.stringify(path)}, ${expected}`);
+    }
+    const own = testsOf(tier, below);
+    return own.length > 0 ? own : below;
+  });
+  return [...new Set(selected)];
+}

@@ -1,0 +1,42 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import { projectFiles, ROOT } from "./files.ts";
+import { selectTests, tierOf } from "./tiers.ts";
+
+const tiers = {
+  "core/id_test.ts": "test",
+  "master/script_test.ts": "test",
+  "tests/sim/seeds_test.ts": "test",
+  "tests/a_new_folder/a_test.ts": "test",
+  "tests/a_new_folder/e2e/a_test.ts": "test:e2e",
+  "tests/e2e/box_test.ts": "test:e2e",
+  "tests/binary/binary_test.ts": "test:e2e",
+  "tests/master/master_test.ts": "test:e2e",
+  "tests/nightly/search_test.ts": "nightly",
+};
+const tests = Object.keys(tiers);
+
+Deno.test("tierOf() goes by the folder, and puts a new folder into the first tier", () => {
+  assertEquals(tests.map(tierOf), Object.values(tiers));
+});
+
+Deno.test("selectTests() gives each test of the project to one tier of CI, or to the night alone", async () => {
+  const files = await projectFiles(ROOT);
+  const all = files.filter((file) => file.endsWith("_test.ts"));
+  const inCi = [...selectTests("test", files, []), ...selectTests("test:e2e", files, [])];
+  assertEquals(inCi.sort(), all.filter((test) => !test.includes("/nightly/")));
+  assertEquals(selectTests("nightly", files, []), all);
+});
+
+Deno.test("no file has a name that Deno takes for a test, but the tiers do not", async () => {
+  const named = (await projectFiles(ROOT)).filter((file) => /[._]test\.m?[jt]sx?$/.test(file));
+  assertEquals(named.filter((file) => !file.endsWith("_test.ts")), []);
+});
+
+Deno.test("selectTests() keeps to its tier below a path, unless the path has only other tests", () => {
+  const select = (...paths: string[]) => selectTests("test", tests, paths);
+  assertEquals(select("tests/a_new_folder"), ["tests/a_new_folder/a_test.ts"]);
+  assertEquals(select("tests/e2e"), ["tests/e2e/box_test.ts"]);
+  assertEquals(select("core", "core/id_test.ts"), ["core/id_test.ts"]);
+  assertEquals(select(""), select());
+  assertThrows(() => select("core", "cor"), RangeError, 'There are no tests at "cor"');
+});
