@@ -48,11 +48,12 @@ export function auditStamp(step: Step): { readonly audit?: AuditCall } {
 }
 
 function isDue(step: Step): boolean {
-  const { state: { audit, supply }, ctx, consensus } = step;
+  const { state: { audit, supply, durable }, ctx, consensus } = step;
   const { round, own } = audit;
-  audit.dueAt ??= ctx.now + intervalMsMin;
+  // A leader that has started again may have other code than before.
+  audit.dueAt ??= ctx.now + (durable.starts > 1 ? 0 : intervalMsMin);
   if (ctx.now < audit.dueAt || consensus.position(step) === (round?.position ?? 0)) return false;
-  if (own !== undefined && own.sum === undefined) return false;
+  if ((own !== undefined && own.sum === undefined) || !consensus.isCurrent(step)) return false;
   // A replica that fetches a checkpoint can go on with it at another one only while that has made no newer one.
   const isFetched = supply.offer !== undefined &&
     [...supply.readers.values()].some(({ askedAt }) => ctx.now < askedAt + intervalMsMin);
