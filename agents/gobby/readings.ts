@@ -5,7 +5,7 @@
 //
 //   no name for the store     dc2de9db, format 1
 //   a name                    3777d019, format 2
-//   a name that ends in /v2   a later build, which goes on with the state that it finds
+//   a name that ends in /v2   a later build; it keeps to the format that it finds, as replicas of a release would
 //
 // Each release executed the whole log by its own rules, the entries of the other one too. So a log that dc2de9db wrote
 // has two readings, and only a later entry shows which one the clients saw. Both are kept up to date until the group has
@@ -13,6 +13,8 @@
 // If a release has acknowledged further writes on top of such a loss, no reading is right, and the log is refused.
 
 import { copyData } from "../../core/data.ts";
+import { startLife } from "./machine/ages.ts";
+import { forgetBefore } from "./machine/history.ts";
 import { isRead } from "./machine/machine.ts";
 import type { GobbyView } from "./machine/state.ts";
 import type { Service, ServiceOperation, ServiceResult } from "./service_operation.ts";
@@ -49,27 +51,49 @@ export function executeUnversioned(
   if (state.readings === undefined && store === undefined && (term > 0 || isFormat1)) {
     state.readings = { format: 1, writer: 1, other: copyData(state) };
   }
-  if (operation.kind === "beginTerm") changeWriter(state, writerOf(operation));
-  const { readings } = state;
-  if (readings === undefined) return executors[2](state, operation);
-  const { format, writer, other } = readings;
-  if (writer !== "later" && !isReadingOf(writer, state, format) && writes(operation, term)) {
+  if (operation.kind === "beginTerm") {
+    const writer = writerOf(operation);
+    changeWriter(state, writer);
+    // Format 1 knows no restore, and no replica of a release takes part in this one.
+    if (writer === "later" && operation.restored) settleReadings(state);
+  }
+  if (state.readings === undefined) return executors[2](state, operation);
+  const { format, writer, other } = state.readings;
+  if (writer !== "later" && writer !== format && writes(operation, term)) {
     throw new Error(describeFork(state, writer, other));
   }
-  // Once a later build has gone on with the reading of format 1, that has a name, and follows the present rules.
-  const isFrozen = writer !== "later" && state.gobby.store === undefined;
   if (other !== undefined) executors[format === 1 ? 2 : 1](other, operation);
-  return executors[format === 1 && isFrozen ? 1 : 2](state, operation);
+  return executors[format](state, operation);
+}
+
+/** Whether dc2de9db may have begun the store: later builds begin its revisions at their date. */
+function mayBeOfFormat1({ gobby, readings }: ServiceState): boolean {
+  return gobby.origin === undefined || readings !== undefined;
+}
+
+/** Until the readings are settled, the state of such a store depends on where a replica has its snapshot. */
+export function isComparable(state: ServiceState, version: number): boolean {
+  return version > 1 || !mayBeOfFormat1(state);
+}
+
+/**
+ * Takes the state to version 2, with a single reading. 3777d019 gave ages to the keys that followed a replica's snapshot,
+ * and kept the compacted events that followed it. Replicas differ in those, so they all forget them.
+ */
+export function settleReadings(state: ServiceState): void {
+  if (!mayBeOfFormat1(state)) return;
+  const { gobby } = state;
+  delete state.readings;
+  forgetBefore(gobby, gobby.history.oldest);
+  delete gobby.ages;
+  for (const { key, ttlMs } of gobby.entries.values()) {
+    if (ttlMs !== null) startLife(gobby, key);
+  }
 }
 
 function writerOf({ store }: Service<"beginTerm">): Readings["writer"] {
   if (store === undefined) return 1;
   return store.endsWith(marker) ? "later" : 2;
-}
-
-/** Whether a release that executes the log gets this state, which is the reading of `format`. */
-function isReadingOf(writer: Format, { gobby }: ServiceState, format: Format): boolean {
-  return writer === format && (format === 2 || gobby.store === undefined);
 }
 
 /** A term begins. Takes the reading of its master's release, if no write is lost by that. */
@@ -84,9 +108,7 @@ function changeWriter(state: ServiceState, writer: Readings["writer"]): void {
   if (differences(state.gobby, other.gobby).length > 0) return;
   const { readings: _, ...former } = state;
   Object.assign(state, other);
-  // dc2de9db would not get a reading that a later build has gone on with.
-  const isLost = format === 1 && former.gobby.store !== undefined;
-  state.readings = { format: writer, writer, ...isLost ? {} : { other: former } };
+  state.readings = { format: writer, writer, other: former };
 }
 
 /** Whether a client, or a restore, is told that an operation has changed the store. */

@@ -1,5 +1,5 @@
-import { assert, assertEquals, assertThrows } from "@std/assert";
-import { copyData, type Json } from "../../core/data.ts";
+import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
+import { copyData, encodeData, type Json } from "../../core/data.ts";
 import { markedName } from "./readings.ts";
 import { gobbyService, type ServiceState } from "./service.ts";
 
@@ -12,6 +12,7 @@ const terms = {
 /** A log without a version, and the state that it gives. */
 class Log {
   state = gobbyService.initial() as unknown as ServiceState;
+  version = 1;
   #requests = 0;
 
   constructor(writer: keyof typeof terms) {
@@ -56,7 +57,7 @@ class Log {
   }
 
   #apply(operation: Json) {
-    return Object(gobbyService.apply(this.state as never, operation, 1));
+    return Object(gobbyService.apply(this.state as never, operation, this.version));
   }
 }
 
@@ -65,7 +66,20 @@ Deno.test("gobby_service executes each term by the rules of its master's release
   assertEquals(new Log("3777d019").deleteMany(), 2);
   assertEquals(new Log("later").deleteMany(), 2);
   assertEquals(new Log("dc2de9db").term("3777d019").deleteMany(), 2);
-  assertEquals(new Log("dc2de9db").term("later").deleteMany(), 2);
+});
+
+Deno.test("gobby_service keeps to format 1 until the group has raised its version", () => {
+  const log = new Log("dc2de9db").term("later");
+  assertEquals(log.deleteMany(), 1);
+  assertEquals(log.term("dc2de9db").deleteMany(), 1);
+  gobbyService.upgrade?.(log.state as never, log.version++);
+  assertEquals(log.term("later").deleteMany(), 2);
+});
+
+Deno.test("gobby_service restores data of dc2de9db as a new store", () => {
+  const log = new Log("dc2de9db").swap().term("later", { restored: true });
+  const { store, revision } = log.state.gobby;
+  assertEquals([log.value("balance"), store, revision], ["250", terms.later.store, 5001]);
 });
 
 Deno.test("gobby_service keeps the writes of dc2de9db when a later build goes on", () => {
@@ -104,6 +118,31 @@ Deno.test("gobby_service follows a return from 3777d019 to dc2de9db", () => {
   assertEquals(log.term("later").value("a"), "1");
 });
 
+Deno.test("gobby_service gives replicas one state at version 2, wherever their snapshots were", () => {
+  const [replayed, fromSnapshot] = [false, true].map((hasSnapshot) => {
+    const log = new Log("dc2de9db");
+    const { revision } = log.put("timed", "1", { ttlMs: 5000 });
+    log.ask({ kind: "compact", revision });
+    if (hasSnapshot) delete log.state.readings;
+    log.term("3777d019").put("a", "1");
+    return log.term("later").state as never;
+  });
+  assertNotEquals(replayed, fromSnapshot);
+  assertEquals(gobbyService.isComparable?.(replayed, 1), false);
+  for (const state of [replayed, fromSnapshot]) gobbyService.upgrade?.(state, 1);
+  assertEquals(encodeData(replayed), encodeData(fromSnapshot));
+  assertEquals(gobbyService.isComparable?.(replayed, 2), true);
+});
+
+Deno.test("gobby_service leaves a store that 3777d019 began as it is at version 2", () => {
+  const log = new Log("3777d019");
+  log.ask({ kind: "compact", revision: log.put("timed", "1", { ttlMs: 5000 }).revision });
+  const before = copyData(log.state);
+  assertEquals(gobbyService.isComparable?.(log.state as never, 1), true);
+  gobbyService.upgrade?.(log.state as never, 1);
+  assertEquals(log.state, before);
+});
+
 Deno.test("gobby_service refuses writes on top of lost ones, and says what to do", () => {
   const forks = [
     () => new Log("dc2de9db").swap().term("3777d019").put("a", "1"),
@@ -115,7 +154,7 @@ Deno.test("gobby_service refuses writes on top of lost ones, and says what to do
     const { message } = assertThrows(fork, Error, '(key "balance")');
     assert(message.includes("ovid gobby GRID snapshot FILE"), message);
   }
-  for (const log of [new Log("3777d019"), new Log("dc2de9db").term("later")]) {
+  for (const log of [new Log("3777d019"), new Log("later")]) {
     assertThrows(() => log.term("dc2de9db").put("a", "1"), Error, "Ovid dc2de9db has continued");
   }
 });

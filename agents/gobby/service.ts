@@ -17,7 +17,13 @@ import { type GobbyLimits, gobbyLimits, gobbyLimitsOf } from "./machine/limits.t
 import type { GobbyOperation } from "./machine/operation.ts";
 import type { GobbyResult } from "./machine/result.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
-import { type Execute, executeUnversioned, type Executors } from "./readings.ts";
+import {
+  type Execute,
+  executeUnversioned,
+  type Executors,
+  isComparable,
+  settleReadings,
+} from "./readings.ts";
 import { type GobbyRules, gobbyRules } from "./rules.ts";
 import {
   type Service,
@@ -47,20 +53,22 @@ export interface ServiceOptions {
 
 /** Makes the machine with custom limits. It knows the present rules only. */
 export function makeGobbyService(options: ServiceOptions = {}): AnyMachine {
-  return defineService(executorOf(options));
+  return defineService({ apply: executorOf(options) });
 }
 
 type ServiceMachine = Machine<ServiceState, ServiceOperation, ServiceResult>;
 
-function defineService(apply: ServiceMachine["apply"]): AnyMachine {
+function defineService(
+  parts: Pick<ServiceMachine, "version" | "apply" | "upgrade" | "isComparable">,
+): AnyMachine {
   return defineMachine<ServiceState, ServiceOperation, ServiceResult>({
     name: "gobby_service",
     doc: "What gobby_servers keep: Gobby's keys, locks and sessions, and which requests are done.",
     operation: serviceOperation,
     result: serviceResult,
     initial: () => ({ clients: new Map(), seats: 0, place: 0, gobby: initialState() }),
-    apply,
     isRead: readsOnly,
+    ...parts,
   });
 }
 
@@ -111,12 +119,19 @@ const executors: Executors = {
   2: executorOf({}),
 };
 
-/** The machine `gobby_service`, which also executes the logs of all releases. */
-export const gobbyService: AnyMachine = defineService((state, operation, version) =>
-  version === 1 && (operation.kind === "beginTerm" || operation.kind === "batch")
-    ? executeUnversioned(state, operation, executors)
-    : executors[2](state, operation)
-);
+/**
+ * The machine `gobby_service`. Version 1 is the log of a release, which may have either format. Version 2 has the rules
+ * of format 2, as has a call from outside a group, which names no version.
+ */
+export const gobbyService: AnyMachine = defineService({
+  version: 2,
+  apply: (state, operation, version) =>
+    version === 1 && (operation.kind === "beginTerm" || operation.kind === "batch")
+      ? executeUnversioned(state, operation, executors)
+      : executors[2](state, operation),
+  upgrade: settleReadings,
+  isComparable,
+});
 
 function readsOnly({ kind }: ServiceOperation): boolean {
   return kind === "deadlines" || kind === "events" || kind === "reads";

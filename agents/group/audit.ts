@@ -123,10 +123,11 @@ export function advanceAudit(step: Step, cost = 0): void {
   if (own === undefined || own.sum !== undefined) return;
   if (own.digest === undefined) {
     checkpointIfDue(step);
-    const { position, application: { state } } = consensus.checkpointOf(step);
+    const { position, application: { state, version = 1 } } = consensus.checkpointOf(step);
     if (position < own.position) return;
     const shared = machine.journal === undefined ? state : machine.journal.shared(state);
-    if (position > own.position || shared === undefined) {
+    const isComparable = shared !== undefined && machine.isComparable?.(state, version) !== false;
+    if (position > own.position || !isComparable) {
       audit.dueAt = ctx.now + intervalMsMin;
       own.sum = null;
       return;

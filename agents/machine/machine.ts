@@ -35,6 +35,12 @@ export interface Machine<S, Op, Result> {
   apply(state: S, operation: Op, version?: number): Result;
   /** Changes `state` in place from version `from` to the next one. As deterministic as `apply`. */
   upgrade?(state: S, from: number): void;
+  /**
+   * Whether all replicas must have this same state, so that they compare digests of it; default: always.
+   *
+   * @internal
+   */
+  isComparable?(state: S, version: number): boolean;
   /** Whether the operation leaves every state as it is, so that it need not be in the log. */
   isRead(operation: Op): boolean;
   /** The only part of the state that the operation concerns. Histories are checked part by part. */
