@@ -24,7 +24,7 @@ const TESTS: Readonly<Record<string, RegExp>> = {
   "box tests": /^(box|transport)\//,
   "command tests": /^cli\//,
   "other unit tests": /^(?!(client|cli|box|transport|agents|proofs|sim|tests|report|bench)\/)/,
-  "golden and property tests": /^tests\/(golden|property)\//,
+  "golden and property tests": /^tests\/(golden|property)\/|^tests\/releases\/data_machines/,
   "smoke test": /^tests\/smoke\/box_test\.ts$/,
 };
 

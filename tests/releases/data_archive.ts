@@ -1,0 +1,50 @@
+// The files in data/: what a release stored, and what it said of that, as compressed JSON.
+
+import { dirname, fromFileUrl, join, relative } from "@std/path";
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+
+const folder = fromFileUrl(new URL("data", import.meta.url));
+
+export function writeArchive(name: string, content: unknown): void {
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
+  const bytes = brotliCompressSync(JSON.stringify(content), { params });
+  Deno.writeFileSync(join(folder, `${name}.json.br`), bytes);
+}
+
+// deno-lint-ignore no-explicit-any
+export function readArchive(name: string): any {
+  const bytes = brotliDecompressSync(Deno.readFileSync(join(folder, `${name}.json.br`)));
+  return JSON.parse(new TextDecoder().decode(bytes));
+}
+
+/** The names of the archives that end like this. */
+export function archiveNames(end: string): string[] {
+  return Array.from(Deno.readDirSync(folder), ({ name }) => name.replace(".json.br", ""))
+    .filter((name) => name.endsWith(end)).sort();
+}
+
+/** Files by their paths. `bytes` counts the zeros at the end of a journal, and `text` does not. */
+export type Files = Record<string, { readonly text: string; readonly bytes: number }>;
+
+export function readFiles(root: string, path = root): Files {
+  if (Deno.statSync(path).isDirectory) {
+    const below = Array.from(
+      Deno.readDirSync(path),
+      ({ name }) => readFiles(root, join(path, name)),
+    );
+    return Object.assign({}, ...below);
+  }
+  const all = Deno.readFileSync(path);
+  const used = all.subarray(0, all.findLastIndex((byte) => byte !== 0) + 1);
+  const text = new TextDecoder("utf-8", { fatal: true }).decode(used);
+  return { [relative(root, path)]: { text, bytes: all.length } };
+}
+
+export function writeFiles(root: string, files: Files): void {
+  for (const [name, { text, bytes }] of Object.entries(files)) {
+    const path = join(root, Deno.build.os === "windows" ? name.replaceAll(":", "_") : name);
+    Deno.mkdirSync(dirname(path), { recursive: true });
+    Deno.writeTextFileSync(path, text);
+    Deno.truncateSync(path, bytes);
+  }
+}
