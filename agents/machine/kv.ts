@@ -40,12 +40,10 @@ export const kvResult = z.discriminatedUnion("kind", [
 
 /** The same for clients, which ignore fields that they do not know. */
 export function readKvResult(result: unknown): KvResult {
-  return (lenient ??= z.union(kvResult.options.map(({ shape }) => z.object(shape)))).parse(
-    result,
-  ) as KvResult;
+  return lenient.parse(result) as KvResult;
 }
 
-let lenient: z.ZodType | undefined;
+const lenient = z.union(kvResult.options.map(({ shape }) => z.object(shape)));
 
 /** An operation of the key-value machine. */
 export type KvOperation = z.infer<typeof kvOperation>;
