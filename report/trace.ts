@@ -210,15 +210,18 @@ function noticing(scenario: Scenario, touched: Set<unknown>): Scenario {
       },
     },
   });
+  const noticeEach = (definitions: ReadonlyMap<string, AgentDefinition>) =>
+    new Map(Array.from(definitions, ([type, definition]) => [type, notice(definition)]));
   const noticeAll = (definitions: Definitions): Definitions =>
-    "get" in definitions
-      ? new Map(Array.from(definitions, ([type, definition]) => [type, notice(definition)]))
-      : definitions.map(notice);
-  const { definitions, definitionsFor } = scenario;
+    "get" in definitions ? noticeEach(definitions) : definitions.map(notice);
+  const { definitions, definitionsFor, old } = scenario;
   return {
     ...scenario,
     definitions: noticeAll(definitions),
     ...definitionsFor && { definitionsFor: (sizes) => noticeAll(definitionsFor(sizes)) },
+    ...old && {
+      old: (sizes) => ({ ...old(sizes), definitions: noticeEach(old(sizes).definitions) }),
+    },
   };
 }
 

@@ -41,6 +41,7 @@ export {
   defineInvariant,
   type Invariant,
   type NamedInvariant,
+  type Shown,
   type View,
 } from "./grid/invariant.ts";
 export { type Asked, defineWorkload, type Workload } from "./grid/workload.ts";
@@ -60,5 +61,6 @@ export {
 export type { Premise } from "./checker/clash.ts";
 export { counterModel, kvModel, machineModel, type Model, type Passage } from "./checker/model.ts";
 export type { OneWay } from "./world/boxes.ts";
+export type { Code, OldCode } from "./world/upgrade.ts";
 export type { Clock } from "./world/clock.ts";
 export type { StackOf } from "./world/thrown.ts";

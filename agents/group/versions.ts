@@ -43,10 +43,13 @@ function isOutdated(step: Step): boolean {
   return heldVersion(step.machine, applicationOf(step)) > codeVersion(step.machine);
 }
 
+/** The disk of a replica has data that newer code has written. */
+export class NewerDataError extends TypeError {}
+
 /**
  * Refuses the disk of a replica if newer code has written anything on it.
  *
- * @throws {TypeError} that names both versions.
+ * @throws {NewerDataError} that names both versions.
  */
 export function requireReadable(
   machine: AnyMachine,
@@ -61,7 +64,7 @@ export function requireReadable(
     }
   }
   if (version <= codeVersion(machine)) return;
-  throw new TypeError(
+  throw new NewerDataError(
     `its data have version ${version}, and its code only version ${codeVersion(machine)}. ` +
       `Install version ${version} again, or restore a backup from before the upgrade`,
   );

@@ -19,6 +19,8 @@ export interface Batch {
   readonly scenario: Scenario;
   /** As the user wrote it, to pass on to the processes. */
   readonly name: string;
+  /** The old grid of a rehearsal, likewise. */
+  readonly from?: string | undefined;
   readonly first: bigint;
   readonly runsMax: number;
   /** No seed starts after this time, in milliseconds of real time. */
@@ -107,11 +109,12 @@ async function confirm(batch: Batch, failed: Result): Promise<Result> {
 }
 
 async function runWorker(
-  { name, changes, twice, guide, interruption: { signal } }: Batch,
+  { name, from, changes, twice, guide, interruption: { signal } }: Batch,
   next: () => Trial | undefined,
   take: (result: Covered) => Promise<void> | void,
 ): Promise<void> {
   const flags = [
+    ...from === undefined ? [] : [`--from=${from}`],
     ...formatChanges(changes),
     ...twice ? ["--check-determinism"] : [],
     ...guide ? ["--guided"] : [],

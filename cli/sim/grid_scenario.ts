@@ -2,7 +2,7 @@
 // names.
 
 import { basename, resolve } from "@std/path";
-import { definitionsOf, findBelow } from "../../box/loader.ts";
+import { definitionsOf, findBelow, type Loaded } from "../../box/loader.ts";
 import { importDefault } from "../../box/plugins/load.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
@@ -157,12 +157,8 @@ export function leaveAllToSeed(): void {
   Deno.env.set("TZ", "UTC");
 }
 
-/**
- * Reads a grid file that is to be simulated, with the modules that it names.
- *
- * @throws {BadGridError} with all problems, one for each line, or with what to add to a grid without a simulation.
- */
-export async function readScenarioFile(path: string, call: Call) {
+/** Reads a grid file whose agents are to be simulated, with its plugins. */
+export async function readSimulatedGrid(path: string, call: Call): Promise<GridFile> {
   leaveAllToSeed();
   // Simulated boxes do not listen on real addresses.
   const quiet = { ...call, has: (flag: string) => flag === "insecure" };
@@ -172,6 +168,16 @@ export async function readScenarioFile(path: string, call: Call) {
     const ids = asked.map(({ id }) => id).join(", ");
     console.error(`ovid: simulated without a sandbox, with all that you may do: ${ids}`);
   }
+  return file;
+}
+
+/**
+ * Reads a grid file that is to be simulated, with the modules that it names.
+ *
+ * @throws {BadGridError} with all problems, one for each line, or with what to add to a grid without a simulation.
+ */
+export async function readScenarioFile(path: string, call: Call) {
+  const file = await readSimulatedGrid(path, call);
   const { parts, problems } = await readSimulation(path, file);
   const all = [...file.problems, ...problems].sort(compareProblems);
   const { grid, draft } = file;
@@ -192,22 +198,36 @@ export async function readScenarioFile(path: string, call: Call) {
  * @throws {BadGridError} as {@linkcode readScenarioFile} does.
  */
 export async function readGridSimulation(path: string, call: Call): Promise<GridSimulation> {
-  const { file: { loaded }, grid, parts } = await readScenarioFile(path, call);
-  const sources = sourcesOf(loaded.types);
   const watch = new HandlerWatch();
-  const definitions = Array.from(
-    definitionsOf(loaded),
-    ([type, each]) => [type, watch.over(each, `agent type ${type}`)] as const,
-  );
+  const simulation = watchedSimulation(await readScenarioFile(path, call), watch);
+  await watch.start();
+  return simulation;
+}
+
+/** What a grid file says of its simulation, with all of the user's code under a watch. */
+export function watchedSimulation(
+  { file, grid, parts }: Awaited<ReturnType<typeof readScenarioFile>>,
+  watch: HandlerWatch,
+): GridSimulation {
   const invariants = parts.invariants.map(({ name, invariant }) => ({
     name,
     invariant: watch.over(invariant, name),
   }));
-  await watch.start();
+  return { ...parts, invariants, grid, ...watchedCode(file.loaded, watch, "agent type") };
+}
+
+/** @param what What the watch calls a type, before its name. */
+export function watchedCode(
+  loaded: Loaded,
+  watch: HandlerWatch,
+  what: string,
+): Required<Pick<GridSimulation, "definitions" | "stackOf">> {
+  const sources = sourcesOf(loaded.types);
+  const definitions = Array.from(
+    definitionsOf(loaded),
+    ([type, each]) => [type, watch.over(each, `${what} ${type}`)] as const,
+  );
   return {
-    ...parts,
-    invariants,
-    grid,
     definitions: new Map(definitions),
     stackOf: (type, error) => sources.get(type)?.stackOf(error),
   };

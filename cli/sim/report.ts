@@ -2,15 +2,17 @@
 
 import { type Changes, makePlan, repeatCommand } from "../../sim/runs/plan.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
+import { formatUpgrade } from "../../sim/faults/rollout.ts";
 import { formatStep } from "../../sim/faults/schedule.ts";
 import type { Result } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import type { Summary } from "../../sim/runs/summary.ts";
+import type { Batch } from "./batch.ts";
 import { formatCount } from "../shell/progress.ts";
 
 /** The options that the scenario derived from the seed. */
 export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
-  const { sizes, weather, schedule, safetyMs } = makePlan(scenario, seed, changes);
+  const { sizes, weather, schedule, upgrades, safetyMs } = makePlan(scenario, seed, changes);
   const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = weather;
   const rest = latency?.heavyTail ? ", heavy-tailed" : "";
   const lines = [
@@ -23,6 +25,10 @@ export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes
     `clocks   within ${driftPpm} ppm`,
     `steps    ${schedule.length} up to ${safetyMs} ms`,
     ...schedule.map((step) => `  ${formatStep(step)}`),
+    ...upgrades.length === 0
+      ? []
+      : [`upgrades ${upgrades.length}, each once the box before is back`],
+    ...upgrades.map((step) => `  ${formatUpgrade(step)}`),
   ];
   return lines.join("\n");
 }
@@ -38,11 +44,11 @@ export const verdictWords = {
 
 /** A failure in one line, and the command that reproduces it. */
 export function formatHeadline(
-  name: string,
+  { name, from }: Pick<Batch, "name" | "from">,
   { seed, verdict, failure }: Result,
   changes: Changes,
 ): string {
-  return `${verdict}: ${failure?.split("\n", 1)[0]}\n  ${repeatCommand(name, seed, changes)}`;
+  return `${verdict}: ${failure?.split("\n", 1)[0]}\n  ${repeatCommand(name, seed, changes, from)}`;
 }
 
 /** The faults that struck, and how to leave one out. */
@@ -59,8 +65,7 @@ function sparing({ counters }: Result): string[] {
 }
 
 export function formatFailure(
-  scenario: Scenario,
-  name: string,
+  { scenario, name, from }: Pick<Batch, "scenario" | "name" | "from">,
   result: Result,
   changes: Changes,
   isShrunk = false,
@@ -68,6 +73,7 @@ export function formatFailure(
   // A run that is not deterministic cannot be shrunk.
   const flag = result.verdict === "determinism" ? "--check-determinism" : "--shrink";
   const { seed, verdict, failure = "", story = [], storyTitle, virtualMs, events } = result;
+  const command = repeatCommand(name, seed, changes, from);
   // The long list of faults comes first, so that a terminal shows the rest.
   return [
     `seed     ${seed}, after ${virtualMs} virtual ms and ${events} events`,
@@ -81,8 +87,8 @@ export function formatFailure(
     ...story,
     "",
     "Again with:",
-    `  ${repeatCommand(name, seed, changes)}`,
-    ...isShrunk ? [] : [`  ${repeatCommand(name, seed, changes)} ${flag}`],
+    `  ${command}`,
+    ...isShrunk ? [] : [`  ${command} ${flag}`],
   ].join("\n");
 }
 

@@ -86,6 +86,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
   alternatives: [["guided", "steps"]],
   flags: {
     "--seed N": "Seed of a comparison, or in place of SEED; default: random",
+    "--from OLD_GRID":
+      "Rehearse an upgrade: start with the code of OLD_GRID, and upgrade the boxes one by one",
     "--runs N": "Run N seeds, counting up from SEED",
     "--seconds S": "Start no new seed after S seconds",
     "--guided": "Aim more faults at moments that few runs have reached; for long searches",
@@ -115,6 +117,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       doc: "The shortest run with this failure",
       code: 10,
     },
+    "ovid sim examples/guide/11_upgrade/repaired.json 1 --from examples/guide/11_upgrade/old.json --runs 20":
+      "A rolling upgrade among all other faults",
     "ovid sim compare paxos vr --seed 1": "Two protocols under the same faults",
     "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
       "Messages and latencies of agents of your own",
@@ -122,7 +126,9 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
   async run(call) {
     const [name = "", seed = call.value("seed")] = call.operands;
     refuseSandbox(call, "in a simulation, whose steps cannot wait for another process");
+    const from = call.value("from");
     if (name === "compare") {
+      if (from !== undefined) throw new UsageError("Cannot use --from in a comparison");
       for (const flag of given(call, notCompared)) warnIgnored(flag, "in a comparison");
       return runComparison(call);
     }
@@ -131,7 +137,9 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       throw new UsageError(`Cannot use ${call.operands[2]}, expected one SEED`);
     }
     const first = seed === undefined ? drawSeed() : readSeed(seed);
-    const scenario = await findScenario(name, call);
+    const scenario = from === undefined
+      ? await findScenario(name, call)
+      : await (await import("./rehearsal.ts")).loadRehearsal(name, from, call);
     const runs = call.integer("runs", 1, 1_000_000_000);
     const seconds = call.integer("seconds", 1, 1_000_000);
     const jobs = call.integer("jobs", 1, 256) ?? navigator.hardwareConcurrency;
@@ -140,6 +148,7 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     const batch: Batch = {
       scenario,
       name,
+      from,
       first,
       runsMax: runs ?? (seconds === undefined ? 1 : Infinity),
       msMax: seconds === undefined ? Infinity : 1000 * seconds,
@@ -186,7 +195,7 @@ async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
 }
 
 async function runSeed(batch: Batch, call: Call): Promise<number> {
-  const { scenario, name, first: seed, changes } = batch;
+  const { scenario, first: seed, changes } = batch;
   const mermaid = call.has("mermaid");
   const against = call.value("against");
   if (against !== undefined && call.value("report") === undefined) {
@@ -207,8 +216,8 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   else if (result.verdict !== "fine") {
     say(
       call.has("shrink")
-        ? formatHeadline(name, result, changes)
-        : formatFailure(scenario, name, result, changes),
+        ? formatHeadline(batch, result, changes)
+        : formatFailure(batch, result, changes),
     );
   } else if (!mermaid) say(formatRun(result));
   const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
@@ -224,7 +233,7 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
 }
 
 async function runSeeds(batch: Batch, call: Call): Promise<number> {
-  const { scenario, name, first, guide } = batch;
+  const { scenario, first, guide } = batch;
   const changesOf = (result: Result) => trialOf(batch, result).changes;
   const single = ["trace", "history", "against", "mermaid"];
   refuseFlags(call, single, "for more than one run, expected one SEED");
@@ -250,12 +259,12 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
   const shrinks = call.has("shrink") && !batch.interruption.signal.aborted;
   if (!json) {
     for (const each of failures.slice(0, listedFailuresMax)) {
-      console.log(formatHeadline(name, each, changesOf(each)));
+      console.log(formatHeadline(batch, each, changesOf(each)));
     }
     const more = failures.length - listedFailuresMax;
     if (more > 0) console.log(`and ${more} more`);
     if (failure !== undefined && !shrinks) {
-      console.log(`\n${formatFailure(scenario, name, failure, changesOf(failure))}\n`);
+      console.log(`\n${formatFailure(batch, failure, changesOf(failure))}\n`);
     }
     console.log(formatSummary(summary, progress.seconds, guide?.reached));
   } else if (summary.missed.length > 0) console.error(`ovid: ${formatMissed(summary.missed)}`);
@@ -282,7 +291,7 @@ async function tellShrunk(
   failed: Result,
   say: (text: string) => void,
 ): Promise<Shrunk | undefined> {
-  const { scenario, name, interruption } = batch;
+  const { scenario, interruption } = batch;
   const { seed, changes } = trialOf(batch, failed);
   if (failed.verdict === "fine" || failed.verdict === "determinism") {
     const why = failed.verdict === "fine" ? "fine" : "not the same twice";
@@ -304,7 +313,7 @@ async function tellShrunk(
     storyLines: shrunkStoryLines,
   });
   say(`\nShrunk in ${shrunk.runs} runs to ${result.events} events:\n`);
-  say(formatFailure(scenario, name, result, shrunk.changes, true));
+  say(formatFailure(batch, result, shrunk.changes, true));
   return shrunk;
 }
 
@@ -342,7 +351,7 @@ async function readOther(path: string): Promise<Reported> {
 /** The report loads lazily, since few runs need it. */
 async function writeReport(
   path: string,
-  { scenario, name }: Batch,
+  { scenario, name, from }: Batch,
   seed: bigint,
   changes: Changes,
   { finds = false, against }: {
@@ -357,7 +366,7 @@ async function writeReport(
     import("../../report/page.ts"),
     import("../../report/run.ts"),
   ]);
-  const command = repeatCommand(name, String(seed), changes);
+  const command = repeatCommand(name, String(seed), changes, from);
   let trace = traceRun(scenario, seed, changes);
   let other = against === undefined ? undefined : await readOther(against);
   if (trace.head.verdict === "safety" && finds) {

@@ -12,8 +12,8 @@
 //   calls answered before the moment come before all calls invoked after it, and leave some state behind. From that
 //   state, the later calls can be explained.
 
-import type { Call } from "./history.ts";
-import { anyResult, isInert, type Model } from "./model.ts";
+import { anyResult, type Call } from "./history.ts";
+import { isInert, type Model } from "./model.ts";
 import { preparePart } from "./part.ts";
 import { type Budget, explain, type Finding } from "./search.ts";
 

@@ -24,6 +24,9 @@ export interface Call {
   readonly returnUs: number | undefined;
 }
 
+/** In the place of a result: the call took effect before it returned, and any result is right. */
+export const anyResult: Json = Object.freeze({});
+
 /** How many calls a history holds by default. */
 export const callsMaxDefault = 1_000_000;
 
@@ -94,7 +97,7 @@ export class History {
       Number.isSafeInteger(nowUs) && nowUs >= entry.invokeUs,
       "an answer comes at a whole microsecond, not before its call",
     );
-    entry.result = copyJson(result);
+    entry.result = result === anyResult ? result : copyJson(result);
     entry.returnUs = nowUs;
   }
 

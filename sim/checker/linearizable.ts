@@ -3,7 +3,7 @@
 // without an answer, it says so.
 
 import { assert } from "../../core/error.ts";
-import type { Call } from "./history.ts";
+import { anyResult, type Call } from "./history.ts";
 import { findClash, type Premise } from "./clash.ts";
 import type { Model } from "./model.ts";
 import { preparePart } from "./part.ts";
@@ -200,7 +200,11 @@ function clashTitle(count: number, isSmallest: boolean): string {
 
 // In the milliseconds that stories use, so that the call can be found there.
 function callLine({ client, operation, result, invokeUs, returnUs }: Call): string {
-  const answer = result === undefined ? "no answer" : JSON.stringify(result);
+  const answer = result === undefined
+    ? "no answer"
+    : result === anyResult
+    ? "an answer that is not judged"
+    : JSON.stringify(result);
   const until = returnUs === undefined ? "" : formatMs(returnUs);
   return `  ${client}  ${formatMs(invokeUs)}..${until} ms  ${JSON.stringify(operation)}  ${answer}`;
 }

@@ -4,7 +4,7 @@
 import { counter, type CounterOperation } from "../../agents/machine/counter.ts";
 import { kv, type KvOperation } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
-import type { Call } from "./history.ts";
+import { anyResult, type Call } from "./history.ts";
 import { decodeData, encodeData, type Json } from "../../core/data.ts";
 
 /**
@@ -54,9 +54,6 @@ export function findModelFault(value: unknown): string | undefined {
   }
   return undefined;
 }
-
-/** In the place of a result: the call took effect before it returned, and any result is right. */
-export const anyResult: Json = Object.freeze({});
 
 export function passageOf<S>({ operation, result }: Call, model: Model<S>): Passage {
   if (result !== anyResult) return model.passage?.(operation, result) ?? some;

@@ -2,8 +2,8 @@
 // the states that are known so far.
 
 import type { Json } from "../../core/data.ts";
-import type { Call } from "./history.ts";
-import { anyResult, isInert, type Model, namedBy, type Passage, passageOf } from "./model.ts";
+import { anyResult, type Call } from "./history.ts";
+import { isInert, type Model, namedBy, type Passage, passageOf } from "./model.ts";
 
 /** No state: "unknown", or "none is named". */
 export const nowhere = -1;

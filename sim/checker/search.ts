@@ -15,7 +15,8 @@
 
 import type { Json } from "../../core/data.ts";
 import { assert, OvidError } from "../../core/error.ts";
-import { anyResult, equalJson, type Model } from "./model.ts";
+import { anyResult } from "./history.ts";
+import { equalJson, type Model } from "./model.ts";
 import { never, nowhere, type Part, type Step } from "./part.ts";
 import { thrownWords } from "../world/thrown.ts";
 

@@ -87,6 +87,8 @@ export function captionOf(event: BoxEvent): Caption {
   switch (event.kind) {
     case "start":
       return quiet(`starts, ${count(event.records, "record")}`);
+    case "upgrade":
+      return warning("is upgraded");
     case "crash":
       return { text: `crashes: ${event.why}`, tone: "failure" };
     case "pause":

@@ -28,6 +28,8 @@ export interface Climate {
   readonly loss?: number;
   /** Mail that is late in every run; default: none. */
   readonly late?: Late;
+  /** The least length of a journal that is replaced by a snapshot; a seed draws up to 64 times as much. Default 512. */
+  readonly compactBytesMin?: number;
 }
 
 /** The random stream of one kind of fault: it does not depend on which other kinds there are. */
@@ -60,7 +62,7 @@ export function withoutFaults(
 function weatherOf(
   seed: bigint,
   faults: readonly FaultKind[],
-  { driftPpmMax = 10_000, loss, late }: Climate,
+  { driftPpmMax = 10_000, loss, late, compactBytesMin = 512 }: Climate,
 ): Weather {
   const has = (kind: FaultKind) => faults.includes(kind);
   const draw = (kind: FaultKind, min: number, max: number) =>
@@ -80,7 +82,8 @@ function weatherOf(
         : { minUs: 50, maxUs: 500 },
       tornTails: has("tornTail"),
       // Small, so that journals of short runs are compacted too.
-      compactBytes: 1 << randomInteger(seededRandom(deriveSeed(seed, "compact")), 9, 15),
+      compactBytes: compactBytesMin <<
+        randomInteger(seededRandom(deriveSeed(seed, "compact")), 0, 6),
     },
     driftPpm: has("drift") ? draw("drift", 1, driftPpmMax) : 0,
   };

@@ -120,8 +120,12 @@ export type Watched = Pick<
   "grid" | "types" | "now" | "inspect" | "printed" | "observe"
 >;
 
+/** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
+export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
+
 /** Checks the invariants of one run. */
 export class InvariantWatch {
+  shown: Shown = (_definition, state) => state;
   readonly #world: Watched;
   readonly #grid: Grid;
   readonly #violated: (what: string) => never;
@@ -237,9 +241,10 @@ export class InvariantWatch {
       const shard = actor.slice(0, actor.lastIndexOf("/"));
       if (running === undefined || (this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, definition, isCommitted: synced } = running;
-      const shown = this.#readOnly.show(running.state);
+      const shown = this.#readOnly.show(this.shown(definition, running.state));
       this.#terms.set(shard, term);
-      views.set(shard, { id, box, type: definition.type, state: shown, synced });
+      if (shown === undefined) views.delete(shard);
+      else views.set(shard, { id, box, type: definition.type, state: shown, synced });
     }
     return [...views.values()];
   }
@@ -247,11 +252,12 @@ export class InvariantWatch {
   #agent(id: AgentId, box: string): AgentView<unknown> | undefined {
     const inspected = this.#world.inspect(id);
     if (inspected?.status !== "running") return undefined;
-    return {
+    const shown = this.shown(inspected.definition, inspected.state);
+    return shown && {
       id,
       box,
       type: inspected.definition.type,
-      state: this.#readOnly.show(inspected.state),
+      state: this.#readOnly.show(shown),
       synced: (this.#unsynced.get(box) ?? 0) === 0,
     };
   }

@@ -1,16 +1,18 @@
 // Sends messages to agents and awaits their answers, from clients that are added to the grid. A request may be lost, so
 // a client waits only so long; a request that it gave up may still happen, concurrently with all later ones.
 
-import { idFieldOf, type MailSettings } from "../../core/config/simulation.ts";
+import { holesIn, idFieldOf, type MailSettings } from "../../core/config/simulation.ts";
 import type { AnyMessage, Context, Done, Protocol } from "../../core/agent.ts";
 import type { Json } from "../../core/data.ts";
 import { readJson } from "../../core/json.ts";
 import { randomInteger } from "../../core/random.ts";
+import { anyResult } from "../checker/history.ts";
 import type { PlainAgent } from "../world/plain_grid.ts";
 import type { Sizes, Stage } from "../runs/scenario.ts";
 import { usualShare } from "../runs/summary.ts";
 import { paceOf } from "./typist.ts";
 import type { WorldEvent } from "../world/event.ts";
+import type { World } from "../world/world.ts";
 import { type Asked, type Client, playOf, type Workload } from "./workload.ts";
 import { type Answers, answersOf, drawHoles, fill, fixedHoles, type Holes } from "./template.ts";
 import { z } from "zod";
@@ -21,6 +23,9 @@ type MailSizes = "clients" | "requests" | "keys";
 
 /** How many requests a client may make in addition to its share, until one is answered after the faults. */
 const extraRequests = 20;
+
+/** The note of a request that was kept from old code, which would not understand it. */
+export const withheld = "upgrade.withheld";
 
 const askerType = "simulation/asker";
 
@@ -40,17 +45,55 @@ interface Sent {
   readonly message: AnyMessage;
   readonly holes: Holes;
   readonly call: number;
+  /** Whether the old code of an upgrade may answer it. */
+  readonly isEarly: boolean;
 }
 
-export function mailWorkload(settings: MailSettings): Workload<MailSizes> {
+/** What clients send while boxes are upgraded, instead of the messages of their workload. */
+export interface MailTransition {
+  /** What the old code knows. Half of the clients send nothing else until the upgrade is over. */
+  readonly before: MailSettings["messages"];
+  /** What the other clients send once the first box is. */
+  readonly during: MailSettings["messages"];
+  /** The fields that only the new code has in answers of this type. */
+  newFieldsOf(type: string): readonly string[];
+  /** Whether clients may send all messages of their workload. */
+  isOver(world: World): boolean;
+}
+
+/** The requests of a workload, by when they are made. */
+interface Repertoire extends Pick<MailTransition, "newFieldsOf" | "isOver"> {
+  readonly before: readonly Request[];
+  readonly during: readonly Request[];
+  readonly after: readonly Request[];
+  readonly all: readonly Request[];
+}
+
+function repertoireOf({ messages }: MailSettings, transition?: MailTransition): Repertoire {
+  const after = messages.map(requestOf);
+  const early = (some: MailSettings["messages"] = []) =>
+    some.map((each) =>
+      after[messages.indexOf(each)] ??
+        { ...requestOf(each, 0, [each]), mark: `answered.${each.message.type}.oldForm` }
+    );
+  const [before, during] = [early(transition?.before), early(transition?.during)];
+  const { newFieldsOf = () => [], isOver = () => true } = transition ?? {};
+  return { before, during, after, all: [...after, ...before], newFieldsOf, isOver };
+}
+
+export function mailWorkload(
+  settings: MailSettings,
+  transition?: MailTransition,
+): Workload<MailSizes> {
   const { clients, requests, keys } = settings;
-  const all = settings.messages.map(requestOf);
+  const repertoire = repertoireOf(settings, transition);
+  const { all, after } = repertoire;
   const sent = all.map(({ message }) => message.type);
   return {
     sizes: { clients, requests, keys },
     definitions: [makeAsker(askerType, sent, all.flatMap(({ answers }) => [...answers.keys()]))],
     // Every run has an answer to at least one request, which is drawn from all of them.
-    sometimes: all.map(({ mark }) => ({ mark, share: Math.min(usualShare, 1 / all.length) })),
+    sometimes: after.map(({ mark }) => ({ mark, share: Math.min(usualShare, 1 / after.length) })),
     agents: (sizes) => askersOf(sizes, all),
     asks(client, turn, { requests, keys }) {
       const holes = fixedHoles(client * requests + turn, keys).set("id", turn + 1);
@@ -61,7 +104,7 @@ export function mailWorkload(settings: MailSettings): Workload<MailSizes> {
       const shared = { values: 0 };
       const asking = Array.from(
         { length: stage.sizes.clients },
-        (_, index) => new MailClient(index + 1, settings, all, stage, shared),
+        (_, index) => new MailClient(index + 1, settings, repertoire, stage, shared),
       );
       stage.world.observe((event) => {
         for (const client of asking) client.see(event);
@@ -136,6 +179,19 @@ function resultIn(
   );
 }
 
+/** Whether the result of a reply would need a field that only the new code sends. */
+function lacksNewField(
+  { answers }: Request,
+  reply: AnyMessage,
+  { newFieldsOf }: Repertoire,
+): boolean {
+  const result = answers.get(reply.type);
+  return newFieldsOf(reply.type).some((field) =>
+    !Object.hasOwn(reply, field) &&
+    (result === undefined || holesIn(result).includes(`reply.${field}`))
+  );
+}
+
 function askerOf(client: number, request: number): string {
   return `client${client}/${request}`;
 }
@@ -163,7 +219,9 @@ class MailClient implements Client {
   readonly box: string;
   readonly #number: number;
   readonly #settings: MailSettings;
-  readonly #all: readonly Request[];
+  readonly #repertoire: Repertoire;
+  /** With fewer old boxes than this, it uses what only the new code knows. */
+  readonly #eagerBelow: number;
   readonly #stage: Stage<MailSizes>;
   readonly #shared: { values: number };
   readonly #think: () => number;
@@ -178,14 +236,16 @@ class MailClient implements Client {
   constructor(
     number: number,
     settings: MailSettings,
-    all: readonly Request[],
+    repertoire: Repertoire,
     stage: Stage<MailSizes>,
     shared: { values: number },
   ) {
     this.#number = number;
     this.box = `client${number}`;
     this.#settings = settings;
-    this.#all = all;
+    this.#repertoire = repertoire;
+    const { length: oldBoxes } = stage.world.oldBoxes;
+    this.#eagerBelow = oldBoxes > 0 && stage.random() < 0.5 ? oldBoxes : 0;
     this.#stage = stage;
     this.#shared = shared;
     this.#think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);
@@ -203,8 +263,8 @@ class MailClient implements Client {
   }
 
   askNow(): void {
-    if (this.#sent !== undefined || !this.#mayGiveUp()) return;
-    this.#owed = true;
+    // Some agents are kept for the request that must be answered after the faults.
+    if (this.#sent !== undefined || !this.#mayGiveUp(extraRequests / 2)) return;
     this.#finished = false;
     this.#plans++;
     this.#ask();
@@ -218,43 +278,50 @@ class MailClient implements Client {
   }
 
   see(event: WorldEvent): void {
-    if (this.#sent === undefined || event.kind !== "output") return;
+    if (this.#sent === undefined) return;
+    // To wait in vain would leave the upgrade without traffic.
+    if (event.kind === "note" && event.note.event === withheld && this.#mayGiveUp()) {
+      if (Object(event.note.detail).from === this.#sent.asker) this.#giveUp(this.#sent);
+    }
+    if (event.kind !== "output") return;
     const { agent, output: { output } } = event.output;
     if (agent !== this.#sent.asker || output.type !== "print") return;
     this.#take(this.#sent, parseMessage(output.text));
   }
 
   #plan(): void {
-    const { world } = this.#stage;
+    const { world, sizes } = this.#stage;
     const plan = ++this.#plans;
     world.at(world.now + this.#think(), () => {
-      if (plan === this.#plans) this.#ask();
+      if (plan !== this.#plans) return;
+      this.#finished = this.#asked >= sizes.requests && !this.#owed;
+      if (!this.#finished) this.#ask();
     });
   }
 
   #ask(): void {
     const { random, sizes, history, world } = this.#stage;
-    if (this.#asked >= sizes.requests && !this.#owed) {
-      this.#finished = true;
-      return;
-    }
-    const request = this.#all[randomInteger(random, 0, this.#all.length - 1)];
+    const { before, during, after, all, isOver } = this.#repertoire;
+    const { length: oldBoxes } = world.oldBoxes;
+    const among = isOver(world) ? after : oldBoxes < this.#eagerBelow ? during : before;
+    const request = among[randomInteger(random, 0, among.length - 1)];
     if (request === undefined) return;
     this.#asked++;
     const holes = drawHoles(random, sizes.keys, ++this.#shared.values).set("id", this.#asked);
     const message = messageOf(request, holes);
     const operation = fill(request.operation, holes);
     const call = history.invoke(`client${this.#number}.${this.#lives}`, operation, world.nowUs);
-    const asker = askerOf(this.#number, haveIds(this.#all) ? 1 : this.#asked);
-    const sent = { asker, request, message, holes, call };
+    const asker = askerOf(this.#number, haveIds(all) ? 1 : this.#asked);
+    const sent = { asker, request, message, holes, call, isEarly: oldBoxes > 0 };
     this.#sent = sent;
     this.#send(sent);
     if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#giveUp(sent));
   }
 
   /** The last agent that is left never gives up. */
-  #mayGiveUp(): boolean {
-    return haveIds(this.#all) || this.#asked < this.#stage.sizes.requests + extraRequests;
+  #mayGiveUp(extra = extraRequests): boolean {
+    return haveIds(this.#repertoire.all) ||
+      this.#asked < this.#stage.sizes.requests + extra;
   }
 
   #send(sent: Sent): void {
@@ -288,7 +355,9 @@ class MailClient implements Client {
     this.#owed = false;
     const { count, history, world } = this.#stage;
     count(sent.request.mark);
-    history.answer(sent.call, result, world.nowUs);
+    // The model describes the new code. That the request has taken effect is all that it can say of this answer.
+    const isOldForm = sent.isEarly && lacksNewField(sent.request, reply, this.#repertoire);
+    history.answer(sent.call, isOldForm ? anyResult : result, world.nowUs);
     this.#plan();
   }
 }

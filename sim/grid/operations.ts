@@ -7,10 +7,10 @@ import type { Problem } from "../../core/config/problem.ts";
 import { holesIn, type Simulation } from "../../core/config/simulation.ts";
 import { type Path, show } from "../../core/config/wording.ts";
 import { describeIssues, faultOf, type Schema, stepsOf, validate } from "../../core/schema.ts";
-import { fill } from "./template.ts";
+import { fill, type Holes } from "./template.ts";
 
 /** Stands in for all values that are drawn. */
-const sample = new Map<string, string | number>([
+export const sample: Holes = new Map<string, string | number>([
   ["key", "key1"],
   ["otherKey", "key2"],
   ["value", "value1"],

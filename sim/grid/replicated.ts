@@ -9,8 +9,9 @@ import { type AgentEntry, type Grid, isReplica } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Random } from "../../core/random.ts";
 import { drawCore, type Quorum } from "../faults/injector.ts";
+import { differenceOf } from "../world/difference.ts";
 import type { World } from "../world/world.ts";
-import { encodeData } from "../../core/data.ts";
+import { digestOf } from "../../core/digest.ts";
 
 // What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
 // survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.
@@ -115,11 +116,26 @@ export class GroupJudge<S extends JudgedState> {
 
   /** Fails unless these replicas have the same replicated state. */
   requireEqual(agents: readonly string[]): void {
-    const [first, ...others] = agents.map((agent) => encodeData(this.member(agent)?.application));
-    const index = others.findIndex((state) => state !== first);
-    if (index < 0) return;
-    const other = agents[index + 1];
-    this.#violated(`${agents[0]} and ${other} have executed the same, and have different states`);
+    const [first = "", other] = [agents[0], this.#oddOne(agents)];
+    if (other === undefined) return;
+    const found = differenceOf(this.member(first)?.application, this.member(other)?.application);
+    const where = found === undefined
+      ? ""
+      : `: ${found.place} is ${found.first} on the one, and ${found.second} on the other`;
+    this.#violated(
+      `${first} and ${other} have executed the same, and have different states${where}`,
+    );
+  }
+
+  /** Whether these replicas have the same replicated state. */
+  areEqual(agents: readonly string[]): boolean {
+    return this.#oddOne(agents) === undefined;
+  }
+
+  /** A replica whose state is not that of the first. */
+  #oddOne(agents: readonly string[]): string | undefined {
+    const states = agents.map((agent) => digestOf(this.member(agent)?.application));
+    return agents.find((_, index) => states[index] !== states[0]);
   }
 
   /**

@@ -8,7 +8,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { validate } from "../../core/schema.ts";
-import { InvariantWatch, type NamedInvariant } from "./invariant.ts";
+import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { quorumIn, Replicated, sparableDisks } from "./replicated.ts";
@@ -42,6 +42,8 @@ export interface GridSimulation {
   readonly invariants: readonly NamedInvariant[];
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
+  /** What invariants see of the state of an agent; default: the state itself. */
+  readonly shown?: Shown;
 }
 
 /** The scenario of a grid. */
@@ -70,6 +72,7 @@ export function gridScenario(parts: GridSimulation): Scenario {
     play(stage) {
       const play = workload.play(stage);
       const watch = new InvariantWatch(stage.world, parts.invariants, stage.violated, grid);
+      if (parts.shown !== undefined) watch.shown = parts.shown;
       const replicated = new Replicated(stage.world, grid, stage.violated);
       const judging = model ?? play.model;
       return {
@@ -156,6 +159,7 @@ function watched(play: Play, watch: InvariantWatch, replicated: Replicated): Pla
   let core: readonly string[] = [];
   return {
     bridged: () => replicated.bridged(core),
+    call: (box) => play.call?.(box),
     committed: () => play.committed(),
     done() {
       watch.look();

@@ -6,6 +6,7 @@ import { assert } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
+import type { World } from "../world/world.ts";
 import { Caller } from "./typist.ts";
 import { playOf, type Workload } from "./workload.ts";
 import {
@@ -33,9 +34,20 @@ interface Typed {
   readonly holes: Holes;
 }
 
-export function terminalWorkload(settings: TerminalSettings, grid: Grid): Workload<TerminalSizes> {
+/** What is typed until an upgrade is over. */
+export interface TerminalTransition {
+  readonly lines: TerminalSettings["lines"];
+  isOver(world: World): boolean;
+}
+
+export function terminalWorkload(
+  settings: TerminalSettings,
+  grid: Grid,
+  transition?: TerminalTransition,
+): Workload<TerminalSizes> {
   const { agents, requests, keys } = settings;
   const lines = settings.lines.map(lineOf);
+  const earlyLines = transition?.lines.map(lineOf) ?? lines;
   return {
     sizes: { clients: [1, agents.length], requests, keys },
     asks(client, turn, { requests, keys }) {
@@ -58,7 +70,8 @@ export function terminalWorkload(settings: TerminalSettings, grid: Grid): Worklo
             ...{ ...stage, name: agent, agent, calls: sizes.requests },
             box: grid.agents.get(agentId(agent))?.box ?? "",
             next() {
-              const line = lines[randomInteger(random, 0, lines.length - 1)];
+              const among = transition?.isOver(stage.world) ? lines : earlyLines;
+              const line = among[randomInteger(random, 0, among.length - 1)];
               assert(line !== undefined, "a workload has lines");
               const holes = drawHoles(random, sizes.keys, ++values);
               typed = { line, holes };

@@ -35,6 +35,9 @@ export function causesOf(
     for (const index of causes.effectsOf(call)) found.add(index);
   }
   for (const index of crashesAmong(found, events)) found.add(index);
+  for (const [index, { kind }] of events.entries()) {
+    if (kind === "upgrade" && found.size > 0) found.add(index);
+  }
   return [...found].sort((a, b) => a - b).flatMap((index) => events[index] ?? []);
 }
 

@@ -13,6 +13,7 @@ import {
   type Weather,
   withoutFaults,
 } from "../faults/schedule.ts";
+import { drawRollout, type UpgradeStep } from "../faults/rollout.ts";
 import { formatScript, type ScriptStep } from "../faults/script.ts";
 import type { Exposure, Scenario, Sizes } from "./scenario.ts";
 import { definitionsOf } from "../world/definitions.ts";
@@ -41,6 +42,8 @@ export interface Plan {
   readonly sizes: Sizes<string>;
   readonly weather: Weather;
   readonly schedule: readonly FaultStep[];
+  /** None unless the scenario rehearses an upgrade. */
+  readonly upgrades: readonly UpgradeStep[];
   /** When the faults end, in virtual milliseconds. */
   readonly safetyMs: number;
   readonly fork: Fork | undefined;
@@ -82,11 +85,16 @@ export function makePlan(scenario: Scenario, seed: bigint, changes: Changes = {}
     ...drawnSteps.filter(({ act }) => !without.some((kind) => kind === act.kind)),
     ...ownSteps,
   ].filter(({ id }) => steps === undefined || steps.includes(id));
+  const oldBoxes = scenario.old?.(sizes).boxes ?? [];
   return {
     seed,
     sizes,
     weather: withoutFaults(seed, weather, without, climate),
     schedule,
+    upgrades: drawRollout(seed, { ...scene, boxes: oldBoxes }, [
+      ...climate.spares ?? [],
+      ...without,
+    ]),
     safetyMs,
     fork: changes.fork,
     isCalm,
@@ -130,8 +138,10 @@ export function formatChanges({ sizes = {}, without = [], steps, script = [] }: 
   ];
 }
 
-export function repeatCommand(name: string, seed: string, changes: Changes): string {
-  return ["ovid", "sim", shellWord(name), seed, ...formatChanges(changes)].join(" ");
+/** @param from The old grid of a rehearsal. */
+export function repeatCommand(name: string, seed: string, changes: Changes, from?: string): string {
+  const old = from === undefined ? [] : ["--from", shellWord(from)];
+  return ["ovid", "sim", shellWord(name), seed, ...old, ...formatChanges(changes)].join(" ");
 }
 
 function isAll(without: readonly FaultKind[]): boolean {

@@ -1,6 +1,7 @@
 // One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
 
 import { standingBy } from "../../agents/new_group.ts";
+import { stopMsMax } from "../../core/agent.ts";
 import type { Note } from "../../core/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
@@ -10,6 +11,7 @@ import { causesOf } from "./causes.ts";
 import { strokeAt } from "../diagram/layout.ts";
 import { type Call, History } from "../checker/history.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
+import { Rollout } from "../faults/rollout.ts";
 import { linksText, shorten } from "../diagram/mermaid.ts";
 import { type Changes, exposureOf, makePlan, type Plan } from "./plan.ts";
 import {
@@ -170,6 +172,8 @@ class Run {
   readonly #counters = new Map<string, number>();
   /** For each box whose replica may not act since it started, a note for the failure. */
   readonly #standingBy = new Map<string, string>();
+  /** Every story shows them, however long ago they were. */
+  readonly #upgrades: WorldEvent[] = [];
 
   constructor(scenario: Scenario, plan: Plan, { storyLines = 40, brief = false }: RunOptions) {
     this.#scenario = scenario;
@@ -182,6 +186,7 @@ class Run {
       grid: scenario.grid(sizes),
       ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
       definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+      ...scenario.old === undefined ? {} : { old: scenario.old(sizes) },
       seed,
       network,
       disk,
@@ -200,6 +205,7 @@ class Run {
     } catch (error) {
       verdict = verdictOf(error);
       failure = whatOf(error);
+      if (failure.includes("or an upgrade()")) failure += `\n${upgradeAdvice}`;
       if (verdict === "liveness") failure += [...this.#standingBy.values()].join("");
       if (verdict === "safety" && this.calls.length === 0) {
         this.flying = this.world.flying().slice(-flyingMax);
@@ -210,7 +216,9 @@ class Run {
     this.#countDisks();
     const story = () => {
       const events = world.transcript.latest(eventsOfLine * this.storyLines);
-      return [...lastLines(events, this.storyLines), ...this.flying.map(storyLine)];
+      const last = lastLines(events, this.storyLines);
+      const earlier = this.#upgrades.map(storyLine).filter((line) => !last.includes(line));
+      return [...earlier, ...last, ...this.flying.map(storyLine)];
     };
     return {
       scenario: this.#scenario.name,
@@ -226,7 +234,7 @@ class Run {
 
   #perform(): void {
     const { world } = this;
-    const { sizes, schedule, safetyMs } = this.#plan;
+    const { sizes, schedule, upgrades, safetyMs } = this.#plan;
     const { boxes } = world.grid;
     const exposure = exposureOf(this.#scenario, sizes, boxes);
     this.#setClocks();
@@ -249,13 +257,28 @@ class Run {
     });
     const injector = new Injector(world, exposure, this.#count, play);
     injector.plan(schedule);
+    new Rollout(world, upgrades, this.#count);
     world.start();
-    world.runUntil(() => play.done() || world.now >= safetyMs, { withinMs: safetyMs });
-    const core = this.#plan.isCalm
+    const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
+    world.runUntil(() => (play.done() && isUpgraded()) || world.now >= safetyMs, {
+      withinMs: safetyMs,
+    });
+    // An upgrade is over only when it has reached every box.
+    const core = this.#plan.isCalm || upgrades.length > 0
       ? boxes
       : play.core?.(this.#random) ?? drawCore(this.#random, boxes, exposure.quorum);
-    play.healed?.(core);
-    injector.heal(core);
+    if (upgrades.length > 0) {
+      // First, so that each client has an answer from the new code.
+      injector.heal(core);
+      world.runUntil(() => (play.done(), isUpgraded()), {
+        withinMs: safetyMs + upgrades.length * 2 * stopMsMax,
+        what: "all boxes to be upgraded",
+      });
+      play.healed?.(core);
+    } else {
+      play.healed?.(core);
+      injector.heal(core);
+    }
     if (!this.#plan.isCalm) this.#cutLink(play);
     this.#awaitAnswers(play);
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
@@ -357,10 +380,12 @@ class Run {
       this.#count("start");
       this.#standingBy.delete(event.box);
     } else if (event.kind === "snapshot") this.#count("compaction");
+    else if (event.kind === "upgrade") this.#upgrades.push(event);
   }
 
-  #countNote(box: string, { event, agent }: Note): void {
+  #countNote(box: string, { event, agent, detail }: Note): void {
     this.#count(`note.${event}`);
+    if (event === "replicas.differ") violated(differ(agent, detail, this.#plan));
     const meaning = standingBy.get(event);
     if (meaning === undefined) return;
     this.#standingBy.set(box, `${this.#standingBy.get(box) ?? ""}\n${agent} stands by: ${meaning}`);
@@ -380,6 +405,21 @@ class Run {
 
 function violated(what: string): never {
   throw new OvidError("sim.safety", what);
+}
+
+const upgradeAdvice =
+  "The new code raises `version`, so it needs upgrade(durable, fromVersion), which converts the old state";
+
+/** The failure for the note `replicas.differ`. */
+function differ(agent: string | undefined, detail: unknown, { upgrades }: Plan): string {
+  const cause = upgrades.length === 0
+    ? "`apply` must depend on nothing but the state and the record"
+    : "The old and the new code make different states of the same records. If the state is meant to change, " +
+      "raise `version` and write upgrade()";
+  const { from, position } = Object(detail);
+  const found =
+    `${agent} and ${from} have different states after the same ${position} entries of their log`;
+  return `Replicas differ: ${found}\n${cause}`;
 }
 
 function verdictOf(error: unknown): Verdict {

@@ -11,6 +11,7 @@ import type { Model } from "../checker/model.ts";
 import type { Count, Quorum } from "../faults/injector.ts";
 import type { Chase, Climate, Isolation } from "../faults/schedule.ts";
 import type { StackOf } from "../world/thrown.ts";
+import type { OldCode } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
 
 /** The numbers that set the size of a run, by name. */
@@ -110,6 +111,8 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly definitions: Definitions;
   /** Replaces `definitions` where the agents depend on the sizes. */
   definitionsFor?(sizes: Sizes<S>): Definitions;
+  /** Makes each run the rehearsal of an upgrade: its boxes begin with this code, and get the new one in turn. */
+  old?(sizes: Sizes<S>): OldCode;
   /** Faults that it does not promise to survive. */
   readonly spares?: readonly FaultKind[];
   /** Where faults may strike a grid of these sizes; default: everywhere. */

@@ -220,4 +220,4 @@ function bugOf({ verdict, failure = "" }: Result): string {
 
 /** What a failure names before its details: an invariant, the answers, or what a run has waited for. */
 const bugWords =
-  /^(?:Invariant .*? is broken|The history is not linearizable|.* waiting for an invariant .*?: [^:]*|Timed out [^:]*|Time stands still|Nothing was ever answered)/;
+  /^(?:Invariant .*? is broken|The history is not linearizable|.* waiting for an invariant .*?: [^:]*|Timed out [^:]*|The new code (?:refuses|makes)|Replicas differ|Time stands still|Nothing was ever answered)/;

@@ -38,6 +38,8 @@ export type BoxEvent =
   & (
     /** It started, with this many records in its journal, after cutting a torn tail of this many bytes. */
     | { readonly kind: "start"; readonly records: number; readonly tornBytes: number }
+    /** It is about to start with the new code for the first time, on what the old code has left on its disk. */
+    | { readonly kind: "upgrade"; readonly hasSnapshot: boolean; readonly records: number }
     /** It went down, on command or through a fault of its own. */
     | { readonly kind: "crash"; readonly why: string }
     | { readonly kind: "pause" }
@@ -109,6 +111,7 @@ const kinds: readonly WorldEvent["kind"][] = [
   "disk",
   "clog",
   "snapshot",
+  "upgrade",
 ];
 
 const fates: readonly Fate[] = ["flying", "lost", "cut", "down", "unsent"];
@@ -174,6 +177,9 @@ function hashBoxEvent(hash: RunningHash, event: BoxEvent): void {
     case "start":
       hash.number(event.records);
       return hash.number(event.tornBytes);
+    case "upgrade":
+      hash.number(Number(event.hasSnapshot));
+      return hash.number(event.records);
     case "crash":
       return hash.text(event.why);
     case "append":
@@ -271,6 +277,10 @@ function describeBoxEvent(event: BoxEvent): string {
     case "start":
       return `${box} starts with ${event.records} records` +
         (event.tornBytes === 0 ? "" : `, ${event.tornBytes} bytes of a torn tail cut`);
+    case "upgrade":
+      return `${box} is upgraded: the new code gets ${
+        event.hasSnapshot ? "a snapshot and " : ""
+      }${event.records} records`;
     case "crash":
       return `${box} crashes: ${event.why}`;
     case "pause":

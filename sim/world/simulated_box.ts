@@ -1,6 +1,6 @@
 // A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
 
-import { stopMsMax } from "../../core/agent.ts";
+import { type AgentStatus, stopMsMax } from "../../core/agent.ts";
 import type { CommitPath } from "../../core/commit.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
 import type { Batch, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
@@ -15,6 +15,7 @@ import { Inbox } from "./inbox.ts";
 import type { Network } from "./network.ts";
 import type { Timeline } from "./timeline.ts";
 import type { WorldEvent } from "./event.ts";
+import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
 
 /** An event that a box has scheduled for itself. */
 export interface BoxAlarm {
@@ -35,6 +36,8 @@ export interface SimulatedBoxOptions
   extends Pick<HostOptions, "box" | "grid" | "definitions" | "seed" | "checks"> {
   /** The grid for every start but the first. */
   readonly laterGrid: Grid;
+  /** What it runs until it is upgraded; undefined if it has the code above from the beginning. */
+  readonly old: Code | undefined;
   readonly loss: number;
   readonly disk: DiskOptions;
   readonly sendBeforeSync: boolean;
@@ -73,11 +76,15 @@ export class SimulatedBox {
   #starts = 0;
   #clock: Clock;
   #driftPpm = 0;
+  /** The code that it has not been upgraded from yet, and whether its next start does that. */
+  #old: Code | undefined;
+  #hasNewCode = false;
 
   constructor(options: SimulatedBoxOptions) {
     this.#options = options;
     this.#time = options.timeline;
     this.id = options.box;
+    this.#old = options.old;
     const random = seededRandom(deriveSeed(options.seed, `${options.box} disk`));
     this.disk = new Disk(random, options.disk);
     this.#clock = new Clock(random, 0);
@@ -108,22 +115,54 @@ export class SimulatedBox {
     return this.#life?.host;
   }
 
+  /** What an agent says of itself; undefined while the box is down. */
+  statusOf(agent: AgentId): AgentStatus | undefined {
+    return this.#life?.host.statuses(this.#now).find((each) => each.agent === agent)?.says;
+  }
+
+  /** Whether it has not started with the new code yet. */
+  get isOld(): boolean {
+    return this.#old !== undefined;
+  }
+
+  /** Its next start is with the new code. */
+  upgrade(): void {
+    this.#hasNewCode = true;
+  }
+
   /** Starts the box with what its disk holds; `loss` applies to this life. */
   start(loss = this.#options.loss): void {
     const { box, seed } = this.#options;
     const atUs = this.#time.nowUs;
-    const grid = this.#starts === 0 ? this.#options.grid : this.#options.laterGrid;
+    const { images, records, tornBytes } = this.disk.open();
+    if (this.#old !== undefined && this.#hasNewCode) {
+      const old = this.#old;
+      this.#old = undefined;
+      this.#tell({ kind: "upgrade", hasSnapshot: this.disk.snapshotBytes > 0, records });
+      requireSameStates(box, images, old, this.#options);
+    }
+    const { definitions, ...grids } = this.#old ?? this.#options;
+    const grid = this.#starts === 0 ? grids.grid : grids.laterGrid;
     // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
     // numbers, which the seeds in tests/sim/seeds.txt rely on.
     const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
     const host = new Host({
       ...this.#options,
-      ...{ grid, loss, seed: lifeSeed, reuseBatch: true },
+      ...{ grid, definitions, loss, seed: lifeSeed, reuseBatch: true },
       wallNow: () => this.#clock.wallNow(this.#time.nowUs),
     });
     this.#clock = new Clock(seededRandom(lifeSeed), atUs, this.#driftPpm);
-    const { images, records, tornBytes } = this.disk.open();
-    const batch = host.boot(this.#now, byPresentNames(images, grid));
+    let batch: Batch;
+    try {
+      batch = host.boot(this.#now, byPresentNames(images, grid));
+    } catch (error) {
+      if (this.#hasNewCode) throw refusal(box, error);
+      if (this.#old === undefined || !isNewerData(error)) throw error;
+      // An operator would now do what the error says, before it is this box's turn.
+      this.#tell({ kind: "note", note: { agent: undefined, event: "box.needs_new_code" } });
+      this.upgrade();
+      return this.start(loss);
+    }
     const commit = this.#drive(host);
     this.#life = { host, commit };
     this.#tell({ kind: "start", records, tornBytes });
@@ -148,7 +187,7 @@ export class SimulatedBox {
    * in another box sees no difference to a box that was killed then.
    */
   stop(): void {
-    const { grid, definitions } = this.#options;
+    const { grid, definitions } = this.#old ?? this.#options;
     const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
     const { nowUs } = this.#time;
     const end = () => this.crash("stopped", "written");

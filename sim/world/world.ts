@@ -1,6 +1,7 @@
 // A simulated world: every box of a grid, the network between them and their disks, in virtual time, from one seed. The
 // agents have the same definitions as on real boxes, and run in the same host.
 
+import type { AgentStatus } from "../../core/agent.ts";
 import { perhaps } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
@@ -14,8 +15,9 @@ import { Boxes, type OneWay } from "./boxes.ts";
 import { type Clock, driftPpmMax } from "./clock.ts";
 import { definitionsOf, typesIn } from "./definitions.ts";
 import { Devices, Processes } from "./devices.ts";
-import type { DiskCounters, DiskOptions } from "./disk.ts";
-import { Network, type NetworkCounters, type NetworkOptions, type Packet } from "./network.ts";
+import type { DiskCounters } from "./disk.ts";
+import { Network, type NetworkCounters, type Packet } from "./network.ts";
+import type { WorldOptions } from "./options.ts";
 import { type BoxAlarm, SimulatedBox } from "./simulated_box.ts";
 import { type StackOf, thrownWords } from "./thrown.ts";
 import { Timeline, toUs } from "./timeline.ts";
@@ -23,6 +25,7 @@ import { type Observer, Transcript } from "./transcript.ts";
 import { formatMs, type Mail } from "./event.ts";
 import type { Fault } from "../../core/envelope.ts";
 import { requireProbability } from "./chance.ts";
+import type { OldCode } from "./upgrade.ts";
 
 /** After more events than this at the same time, the world is taken to be stuck. */
 const eventsAtOnceMax = 1_000_000;
@@ -75,6 +78,7 @@ export class World {
   readonly #network: Network;
   readonly #devices = new Devices();
   readonly #timeline = new Timeline<Due>();
+  readonly #old: OldCode | undefined;
   #failuresSeen = 0;
 
   /**
@@ -97,6 +101,7 @@ export class World {
     this.#allowFaults = options.allowFaults ?? false;
     this.#stackOf = options.stackOf ?? (() => undefined);
     this.#definitions = definitionsOf(options);
+    this.#old = options.old;
     this.#network = new Network(deriveSeed(seed, "network"), {
       addressee: (box) => this.#boxes.get("send to", box),
       timeline: this.#timeline,
@@ -118,6 +123,7 @@ export class World {
       grid: this.grid,
       laterGrid: options.laterGrid ?? this.grid,
       definitions: this.#definitions,
+      old: options.old?.boxes.includes(box) ? options.old : undefined,
       seed: this.seed,
       checks: options.checks ?? true,
       loss: options.loss ?? 0,
@@ -185,6 +191,18 @@ export class World {
   restart(box: string): void {
     if (this.#boxes.get("restart", box).up) this.crash(box);
     this.start(box);
+  }
+
+  /** Gives one of {@linkcode oldBoxes} the new code, which it runs from its next start on. */
+  upgrade(box: string): void {
+    const upgrading = this.#boxes.get("upgrade", box);
+    if (!upgrading.isOld) throw new Error(`Cannot upgrade box "${box}": it has the new code`);
+    upgrading.upgrade();
+  }
+
+  /** The boxes that have not started with the new code yet; none unless the world rehearses an upgrade. */
+  get oldBoxes(): readonly string[] {
+    return this.#old?.boxes.filter((box) => this.#boxes.get("look at", box).isOld) ?? [];
   }
 
   /** Pauses a box while time goes on, until {@linkcode resume}. */
@@ -356,6 +374,11 @@ export class World {
     return this.#boxes.of(agent).agents?.stateOf(agent as AgentId);
   }
 
+  /** What `ovid status` would show of an agent; undefined if it says nothing, or its box is down. */
+  statusOf(agent: string): AgentStatus | undefined {
+    return this.#boxes.of(agent).statusOf(agent as AgentId);
+  }
+
   /** The box of an agent. */
   boxOf(agent: string): BoxId {
     return this.#boxes.of(agent).id;
@@ -492,10 +515,12 @@ export class World {
     this.#failuresSeen = this.failures.length;
     if (this.#allowFaults) return;
     const { agent, error } = failure.fault;
-    const type = this.grid.agents.get(agent)?.type ?? "";
-    const words = thrownWords(error, this.#stackOf(type, error));
+    const old = this.oldBoxes.includes(failure.box) ? this.#old : undefined;
+    const type = (old ?? this).grid.agents.get(agent)?.type ?? "";
+    const words = thrownWords(error, (old?.stackOf ?? this.#stackOf)(type, error));
+    const which = this.#old === undefined ? "" : ` with the ${old ? "old" : "new"} code`;
     const code = error instanceof AmbientError ? "sim.determinism" : "sim.safety";
-    throw this.#error(code, `Agent "${agent}" faulted: ${words}`, error);
+    throw this.#error(code, `Agent "${agent}" faulted${which}: ${words}`, error);
   }
 
   #error(
@@ -523,42 +548,7 @@ interface Action {
 /** What the timeline of a world holds. */
 export type Due = Packet | BoxAlarm | DeviceInput | Action;
 
-/** The options of a simulated world. */
-export interface WorldOptions {
-  /** The grid to simulate. `plainGrid` makes one from a few lines. */
-  readonly grid: Grid;
-  /**
-   * The grid for every start of a box but its first, for attrs that apply only to the first start; default: `grid`. It
-   * has the same agents on the same boxes.
-   */
-  readonly laterGrid?: Grid;
-  /** The definition of each type in the grid: a list, or a map by the names that the grid uses. */
-  readonly definitions: readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
-  /** From 0 to 2^64 - 1: all randomness comes from it, and equal seeds give equal runs. */
-  readonly seed: bigint;
-  /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
-  readonly network?: NetworkOptions;
-  /** How fast disks are, and what a crash leaves of unsynced data. */
-  readonly disk?: DiskOptions;
-  /** The probability that any message is lost, even within a box, as with `--loss` of a box; default 0. */
-  readonly loss?: number;
-  /** Whether each agent's `check` runs after every handler; default true. */
-  readonly checks?: boolean;
-  /** Whether a run goes on after an agent has faulted; default false. Faults are listed in `failures` either way. */
-  readonly allowFaults?: boolean;
-  /** How many events the transcript keeps; default 1000. */
-  readonly transcriptLines?: number;
-  /**
-   * Lets boxes send and print before their records are durable, which is wrong; default false. A test of durability
-   * that passes with it tests nothing.
-   */
-  readonly sendBeforeSync?: boolean;
-  /**
-   * Returns the stack of an error that an agent of a type threw, if the agent did not run from its own file; undefined
-   * to use the error's own stack.
-   */
-  readonly stackOf?: StackOf;
-}
+export type { WorldOptions };
 
 /** An agent that faulted. */
 export interface Failure {

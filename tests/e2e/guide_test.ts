@@ -6,8 +6,8 @@ import { join } from "@std/path";
 import { expressionOf, type Outcome, ovid, projectPath, Running, Workspace } from "./support.ts";
 import { isShort } from "../rigs/short.ts";
 
-/** How many seeds a repaired program must pass. Those of the last chapter, with its replicas, take ten times as long. */
-const repairedRuns = (chapter: string) => chapter === "10_one_word" ? 100 : 300;
+/** How many seeds a repaired program must pass. Those of the last chapters, with their replicas, take ten times as long. */
+const repairedRuns = (chapter: string) => chapter >= "10" ? 100 : 300;
 
 /** The number of seeds that replaces a hundred and more if OVID_SHORT is set. */
 const shortRuns = 30;
@@ -161,7 +161,9 @@ for (const chapter of chapters) {
     const commands = sessionsOf(page).flatMap(({ commands }) => commands);
     const sim = (grid: string) =>
       commands.find(({ line }) =>
-        line.startsWith(`ovid sim examples/guide/${chapter}/${grid}.json`)
+        line.startsWith(`ovid sim examples/guide/${chapter}/${grid}.json`) &&
+        // A bad upgrade shows only in a rehearsal.
+        line.includes("--from") === page.includes("--from")
       );
     for (const grid of ["broken", "exercise"]) {
       const after = commands[commands.findIndex((command) => command === sim(grid)) + 1];

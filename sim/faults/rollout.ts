@@ -1,0 +1,106 @@
+// The rolling upgrade of a run: each box goes down, and comes back with the new code, one after the other. It is no
+// fault, so no change of a run leaves it out, and it goes on when the faults are over.
+
+import type { FaultKind } from "../../core/config/fault_kinds.ts";
+import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
+import { drawSome } from "../world/chance.ts";
+import { formatMs, type WorldEvent } from "../world/event.ts";
+import type { World } from "../world/world.ts";
+import type { Count } from "./injector.ts";
+import { describeAct, drawLength, type FaultScene, pick } from "./schedule.ts";
+
+/** The upgrade of one box. */
+export interface UpgradeStep {
+  /** When it begins, unless the box before it is not back yet. */
+  readonly atUs: number;
+  /** How the box goes down. */
+  readonly act: { readonly kind: "stop" | "kill" | "powerCut"; readonly box: string };
+  /** How long it stays down. */
+  readonly forUs: number;
+}
+
+/**
+ * The upgrades that a seed draws, in their order. Clients have some time before the first and after the last.
+ *
+ * @param spared Faults that the run does not have. A box stops gracefully instead, as do those that are no victims.
+ */
+export function drawRollout(
+  seed: bigint,
+  { boxes, victims, fromUs, untilUs }: Pick<FaultScene, "boxes" | "victims" | "fromUs" | "untilUs">,
+  spared: readonly FaultKind[],
+): UpgradeStep[] {
+  const random = seededRandom(deriveSeed(seed, "rollout"));
+  const tenthUs = Math.floor((untilUs - fromUs) / 10);
+  const moments = boxes.map(() => randomInteger(random, fromUs + tenthUs, untilUs - 2 * tenthUs))
+    .sort((a, b) => a - b);
+  return drawSome(random, boxes, boxes.length).map((box, index) => {
+    const drawn = pick(random, ["stop", "stop", "kill", "powerCut"] as const) ?? "stop";
+    const kind = victims.includes(box) && !spared.includes(drawn) ? drawn : "stop";
+    const forUs = drawLength(random, Math.floor(2 * tenthUs / boxes.length));
+    return { atUs: moments[index] ?? fromUs, act: { kind, box }, forUs };
+  });
+}
+
+export function formatUpgrade({ atUs, act, forUs }: UpgradeStep): string {
+  const back = `and has the new code ${formatMs(forUs)} ms later`;
+  return `${formatMs(atUs).padStart(15)} ms  ${describeAct(act)}, ${back}`;
+}
+
+/** Carries out the upgrades of a run. */
+export class Rollout {
+  readonly #world: World;
+  readonly #count: Count;
+  readonly #steps: UpgradeStep[];
+  /** The step whose box has the new code on its disk, and has not started with it yet. */
+  #current: UpgradeStep | undefined;
+
+  constructor(world: World, steps: readonly UpgradeStep[], count: Count) {
+    this.#world = world;
+    this.#count = count;
+    this.#steps = [...steps];
+    if (steps.length === 0) return;
+    world.observe((event) => this.#see(event));
+    this.#planNext();
+  }
+
+  #planNext(): void {
+    const step = this.#steps.shift();
+    if (step === undefined) return;
+    this.#world.at(Math.max(step.atUs / 1000, this.#world.now), () => this.#begin(step));
+  }
+
+  #begin(step: UpgradeStep): void {
+    const world = this.#world;
+    const { kind, box } = step.act;
+    // It has had data that its old code refuses.
+    if (!world.oldBoxes.includes(box)) return this.#planNext();
+    this.#current = step;
+    world.upgrade(box);
+    this.#count(`upgrade.${world.isUp(box) ? kind : "whileDown"}`);
+    if (!world.isUp(box)) this.#startLater(step);
+    else if (kind === "stop") world.stop(box);
+    else world.crash(box, kind === "kill" ? "written" : "synced");
+  }
+
+  /** A fault may bring the box down sooner than its step does, and the end of one may start it sooner. */
+  #see(event: WorldEvent): void {
+    if (event.kind === "upgrade") {
+      this.#count(`upgrade.from${event.hasSnapshot ? "Snapshot" : "Journal"}`);
+    } else if (event.kind === "snapshot") {
+      this.#count(`snapshot.${this.#world.oldBoxes.includes(event.box) ? "old" : "new"}Code`);
+    }
+    const step = this.#current;
+    if (step === undefined || !("box" in event) || event.box !== step.act.box) return;
+    if (event.kind === "crash") this.#startLater(step);
+    else if (event.kind === "start") {
+      this.#current = undefined;
+      this.#planNext();
+    }
+  }
+
+  #startLater(step: UpgradeStep): void {
+    this.#world.at((this.#world.nowUs + step.forUs) / 1000, () => {
+      if (this.#current === step) this.#world.start(step.act.box);
+    });
+  }
+}

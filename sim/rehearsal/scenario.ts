@@ -1,0 +1,189 @@
+// The rehearsal of an upgrade: the scenario of the new grid, in which every box begins with the old grid's code.
+
+import { asNew } from "../../agents/new_group.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { copyData, type Data } from "../../core/data.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { doorOn, type Grid, partPattern } from "../../core/grid.ts";
+import { agentId } from "../../core/id.ts";
+import { type Schema, validate } from "../../core/schema.ts";
+import { mailWorkload } from "../grid/mail.ts";
+import { gridScenario, type GridSimulation, withAskers, workloadOf } from "../grid/scenario.ts";
+import { terminalWorkload } from "../grid/terminal.ts";
+import type { Workload } from "../grid/workload.ts";
+import { defineScenario, type Scenario, type Sizes } from "../runs/scenario.ts";
+import type { StackOf } from "../world/thrown.ts";
+import { consensusOf } from "../world/upgrade.ts";
+import { groupsIn, upgradeTest } from "./groups.ts";
+import { findMismatches, type Program } from "./mismatch.ts";
+import { rehearsed } from "./play.ts";
+import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
+
+/** The grid that an upgrade begins with. */
+export interface OldRelease extends Release {
+  /** See `WorldOptions.stackOf`. */
+  readonly stackOf?: StackOf;
+}
+
+/** A scenario, and what its user should know about it, a sentence each. */
+export interface Rehearsal {
+  readonly scenario: Scenario;
+  readonly notices: readonly string[];
+}
+
+/** Small enough that most boxes have a snapshot of the old code, and large enough that some have none. */
+const compactBytesMin = 64;
+
+/** Longer than in other runs, since clients wait for many a request that a restart has lost. */
+const safetyMs = [1000, 4000] as const;
+
+/** After how many operations a replica makes a checkpoint. With the default, no run would have one. */
+const checkpointRange = [2, 60] as const;
+
+/**
+ * The rehearsal of the upgrade from `old` to `next`.
+ *
+ * @throws {RangeError} with a line for each reason, if there can be none.
+ */
+export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
+  const mismatches = findMismatches(old, next);
+  if (mismatches.length > 0) {
+    const rule =
+      "A rehearsal changes code, attrs and routes: both grids need the same agents on the same boxes";
+    throw new RangeError([...mismatches, rule].join("\n"));
+  }
+  const { workload, notices } = workloadFor(next, old);
+  const plain = gridScenario({
+    ...{ ...next, workload, shown: asUpgraded(next, old) },
+    definitions: withOpenDoors(next.definitions, next, old),
+  });
+  const oldTypes = withOpenDoors(oldDefinitions(next, old), old, next);
+  for (const definition of workload.definitions ?? []) oldTypes.set(definition.type, definition);
+  const hasReplicas = groupsIn(next).length > 0;
+  const firstGrid = asNew(old.grid, old.definitions);
+  const oldGrid = (grid: Grid, sizes: Sizes<string>) =>
+    withCheckpoints(withAskers(grid, workload, sizes), old, sizes);
+  const scenario = defineScenario({
+    ...plain,
+    sizes: { ...plain.sizes, ...hasReplicas ? { checkpoint: checkpointRange } : {} },
+    compactBytesMin,
+    safetyMs,
+    grid: (sizes) => withCheckpoints(plain.grid(sizes), next, sizes),
+    laterGrid: (sizes) => withCheckpoints(withAskers(next.grid, workload, sizes), next, sizes),
+    old: (sizes) => ({
+      boxes: old.grid.boxes,
+      grid: oldGrid(firstGrid, sizes),
+      laterGrid: oldGrid(old.grid, sizes),
+      definitions: oldTypes,
+      stackOf: old.stackOf ?? (() => undefined),
+    }),
+    play: (stage) => rehearsed(plain.play(stage), stage, next),
+  });
+  return { scenario, notices };
+}
+
+/** The new grid's workload, adapted to the old code. One that is a module can ask `World.oldBoxes`. */
+function workloadFor(
+  next: GridSimulation,
+  old: Release,
+): { workload: Workload; notices: readonly string[] } {
+  const { workload: settings } = next.simulation;
+  if (typeof settings === "string") return { workload: workloadOf(next), notices: [] };
+  const isOver = upgradeTest(next);
+  if (settings.type === "terminal") {
+    const { transition, notices } = terminalTransition(settings, old);
+    return {
+      workload: terminalWorkload(settings, next.grid, { lines: transition, isOver }),
+      notices,
+    };
+  }
+  const { transition, notices } = mailTransition(settings, old, next);
+  if (transition.before.length > 0) {
+    return { workload: mailWorkload(settings, { ...transition, isOver }), notices };
+  }
+  throw new RangeError(
+    "the old code knows none of the messages of the new grid's workload, so it would have no data to upgrade: " +
+      'add one to "messages" that it knows',
+  );
+}
+
+/** Each definition that the old grid names, with the one that replaces it. Parts have that of their agent. */
+function successions(next: Program, old: Program) {
+  return [...old.grid.agents.values()].flatMap(({ id, type: part }) => {
+    const type = part.replace(partPattern, "");
+    const before = old.definitions.get(type);
+    const after = next.definitions.get(
+      next.grid.agents.get(id)?.type.replace(partPattern, "") ?? "",
+    );
+    return before === undefined || after === undefined ? [] : [{ type, before, after }];
+  });
+}
+
+function oldDefinitions(next: Program, old: Program): Program["definitions"] {
+  const { agents, boxes } = old.grid;
+  const isClient = (id: string) =>
+    !agents.has(agentId(id)) && !boxes.some((box) => agents.has(doorOn(box, agentId(id))));
+  const types = new Map<string, AgentDefinition>();
+  for (const { type, before, after } of successions(next, old)) {
+    types.set(type, before === after ? before : deafToNovelties(before, after, isClient));
+  }
+  return withParts(types, old.grid);
+}
+
+/**
+ * A simulated agent may send only what its protocol has. But a door passes on what an actor has sent, which may run the
+ * other code.
+ */
+function withOpenDoors(
+  definitions: Program["definitions"],
+  own: Program,
+  other: Program,
+): Map<string, AgentDefinition> {
+  const all = new Map(definitions);
+  for (const { type, after } of successions(other, own)) {
+    const door = definitions.get(`${type}#door`);
+    if (door === undefined) continue;
+    const either = Object.entries(after.protocol).map(([name, second]) => {
+      const first = door.protocol[name] ?? second;
+      const accept: Schema<unknown>["~standard"]["validate"] = (message) =>
+        (validate(first, message).ok ? first : second)["~standard"].validate(message);
+      return [name, { "~standard": { version: 1, vendor: "ovid", validate: accept } }];
+    });
+    const protocol = { ...door.protocol, ...Object.fromEntries(either) };
+    all.set(`${type}#door`, { ...door, protocol });
+  }
+  return all;
+}
+
+/** Invariants are written for the new code, so they see an old state as its `upgrade` would make it. */
+function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["shown"]> {
+  const all = successions(next, old);
+  return ({ type, version }, state) => {
+    const after = all.find(({ before }) => before.type === type && before.version === version)
+      ?.after;
+    if (after === undefined || after.version === version) return state;
+    try {
+      const durable: Data = copyData(Reflect.get(state, "durable"));
+      return after.upgrade && { ...state, durable: after.upgrade(durable, version) };
+    } catch {
+      // The box that is upgraded with such a state fails, and says more about it.
+      return undefined;
+    }
+  };
+}
+
+/** Lets the replicas make checkpoints in a short run, unless the grid says how often. */
+function withCheckpoints(
+  grid: Grid,
+  { definitions }: Program,
+  { checkpoint }: Sizes<string>,
+): Grid {
+  if (checkpoint === undefined) return grid;
+  const often = { checkpointOperations: checkpoint, keepOperations: checkpoint };
+  const agents = new Map(grid.agents);
+  for (const [id, entry] of grid.agents) {
+    if (consensusOf(definitions.get(entry.type)) === undefined) continue;
+    agents.set(id, { ...entry, attrs: { ...often, ...entry.attrs } });
+  }
+  return { ...grid, agents };
+}

@@ -1,0 +1,47 @@
+// What a simulated world is made of.
+
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { DiskOptions } from "./disk.ts";
+import type { NetworkOptions } from "./network.ts";
+import type { StackOf } from "./thrown.ts";
+import type { OldCode } from "./upgrade.ts";
+
+/** The options of a simulated world. */
+export interface WorldOptions {
+  /** The grid to simulate. `plainGrid` makes one from a few lines. */
+  readonly grid: Grid;
+  /**
+   * The grid for every start of a box but its first, for attrs that apply only to the first start; default: `grid`. It
+   * has the same agents on the same boxes.
+   */
+  readonly laterGrid?: Grid;
+  /** The definition of each type in the grid: a list, or a map by the names that the grid uses. */
+  readonly definitions: readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
+  /** What some boxes run instead, until `World.upgrade`; default: all have the code above from the beginning. */
+  readonly old?: OldCode;
+  /** From 0 to 2^64 - 1: all randomness comes from it, and equal seeds give equal runs. */
+  readonly seed: bigint;
+  /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
+  readonly network?: NetworkOptions;
+  /** How fast disks are, and what a crash leaves of unsynced data. */
+  readonly disk?: DiskOptions;
+  /** The probability that any message is lost, even within a box, as with `--loss` of a box; default 0. */
+  readonly loss?: number;
+  /** Whether each agent's `check` runs after every handler; default true. */
+  readonly checks?: boolean;
+  /** Whether a run goes on after an agent has faulted; default false. Faults are listed in `failures` either way. */
+  readonly allowFaults?: boolean;
+  /** How many events the transcript keeps; default 1000. */
+  readonly transcriptLines?: number;
+  /**
+   * Lets boxes send and print before their records are durable, which is wrong; default false. A test of durability
+   * that passes with it tests nothing.
+   */
+  readonly sendBeforeSync?: boolean;
+  /**
+   * Returns the stack of an error that an agent of a type threw, if the agent did not run from its own file; undefined
+   * to use the error's own stack.
+   */
+  readonly stackOf?: StackOf;
+}

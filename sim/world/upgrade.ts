@@ -1,0 +1,87 @@
+// The code of a simulated box before and after an upgrade, and what must hold when the one takes over from the other.
+
+import { NewerDataError } from "../../agents/group/versions.ts";
+import { finish } from "../../core/capture.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { DurableImage } from "../../core/envelope.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import { agentsOf, type Grid, partPattern } from "../../core/grid.ts";
+import { Host } from "../../core/host.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { differenceOf } from "./difference.ts";
+import type { StackOf } from "./thrown.ts";
+
+/** What a box runs. */
+export interface Code {
+  /** The grid for its first start. */
+  readonly grid: Grid;
+  /** The grid for every start but the first. */
+  readonly laterGrid: Grid;
+  /** The definitions by the names that these grids have for them. */
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+}
+
+/** The code that an upgrade replaces. Its grids have the same agents on the same boxes as the new ones. */
+export interface OldCode extends Code {
+  /** The boxes that begin with it. */
+  readonly boxes: readonly string[];
+  /** See `WorldOptions.stackOf`. */
+  readonly stackOf?: StackOf;
+}
+
+/** The protocol of a replica, by its definition; undefined for other agents. */
+export function consensusOf(definition: AgentDefinition | undefined): "vr" | "paxos" | undefined {
+  if (definition?.type === "vr_replica") return "vr";
+  return definition?.type === "paxos_member" ? "paxos" : undefined;
+}
+
+/** Whether old code has refused to start because its group has gone on to the new version. */
+export function isNewerData(error: unknown): boolean {
+  return error instanceof NewerDataError || (error instanceof Error && isNewerData(error.cause));
+}
+
+/** The failure of a box whose new code cannot read what the old one has left. */
+export function refusal(box: BoxId, error: unknown): OvidError {
+  const text = `The new code refuses the data of box ${box}: ${messageOf(error)}`;
+  return new OvidError("sim.safety", text, { cause: error });
+}
+
+/**
+ * Checks that an agent whose version stays the same gets the same state from its disk as before. Clients have had
+ * answers from that state. Replicas are left out: they compare their states with each other.
+ *
+ * @throws {OvidError} `sim.safety` if the new code refuses the data, or makes another state of them.
+ */
+export function requireSameStates(
+  box: BoxId,
+  images: ReadonlyMap<AgentId, DurableImage>,
+  old: Code,
+  next: Code,
+): void {
+  const read = ({ laterGrid: grid, definitions }: Code, agent: AgentId) => {
+    const host = new Host({ box, grid, definitions, seed: 0n });
+    finish(host.rebuild(agent, images.get(agent)));
+    return Reflect.get(Object(host.inspect(agent)?.state), "durable");
+  };
+  for (const { id, type } of agentsOf(next.grid, box)) {
+    const before = old.definitions.get(old.grid.agents.get(id)?.type ?? "");
+    const after = next.definitions.get(type);
+    if (!images.has(id) || partPattern.test(type) || consensusOf(after) !== undefined) continue;
+    if (before?.durable === undefined || after === undefined) continue;
+    if (before.version !== after.version && after.durable !== undefined) continue;
+    const state = read(old, id);
+    let found;
+    try {
+      found = differenceOf(state, read(next, id));
+    } catch (error) {
+      throw refusal(box, error);
+    }
+    if (found === undefined) continue;
+    throw new OvidError(
+      "sim.safety",
+      `The new code makes another state of the same data of agent ${id}: ${found.place} was ` +
+        `${found.first}, and is ${found.second}\nBoth have version ${after.version}. If the state ` +
+        "is meant to change, raise `version` and write upgrade(); old records must keep their meaning",
+    );
+  }
+}
