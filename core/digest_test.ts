@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../tests/rigs/fast_check.ts";
 import { Capture } from "./capture.ts";
 import { copyData } from "./data.ts";
 import { beginDigest, continueDigest, digestOf } from "./digest.ts";
