@@ -39,17 +39,20 @@ export function renameImports(text: string, ending: string): string {
 
 /** The declarations of `entries` and of all modules that these mention, by their paths. They import only zod. */
 export async function declarationFiles(entries: readonly string[]): Promise<Map<string, string>> {
+  // The gate checks the sources. Checking them again, or emitting all modules, would be most of the time of an install.
   const program = await openProgram(entries, {
-    ...{ emitDeclarationOnly: true, outDir: ROOT, rootDir: ROOT },
-  });
-  const emitted = new Map<string, string>();
-  program.emit(undefined, (path, text) => {
-    emitted.set(relative(ROOT, path), renameImports(text, ".js"));
+    emitDeclarationOnly: true,
+    noCheck: true,
+    outDir: ROOT,
+    rootDir: ROOT,
   });
   const needed = new Map<string, string>();
   const add = (path: string) => {
-    const text = emitted.get(path);
-    if (text === undefined || needed.has(path)) return;
+    const source = program.getSourceFile(join(ROOT, path.replace(/\.d\.ts$/, ".ts")));
+    if (source === undefined || needed.has(path)) return;
+    let text = "";
+    program.emit(source, (_, emitted) => text = renameImports(emitted, ".js"));
+    if (text === "") throw new Error(`Cannot write the types of ${source.fileName}`);
     needed.set(path, text);
     for (const { fileName } of ts.preProcessFile(text).importedFiles) {
       add(join(dirname(path), fileName.replace(/\.js$/, ".d.ts")));
