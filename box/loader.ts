@@ -247,5 +247,6 @@ function realPath(path: string): string | undefined {
 
 function isBelow(folder: string, file: string): boolean {
   const path = relative(folder, file);
-  return path !== "" && path !== ".." && !path.startsWith("../") && !isAbsolute(path);
+  // A backslash separates folders on Windows and in file URLs, so `..\` is refused on every system.
+  return path !== "" && !path.split(/[\\/]/).includes("..") && !isAbsolute(path);
 }

@@ -38,6 +38,17 @@ Deno.test("loadTypes() refuses a path outside the grid's folder unless a plugin 
   assertEquals(errors.size, 2);
 });
 
+Deno.test("loadTypes() refuses a path that goes up by a backslash", async () => {
+  using folder = new Folder();
+  const paths = ["..\\evil.ts", "./..\\evil.ts", "lib\\..\\..\\evil.ts", "lib/..\\..\\evil.ts"];
+  for (const path of [...paths, "..fine.ts"]) folder.write(path, pluginText("any"));
+  const names = folder.names([...paths, "listed", "..fine.ts"], { listed: "..\\evil.ts" });
+  const { types, errors } = await loadTypes(names, { builtIns });
+  assertEquals([...types.keys()], ["..fine.ts"]);
+  assertEquals(errors.size, paths.length + 1);
+  for (const why of errors.values()) assertStringIncludes(why, "outside the grid's folder");
+});
+
 Deno.test("loadTypes() and listPlugins() confine entries of plugins as they do paths", async () => {
   using folder = new Folder();
   using other = new Folder();

@@ -89,7 +89,7 @@ export class FileDevice {
     const { path } = output;
     const inside = normalize(path);
     if (folder === undefined) return this.#failed(agent, path, "this box has no data folder");
-    if (isAbsolute(inside) || inside === ".." || inside.startsWith("../")) {
+    if (isAbsolute(inside) || /^\.\.([\\/]|$)/.test(inside)) {
       return this.#failed(agent, path, "expected a relative path below the box's data folder");
     }
     const change = output.type === "write"
