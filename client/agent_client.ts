@@ -71,7 +71,7 @@ interface Question {
  *
  * await using client = new AgentClient<typeof counter.protocol>({
  *   agent: "counter",
- *   boxes: ["127.0.0.1:5000"],
+ *   boxes: ["127.0.0.1:5100"],
  * });
  * const { total } = await client.ask({ type: "add", amount: 2 });
  * ```

@@ -60,13 +60,18 @@ function jsonText(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
+/** Moves the boxes of an example from port 5000 and up to 5100 and up: macOS listens on 5000 for AirPlay. */
+function movePorts(text: string): string {
+  return text.replaceAll(/(?<=127\.0\.0\.1:)500(?=\d\b)/g, "510");
+}
+
 async function filesOf(name: string, template: Template): Promise<NewFile[]> {
   return await Promise.all(template.files.map(async (file) => {
     const own = (text: string) => text.replaceAll(template.name, name);
     // In the executable, the name of the folder stands in front.
     const found = file.pathname.slice(file.pathname.lastIndexOf(template.name));
     const text = await Deno.readTextFile(file);
-    return { name: own(found), text: own(text.replace("../../docs/", "./")) };
+    return { name: own(found), text: own(movePorts(text).replace("../../docs/", "./")) };
   }));
 }
 
@@ -88,7 +93,8 @@ function sharedFiles(needsConfig: boolean): NewFile[] {
   const shapes = Array.from(builtIns, ([type, definition]) => ({ ...definition, type }));
   const schema = { name: schemaName, text: jsonText(gridSchema(shapes)) };
   // A single executable contains everything the files import, with its types, and ignores deno.json.
-  const types = isBuilt ? { "deno.config": typesConfig() } : {};
+  // One made by `deno compile` has no files for an editor to read.
+  const types = isBuilt && !Deno.build.standalone ? { "deno.config": typesConfig() } : {};
   const editor = { name: editorName, text: jsonText({ "deno.enable": true, ...types }) };
   if (isBuilt) return [schema, editor];
   return needsConfig ? [schema, editor, { name: "deno.json", text: configText() }] : [schema];
@@ -276,7 +282,7 @@ async function writeLab(folder: string, files: LabFiles): Promise<string[]> {
       const text = source instanceof URL ? await Deno.readTextFile(source) : source();
       await Deno.mkdir(dirname(join(draft, name)), { recursive: true });
       // The schema of a grid is not copied.
-      await Deno.writeTextFile(join(draft, name), text.replace(/ *"\$schema".*\n/, ""));
+      await Deno.writeTextFile(join(draft, name), movePorts(text).replace(/ *"\$schema".*\n/, ""));
     }
     await Deno.rename(draft, folder);
   });
