@@ -10,7 +10,8 @@ import { nameService } from "./telemetry.ts";
 import { runSandboxed, sandboxFlags } from "../grid/sandbox.ts";
 import { runGrid } from "./whole_grid.ts";
 import { dirname, fromFileUrl, join } from "@std/path";
-import { isBuilt } from "../shell/self.ts";
+import { configFile, isBuilt } from "../shell/self.ts";
+import { exists } from "../../box/if_there.ts";
 
 export const command: Command = {
   name: "box",
@@ -70,16 +71,26 @@ upgrade() converts if the version is higher. If the new code cannot be loaded, t
 /**
  * The path of the example's grid.
  *
- * Boxes could not store data inside a single executable, nor could users edit the file there, so it is first copied
- * below the current folder, unless it exists there.
+ * Boxes store their data beside the grid, which must not be inside the installed program. So the grid is first copied
+ * below the current folder, unless it exists there. Only a start in Ovid's own folder, as by `deno task box`, runs it in
+ * place.
  */
 export async function exampleGrid(): Promise<string> {
   const inside = fromFileUrl(new URL("../../examples/kvs/grid.json", import.meta.url));
-  if (!isBuilt) return inside;
+  if (!isBuilt && Deno.realPathSync(".") === Deno.realPathSync(dirname(configFile()))) {
+    return inside;
+  }
   const path = join(".ovid", "example", "grid.json");
   await Deno.mkdir(dirname(path), { recursive: true });
   try {
     await Deno.writeTextFile(path, await Deno.readTextFile(inside), { createNew: true });
+    if (!isBuilt && exists(join(dirname(inside), ".ovid"))) {
+      console.error(
+        `Starting an empty store in ${
+          dirname(path)
+        }; ovid box ${inside} opens the one in the clone`,
+      );
+    }
   } catch (error) {
     if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
   }
