@@ -83,8 +83,8 @@ Deno.test("the Dockerfile's executable is unpacked once, for a container of any 
   const known = /^(FROM|WORKDIR|COPY|RUN|ENV|USER|ENTRYPOINT|CMD) \S/;
   for (const line of lines) assertMatch(line, known);
   const ci = await Deno.readTextFile(projectPath(".ci/run"));
-  const compile = lines.find((line) => line.endsWith("task compile"));
-  assertEquals(compile, `RUN ${/npx -y deno@[\d.]+/.exec(ci)?.[0]} task compile`);
+  const compile = lines.find((line) => line.includes("task compile"));
+  assertEquals(compile, `RUN ${/npx -y deno@[\d.]+/.exec(ci)?.[0]} task compile --self-extracting`);
   const grid = /^COPY .*?(examples\S+) \/grid$/m.exec(text)?.[1] ?? "";
   // The image: the executable on the path, and its files unpacked for all users.
   const image = await makeFolder();
