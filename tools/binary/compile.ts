@@ -2,17 +2,15 @@
 
 import { dirname, join, resolve } from "@std/path";
 import { engineFlags } from "../../bench/bare_command.ts";
-import { version } from "../../cli/shell/self.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT } from "../files.ts";
 import { bundleProgram, type Files, IMPORT_MAP, MAIN } from "./bundle.ts";
 import { selfExtractor } from "./self_extractor.ts";
+import { tryExecutable } from "./trial.ts";
 import { typeFiles } from "./types.ts";
 
 /** The time limit for downloading the base executable. */
 const compileMsMax = 300_000;
-/** The time limit for the first start of the new executable. */
-const runMsMax = 60_000;
 
 /** Runs `deno compile` to write `out`; returns the reason if it failed. */
 async function compileNatively(files: Files, out: string): Promise<string | undefined> {
@@ -29,22 +27,14 @@ async function compileNatively(files: Files, out: string): Promise<string | unde
       signal: AbortSignal.timeout(compileMsMax),
     }).output();
     if (!success) return `its base cannot be had: ${causeOf(new TextDecoder().decode(stderr))}`;
-    if (!await runs(draft)) return "what it has made does not run";
+    console.error("Trying what deno compile has made");
+    const failure = await tryExecutable(draft);
+    if (failure !== undefined) return `what it has made does not work: ${failure}`;
     await Deno.rename(draft, out);
     return undefined;
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
-}
-
-/** Whether an executable is this program: a base of another version or kind produces one that does not work. */
-async function runs(path: string): Promise<boolean> {
-  const { success, stdout } = await new Deno.Command(path, {
-    args: ["--version"],
-    stdin: "null",
-    signal: AbortSignal.timeout(runMsMax),
-  }).output();
-  return success && new TextDecoder().decode(stdout) === `ovid ${version}\n`;
 }
 
 /** The innermost cause in deno's output, or its first line. */
@@ -82,10 +72,12 @@ async function main(): Promise<void> {
   const level = call.integer("level", 1, 9) ?? 6;
   const out = resolve(call.value("out") ?? join(ROOT, "dist", "ovid"));
   await Deno.mkdir(dirname(out), { recursive: true });
+  console.error("Bundling the program");
   const files = await bundleProgram();
   const asked = call.has("self-extracting");
   const why = asked ? "as asked" : await compileNatively(files, out);
   if (why !== undefined) {
+    console.error("Compressing it, with its runtime");
     const runtime = await Deno.readFile(Deno.execPath());
     const all = new Map([...files, ...await typeFiles()]);
     await writeExecutable(out, await selfExtractor(all, { runtime, level }));
