@@ -12,7 +12,7 @@ import {
 import { commands } from "./commands.ts";
 import { plainWords } from "./shell/file_fault.ts";
 import { leave } from "./shell/signals.ts";
-import { settleIn, version } from "./shell/self.ts";
+import { readLicenses, settleIn, version } from "./shell/self.ts";
 
 /**
  * Runs the program and returns its exit code.
@@ -36,6 +36,10 @@ async function dispatch(args: readonly string[]): Promise<number> {
   }
   if (first === "version" || first === "--version" || first === "-V") {
     console.log(`ovid ${version}`);
+    return exitCodes.fine;
+  }
+  if (first === "--licenses") {
+    console.log((await readLicenses()).trimEnd());
     return exitCodes.fine;
   }
   // GoOvid's own form: flags, then a config file and a box.

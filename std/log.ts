@@ -1,4 +1,4 @@
-// The part of `@std/log` that Ovid uses. The official package is not on npm; `deno.jsr.json` maps the same name to it.
+// The part of `@std/log` that Ovid uses. The official package is not on npm.
 
 /** The severities, the mildest first. */
 const levels = ["DEBUG", "INFO", "WARN", "ERROR"] as const;

@@ -1,32 +1,12 @@
-// Tests the two configurations, and the files that a clean clone depends on.
+// Tests the configurations of Deno and npm, and the files that a clean clone depends on.
 
 import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import { ROOT } from "./files.ts";
-
-interface Config {
-  readonly imports: Readonly<Record<string, string>>;
-  readonly compilerOptions: Readonly<Record<string, unknown>>;
-  readonly scripts?: Readonly<Record<string, string>>;
-}
-
-async function read(path: string): Promise<Config> {
-  return JSON.parse(await Deno.readTextFile(join(ROOT, path))) as Config;
-}
-
-Deno.test("deno.jsr.json differs from deno.json only in where the standard library comes from", async () => {
-  const [config, jsr] = [await read("deno.json"), await read("deno.jsr.json")];
-  assertEquals(Object.keys(jsr.imports), Object.keys(config.imports));
-  for (const [name, target] of Object.entries(jsr.imports)) {
-    if (name.startsWith("@std/")) assert(target.startsWith(`jsr:${name.split("/", 2).join("/")}@`));
-    else assertEquals(target, config.imports[name]);
-  }
-  const { types: _, ...options } = config.compilerOptions;
-  assertEquals(jsr.compilerOptions, options);
-});
+import { version } from "../cli/shell/self.ts";
+import { config, manifest, ROOT } from "./files.ts";
 
 Deno.test("every package in deno.json has one exact version, and deno.lock holds it", async () => {
-  const { imports } = await read("deno.json");
+  const { imports } = config;
   const lock = await Deno.readTextFile(join(ROOT, "deno.lock"));
   for (const target of Object.values(imports).filter((target) => !target.startsWith("./"))) {
     const [specifier] = /^npm:(@[\w-]+\/)?[\w-]+@\d+\.\d+\.\d+/.exec(target) ?? [];
@@ -35,11 +15,26 @@ Deno.test("every package in deno.json has one exact version, and deno.lock holds
   }
 });
 
-Deno.test("package.json has scripts only: a package named deno there would break deno task", async () => {
-  const config = await read("package.json");
-  assertEquals(Object.keys(config), ["name", "private", "license", "scripts"]);
-  assertEquals(config.scripts, {
-    start: "npx -y deno@2.9.5 task box",
-    test: "npx -y deno@2.9.5 task test",
-  });
+Deno.test("package.json has the version, the entry points and the packages of deno.json", () => {
+  assertEquals([manifest.version, config.version], [version, version]);
+  assertEquals(manifest.license, config.license);
+  const { "./package.json": _, ...entries } = manifest.exports;
+  assertEquals(
+    Object.entries(entries).map(([name, { types }]) => [name, types]),
+    Object.entries(config.exports).map((
+      [name, path],
+    ) => [name, path.replace(/^\.\/(.*)\.ts$/, "./lib/declarations/$1.d.ts")]),
+  );
+  assertEquals(`npm:zod@${manifest.dependencies.zod}`, config.imports["zod"]);
+  assertEquals(`npm:esbuild@${manifest.optionalDependencies.esbuild}`, config.imports["esbuild"]);
+});
+
+Deno.test("package.json names one version of Deno, and not the package deno, whose command would break deno task", () => {
+  const packages = Object.entries({ ...manifest.dependencies, ...manifest.optionalDependencies });
+  assert(packages.every(([name]) => name !== "deno"));
+  const versions = new Set([
+    ...packages.filter(([name]) => name.startsWith("@deno/")).map(([, version]) => version),
+    ...Object.values(manifest.scripts).map((script) => /deno@(\S+)/.exec(script)?.[1]),
+  ]);
+  assertEquals([...versions], ["2.9.5"]);
 });

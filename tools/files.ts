@@ -17,6 +17,16 @@ interface Config {
 
 export const config: Config = JSON.parse(Deno.readTextFileSync(join(ROOT, "deno.json")));
 
+/** The parts of package.json, the manifest of the npm package, that tools use. */
+interface Manifest {
+  readonly name: string;
+  readonly version: string;
+  readonly bin: { readonly ovid: string };
+  readonly files: readonly string[];
+}
+
+export const manifest: Manifest = JSON.parse(Deno.readTextFileSync(join(ROOT, "package.json")));
+
 /** The modules that users import, as `ovid`, `ovid/client` and so on. */
 export const ENTRY_POINTS: readonly string[] = [
   "mod.ts",
@@ -26,7 +36,7 @@ export const ENTRY_POINTS: readonly string[] = [
   "sim/mod.ts",
 ];
 
-const MADE = new Set([".git", ".ovid", "coverage", "dist", "node_modules", "test_output"]);
+const MADE = new Set([".git", ".ovid", "coverage", "dist", "lib", "node_modules", "test_output"]);
 
 /**
  * The paths of all files below `root`, relative to it and sorted, without files that tools and tests have generated.

@@ -72,6 +72,15 @@ function toolCommand(args: string[]): ToolCommand {
   return { command, args, env: isBuilt ? env : {} };
 }
 
+/** The file of the built program that holds its licence and those of all that it bundles. */
+export const LICENSES = "licenses.txt";
+
+/** The licences of the program. Its sources bundle nothing. */
+export function readLicenses(): Promise<string> {
+  const folder = isBuilt ? programFolder() : dirname(configFile());
+  return Deno.readTextFile(join(folder, isBuilt ? LICENSES : "LICENSE"));
+}
+
 // A single executable has all of its modules in one folder.
 function programFolder(): string {
   return dirname(fromFileUrl(import.meta.url));

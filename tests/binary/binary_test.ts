@@ -10,13 +10,16 @@ import "./lab.ts";
 import "./npm.ts";
 import "./plugins.ts";
 import "./scripts.ts";
+import "./sources.ts";
+import "./trial.ts";
 
 Deno.test({
   name: "deno task compile falls back on unpacking where deno compile makes nothing that runs",
   ignore: making === undefined,
   fn() {
     // Deno used the given program as a base for all modules; the result was run, and is not Ovid.
-    const reason = "not by deno compile, since what it has made does not run\n";
+    const reason =
+      "not by deno compile, since what it has made does not work: ovid --version did not print .*\n";
     assertMatch(
       making ?? "",
       new RegExp(`^${binary}: [\\d.]+ MB, made self-extracting, ${reason}$`),

@@ -32,11 +32,21 @@ Deno.test("every command of the executable has its help, and refuses what it doe
     assertStringIncludes(said, `ovid ${name}`);
     assertMatch(said, /^Flags:\n {2}--/m);
   }
-  const { code, stderr } = await ovid([names[0] ?? "", "--debg"]);
+  const { code, stderr } = await ovid(["box", "--debg"]);
   assertEquals([code, stderr], [2, "ovid: Unknown flag --debg, did you mean --debug\n"]);
   const none = await ovid(["grade", "/nowhere"]);
   const why = 'ovid: Cannot read folder "/nowhere": there is no such folder\n';
   assertEquals([none.code, none.stderr], [2, why]);
+});
+
+Deno.test("the executable prints its licence and those of what it bundles", async () => {
+  const text = await fine(["--licenses"]);
+  const names = Array.from(text.matchAll(/^== (\S+)/gm), ([, name]) => name);
+  for (const name of ["Ovid", "Deno", "deno-std", "elkjs", "esbuild", "preact", "tslib", "zod"]) {
+    assert(names.includes(name), name);
+  }
+  assertEquals(names.filter((name) => name === "typescript" || name === "fast-check"), []);
+  assertMatch(text, /^== elkjs .*EPL-2\.0.*\nSource: https:.*\n\n.*Eclipse Public License/m);
 });
 
 Deno.test("the executable takes arguments as they are, however it is called", async () => {

@@ -1,7 +1,7 @@
-// The npm package, packed by npm and installed by npm in an empty folder.
+// The npm package, installed by npm in an empty folder: from its archive, and from a git URL.
 
-import { assertEquals, assertMatch } from "@std/assert";
-import { join } from "@std/path";
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { join, toFileUrl } from "@std/path";
 import {
   copyExample,
   eventually,
@@ -31,6 +31,50 @@ async function fine(
   assertEquals(code, 0, `${command} ${args.join(" ")}\n${stdout}${stderr}`);
   return outcome;
 }
+
+/** A git URL of the project's files as they are now, in one commit: the project's own history may be shallow or missing. */
+async function commitProject(): Promise<string> {
+  const repository = join(scratch, "repository");
+  await fine("git", ["init", "--quiet", repository]);
+  const settings = ["user.name=test", "user.email=test@example.com", "commit.gpgsign=false"];
+  const git = [
+    `--git-dir=${join(repository, ".git")}`,
+    `--work-tree=${projectPath()}`,
+    ...settings.flatMap((setting) => ["-c", setting]),
+  ];
+  await fine("git", [...git, "add", "--all"], { cwd: projectPath() });
+  await fine("git", [...git, "commit", "--quiet", "--no-verify", "--message", "Ovid"]);
+  return `git+${toFileUrl(repository)}`;
+}
+
+/** The files of the package that is installed in a folder, each with a checksum, and its manifest without scripts. */
+async function installed(project: string) {
+  const cwd = join(project, "node_modules", "ovid");
+  const find = [".", "-type", "f", "!", "-path", "./package.json", "-exec", "cksum", "{}", "+"];
+  const { stdout } = await fine("find", find, { cwd });
+  const { scripts: _, ...manifest } = JSON.parse(
+    await Deno.readTextFile(join(cwd, "package.json")),
+  );
+  // The bundler names shared modules by a hash that includes the paths of their sources, and the others import them.
+  const files = stdout.trim().split("\n").map((line) =>
+    line.replace(/^.* (\.\/lib\/\w+\.js)$/, "$1").replace(/chunk_\w+/, "chunk")
+  );
+  return { files: files.sort(), manifest };
+}
+
+/** What every install must give: the program, and the client for Node. */
+async function assertWorks(cwd: string): Promise<void> {
+  const box = ["ovid", "box", `--port-offset=${freeOffset([5000, 5001])}`];
+  assertEquals((await fine("npx", box, { cwd, stdin: "put a 1\nget a\n" })).stdout, "ok\n1\n");
+  await fine("npx", ["ovid", "new", "agent", "counter", "--into", "own"], { cwd });
+  assertMatch((await fine("npx", ["ovid", "test", "own"], { cwd })).stdout, /\| [1-9]\d* passed/);
+  assertEquals((await fine("node", importClient, { cwd })).stdout, "function\n");
+}
+
+const importClient = [
+  "-e",
+  'import("ovid/client").then((it) => console.log(typeof it.GobbyClient))',
+];
 
 /** Starts a command of the package; its output grows in the result until the end. */
 function follow(command: string, args: readonly string[]) {
@@ -93,16 +137,53 @@ Deno.test({
     await fine("npm", ["install", "--no-audit", "--no-fund", archive]);
     await fine("npm", ["install", "--no-audit", "--no-fund", "node-cron@4.6.0"]);
 
-    await test.step("npx ovid box runs the example of a key-value store", async () => {
-      const args = ["ovid", "box", `--port-offset=${freeOffset([5000, 5001])}`];
-      const { stdout } = await fine("npx", args, { stdin: "put a 1\nget a\n" });
-      assertEquals(stdout, "ok\n1\n");
+    const fromArchive = await installed(folder);
+    const url = await commitProject();
+
+    await test.step("from the archive, it runs a box, writes an agent and has the client", async () => {
+      await assertWorks(folder);
+    });
+
+    await test.step("from a git URL, it has the same files, and does the same", async () => {
+      const cwd = join(scratch, "git");
+      await Deno.mkdir(cwd);
+      await fine("npm", ["install", "--no-audit", "--no-fund", "--prefix", cwd, url], { cwd });
+      assertEquals(await installed(cwd), fromArchive);
+      await assertWorks(cwd);
+      // As after an install with --ignore-scripts.
+      await Deno.remove(join(cwd, "node_modules", "ovid", "lib"), { recursive: true });
+      const { code, stderr } = await run(join(cwd, "node_modules/.bin/ovid"), [], { cwd, env });
+      assertEquals(code, 126);
+      assertMatch(stderr, /^ovid: The package is not built: .*--ignore-scripts\n$/);
+    });
+
+    await test.step("a global install from git, which npm would leave broken, says what to add", async () => {
+      const args = ["install", "--global", "--prefix", join(scratch, "global"), url];
+      const { code, stderr } = await run("npm", args, { cwd: folder, env });
+      assert(code !== 0);
+      assertStringIncludes(stderr, "add --install-links");
+    });
+
+    await test.step("it declares its systems, and has the licences of what it bundles", async () => {
+      assertEquals(fromArchive.manifest.os, ["linux", "darwin"]);
+      const text = await Deno.readTextFile(join(folder, "node_modules/ovid/lib/licenses.txt"));
+      assertStringIncludes(text, "Eclipse Public License - v 2.0");
+    });
+
+    await test.step("the data and the keys of examples that were run are not packed", async () => {
+      for (const made of ["examples/kvs/.ovid", "examples/machines/keys"]) {
+        await Deno.mkdir(join(source, made), { recursive: true });
+        await Deno.writeTextFile(join(source, made, "private"), "");
+      }
+      const { stdout } = await fine("npm", ["pack", "--dry-run", "--json", source]);
+      assertStringIncludes(stdout, "examples/kvs/grid.json");
+      assertEquals(stdout.match(/.*\/private".*/g), null);
     });
 
     await test.step("installed as a folder, which npm only links, the program says what to do", async () => {
       const { code, stderr } = await run(join(source, "ovid"), ["help"], { cwd: folder, env });
       assertEquals(code, 126);
-      assertMatch(stderr, /install the \.tgz beside it instead/);
+      assertMatch(stderr, /is not an installed package; give npm its git URL or the \.tgz/);
     });
 
     await test.step("without its optional packages it is the client alone, and the program says so", async () => {
@@ -112,19 +193,14 @@ Deno.test({
       await fine("npm", ["install", "--omit=optional", "--no-audit", "--no-fund", archive], {
         cwd,
       });
-      const client = [
-        "-e",
-        'import("ovid/client").then((it) => console.log(typeof it.GobbyClient))',
-      ];
-      assertEquals((await fine("node", client, { cwd })).stdout, "function\n");
+      assertEquals((await fine("node", importClient, { cwd })).stdout, "function\n");
       const program = join(cwd, "node_modules", ".bin", "ovid");
       const { code, stderr } = await run(program, ["help"], { cwd, env });
       assertEquals(code, 126);
-      assertMatch(stderr, /^ovid: Cannot find module .*\novid: .*without --omit=optional\n$/);
+      assertMatch(stderr, /^ovid: Cannot find Deno.*without --omit=optional\n$/);
     });
 
-    await test.step("the program writes, checks and tests an agent", async () => {
-      await fine("npx", ["ovid", "new", "agent", "counter", "--into", "own"]);
+    await test.step("the program checks the types of an agent", async () => {
       const { stdout } = await fine("npx", ["ovid", "test", "--check", "own"]);
       assertMatch(stdout, /\| \d+ passed/);
     });

@@ -232,6 +232,9 @@ for (const kind of ["typed", "text"]) {
     const names = Array.from(Deno.readDirSync(cwd), ({ name }) => name).sort();
     const sources = ["mine.json", "mine.ts", "mine_invariant.ts", "mine_test.ts"];
     assertEquals(names, [".vscode", "grid.schema.json", ...sources]);
+    // macOS listens on port 5000.
+    const ports = (await Deno.readTextFile(join(cwd, "mine.json"))).match(/(?<=127\.0\.0\.1:)\d+/g);
+    assertEquals(ports, kind === "typed" ? ["5100"] : ["5100", "5101"]);
     await Deno.writeTextFile(join(cwd, "deno.json"), misleading["deno.json"]);
     await Deno.writeTextFile(join(cwd, "package.json"), misleading["package.json"]);
     assertMatch(await fine("test"), /ok \| [45] passed/);

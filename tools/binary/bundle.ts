@@ -2,9 +2,12 @@
 // plugin may import, one for the program, and shared chunks, so that there is only one `ovid` and one `zod`.
 
 import * as esbuild from "esbuild";
-import { basename, dirname, join, relative } from "@std/path";
+import { basename, dirname, join, relative, resolve } from "@std/path";
+import { ifThere } from "../../box/if_there.ts";
+import { LICENSES } from "../../cli/shell/self.ts";
 import { config, ENTRY_POINTS, ROOT } from "../files.ts";
 import { BUNDLER, bundlerFiles } from "./bundler.ts";
+import { licensesText } from "./licenses.ts";
 import { packageFolders } from "./packages.ts";
 import { importSchemas, zodInTwo } from "./zod_in_two.ts";
 
@@ -32,19 +35,33 @@ export type Files = ReadonlyMap<string, Uint8Array>;
 
 /** Bundles the program; files in `dist` are never included. */
 export function bundleProgram(): Promise<Files> {
-  return withPackages(async (packages) => {
+  return withPackages(async (packages, folders) => {
     const entries = new Map([["main", join(ROOT, "cli/main.ts")]]);
     for (const name of Object.values(OFFERED)) entries.set(moduleName(name), name);
     // The first round finds the workers, and the second bundles them.
     for (;;) {
       const named = new Map<string, string>();
-      const files = await bundle(entries, packages, named);
+      const { files, inputs } = await bundle(entries, packages, named);
       const workers = [...named].filter(([name]) => name.endsWith(".js")).map(
         ([name, path]): [string, string] => [basename(name, ".js"), path],
       ).filter(([name]) => !entries.has(name));
-      if (workers.length === 0) return await addFiles(files, named);
+      if (workers.length === 0) {
+        files.set(LICENSES, new TextEncoder().encode(await licensesText(used(folders, inputs))));
+        return await addFiles(files, named);
+      }
       for (const [name, path] of workers) entries.set(name, path);
     }
+  });
+}
+
+/** The folders of the packages that `inputs` come from, and that of the bundler, which travels beside the bundle. */
+function used(folders: ReadonlyMap<string, string>, inputs: readonly string[]): string[] {
+  return Array.from(folders).flatMap(([name, link]) => {
+    // The bundler names its inputs by their real paths. Packages for other platforms are not downloaded.
+    const folder = ifThere(() => Deno.realPathSync(link));
+    if (folder === undefined) return [];
+    const isUsed = name === "esbuild" || inputs.some((path) => path.startsWith(`${folder}/`));
+    return isUsed ? [folder] : [];
   });
 }
 
@@ -60,6 +77,7 @@ export function bundleClient(): Promise<Uint8Array> {
       mainFields: ["module", "main"],
       alias: IMPORTS,
       nodePaths: [packages],
+      absWorkingDir: dirname(packages),
       plugins: [adaptSources(new Map()), zodInTwo(packages)],
       // Node 18 has no such global.
       banner: { js: 'import { webcrypto as crypto } from "node:crypto";' },
@@ -98,19 +116,26 @@ const IMPORTS: Record<string, string> = Object.fromEntries(
   }),
 );
 
-/** Runs the bundler beside a folder that links the packages of the lock file by name. */
-async function withPackages<T>(work: (folder: string) => Promise<T>): Promise<T> {
-  const folder = await Deno.makeTempDir({ prefix: "ovid-bundle-" });
+/**
+ * Runs the bundler beside a folder node_modules that links the packages of the lock file by name. The bundler must work in
+ * the folder above it: in a clone where npm has installed zod, it would find that one too, and bundle both.
+ */
+async function withPackages<T>(
+  work: (folder: string, folders: ReadonlyMap<string, string>) => Promise<T>,
+): Promise<T> {
+  const temporary = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-bundle-" }));
+  const folder = join(temporary, "node_modules");
   try {
-    for (const [name, target] of await packageFolders(["cli/main.ts", ...ENTRY_POINTS])) {
+    const folders = await packageFolders(["cli/main.ts", ...ENTRY_POINTS]);
+    for (const [name, target] of folders) {
       const link = join(folder, name);
       await Deno.mkdir(dirname(link), { recursive: true });
       await Deno.symlink(target, link);
     }
-    return await work(folder);
+    return await work(folder, folders);
   } finally {
     await esbuild.stop();
-    await Deno.remove(folder, { recursive: true });
+    await Deno.remove(temporary, { recursive: true });
   }
 }
 
@@ -119,19 +144,21 @@ async function bundle(
   entries: ReadonlyMap<string, string>,
   packages: string,
   named: Map<string, string>,
-): Promise<Map<string, Uint8Array>> {
-  const folder = join(packages, "out");
+): Promise<{ files: Map<string, Uint8Array>; inputs: string[] }> {
+  const folder = join(dirname(packages), "out");
   const { esbuild: _, ...alias } = IMPORTS;
-  const { outputFiles } = await esbuild.build({
+  const { outputFiles, metafile } = await esbuild.build({
     entryPoints: Object.fromEntries(entries),
     bundle: true,
     splitting: true,
+    metafile: true,
     format: "esm",
     platform: "node",
     target: "esnext",
     mainFields: ["module", "main"],
     alias,
     nodePaths: [packages],
+    absWorkingDir: dirname(packages),
     outdir: folder,
     chunkNames: "chunk_[hash]",
     // Some packages read this global to detect the runtime, which would load all of Node's library. `adaptSources` keeps
@@ -145,7 +172,10 @@ async function bundle(
     logLevel: "error",
     write: false,
   });
-  return new Map(outputFiles.map(({ path, text }) => [relative(folder, path), hideLazy(text)]));
+  return {
+    files: new Map(outputFiles.map(({ path, text }) => [relative(folder, path), hideLazy(text)])),
+    inputs: Object.keys(metafile.inputs).map((path) => resolve(dirname(packages), path)),
+  };
 }
 
 // Deno loads a module as soon as it sees its name in an `import()`, with all of its imports, long before the call. Each

@@ -119,4 +119,5 @@ if [ "${path_was+set}" ]; then
   if [ "$path_had" ]; then PATH=$path_was; else unset PATH; fi
 fi
 runtime=$folder/ovid
+deno_dir=$folder/deno
 @LAUNCH@

@@ -1,4 +1,4 @@
-# Runs the program in $folder/lib by $runtime; $self is the command that the user has started.
+# Runs the program in $folder/lib by $runtime, with its cache in $deno_dir; $self is the command that the user has started.
 
 # Sets variable $1 to $2 for the runtime, unless the user has; the program unsets it again for what it starts.
 give() {
@@ -10,7 +10,7 @@ give() {
 OVID_EXE=$self
 OVID_UNSET=OVID_UNSET
 export OVID_EXE OVID_UNSET
-give DENO_DIR "$folder/deno"
+give DENO_DIR "$deno_dir"
 give DENO_NO_UPDATE_CHECK 1
 give DENO_NO_PACKAGE_JSON 1
 give DENO_DISABLE_NODE_SHIM 1

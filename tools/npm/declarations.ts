@@ -1,6 +1,6 @@
 // Writes the types of entry points, for programs that do not have the project's sources.
 
-import { dirname, join, relative } from "@std/path";
+import { dirname, join } from "@std/path";
 import ts from "typescript";
 import { ROOT } from "../files.ts";
 import { packageFolders } from "../binary/packages.ts";
