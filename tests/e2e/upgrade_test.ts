@@ -1,21 +1,22 @@
-// Boxes of an older build and of today's, in one grid: they are replaced one after another while clients count.
+// Real boxes get new code one after another, with snapshots and kills on the way, while clients count.
 
-import { surviveKills } from "../soak/kills.ts";
+import { rollUpgrade } from "../soak/rolling/rolling.ts";
 import { olderBuild } from "./older.ts";
 import { Workspace } from "./support.ts";
 
-/** The build that today's boxes must understand: the latest release, once there is one. */
-const unpack = olderBuild("bcc49a7");
+/** The latest release. */
+const unpack = olderBuild("3777d019");
 
 Deno.test({
-  name: "boxes are upgraded one after another, and hand over when they stop: no answer is lost",
+  name: "Ovid is upgraded from the latest release, box by box: no answer is lost",
   ignore: unpack === undefined,
   async fn() {
     using workspace = new Workspace();
-    const older = workspace.path;
-    await unpack?.(older);
-    const report = await surviveKills({ kills: 3, clients: 4, signal: "SIGTERM", older });
-    const { answers, outagesMs, endsMs } = report;
-    console.log(`${answers} answers; without service for ${outagesMs} ms; ended in ${endsMs} ms`);
+    await unpack?.(workspace.path);
+    await rollUpgrade({ clients: 4, consensus: "vr", older: workspace.path });
   },
+});
+
+Deno.test("a plugin is upgraded from version 1 to 2, box by box: no answer is lost", async () => {
+  await rollUpgrade({ clients: 4, consensus: "paxos" });
 });

@@ -20,7 +20,7 @@ import { History } from "../../sim/checker/history.ts";
 import { checkLinearizable } from "../../sim/checker/linearizable.ts";
 import { counterModel } from "../../sim/checker/model.ts";
 import { tcp } from "../../transport/tcp.ts";
-import { eventually, freePorts, ovidCommand, Running, Workspace } from "../e2e/support.ts";
+import { eventually, freePorts, Running, Workspace } from "../e2e/support.ts";
 
 const waitMs = 120_000;
 
@@ -77,7 +77,7 @@ export class Client implements AsyncDisposable {
 }
 
 /** What the clients have seen. */
-class Service {
+export class Service {
   readonly history = new History();
   answers = 0;
   /** The longest time without an answer since this was last set to 0. */
@@ -124,13 +124,11 @@ export interface KillOptions {
   readonly disks?: boolean;
   /** How the boxes are ended; default `SIGKILL`. */
   readonly signal?: Deno.Signal;
-  /** The sources of the program that the boxes run at first; default: these. Each box in turn is then ended, and runs these. */
-  readonly older?: string;
 }
 
 /** Kills the box that runs the counter so many times. Throws if anything is not as it should be. */
 export async function surviveKills(
-  { kills, clients: clientCount, disks = false, signal = "SIGKILL", older }: KillOptions,
+  { kills, clients: clientCount, disks = false, signal = "SIGKILL" }: KillOptions,
 ): Promise<Report> {
   using workspace = new Workspace().copy("examples", "own_agent");
   const boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
@@ -141,9 +139,7 @@ export async function surviveKills(
 
   await using stack = new AsyncDisposableStack();
   const start = (box: string, ...flags: string[]) => {
-    const args = ["box", grid, box, "--supervised", ...flags];
-    const { command, args: line } = ovidCommand(args, flags.length > 0 ? older : undefined);
-    return stack.use(new Running([], { command, line }));
+    return stack.use(new Running(["box", grid, box, "--supervised", ...flags]));
   };
   const running = new Map(boxes.map((box) => [box, start(box, "--new")]));
   const group = stack.use(
@@ -158,8 +154,7 @@ export async function surviveKills(
   const endsMs: number[] = [];
   for (let kill = 1; kill <= kills; kill++) {
     const { primary } = await group.members();
-    // An upgrade replaces one box after another.
-    const box = older === undefined ? homes[primary] : boxes[(kill - 1) % boxes.length];
+    const box = homes[primary];
     assert(box !== undefined);
     service.longestMs = 0;
     const ending = running.get(box);
@@ -184,9 +179,15 @@ export async function surviveKills(
   await Promise.all(counting);
   const verdict = checkLinearizable(service.history.calls(), counterModel);
   assertEquals(verdict.kind, "linearizable");
+  await requireEqualJournals(Object.entries(homes));
+  return { answers: service.answers, outagesMs, endsMs };
+}
+
+/** Waits until the replicas of an agent, each given with its box, hold the same state. */
+export async function requireEqualJournals(homes: readonly [string, string][]): Promise<void> {
   const states = async () => {
     const all: (Json | undefined)[] = [];
-    for (const [replica, box] of Object.entries(homes)) {
+    for (const [replica, box] of homes) {
       await using client = new Client([box]);
       const look = { type: "look", id: 1, operation: { kind: "read" } };
       const { result } = await client.ask(
@@ -199,7 +200,6 @@ export async function surviveKills(
     return new Set(all).size;
   };
   await eventually("equal replicas", async () => await states() === 1, waitMs);
-  return { answers: service.answers, outagesMs, endsMs };
 }
 
 /** The middle of some numbers. */
