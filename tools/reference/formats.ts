@@ -1,5 +1,6 @@
 // The generated parts of docs/formats.md: versions and samples, from the code that writes the formats.
 
+import { builtInMachines } from "../../agents/machines.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { formatVersions } from "../../box/journal/markers.ts";
 import { type Data, encodeData } from "../../core/data.ts";
@@ -42,6 +43,11 @@ export function formatBlocks(): Record<string, string> {
         `data of \`${type}\``,
         `${version}`,
         "snapshots and `agents.json`",
+      ]),
+      ...Array.from(builtInMachines.values(), ({ name, version = 1 }) => [
+        `rules of machine \`${name}\``,
+        `${version}`,
+        "the log's last entry `upgrade`, and checkpoints; 1 if there is no such entry",
       ]),
     ]),
     journal: verbatim(journal),
