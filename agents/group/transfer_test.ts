@@ -269,3 +269,35 @@ Deno.test("supplyAfter() remembers who fetches what, as many as a group can have
     askedAt: 7,
   }]);
 });
+
+Deno.test("parts of a journal's checkpoint are joined only if one life of one replica sent them", () => {
+  const partOf = (starts: number, application: string[], asked?: object) => {
+    const ctx = { attrs: { partLength: 100 }, self: agentId("r1"), from: reader, now: 0 };
+    const state = { supply: newSupply(), durable: { base: 5, incarnation: 0, starts } };
+    const step = { lengths, state, ctx, machine: { journal: {} } };
+    return supplyAfter(step, { after: 0, part: asked }, { op: 5, application }, () => []).part;
+  };
+  const [before, after] = ["a", "b"].map((letter) => Array(100).fill(letter));
+  let fetched: Fetched | undefined;
+  const ctx = {
+    from: agentId("r1"),
+    append: ({ part, from }) => void (fetched = addPart(fetched, part, from)),
+  };
+  const take = (part: CheckpointPart) => takePart(ctx, fetched, part, newInquiry(), 2);
+  assertEquals(take(partOf(1, before)), "another");
+  const next = () => ({ op: 5, offset: fetched.decoded.length, source: fetched.source });
+  assertEquals(take(partOf(1, before, next())), "same");
+  // The sender has started again with new code, and has another text of the same length.
+  assertEquals(take(partOf(2, after, { op: 5, offset: 200 })), undefined);
+  assertEquals(take(partOf(2, after, next())), "another");
+  while (!isWhole(fetched)) assertEquals(take(partOf(2, after, next())), "same");
+  assertEquals(fetchedState(fetched), after);
+});
+
+Deno.test("a checkpoint that covers a part of what was executed counts the rest", () => {
+  const supply = newSupply();
+  for (const length of [1, 2, 4 * mebi, 5 * mebi, 8, 16]) countEntry(supply, length);
+  assertEquals([0, 2].map((later) => entriesToKeep(supply, 6 - later, 9, later)), [3, 1]);
+  cutLengths(supply, 1, 2);
+  assertEquals([supply.lengths, supply.uncoveredLength], [[5 * mebi, 8, 16], 24]);
+});

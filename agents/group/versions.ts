@@ -8,7 +8,8 @@
 // Here a leader whose code is not the group's hands over to a member whose code is. The last such member must stop to
 // get the new code; then the new code goes on without it, or there would be no service until it returns.
 
-import type { DeepReadonly, Json } from "../../core/data.ts";
+import type { AgentStatus } from "../../core/agent.ts";
+import type { DeepReadonly } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import type { Entry, GroupMessage, Report } from "./protocol.ts";
@@ -172,7 +173,7 @@ export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
 }
 
 /** What `ovid status` shows of versions: nothing while all is version 1. Only a leader knows whom an upgrade waits for. */
-export function versionStatus(step: Step): { readonly [field: string]: Json } {
+export function versionStatus(step: Step): AgentStatus {
   const { state: { versions: { codes } }, ctx, machine, consensus } = step;
   const [own, group] = [codeVersion(machine), groupVersion(step)];
   const others = consensus.leads(step) ? othersOf(step) : [];

@@ -45,3 +45,18 @@ Deno.test("ovid status says how to start a group whose replicas all wait to be t
   const partly = asText([spare, { box: "10.0.0.3:5000" as BoxId, fault: "it does not answer" }]);
   assertEquals(partly.includes("no replica"), false, partly);
 });
+
+Deno.test("ovid status calls replicas that differ a trouble, and an upgrade none", () => {
+  const says = { leader: "r1", position: 7, version: 2, groupVersion: 1 };
+  const upgrading = asText([answer("r1", { ...says, upgrade: { to: 2, waitsFor: ["r2", "r3"] } })]);
+  assertStringIncludes(
+    upgrading,
+    "leads, position 7, version 2, groupVersion 1\n\n" +
+      "the upgrade of the group of r1 to version 2 waits for r2, r3",
+  );
+  assertEquals(upgrading.includes("!"), false, upgrading);
+  assertStringIncludes(
+    asText([answer("r1", { ...says, differsFrom: ["r3"] })]),
+    "! the state of r1 differs from that of r3",
+  );
+});

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { ovid, Workspace } from "./support.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 Deno.test("ovid check --data says which agents can read a copy of their data", async () => {
   using workspace = new Workspace().copy("examples", "own_agent");
@@ -41,3 +41,37 @@ Deno.test("ovid check --data says which agents can read a copy of their data", a
   assertEquals(nowhere.code, 2);
   assertStringIncludes(nowhere.stderr, "it has no data of 127.0.0.1_");
 });
+
+for (const more of [{ consensus: "vr" }, { consensus: "paxos", shard: { by: "id", into: 2 } }]) {
+  Deno.test(`ovid check --data runs the code over the log of ${JSON.stringify(more)}`, async () => {
+    using workspace = new Workspace().copy("examples", "own_agent");
+    const [grid, source, cwd] = [
+      workspace.file("g.json"),
+      workspace.file("my_counter.ts"),
+      workspace.path,
+    ];
+    const boxes = freePorts(1).map((port) => `127.0.0.1:${port}`);
+    const counter = { type: "./my_counter.ts", boxes, ...more };
+    await Deno.writeTextFile(grid, JSON.stringify({ counter }));
+    const first = await Deno.readTextFile(source);
+    const second = first.replace('type: "my_counter",', 'type: "my_counter", version: 2,');
+    await Deno.writeTextFile(source, second);
+    {
+      await using box = new Running(["box", grid, boxes[0], "--new", "--supervised"], { cwd });
+      await box.up();
+      const add = ['{"type":"add","id":1,"amount":5}', "--timeout", "60000"];
+      assertEquals((await ovid(["send", grid, "counter", ...add], { cwd })).code, 0);
+    }
+    const check = async (code: string) => {
+      await Deno.writeTextFile(source, code);
+      const checked = await ovid(["check", grid, "--data", join(cwd, ".ovid", "g")], { cwd });
+      return `${checked.code} ${checked.stdout}`;
+    };
+    assertMatch(await check(second), /^0 /);
+    assertMatch(await check(second.replaceAll("amount", "cents")), /^3 .*record\.cents/s);
+    assertMatch(await check(second.replace("+= amount", "+= NaN")), /^3 .*NaN/s);
+    assertMatch(await check(first), /^3 .*data have version 2, and its code only version 1/s);
+    const started = await ovid(["box", grid, boxes[0]], { cwd });
+    assertMatch(`${started.code} ${started.stderr}`, /^[13] .*data have version 2/s);
+  });
+}

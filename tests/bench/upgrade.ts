@@ -1,0 +1,86 @@
+// How long an agent on three boxes is away when it moves, and when its version is raised; and how long its answers wait
+// while its replicas compare their states.
+//
+//   deno run -A tests/bench/upgrade.ts [MEGABYTES ...]     default: 1, 10 and 100
+
+import { freePorts, ovid, Running, Workspace } from "../e2e/support.ts";
+import { Client, Service } from "../soak/kills.ts";
+
+/** A counter with a Map beside it. A negative amount adds a megabyte, in entries of 200 characters. */
+const sourceOf = (version: number) => `
+import { defineAgent } from "ovid";
+import { z } from "zod";
+const add = z.object({ id: z.int(), amount: z.int() });
+export default defineAgent({
+  type: "heavy",
+  version: ${version},
+  protocol: { add, total: z.object({ id: z.int(), total: z.int() }) },
+  record: add,
+  durable: () => ({ total: 0, entries: new Map() }),
+  upgrade: (old) => old,
+  apply(durable, { amount }) {
+    if (amount > 0) durable.total += amount;
+    while (durable.entries.size < -5000 * amount) {
+      durable.entries.set("k" + durable.entries.size, String(durable.entries.size).padEnd(190, "x"));
+    }
+  },
+  on: {
+    add({ durable }, { id, amount }, ctx) {
+      ctx.append({ id, amount });
+      ctx.reply({ type: "total", id, total: durable.total });
+    },
+  },
+});
+`;
+
+async function measure(megabytes: number): Promise<string> {
+  using workspace = new Workspace();
+  await using stack = new AsyncDisposableStack();
+  const boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
+  const grid = workspace.file("grid.json");
+  Deno.writeTextFileSync(grid, JSON.stringify({ counter: { type: "./heavy.ts", boxes } }));
+  const start = (box: string, version: number, ...flags: string[]) => {
+    Deno.writeTextFileSync(workspace.file("heavy.ts"), sourceOf(version));
+    return stack.use(new Running(["box", grid, box, "--supervised", ...flags]));
+  };
+  const running = boxes.map((box) => start(box, 1, "--new"));
+  const client = stack.use(new Client(boxes));
+  for (let id = 1; id <= megabytes; id++) {
+    await client.ask("counter", { type: "add", id, amount: -id }, (answer) => answer.id === id);
+  }
+  const service = new Service();
+  const counting = service.count(stack.use(new Client(boxes)));
+  const longestDuring = async (work: () => Promise<unknown>) => {
+    await service.goesOn("before");
+    service.longestMs = 0;
+    await work();
+    await service.goesOn("afterwards");
+    return Math.round(service.longestMs);
+  };
+  const stop = (at: number) => {
+    running[at]?.kill("SIGTERM");
+    return Promise.resolve(running[at]?.end());
+  };
+  const restart = async (at: number, version: number) => {
+    running[at] = start(boxes[at] ?? "", version);
+    await ovid(["status", grid, "--wait", "120000"]);
+  };
+  // A replica that has started again makes all compare their states.
+  await stop(2);
+  await restart(2, 1);
+  const comparing = await longestDuring(() =>
+    new Promise((resolve) => setTimeout(resolve, 3000 + 100 * megabytes))
+  );
+  const moving = await longestDuring(() => stop(0));
+  await restart(0, 2);
+  await stop(1);
+  await restart(1, 2);
+  const raising = await longestDuring(() => stop(2));
+  service.ended = true;
+  await counting;
+  return `${megabytes} MB: comparing ${comparing} ms, moving ${moving} ms, raising the version ${raising} ms`;
+}
+
+for (const megabytes of Deno.args.length > 0 ? Deno.args.map(Number) : [1, 10, 100]) {
+  console.log(await measure(megabytes));
+}
