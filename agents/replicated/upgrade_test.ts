@@ -94,6 +94,16 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals([grid.world.failures, grid.noted("replicas.differ")], [[], []]);
   });
 
+  Deno.test(`${consensus}: when the last old box stops, the lead changes once and service goes on`, () => {
+    const { grid, sell } = open();
+    for (const box of [first, second]) grid.start(box, next);
+    grid.notes.length = 0;
+    grid.stop(third);
+    const { now } = grid.world;
+    assertEquals([sell(1, { tip: 1 }), grid.noted("replica.gives_way")], [[3, 2], []]);
+    assert(grid.world.now - now < (consensus === "vr" ? 60 : 200), `${grid.world.now - now} ms`);
+  });
+
   Deno.test(`${consensus}: boxes can go back to the old code until the group has changed`, () => {
     const { grid, sell } = open();
     for (const box of [first, second]) grid.start(box, next);

@@ -8,6 +8,7 @@ import { beginPatience, hearThroughOther, preVoteOf, takePreVote } from "../grou
 import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
 import { cutLengths, fetchedCopy } from "../group/transfer.ts";
+import { codeReport } from "../group/versions.ts";
 import { commitTo } from "./normal.ts";
 import type { Entry, Vr } from "./protocol.ts";
 import { beginEpoch, beginRetreat } from "./reconfiguration.ts";
@@ -234,7 +235,7 @@ export function onStartView(step: Step, message: Vr<"startView">): void {
   state.view = view;
   replaceLog(step, { after, entries });
   enterNormal(step);
-  ctx.sendTo(ctx.from, { type: "prepareOk", ...stampOf(step), op: opNumber(state.durable) });
+  acknowledge(step);
   commitTo(step, commit);
 }
 
@@ -315,7 +316,9 @@ function acknowledge(step: Step): void {
   const { state, ctx } = step;
   const primary = primaryOf(step);
   if (state.status !== "normal" || primary === ctx.self) return;
-  ctx.sendTo(primary, { type: "prepareOk", ...stampOf(step), op: opNumber(state.durable) });
+  // Without a report, the primary would take this replica's code for version 1.
+  const report = codeReport(step);
+  ctx.sendTo(primary, { type: "prepareOk", ...stampOf(step), op: opNumber(state.durable), report });
 }
 
 /** Another replica misses the primary, and asks whether this one does too. */
