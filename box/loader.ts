@@ -49,6 +49,11 @@ export interface LoaderOptions extends LoadOptions {
    * Default: there are no sandboxes, and a type that asks for one is refused.
    */
   readonly sandbox?: SandboxOptions & { readonly all: boolean } | "ignored";
+  /**
+   * Gets each type that only `sandbox.all` puts in a sandbox, and that imports parts of Ovid which sandboxes lack. It is
+   * then left out. By default it is an error.
+   */
+  readonly skip?: ((type: string) => void) | undefined;
 }
 
 /** An agent type that was found. */
@@ -132,8 +137,8 @@ async function loadFrom(
   type: string,
   { agents }: TypeNames,
   options: LoaderOptions,
-): Promise<LoadedType> {
-  const { sandbox } = options;
+): Promise<LoadedType | undefined> {
+  const { sandbox, skip } = options;
   const own = [...agents.values()].filter((each) => each.type === type);
   // If one agent asks for a sandbox, its type runs in sandboxes for all agents.
   const asked = own.some((each) => each.sandbox);
@@ -145,8 +150,14 @@ async function loadFrom(
       id === undefined ? [] : [{ name: id, boxes, attrs }]
     );
     const attrs = own.map((each) => each.attrs ?? {});
-    const { bundleConfined, describeConfined } = await import("./sandbox/type.ts");
-    const sandboxed = await describeConfined(await bundleConfined(file), attrs, sandbox, entries);
+    const { bundleConfined, describeConfined, fitsWithAllOfOvid } = await import(
+      "./sandbox/type.ts"
+    );
+    const bundle = await bundleConfined(file).catch(async (error) => {
+      if (asked || skip === undefined || !await fitsWithAllOfOvid(file)) throw error;
+    });
+    if (bundle === undefined) return void skip?.(type);
+    const sandboxed = await describeConfined(bundle, attrs, sandbox, entries);
     return { definition: sandboxed.definition, file, sandboxed };
   }
   const { loadPlugin } = await import("./plugins/load.ts");

@@ -6,7 +6,8 @@
 
 import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
 
-const whole = new URL("../../mod.ts", import.meta.url).href;
+/** The URL of `ovid` with all its names. */
+export const whole: string = new URL("../../mod.ts", import.meta.url).href;
 const essentials = new URL("../../essentials.ts", import.meta.url).href;
 
 /** The values that essentials.ts exports. */

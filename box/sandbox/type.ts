@@ -6,6 +6,7 @@ import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { bundlePlugin, type PluginBundle } from "../plugins/bundle.ts";
 import { pluginApi } from "../plugins/api.ts";
+import { whole } from "../plugins/shortcut.ts";
 import { PluginSource } from "../plugins/source.ts";
 import { Sandbox, type SandboxStarter } from "./sandbox.ts";
 import { codeUrl, judgedSchema, standIn } from "./definition.ts";
@@ -37,6 +38,15 @@ export async function bundleConfined(file: string): Promise<PluginBundle> {
   const modules = Object.entries({ ...pluginApi, zod });
   const confined = new Map(modules.map(([name, module]) => [name, Object.keys(module)]));
   return await bundlePlugin(file, { confined });
+}
+
+/** Whether a plugin could be bundled for sandboxes if they had all of Ovid. None of its code runs. */
+export async function fitsWithAllOfOvid(file: string): Promise<boolean> {
+  const confined = new Map<string, string[]>();
+  for (const name of ["ovid", "ovid/client", "ovid/grid", "ovid/replicate", "ovid/sim", "zod"]) {
+    confined.set(name, Object.keys(await import(name === "ovid" ? whole : name)));
+  }
+  return await bundlePlugin(file, { confined }).then(() => true, () => false);
 }
 
 /**

@@ -65,6 +65,7 @@ export interface RunnableGrid {
  * Reads and checks a grid file.
  *
  * @param runPlugins Whether plugins are loaded, which runs their code; otherwise their attrs are not checked.
+ * @param skipped Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error.
  * @throws {BadGridError} if the file cannot be read.
  */
 export async function readGridFile(
@@ -72,6 +73,7 @@ export async function readGridFile(
   call: Call,
   runPlugins = true,
   sandbox: LoaderOptions["sandbox"] = readSandbox(call),
+  skipped?: Set<string>,
   services: Services = builtInServices,
 ): Promise<GridFile> {
   let text: string;
@@ -97,6 +99,7 @@ export async function readGridFile(
   const options = {
     builtIns,
     sandbox,
+    skip: skipped && ((type: string) => void skipped.add(type)),
     ...call.has("watch") ? { bundled: true } : {},
     ...folder === undefined ? {} : { pluginFolders: [folder] },
   };
@@ -107,13 +110,20 @@ export async function readGridFile(
     : { types: new Map(), errors: new Map() };
   const found = servicesIn(plain, file);
   if (found.size > 0) {
-    return await readGridFile(path, call, runPlugins, sandbox, new Map([...services, ...found]));
+    return await readGridFile(
+      path,
+      call,
+      runPlugins,
+      sandbox,
+      skipped,
+      new Map([...services, ...found]),
+    );
   }
   const loaded = await addParts(plain, grid);
   const lookUp: LookUp = (type) => {
     const service = services.get(type);
     if (service !== undefined) return service;
-    if (!runPlugins) {
+    if (!runPlugins || skipped?.has(type)) {
       return builtIns.get(type) ?? notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
     }
     const error = loaded.errors.get(type);

@@ -57,7 +57,9 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
       throw new UsageError("Cannot check without a grid, expected GRID or --schema");
     }
     const runPlugins = !call.has("no-plugins");
-    const file = await readGridFile(path, call, runPlugins);
+    // Only --sandbox asks whether they can run in one.
+    const skipped = given.has("sandbox") ? undefined : new Set<string>();
+    const file = await readGridFile(path, call, runPlugins, undefined, skipped);
     const { problems: simulation, notRun } = runPlugins
       ? await judgeSimulation(path, file, trusted)
       : { problems: [], notRun: [] };
@@ -84,8 +86,9 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
       for (const { box, agent, records, fault } of data) {
         console.log(`${box}: ${fault ?? `${agent} can read its data, ${records} records`}`);
       }
-      if (notRun.length > 0) {
-        console.log(`not checked, because it runs only with --run-plugins: ${notRun.join(", ")}`);
+      const left = [...skipped ?? [], ...notRun];
+      if (left.length > 0) {
+        console.log(`not checked, because it runs only with --run-plugins: ${left.join(", ")}`);
       }
     }
     const isFine = grid !== undefined && data.every(({ fault }) => fault === undefined);
