@@ -1,17 +1,24 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { bundleForBrowser } from "./page.ts";
 
-Deno.test("bundleForBrowser() leaves out what only boxes need, and refuses what it cannot read", async () => {
-  const script = await bundleForBrowser('import "node:fs"; export const a: number = 1;');
-  assertEquals(/\bimport\b/.test(script), false, script);
-  await assertRejects(
-    () => bundleForBrowser('import { b } from "https://example.com/b.ts"; b();'),
-    Error,
-    "Cannot put https://example.com/b.ts into a page, expected a file",
-  );
-});
+/** The bundler's own process ends shortly after the test. */
+const bundling = { sanitizeOps: false, sanitizeResources: false };
 
-Deno.test("bundleForBrowser() adds what older browsers lack", async () => {
+Deno.test(
+  "bundleForBrowser() leaves out what only boxes need, and refuses what it cannot read",
+  bundling,
+  async () => {
+    const script = await bundleForBrowser('import "node:fs"; export const a: number = 1;');
+    assertEquals(/\bimport\b/.test(script), false, script);
+    await assertRejects(
+      () => bundleForBrowser('import { b } from "https://example.com/b.ts"; b();'),
+      Error,
+      "Cannot put https://example.com/b.ts into a page, expected a file",
+    );
+  },
+);
+
+Deno.test("bundleForBrowser() adds what older browsers lack", bundling, async () => {
   const script = await bundleForBrowser(
     "export const made = () => new Map([[1, 2]]).getOrInsertComputed(3, (key) => key + 1);",
   );
