@@ -4,7 +4,6 @@
 import { readArguments } from "./arguments.ts";
 import { config, projectFiles, ROOT } from "./files.ts";
 import { runSteps, type Step, type StepRunner, withStepRunner } from "./steps.ts";
-import { selectTests } from "./tiers.ts";
 
 const CHECKS: readonly Step[] = [
   { name: "lint", args: ["lint"] },
@@ -15,16 +14,17 @@ const CHECKS: readonly Step[] = [
   { name: "api", args: ["doc", "--lint", ...Object.values(config.exports)] },
 ];
 
-// Each group runs in one process; the long ones come first. The other tests of tests/sim search through many seeds,
-// which is slow even with OVID_SHORT.
+// Each group runs in one process; the long ones come first. The other tests of tests/sim and tests/long search through
+// many seeds, which is slow even with OVID_SHORT.
 const TESTS: Readonly<Record<string, RegExp>> = {
   "client tests": /^client\//,
   "protocol tests":
-    /^(agents|proofs|sim)\/|^tests\/sim\/(durability|at_most_once|(lease|paxos)_cases)_test/,
+    /^(agents|proofs|sim)\/|^tests\/sim\/(durability|at_most_once)_test|^tests\/long\/(lease|paxos)_cases/,
   "box tests": /^(box|transport)\//,
   "command tests": /^cli\//,
   "other unit tests": /^(?!(client|cli|box|transport|agents|proofs|sim|tests|report|bench)\/)/,
-  "golden and property tests": /^tests\/(golden|property)\/|^tests\/releases\/data_machines/,
+  "golden and property tests":
+    /^tests\/(golden|property)\/|^tests\/releases\/data_machines|^tests\/long\/(linearizable|gobby_machine|long_history)/,
   "smoke test": /^tests\/smoke\/box_test\.ts$/,
 };
 
@@ -41,7 +41,7 @@ async function checkStep(): Promise<Step> {
 }
 
 async function testSteps(runner: StepRunner): Promise<Step[]> {
-  const tests = selectTests("test", await projectFiles(ROOT), []);
+  const tests = (await projectFiles(ROOT)).filter((path) => path.endsWith("_test.ts"));
   return Object.entries(TESTS).map(([name, pattern]) =>
     runner.testStep(name, tests.filter((test) => pattern.test(test)))
   );

@@ -106,7 +106,15 @@ async function runTests(runner: StepRunner, options: Options): Promise<Totals> {
     together.push({ name: "examples in comments and pages", args });
   }
   console.log(`Running ${tests.length} files of tests in ${together.length + alone.length} steps`);
-  await runSteps(together, { stepsMax: options.jobs, run, print: console.log });
+  // Tests that compute for long run one after another, beside the others, which mostly wait.
+  const lanes = Map.groupBy(together, ({ name }) => name.startsWith("tests/long/"));
+  await Promise.all(
+    Array.from(
+      lanes,
+      ([isLong, steps]) =>
+        runSteps(steps, { stepsMax: isLong ? 1 : options.jobs, run, print: console.log }),
+    ),
+  );
   await runSteps(alone, { stepsMax: 1, run, print: console.log });
   return totals;
 }

@@ -5,8 +5,8 @@ export const TIERS = ["test", "test:e2e", "nightly"] as const;
 
 export type Tier = typeof TIERS[number];
 
-/** Folders of tests that start many processes, or need a browser, a NATS server or a built package. */
-const E2E = /(^|\/)e2e\/|^tests\/(binary|master|maelstrom)\//;
+/** Folders of tests that compute for long, start many processes, or need a browser, a NATS server or a built package. */
+const E2E = /(^|\/)e2e\/|^tests\/(binary|long|master|maelstrom)\//;
 
 /** The tier of a test file, given its path below the project's folder. */
 export function tierOf(path: string): Tier {

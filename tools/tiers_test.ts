@@ -10,6 +10,7 @@ const tiers = {
   "tests/a_new_folder/e2e/a_test.ts": "test:e2e",
   "tests/e2e/box_test.ts": "test:e2e",
   "tests/binary/binary_test.ts": "test:e2e",
+  "tests/long/canaries_test.ts": "test:e2e",
   "tests/master/master_test.ts": "test:e2e",
   "tests/nightly/search_test.ts": "nightly",
 };

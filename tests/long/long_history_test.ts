@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { checkLinearizable } from "../../sim/checker/linearizable.ts";
 import { kvModel } from "../../sim/checker/model.ts";
-import { longHistory, plantStaleRead } from "./long_history.ts";
+import { longHistory, plantStaleRead } from "../property/long_history.ts";
 import { isShort } from "../rigs/short.ts";
 
 const calls = isShort ? 10_000 : 100_000;

@@ -13,10 +13,16 @@ import type { GobbyOperation } from "../../agents/gobby/machine/operation.ts";
 import { type GobbyResult, gobbyResult, refusal } from "../../agents/gobby/machine/result.ts";
 import { copyData, encodeData, type Json } from "../../core/data.ts";
 import { validate } from "../../core/schema.ts";
-import { type Draft, draft, operationOf, roomyLimits, smallLimits } from "./gobby/operations.ts";
-import { applyToTwin } from "./gobby/twin_apply.ts";
-import { refusalsOf } from "./gobby/twin_refusals.ts";
-import { newTwin, type Twin } from "./gobby/twin.ts";
+import {
+  type Draft,
+  draft,
+  operationOf,
+  roomyLimits,
+  smallLimits,
+} from "../property/gobby/operations.ts";
+import { applyToTwin } from "../property/gobby/twin_apply.ts";
+import { refusalsOf } from "../property/gobby/twin_refusals.ts";
+import { newTwin, type Twin } from "../property/gobby/twin.ts";
 import { isShort } from "../rigs/short.ts";
 
 const runs = isShort ? 150 : 2000;
