@@ -24,7 +24,7 @@ const TESTS: Readonly<Record<string, RegExp>> = {
   "command tests": /^cli\//,
   "other unit tests": /^(?!(client|cli|box|transport|agents|proofs|sim|tests|report|bench)\/)/,
   "golden and property tests":
-    /^tests\/(golden|property)\/|^tests\/releases\/data_machines|^tests\/long\/(linearizable|gobby_machine|long_history)/,
+    /^tests\/(golden|property)\/|^tests\/releases\/(data_machines|api_test)|^tests\/long\/(linearizable|gobby_machine|long_history)/,
   "smoke test": /^tests\/smoke\/box_test\.ts$/,
 };
 
