@@ -7,6 +7,7 @@ import type { Json } from "../../core/data.ts";
 import { readJson } from "../../core/json.ts";
 import { randomInteger } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
+import { equalJson } from "../checker/model.ts";
 import type { PlainAgent } from "../world/plain_grid.ts";
 import type { Sizes, Stage } from "../runs/scenario.ts";
 import { usualShare } from "../runs/summary.ts";
@@ -47,11 +48,13 @@ interface Sent {
   readonly call: number;
   /** Whether the old code of an upgrade may answer it. */
   readonly isEarly: boolean;
+  /** How many messages the network had duplicated before it. */
+  readonly duplicated: number;
 }
 
 /** What clients send while boxes are upgraded, instead of the messages of their workload. */
 export interface MailTransition {
-  /** What the old code knows. Half of the clients send nothing else until the upgrade is over. */
+  /** What the old code knows. Some clients send nothing else until the upgrade is over. */
   readonly before: MailSettings["messages"];
   /** What the other clients send once the first box is. */
   readonly during: MailSettings["messages"];
@@ -245,7 +248,7 @@ class MailClient implements Client {
     this.#settings = settings;
     this.#repertoire = repertoire;
     const { length: oldBoxes } = stage.world.oldBoxes;
-    this.#eagerBelow = oldBoxes > 0 && stage.random() < 0.5 ? oldBoxes : 0;
+    this.#eagerBelow = oldBoxes > 0 && stage.random() < 0.75 ? oldBoxes : 0;
     this.#stage = stage;
     this.#shared = shared;
     this.#think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);
@@ -279,9 +282,10 @@ class MailClient implements Client {
 
   see(event: WorldEvent): void {
     if (this.#sent === undefined) return;
-    // To wait in vain would leave the upgrade without traffic.
-    if (event.kind === "note" && event.note.event === withheld && this.#mayGiveUp()) {
-      if (Object(event.note.detail).from === this.#sent.asker) this.#giveUp(this.#sent);
+    if (event.kind === "note" && event.note.event === withheld) {
+      const { from, message, isFinal } = Object(event.note.detail);
+      const isOwn = from === this.#sent.asker && equalJson(message, this.#sent.message as Json);
+      if (isOwn && isFinal) this.#withdraw(this.#sent);
     }
     if (event.kind !== "output") return;
     const { agent, output: { output } } = event.output;
@@ -312,7 +316,8 @@ class MailClient implements Client {
     const operation = fill(request.operation, holes);
     const call = history.invoke(`client${this.#number}.${this.#lives}`, operation, world.nowUs);
     const asker = askerOf(this.#number, haveIds(all) ? 1 : this.#asked);
-    const sent = { asker, request, message, holes, call, isEarly: oldBoxes > 0 };
+    const { duplicated } = world.mail;
+    const sent = { asker, request, message, holes, call, isEarly: oldBoxes > 0, duplicated };
     this.#sent = sent;
     this.#send(sent);
     if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#giveUp(sent));
@@ -337,6 +342,20 @@ class MailClient implements Client {
   #later(ms: number, act: () => void): void {
     const { world } = this.#stage;
     world.at(world.now + ms, act);
+  }
+
+  /**
+   * Old code was kept from the request. If there is no other copy, it has certainly not happened. To wait for it would
+   * leave the upgrade without traffic, and many open calls make a history too hard to judge.
+   */
+  #withdraw(sent: Sent): void {
+    const { world, history } = this.#stage;
+    const isOnly = this.#settings.retryMs === undefined &&
+      world.mail.duplicated === sent.duplicated;
+    if (!isOnly || !this.#mayGiveUp(extraRequests / 2)) return;
+    this.#sent = undefined;
+    history.fail(sent.call);
+    this.#plan();
   }
 
   #giveUp(sent: Sent): void {

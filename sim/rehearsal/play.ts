@@ -2,10 +2,12 @@
 // group catch up with each other, and then have the same state. A plain run compares only those that happen to be
 // equally far, and only for agents with `boxes`.
 
+import { type AgentEntry, partPattern } from "../../core/grid.ts";
+import type { AgentId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../grid/replicated.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
-import { consensusOf } from "../world/upgrade.ts";
+import { consensusOf, sameVersionAdvice } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
 import type { Program } from "./mismatch.ts";
@@ -13,18 +15,37 @@ import type { Program } from "./mismatch.ts";
 /** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
 const settleMs = 3000;
 
-/** How long after an upgrade each client that waits for nothing makes a request, at most. */
-const callMsMax = 200;
+/** Within these times after an upgrade, each client that waits for nothing makes a request. */
+const callsMs = [[1, 200], [200, 500]] as const;
+
+/** How often replicas with different code are compared. Their own audits are too rare for the short time that this lasts. */
+const compareMs = 20;
 
 /** The play of a run in which boxes are upgraded to `next`. */
-export function rehearsed(play: Play, stage: Stage<string>, next: Program): Play {
+export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: Program): Play {
   const { world, random, violated } = stage;
-  const agreement = new Agreement(world, next, violated);
+  const groups = groupsIn(next);
+  const agreement = new Agreement(world, groups.map((group) => judgeOf(group, next, stage)));
+  // During the upgrade of an agent to another version, its replicas hold the state in different forms.
+  const comparable = groups.filter((group) => group.every(({ id }) => !isRaised(id, old, next)))
+    .map((group) =>
+      judgeOf(group, next, { world, violated: (what) => violated(`${what}\n${sameVersionAdvice}`) })
+    );
+  const compare = () => {
+    for (const judge of comparable) judge.requireAlike();
+    if (world.oldBoxes.length > 0) world.at(world.now + compareMs, compare);
+  };
+  if (comparable.length > 0) world.at(compareMs, compare);
   let thrown: string | undefined;
   let isHealed = false;
   const callAll = () => {
     for (const box of world.grid.boxes) {
-      world.at(world.now + randomInteger(random, 1, callMsMax), () => isHealed || play.call?.(box));
+      for (const [least, most] of callsMs) {
+        world.at(
+          world.now + randomInteger(random, least, most),
+          () => isHealed || play.call?.(box),
+        );
+      }
     }
   };
   callAll();
@@ -48,6 +69,25 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program): Play
   };
 }
 
+/** Whether a replica keeps the records of an agent whose version the upgrade raises. */
+function isRaised(replica: AgentId, old: Program, next: Program): boolean {
+  const [before, after] = [old, next].map(({ grid, definitions }) =>
+    definitions.get(grid.agents.get(replica)?.type.replace(partPattern, "") ?? "")?.version
+  );
+  return before !== after;
+}
+
+function judgeOf(
+  group: readonly AgentEntry[],
+  { definitions }: Program,
+  { world, violated }: Pick<Stage<string>, "world" | "violated">,
+): Judge {
+  const boxes = new Map(group.map(({ id, box }) => [id, box]));
+  return group.every(({ type }) => consensusOf(definitions.get(type)) === "paxos")
+    ? new GroupJudge(paxosGroup, world, boxes, violated)
+    : new GroupJudge(vrGroup, world, boxes, violated);
+}
+
 /** Watches the groups of a run until their replicas have the new version, and agree. */
 class Agreement {
   readonly #world: World;
@@ -55,14 +95,9 @@ class Agreement {
   #open: readonly Judge[];
   #beganAt: number | undefined;
 
-  constructor(world: World, next: Program, violated: (what: string) => never) {
+  constructor(world: World, groups: readonly Judge[]) {
     this.#world = world;
-    this.#open = groupsIn(next).map((group) => {
-      const boxes = new Map(group.map(({ id, box }) => [id, box]));
-      return group.every(({ type }) => consensusOf(next.definitions.get(type)) === "paxos")
-        ? new GroupJudge(paxosGroup, world, boxes, violated)
-        : new GroupJudge(vrGroup, world, boxes, violated);
-    });
+    this.#open = groups;
   }
 
   /** Whether every group has agreed. Call it after each event, once all is answered. */

@@ -6,7 +6,7 @@ import type { AnyMessage, Context, Protocol } from "../../core/agent.ts";
 import { fieldsOf } from "../../core/config/shape.ts";
 import type { MailSettings, Simulation, TerminalSettings } from "../../core/config/simulation.ts";
 import { type Path, quote, showPath } from "../../core/config/wording.ts";
-import { copyJson } from "../../core/data.ts";
+import { copyJson, type Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { doorOn, partPattern } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
@@ -63,11 +63,13 @@ export function deafToNovelties(
   next: AgentDefinition,
   isClient: (agent: string) => boolean,
 ): AgentDefinition {
+  // An actor that loses the lead hands back a message if a timer has done something in the same step.
+  const isFinal = Object.keys(old.onTimer ?? {}).length === 0;
   const on = Object.entries(old.on).map(([type, handler]) => {
     const guarded = (state: object, message: AnyMessage, ctx: Noting) => {
       const novelty = isClient(ctx.from) ? noveltyOf(message, old, next) : [];
       if (novelty.length === 0) return handler?.(state, message, ctx);
-      ctx.note(withheld, { from: ctx.from, type });
+      ctx.note(withheld, { from: ctx.from, message: message as Json, isFinal });
     };
     return [type, guarded];
   });

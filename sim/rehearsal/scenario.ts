@@ -4,14 +4,21 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { copyData, type Data } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { doorOn, type Grid, partPattern } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, doorOn, type Grid, partPattern } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { type Schema, validate } from "../../core/schema.ts";
 import { mailWorkload } from "../grid/mail.ts";
-import { gridScenario, type GridSimulation, withAskers, workloadOf } from "../grid/scenario.ts";
+import {
+  exposureOf,
+  gridScenario,
+  type GridSimulation,
+  withAskers,
+  workloadOf,
+} from "../grid/scenario.ts";
 import { terminalWorkload } from "../grid/terminal.ts";
 import type { Workload } from "../grid/workload.ts";
 import { defineScenario, type Scenario, type Sizes } from "../runs/scenario.ts";
+import { differenceOf } from "../world/difference.ts";
 import type { StackOf } from "../world/thrown.ts";
 import { consensusOf } from "../world/upgrade.ts";
 import { groupsIn, upgradeTest } from "./groups.ts";
@@ -60,6 +67,7 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
   const oldTypes = withOpenDoors(oldDefinitions(next, old), old, next);
   for (const definition of workload.definitions ?? []) oldTypes.set(definition.type, definition);
   const hasReplicas = groupsIn(next).length > 0;
+  const boxes = upgradedBoxes(next, old);
   const firstGrid = asNew(old.grid, old.definitions);
   const oldGrid = (grid: Grid, sizes: Sizes<string>) =>
     withCheckpoints(withAskers(grid, workload, sizes), old, sizes);
@@ -71,15 +79,44 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
     grid: (sizes) => withCheckpoints(plain.grid(sizes), next, sizes),
     laterGrid: (sizes) => withCheckpoints(withAskers(next.grid, workload, sizes), next, sizes),
     old: (sizes) => ({
-      boxes: old.grid.boxes,
+      boxes,
       grid: oldGrid(firstGrid, sizes),
       laterGrid: oldGrid(old.grid, sizes),
       definitions: oldTypes,
       stackOf: old.stackOf ?? (() => undefined),
     }),
-    play: (stage) => rehearsed(plain.play(stage), stage, next),
+    play: (stage) => rehearsed(plain.play(stage), stage, next, old),
   });
-  return { scenario, notices };
+  return { scenario, notices: [...notices, ...restartNotices(next, boxes)] };
+}
+
+/** All boxes, but for those that the grid keeps from crashing, and that have nothing new to run. */
+function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
+  const { victims } = exposureOf(next);
+  const isSame = ({ id, type, attrs, routes }: AgentEntry) => {
+    const before = old.grid.agents.get(id);
+    return before !== undefined &&
+      old.definitions.get(before.type) === next.definitions.get(type) &&
+      differenceOf([before.attrs, before.routes], [attrs, routes]) === undefined;
+  };
+  const boxes = next.grid.boxes.filter((box) =>
+    victims?.includes(box) ||
+    !agentsOf(next.grid, box).every((agent) => agent.type.endsWith("#door") || isSame(agent))
+  );
+  return boxes.length > 0 ? boxes : next.grid.boxes;
+}
+
+/** A grid that spares a box all crashes may well lose something when it restarts. */
+function restartNotices(next: GridSimulation, boxes: readonly string[]): string[] {
+  const { victims = boxes } = exposureOf(next);
+  const { spares } = next.simulation.faults;
+  const spared = boxes.filter((box) => spares.includes("kill") || !victims.includes(box));
+  if (spared.length === 0) return [];
+  return [
+    `"faults" keeps ${
+      spared.join(", ")
+    } from being killed, but an upgrade restarts a box: its agents keep only their durable state`,
+  ];
 }
 
 /** The new grid's workload, adapted to the old code. One that is a module can ask `World.oldBoxes`. */

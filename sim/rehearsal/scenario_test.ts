@@ -6,10 +6,12 @@ import { builtIns } from "../../agents/registry.ts";
 import { groupProtocol } from "../../agents/group/protocol.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { makeVrReplica } from "../../agents/vr/replica.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/define.ts";
 import { isShort } from "../../tests/rigs/short.ts";
+import { parseScript } from "../faults/script.ts";
 import { defineInvariant } from "../grid/invariant.ts";
 import { checkDeterminism } from "../runs/determinism.ts";
 import { makePlan } from "../runs/plan.ts";
@@ -201,7 +203,7 @@ Deno.test("a rehearsal says where the new code reads the same data differently",
   const apply = ({ sales }, { name }) => add(sales, name, 100);
   const parts = { messages: [sell], model: undefined };
   const { failure } = find(rehearse({ ...one, apply }, places["one box"], parts));
-  assertMatch(failure, /of agent till: sales\.key\d was \d+, and is \d+\nBoth have version 1/);
+  assertMatch(failure, /of agent till: sales\.key\d was \d+, and is \d+\nUnder one version/);
 });
 
 Deno.test("a rehearsal gives the same run twice, and another order of boxes for other seeds", () => {
@@ -210,6 +212,24 @@ Deno.test("a rehearsal gives the same run twice, and another order of boxes for 
   const orderOf = (seed) =>
     makePlan(scenario, BigInt(seed)).upgrades.map(({ act }) => act.box).join();
   assertEquals(new Set(Array.from({ length: 60 }, (_, seed) => orderOf(seed))).size, 6);
+});
+
+Deno.test("a rehearsal upgrades a box early if its old code refuses what the others have written", () => {
+  const { scenario } = rehearse(two, places["three boxes by VR"]);
+  const calm = { without: faultNames };
+  const planOf = (seed) => makePlan(scenario, seed, calm).upgrades;
+  const seeds = Array.from({ length: 100 }, (_, index) => BigInt(index));
+  const seed = seeds.find((seed) => planOf(seed)[2].atUs - planOf(seed)[1].atUs > 2_000_000);
+  const [, { atUs }, { act: { box } }] = planOf(seed);
+  // The others go on without the last old box. It returns, gets their records, and is killed again.
+  const [first, second] = [atUs / 1000, atUs / 1000 + 1600].map(Math.round);
+  const script = parseScript(`kill@${first}+1200=${box},kill@${second}+10=${box}`);
+  const { verdict, counters } = runScenario(scenario, seed, { changes: { ...calm, script } });
+  assertEquals([verdict, counters["note.box.needs_new_code"], counters["upgrade.stop"]], [
+    "fine",
+    1,
+    2,
+  ]);
 });
 
 Deno.test("a rehearsal stops boxes gracefully where the run has no crashes", () => {
@@ -299,6 +319,23 @@ Deno.test("a rehearsal types a line that the old workload lacks only after the l
   const next = release(["hello", "bye"], (text) => (typed.add(text), text));
   pass(rehearsalOf({ ...next, name: "echo", invariants: [] }, release(["hello"], onlyHello)), 10);
   assertEquals(typed, new Set(["hello", "bye"]));
+});
+
+Deno.test("a rehearsal restarts a box that is no victim only if it has something new, and says so", () => {
+  const [before, after] = [defineAgent(one), defineAgent(two)];
+  const release = (first, second) =>
+    program(
+      { till: { type: "./a.ts", box: boxes[0] }, other: { type: "./b.ts", box: boxes[1] } },
+      { "./a.ts": first, "./b.ts": second },
+      { ...mail([sell]), faults: { victims: ["till"] } },
+    );
+  const upgrades = (second) => {
+    const next = { ...release(after, second), name: "till", invariants: [] };
+    const { scenario, notices } = rehearsalOf(next, release(before, before));
+    return [makePlan(scenario, 1n).upgrades.length, notices.join()];
+  };
+  assertEquals(upgrades(before), [1, ""]);
+  assertMatch(upgrades(after).join(), /^2,"faults" keeps 127.0.0.1:2 from being killed/);
 });
 
 Deno.test("a rehearsal refuses grids that differ in more than code, and says how", () => {

@@ -24,6 +24,7 @@ import type { Model } from "../checker/model.ts";
 import type { Play, Scenario } from "./scenario.ts";
 import { thrownWords } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
+import { sameVersionAdvice } from "../world/upgrade.ts";
 import { World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
 
@@ -414,8 +415,7 @@ const upgradeAdvice =
 function differ(agent: string | undefined, detail: unknown, { upgrades }: Plan): string {
   const cause = upgrades.length === 0
     ? "`apply` must depend on nothing but the state and the record"
-    : "The old and the new code make different states of the same records. If the state is meant to change, " +
-      "raise `version` and write upgrade()";
+    : sameVersionAdvice;
   const { from, position } = Object(detail);
   const found =
     `${agent} and ${from} have different states after the same ${position} entries of their log`;

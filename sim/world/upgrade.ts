@@ -29,6 +29,10 @@ export interface OldCode extends Code {
   readonly stackOf?: StackOf;
 }
 
+/** What to do when the old and the new code make different states of one log. */
+export const sameVersionAdvice =
+  "Under one version, the same records must give the same state. If it is meant to change, raise `version` and write upgrade()";
+
 /** The protocol of a replica, by its definition; undefined for other agents. */
 export function consensusOf(definition: AgentDefinition | undefined): "vr" | "paxos" | undefined {
   if (definition?.type === "vr_replica") return "vr";
@@ -80,8 +84,7 @@ export function requireSameStates(
     throw new OvidError(
       "sim.safety",
       `The new code makes another state of the same data of agent ${id}: ${found.place} was ` +
-        `${found.first}, and is ${found.second}\nBoth have version ${after.version}. If the state ` +
-        "is meant to change, raise `version` and write upgrade(); old records must keep their meaning",
+        `${found.first}, and is ${found.second}\n${sameVersionAdvice}`,
     );
   }
 }
