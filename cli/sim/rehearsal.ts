@@ -1,5 +1,6 @@
 // `ovid sim NEW_GRID --from OLD_GRID`: reads both grid files, and makes the rehearsal of the upgrade.
 
+import { partPattern } from "../../core/grid.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
@@ -56,8 +57,9 @@ export async function loadRehearsal(path: string, from: string, call: Call): Pro
 
 /** The types that are the very same in both grids: built-in ones, and plugins from one file. */
 function sameTypes({ loaded: old }: GridFile, { loaded: next }: GridFile): string[] {
-  return [...old.types].filter(([type, { definition }]) =>
-    next.types.get(type)?.definition === definition
+  // An executable loads a file anew each time, so the definitions themselves do not tell.
+  return [...old.types].filter(([type, { file }]) =>
+    !partPattern.test(type) && next.types.has(type) && next.types.get(type)?.file === file
   ).map(([type]) => type);
 }
 

@@ -15,15 +15,16 @@ import type { Program } from "./mismatch.ts";
 /** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
 const settleMs = 3000;
 
-/** Within these times after an upgrade, each client that waits for nothing makes a request. */
-const callsMs = [[1, 200], [200, 500]] as const;
+/** How many more requests each client makes at the start and after each upgrade, one in every `callMs`, unless it waits. */
+export const upgradeCallsRange = [0, 4] as const;
+const callMs = 125;
 
 /** How often replicas with different code are compared. Their own audits are too rare for the short time that this lasts. */
 const compareMs = 20;
 
 /** The play of a run in which boxes are upgraded to `next`. */
 export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: Program): Play {
-  const { world, random, violated } = stage;
+  const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
   const groups = groupsIn(next);
   const agreement = new Agreement(world, groups.map((group) => judgeOf(group, next, stage)));
   // During the upgrade of an agent to another version, its replicas hold the state in different forms.
@@ -40,11 +41,9 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
   let isHealed = false;
   const callAll = () => {
     for (const box of world.grid.boxes) {
-      for (const [least, most] of callsMs) {
-        world.at(
-          world.now + randomInteger(random, least, most),
-          () => isHealed || play.call?.(box),
-        );
+      for (let call = 0; call < upgradeCalls; call++) {
+        const atMs = world.now + call * callMs + randomInteger(random, 1, callMs);
+        world.at(atMs, () => isHealed || play.call?.(box));
       }
     }
   };

@@ -23,7 +23,7 @@ import type { StackOf } from "../world/thrown.ts";
 import { consensusOf } from "../world/upgrade.ts";
 import { groupsIn, upgradeTest } from "./groups.ts";
 import { findMismatches, type Program } from "./mismatch.ts";
-import { rehearsed } from "./play.ts";
+import { rehearsed, upgradeCallsRange } from "./play.ts";
 import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
 
 /** The grid that an upgrade begins with. */
@@ -73,7 +73,11 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
     withCheckpoints(withAskers(grid, workload, sizes), old, sizes);
   const scenario = defineScenario({
     ...plain,
-    sizes: { ...plain.sizes, ...hasReplicas ? { checkpoint: checkpointRange } : {} },
+    sizes: {
+      ...plain.sizes,
+      upgradeCalls: upgradeCallsRange,
+      ...hasReplicas ? { checkpoint: checkpointRange } : {},
+    },
     compactBytesMin,
     safetyMs,
     grid: (sizes) => withCheckpoints(plain.grid(sizes), next, sizes),

@@ -216,10 +216,10 @@ Deno.test("a rehearsal gives the same run twice, and another order of boxes for 
 
 Deno.test("a rehearsal upgrades a box early if its old code refuses what the others have written", () => {
   const { scenario } = rehearse(two, places["three boxes by VR"]);
-  const calm = { without: faultNames };
+  const calm = { without: faultNames, sizes: { upgradeCalls: 4 } };
   const planOf = (seed) => makePlan(scenario, seed, calm).upgrades;
-  const seeds = Array.from({ length: 100 }, (_, index) => BigInt(index));
-  const seed = seeds.find((seed) => planOf(seed)[2].atUs - planOf(seed)[1].atUs > 2_000_000);
+  const seeds = Array.from({ length: 1000 }, (_, index) => BigInt(index));
+  const seed = seeds.find((seed) => planOf(seed)[2].atUs - planOf(seed)[1].atUs > 1_800_000);
   const [, { atUs }, { act: { box } }] = planOf(seed);
   // The others go on without the last old box. It returns, gets their records, and is killed again.
   const [first, second] = [atUs / 1000, atUs / 1000 + 1600].map(Math.round);

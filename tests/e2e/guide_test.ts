@@ -6,8 +6,8 @@ import { join } from "@std/path";
 import { expressionOf, type Outcome, ovid, projectPath, Running, Workspace } from "./support.ts";
 import { isShort } from "../rigs/short.ts";
 
-/** How many seeds a repaired program must pass. Those of the last chapters, with their replicas, take ten times as long. */
-const repairedRuns = (chapter: string) => chapter >= "10" ? 100 : 300;
+/** How many seeds a repaired program must pass. Those of chapter 10, with its replicas, take ten times as long. */
+const repairedRuns = (chapter: string) => chapter === "10_one_word" ? 100 : 300;
 
 /** The number of seeds that replaces a hundred and more if OVID_SHORT is set. */
 const shortRuns = 30;
