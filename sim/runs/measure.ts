@@ -19,6 +19,7 @@ export interface Measured {
   readonly verdict: Verdict;
   /** The seeds that failed. */
   readonly failed: readonly string[];
+  readonly answered: number;
   readonly unanswered: number;
   /** Messages sent between boxes, including lost ones and those of clients; and how many there were of each type. */
   readonly messages: number;
@@ -65,6 +66,7 @@ export function measure(
   return {
     verdict: failures[0]?.verdict ?? "fine",
     failed: failures.map(({ seed }) => seed),
+    answered: waitsMs.length,
     unanswered,
     messages: [...types.values()].reduce((sum, count) => sum + count, 0),
     types: Object.fromEntries([...types].sort(([a], [b]) => a < b ? -1 : 1)),

@@ -50,7 +50,7 @@ Deno.test("measure() counts messages by type, and tells fast operations from slo
     simulation,
     invariants: [],
   });
-  const { verdict, failed, types, messages, waits, kinds, unanswered } = measure(
+  const { verdict, failed, types, messages, waits, kinds, answered, unanswered } = measure(
     scenario,
     [1n, 2n, 3n],
     { without: faultNames },
@@ -58,6 +58,7 @@ Deno.test("measure() counts messages by type, and tells fast operations from slo
   const { near, far } = kinds;
   assert(near !== undefined && far !== undefined, "both kinds were asked");
   assertEquals([verdict, failed, unanswered], ["fine", [], 0]);
+  assertEquals(answered, near.answered + far.answered);
   assertEquals(types, {
     done: waits.answered,
     far: far.answered,
