@@ -27,7 +27,10 @@ export function withParts(
     else if (part === "actor") all.set(type, actorOf(inner, grid, definitions, rules));
     else {
       const make = part === "vr" ? makeVrReplica : makePaxosMember;
-      all.set(type, make({ machines: new Map([["journal", journalOf(inner, rules)]]) }));
+      const actors = [...grid.agents.values()]
+        .filter((entry) => entry.type === type.replace(partPattern, "#actor"));
+      const journal = journalOf(inner, rules, actors.map(({ attrs }) => attrs["agent"]));
+      all.set(type, make({ machines: new Map([["journal", journal]]) }));
     }
   }
   return all;

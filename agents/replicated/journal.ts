@@ -64,15 +64,24 @@ interface Cursor {
   readonly rest: Iterator<CopyStep>;
 }
 
-/** The machine that keeps the records of agents of this type. Like a single box, it refuses data that it would misread. */
+/**
+ * The machine that keeps the records of agents of this type. Like a single box, it refuses data that it would misread.
+ *
+ * @param present The attrs of all agents of this type in the grid.
+ */
 export function journalOf(
   definition: AgentDefinition,
   rules: Pick<ActorRules, "isLatest"> = actorRules,
+  present: readonly unknown[] = [],
 ): AnyMachine {
   const quick = new QuickChecks();
   // A cursor saves going through all earlier slices. It changes no result, so it is no part of the state.
   const cursors = new WeakMap<Journal, Cursor>();
   const version = versionOf(definition);
+
+  /** Code without durable state counts as version 1, and so does all that its own version or an older one has written. */
+  const counted = (written: number): number =>
+    definition.durable === undefined && written <= definition.version ? 1 : written;
 
   /** Makes the state one of this code, with all records applied, unless the code is too old for that. */
   function catchUp(state: Journal): void {
@@ -85,7 +94,7 @@ export function journalOf(
 
   function applyRecords(state: Journal, records: readonly string[]): void {
     cursors.delete(state);
-    bringUpToDate(state, definition);
+    bringUpToDate(state, definition, present);
     // As text, since `apply` may keep parts of a record and change them later.
     for (const record of records) {
       definition.apply?.(state.durable, readRecord(definition, quick, readJson(record)));
@@ -137,14 +146,14 @@ export function journalOf(
     },
     isRead: ({ kind }) => kind === "confirm" || kind === "read" || kind === "copy",
     journal: {
-      agreed: ({ term, agreed = 1 }) => term === 0 ? undefined : agreed,
-      held: (state) => definition.durable === undefined ? 1 : heldVersion(state),
+      agreed: ({ term, agreed = 1 }) => term === 0 ? undefined : counted(agreed),
+      held: (state) => counted(heldVersion(state)),
       writer(operation) {
         const { kind } = operation;
         const isFinal = kind === "upgrade"
           ? operation.isLast
           : kind === "append" || kind === "adopt";
-        return isFinal && "version" in operation ? operation.version ?? 1 : 1;
+        return isFinal && "version" in operation ? counted(operation.version ?? 1) : 1;
       },
       shared: ({ version, agreed = 1, backlog, durable }) =>
         version === agreed && backlog === undefined ? durable : undefined,
@@ -221,14 +230,34 @@ function adopt(
 }
 
 /** Makes the state one of this version of the agent. */
-function bringUpToDate(state: Journal, definition: AgentDefinition): void {
+function bringUpToDate(
+  state: Journal,
+  definition: AgentDefinition,
+  present: readonly unknown[],
+): void {
   const { version } = definition;
   if (state.version === version) return;
-  const checked = validate(definition.attrs, state.attrs);
-  const attrs = checked.ok ? checked.value : {};
+  const accepted = (attrs: unknown) => {
+    const checked = validate(definition.attrs, attrs);
+    return checked.ok ? [checked.value] : [];
+  };
+  // The log may have the attrs of older code. Then those of the grid count, as on a single box.
+  const logged = accepted(state.attrs);
+  const candidates = logged.length > 0 ? logged : present.flatMap(accepted);
   state.durable =
     (state.version === 0
-      ? definition.durable?.(attrs)
-      : upgraded(definition, state.durable, state.version, attrs)) as Data;
+      ? initialState(definition, candidates)
+      : upgraded(definition, state.durable, state.version, candidates[0] ?? {})) as Data;
   state.version = version;
+}
+
+/** @throws {Error} unless all `candidates` for the agent's attrs give the same state. */
+function initialState({ durable }: AgentDefinition, candidates: readonly unknown[]): unknown {
+  const states = candidates.map((attrs) => durable?.(attrs));
+  const isClear = states.length === 1 || new Set(states.map((each) => encodeData(each))).size === 1;
+  if (isClear) return states[0];
+  throw new Error(
+    'the schema "attrs" refuses the attrs with which the agent began, and durable() needs them. ' +
+      "Accept the old attrs too, and give new ones a default",
+  );
 }

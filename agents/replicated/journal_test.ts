@@ -128,3 +128,19 @@ Deno.test("a journal on several boxes takes old data in parts, and only while it
   apply(later, { kind: "append", term: 2, records: ['{"amount":1}'] });
   assertEquals([wasAdopted(state), wasAdopted(later)], [true, false]);
 });
+
+Deno.test("a journal does not guess the initial state when its code refuses the logged attrs", () => {
+  const attrs = z.strictObject({ float: z.number(), shop: z.string() });
+  const durable = ({ float }: { float: number }) => ({ total: float });
+  const code = defineAgent({ ...till, attrs, durable });
+  const totalWith = (...floats: number[]) => {
+    const present = floats.map((float, index) => ({ float, shop: `shop ${index}` }));
+    const machine = journalOf(code, undefined, present);
+    const state = machine.initial();
+    machine.apply(state, { kind: "take", attrs: { float: 100 } });
+    machine.apply(state, append({ amount: 1 }));
+    return Object(state).durable.total;
+  };
+  assertEquals(totalWith(100, 100), 101);
+  assertThrows(() => totalWith(100, 200), Error, "Accept the old attrs too");
+});

@@ -6,8 +6,11 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import type { AgentStatus, AnyMessage } from "../../core/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
+import type { Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Note } from "../../core/envelope.ts";
+import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentId } from "../../core/id.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
 import { World } from "../../sim/world/world.ts";
 
@@ -18,6 +21,7 @@ export class ChangingCode {
   readonly world: World;
   readonly notes: Note[] = [];
   readonly #definitions = new Map<string, AgentDefinition>();
+  readonly #agents: Map<AgentId, AgentEntry>;
   readonly #install: (code: AgentDefinition) => void;
   readonly #statuses = new Map<string, AgentStatus>();
 
@@ -25,6 +29,7 @@ export class ChangingCode {
     const all = { ...agents, ann: { type: "asker", box: "127.0.0.1:4" } };
     const { grid, problems } = parseGrid(JSON.stringify({ agents: all }), "grid.json");
     assert(grid !== undefined, JSON.stringify(problems));
+    this.#agents = grid.agents as Map<AgentId, AgentEntry>;
     const asker = makeAsker("asker", types.asks, types.answers);
     // A box reads the definitions when it starts.
     this.#install = (code) => {
@@ -72,6 +77,14 @@ export class ChangingCode {
   /** What the leader says of itself. */
   leader(): AgentStatus | undefined {
     return this.statuses().find(({ agent, leader }) => leader === agent);
+  }
+
+  /** Gives the agents with `boxes` other attrs, from the next start of each box on. */
+  setAttrs(agent: Json): void {
+    for (const [id, entry] of this.#agents) {
+      if (!entry.type.endsWith("#actor")) continue;
+      this.#agents.set(id, { ...entry, attrs: { ...entry.attrs, agent } });
+    }
   }
 
   /** Stops a box gracefully, and waits until no door sends to it any more. */
