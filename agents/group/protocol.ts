@@ -152,7 +152,7 @@ export type AuditCall = z.infer<typeof auditCall>;
 export const memberReport = z.object({
   /** The version of its code; default 1. */
   version: count.optional(),
-  /** It cannot run its agent: its box stops, or its code is older than its data. */
+  /** It cannot run its agent: its box stops, its actor has failed, or its code is older than its data. */
   unfit: z.boolean().optional(),
   /** It was in no audit since it started again. */
   restarted: z.boolean().optional(),

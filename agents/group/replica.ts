@@ -152,6 +152,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       stepDown: open(onStepDown),
       follow: open(({ state, ctx }: Step<S, C, R>) => {
         state.follower = { agent: ctx.from, told: undefined };
+        state.versions.hasNoActor = false;
       }),
     },
   };

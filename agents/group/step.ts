@@ -37,6 +37,8 @@ export interface Versions {
   handsOverAt: number;
   /** Whether it has noted that its code is older than its data. */
   isNoted: boolean;
+  /** Whether the agent beside it has failed for good. */
+  hasNoActor: boolean;
 }
 
 /** What a replica knows of the comparison of states: see audit.ts. */
@@ -149,7 +151,13 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     toRedirect: undefined,
     epochStarted: new Set(),
     supply: newSupply(),
-    versions: { codes: new Map(), ledAt: undefined, handsOverAt: 0, isNoted: false },
+    versions: {
+      codes: new Map(),
+      ledAt: undefined,
+      handsOverAt: 0,
+      isNoted: false,
+      hasNoActor: false,
+    },
     audit: {
       round: undefined,
       own: undefined,

@@ -14,7 +14,14 @@ import type { AgentId } from "../../core/id.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import type { Entry, GroupMessage, Report } from "./protocol.ts";
 import { enqueue } from "./requests.ts";
-import { applicationOf, type GroupApplication, othersOf, quorumOf, type Step } from "./step.ts";
+import {
+  applicationOf,
+  type GroupApplication,
+  isMember,
+  othersOf,
+  quorumOf,
+  type Step,
+} from "./step.ts";
 
 /** The name under which a leader logs an upgrade. */
 const upgradeClient = "ovid/upgrade";
@@ -42,6 +49,16 @@ function heldVersion(
 /** Whether this replica holds data that its code is too old for. It still votes, and keeps the log. */
 function isOutdated(step: Step): boolean {
   return heldVersion(step.machine, applicationOf(step)) > codeVersion(step.machine);
+}
+
+/**
+ * Whether to leave it to the leader to supply a member that asks for the log after a position. This replica has upgraded
+ * its copy ahead of the group, and with its checkpoint a member with the group's code could no longer run the agent.
+ */
+export function withholdsCheckpoint(step: Step, after: number): boolean {
+  const { state, ctx, machine, consensus } = step;
+  return after < state.durable.base && isMember(step, ctx.from) && consensus.follows(step) &&
+    heldVersion(machine, applicationOf(step)) > groupVersion(step);
 }
 
 /** The disk of a replica has data that newer code has written. */
@@ -75,16 +92,18 @@ export function requireReadable(
 export function codeReport(step: Step): Report | undefined {
   const version = codeVersion(step.machine);
   const isUnfit = step.machine.journal !== undefined &&
-    (step.state.toRedirect !== undefined || isOutdated(step));
+    (step.state.toRedirect !== undefined || step.state.versions.hasNoActor || isOutdated(step));
   if (isUnfit) return { version, unfit: true };
   return version > 1 ? { version } : undefined;
 }
 
 /** The leader notes what a member says of its code. While all have version 1, it notes nothing. */
-export function takeCodeReport({ state, ctx, machine }: Step, report: Report | undefined): void {
+export function takeCodeReport(step: Step, report: Report | undefined): void {
+  const { state, ctx, machine } = step;
   const { codes } = state.versions;
   const { version = 1, unfit: isUnfit = false } = report ?? {};
-  if (version === 1 && codeVersion(machine) === 1 && !codes.has(ctx.from)) return;
+  const isFirst = version === 1 && codeVersion(machine) === 1 && !isOutdated(step);
+  if (isFirst && !codes.has(ctx.from)) return;
   codes.set(ctx.from, { version, isUnfit, heardAt: ctx.now });
 }
 

@@ -14,6 +14,7 @@ import {
   supplyAfter,
   takePart,
 } from "../group/transfer.ts";
+import { withholdsCheckpoint } from "../group/versions.ts";
 import type { Ballot } from "./ballot.ts";
 import { configurationOf, isLeading, type Step } from "./leadership.ts";
 import type { Paxos, Value } from "./protocol.ts";
@@ -128,6 +129,7 @@ export function endLearning(step: Step): void {
 
 /** A member lacks decisions. Any member that has them may answer, since decisions never change. */
 export function onLearn(step: Step, { after, part }: Paxos<"learn">): void {
+  if (withholdsCheckpoint(step, after)) return;
   const { state: { durable, decided }, ctx } = step;
   const { configuration: { epoch }, window } = applicationOf(step);
   const { slot: op, application } = durable.checkpoint;

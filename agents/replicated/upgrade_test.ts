@@ -53,13 +53,22 @@ const next = defineAgent({
   },
 });
 
+/** A till that keeps nothing. */
+const forgetful = (version: number) =>
+  defineAgent({
+    type: "till",
+    version,
+    protocol,
+    on: { sell: (_state, _sale, ctx) => ctx.reply({ type: "total", total: 0, version }) },
+  });
+
 const [first, second, third] = boxes;
 
 for (const consensus of ["vr", "paxos"]) {
   const replicas = [1, 2, 3].map((number) => `till/${consensus === "vr" ? "r" : "p"}${number}of3`);
 
-  const open = (code: AgentDefinition = old) => {
-    const agents = { till: { type: "code", boxes, consensus } };
+  const open = (code: AgentDefinition = old, attrs = {}) => {
+    const agents = { till: { type: "code", boxes, consensus, attrs } };
     const grid = new ChangingCode(agents, code, { asks: ["sell"], answers: ["total"] });
     const sell = (price: number, more = {}) => {
       const { total, version } = grid.ask("till", { type: "sell", price, ...more });
@@ -167,6 +176,75 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(sell(1, { tip: 1 }), [23, 2]);
     grid.world.runFor(100);
     for (const { durable } of journals()) assert(durable.notes.join() === notes.join());
+  });
+
+  Deno.test(`${consensus}: the initial state stays when the new code needs a further attr`, () => {
+    const withFloat = (version: number, more: object) =>
+      defineAgent({
+        type: "till",
+        version,
+        attrs: z.strictObject({ float: z.int(), ...more }),
+        protocol,
+        record: sale,
+        durable: ({ float = 0 }) => ({ sales: float }),
+        upgrade: (durable) => durable as { sales: number },
+        apply: (durable, { price }) => void (durable.sales += price),
+        on: {
+          sell({ durable }, { price }, ctx) {
+            ctx.append({ price });
+            ctx.reply({ type: "total", total: durable.sales, version });
+          },
+        },
+      });
+    const { grid, sell } = open(withFloat(1, {}), { float: 100 });
+    grid.setAttrs({ float: 100, shop: "north" });
+    for (const box of boxes) grid.start(box, withFloat(2, { shop: z.string() }));
+    assertEquals([sell(1), grid.world.failures], [[102, 2], []]);
+  });
+
+  Deno.test(`${consensus}: new code serves when the old code has failed for good on the last old box`, () => {
+    const failing = {
+      ...old,
+      on: {
+        sell(state: object, message: { price: number }, ctx: { fail(why: string): never }) {
+          if (message.price === 13) ctx.fail("unlucky");
+          old.on["sell"]?.(state, message, ctx);
+        },
+      },
+    };
+    const { grid, sell } = open(failing as AgentDefinition);
+    for (const box of [first, second]) grid.start(box, next);
+    grid.world.line("ann", formatRequest("till", { type: "sell", price: 13 }));
+    grid.world.runFor(1000);
+    assertEquals(sell(1), [2, 2]);
+  });
+
+  Deno.test(`${consensus}: old code that is behind gets its checkpoint from old code`, () => {
+    const { grid, sell } = open();
+    grid.start(first, next);
+    grid.world.crash(second);
+    grid.world.runFor(11_000);
+    // More than the logs keep, once they no longer wait for the second box.
+    for (let count = 0; count < 1100; count++) sell(1);
+    grid.world.runFor(2000);
+    // It asks the others too, since the leader's first answers are lost.
+    grid.world.drop(third, second, consensus === "vr" ? "newState" : "decisions", 3);
+    grid.start(second, old);
+    assertEquals(grid.noted("replica.outdated"), []);
+    grid.stop(third);
+    assertEquals(sell(1), [1102, 1]);
+  });
+
+  Deno.test(`${consensus}: an agent gets durable state, and gives it up again`, () => {
+    const { grid, sell } = open(forgetful(1));
+    for (const box of [first, second]) grid.start(box, next);
+    grid.stop(third);
+    assertEquals(sell(1), [1, 2]);
+    grid.start(third, forgetful(1));
+    assertEquals(grid.noted("replica.outdated"), [replicas[2]]);
+    for (const box of boxes) grid.start(box, forgetful(3));
+    assertEquals(sell(1), [0, 3]);
+    assertEquals([grid.leader()?.["upgrade"], grid.world.failures], [undefined, []]);
   });
 
   Deno.test(`${consensus}: old code refuses the data of a group that began with the new code`, () => {

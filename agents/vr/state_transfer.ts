@@ -15,6 +15,7 @@ import {
   supplyAfter,
   takePart,
 } from "../group/transfer.ts";
+import { withholdsCheckpoint } from "../group/versions.ts";
 import type { Vr } from "./protocol.ts";
 import { opNumber, type ReplicaState, type Transfer } from "./state.ts";
 import { leaveView, primaryOf, stampOf, type Step } from "./status.ts";
@@ -182,7 +183,7 @@ export function onGetState(step: Step, message: Vr<"getState">): void {
   const { durable } = state;
   if (!durable.complete || durable.incarnation < 0) return;
   const wanted = logFor(step, message);
-  if (wanted === undefined) return;
+  if (wanted === undefined || withholdsCheckpoint(step, message.after)) return;
   const entries = () =>
     durable.log.slice(
       message.after - durable.base,
