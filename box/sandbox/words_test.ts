@@ -100,17 +100,14 @@ Deno.test("what a sandbox asked for bears its agent's name, and goes to devices 
 
 Deno.test("a sandbox's ovid has what agents are made of, and it is ovid's own", async () => {
   const files = ["data", "define", "error", "id", "random", "schema", "text", "config/service"];
-  const modules = { "ovid": ["mod.ts", ovid], "ovid/grid": ["box/mod.ts", grid] } as const;
+  const modules = { "ovid": ovid, "ovid/grid": grid };
+  const core = await Promise.all(files.map((file) => import(`../../core/${file}.ts`)));
   assertEquals(Object.keys(pluginApi), Object.keys(modules));
-  for (const [module, [file, exported]] of Object.entries(modules)) {
+  for (const [module, exported] of Object.entries(modules)) {
     const api = pluginApi[module] ?? {};
     const all: { readonly [name: string]: unknown } = exported;
     for (const [name, value] of Object.entries(api)) assertEquals(value, all[name], name);
-    const text = await Deno.readTextFile(new URL(`../../${file}`, import.meta.url));
-    const names = Array.from(text.matchAll(/export \{([^}]*)\} from "\.+\/core\/([\w/]+)\.ts"/g))
-      .filter(([, , file = ""]) => files.includes(file))
-      .flatMap(([, list = ""]) => list.split(",").map((name) => name.trim()))
-      .filter((name) => name !== "" && !name.startsWith("type "));
+    const names = Object.keys(all).filter((name) => core.some((file) => name in file));
     assertEquals(names.sort(), Object.keys(api).sort());
   }
 });
