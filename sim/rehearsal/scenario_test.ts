@@ -13,6 +13,7 @@ import { defineAgent } from "../../core/define.ts";
 import { isShort } from "../../tests/rigs/short.ts";
 import { parseScript } from "../faults/script.ts";
 import { defineInvariant } from "../grid/invariant.ts";
+import { gridScenario } from "../grid/scenario.ts";
 import { checkDeterminism } from "../runs/determinism.ts";
 import { makePlan } from "../runs/plan.ts";
 import { runScenario } from "../runs/run.ts";
@@ -174,7 +175,8 @@ for (const [where, place] of Object.entries(places)) {
     assertMatch(failure, /^The new code makes another state|^Replicas differ|different states/);
   });
 
-  if (isSingle) continue;
+  // These take more seeds.
+  if (isSingle || (isShort && where !== "three boxes by VR")) continue;
 
   Deno.test(`a rehearsal on ${where} finds old replicas that drop a new field of a record`, () => {
     const sameVersion = {
@@ -198,6 +200,24 @@ for (const [where, place] of Object.entries(places)) {
     assertMatch(find(rehearse(next, place, { model: undefined })).failure, /faulted.*no sum/);
   });
 }
+
+Deno.test("replicas that find their states different fail a run without an upgrade, too", () => {
+  let applied = 0;
+  const apply = ({ sales }, { name }) => add(sales, name, ++applied);
+  const parts = till({ ...one, apply }, places["three boxes by VR"], "./till.ts", mail([sell]));
+  const scenario = gridScenario({ ...parts, name: "till", invariants: [] });
+  const { failure } = find({ scenario }, { without: faultNames });
+  assertMatch(failure, /^Replicas differ: till\/r.of3 and till\/r.of3 .*\n`apply` must depend/);
+});
+
+Deno.test("the clients of a rehearsal make more requests at its start and after each upgrade", () => {
+  const { scenario } = rehearse(two, places["one box"], { messages: [sell] });
+  const answers = (upgradeCalls) => {
+    const changes = { without: faultNames, sizes: { clients: 1, requests: 1, upgradeCalls } };
+    return runScenario(scenario, 1n, { changes }).counters["answered.sell"];
+  };
+  assert(answers(0) <= 2 && answers(4) >= 7, `${answers(0)} and ${answers(4)}`);
+});
 
 Deno.test("a rehearsal says where the new code reads the same data differently", () => {
   const apply = ({ sales }, { name }) => add(sales, name, 100);
