@@ -225,7 +225,9 @@ export class InvariantWatch {
 
   #agents(): AgentView<unknown>[] {
     const views: AgentView<unknown>[] = [];
-    for (const { id, box } of this.#grid.agents.values()) {
+    for (const { id, type, box } of this.#grid.agents.values()) {
+      // The data that an agent has left on its old box have its type, but never change.
+      if (type.endsWith("#former")) continue;
       const view = this.#agent(id, box);
       if (view !== undefined) views.push(view);
     }

@@ -469,3 +469,16 @@ for (const [protocol, make] of Object.entries({ VR: makeVrReplica, Paxos: makePa
     assertMatch(failure, /^Replicas differ|different states/);
   });
 }
+
+Deno.test("an invariant does not see the data that an agent has left on its old box", () => {
+  const ids = new Set();
+  const invariant = defineInvariant({
+    doc: "Notes the tills.",
+    always(view) {
+      for (const { id } of view.of(defineAgent(two))) ids.add(id);
+    },
+  });
+  const invariants = [{ name: "./tills.ts", invariant }];
+  pass(rehearse(two, { box: boxes[0], boxes }, { invariants }), 2);
+  assertEquals([...ids], ["till"]);
+});
