@@ -183,7 +183,8 @@ function requireNew(
     const name = agentId(id.slice(0, id.lastIndexOf("/")));
     if (!images.has(formerOf(name))) continue;
     throw new UsageError(
-      `Cannot start box ${box} without --new: "${name}" has not moved to its "boxes" yet; use --new for their first start`,
+      `Cannot start box ${box} without --new: "${name}" has not moved to its "boxes" yet; use --new for their first start. ` +
+        'If some have started without it, first read "Move an agent that has data" in docs/boxes.md',
     );
   }
 }

@@ -4,6 +4,7 @@ import { definitionsOf } from "../../box/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { summariseGrid } from "../../core/config/summary.ts";
+import { count } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { type GridFile, gridFlags, readGridFile } from "../grid/file.ts";
@@ -83,8 +84,10 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
       if (grid !== undefined) {
         console.log(call.has("expand") ? formatGrid(grid) : summariseGrid(grid, lookUp));
       }
-      for (const { box, agent, records, fault } of data) {
-        console.log(`${box}: ${fault ?? `${agent} can read its data, ${records} records`}`);
+      for (const { box, agent, records = 0, fault } of data) {
+        console.log(
+          `${box}: ${fault ?? `${agent} can read its data, ${count(records, "record")}`}`,
+        );
       }
       const left = [...skipped ?? [], ...notRun];
       if (left.length > 0) {
