@@ -4,6 +4,7 @@
 
 import type { Fault, Note } from "../core/envelope.ts";
 import { stackOf } from "../core/error.ts";
+import { typeOf } from "../core/grid.ts";
 import type { AgentId } from "../core/id.ts";
 import { NoteThrottle } from "../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
@@ -133,11 +134,11 @@ export class BoxWords {
   }
 
   #name(agent: string): string {
-    const type = this.#options.grid.agents.get(agent as AgentId)?.type;
+    const type = typeOf(agent as AgentId, this.#options.grid);
     return type === undefined ? `client ${agent}` : `agent ${agent} (${type})`;
   }
 
   #sourceOf(agent: AgentId): PluginSource | undefined {
-    return this.#sources.get(this.#options.grid.agents.get(agent)?.type ?? "");
+    return this.#sources.get(typeOf(agent, this.#options.grid) ?? "");
   }
 }

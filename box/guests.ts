@@ -5,6 +5,7 @@ import type { AnyMessage } from "../core/agent.ts";
 import { copyJson, isWithinDepth, messageDepthMax } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
+import { failureSender, failureType } from "../core/failure.ts";
 import { doorOn, type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import type { Guest } from "./box_options.ts";
@@ -101,14 +102,15 @@ export class Guests {
       return `takes nothing nested deeper than ${messageDepthMax}`;
     }
     if (this.#limited.has(from) && this.#isPart(to)) return "needs the right to control";
-    const { fromClients } = definitions.get(grid.agents.get(to)?.type ?? "") ?? {};
+    const entry = grid.agents.get(to) ?? grid.agents.get(doorOn(box, to));
+    const { fromClients } = definitions.get(entry?.type ?? "") ?? {};
     if (fromClients === undefined || fromClients.includes(type)) return undefined;
     return `takes ${type} only from agents`;
   }
 
   /** Mail for a guest, if it is still here. */
   tell({ from, to, message }: Envelope): void {
-    this.#receivers.get(to)?.(from, message);
+    this.#receivers.get(to)?.(message.type === failureType ? failureSender(from) : from, message);
   }
 
   /**

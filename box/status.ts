@@ -75,7 +75,11 @@ export function statusOf(
   { options: { box, grid, version = "" }, startedAt, now, isLinked, heard, ...parts }: BoxParts,
 ): BoxStatus {
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
-  const statuses = host.statuses(now);
+  // What a running actor says is what its agent says, or one shard of it.
+  const statuses = host.statuses(now).map((each) => {
+    const isActor = each.life === "running" && grid.agents.get(each.agent)?.type.endsWith("#actor");
+    return isActor ? { ...each, agent: each.agent.slice(0, each.agent.lastIndexOf("/")) } : each;
+  });
   const late = statuses.filter(({ life, says }) =>
     life === "idle" || life === "faulted" || says.ready === false
   );

@@ -3,7 +3,7 @@
 
 import type { AnyMessage, Numbered, Protocol, Received } from "../core/agent.ts";
 import { copyJson } from "../core/data.ts";
-import type { Envelope } from "../core/envelope.ts";
+import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { lengths, sizeFault } from "../core/lengths.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
@@ -104,7 +104,10 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
         boxes,
         client: this.id,
         random: Math.random,
-        receive: (envelope) => envelope.from === self && this.#receive(envelope),
+        receive: ({ from, message }) => {
+          if (from === self) this.#takeAnswer(message);
+          else if (from === failureSender(self)) this.#takeFailure(message);
+        },
         up: () => {
           this.#faults.delete(place);
           for (const question of this.#questions.values()) {
@@ -121,7 +124,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
   /**
    * Asks the agent, and returns its answer.
    *
-   * @throws {OperationError} if no answer came in time; `certain` says whether the question certainly had no effect.
+   * @throws {OperationError} if no answer came in time, or the handler threw; `certain` says whether the question certainly had no effect.
    */
   async ask<K extends string extends keyof P ? string : Numbered<P>>(
     question: AgentQuestion<P, K> & { readonly type: K },
@@ -183,8 +186,15 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
     }, possibleMs(waitMs));
   }
 
-  #receive({ message }: Envelope): void {
+  #takeAnswer(message: AnyMessage): void {
     if (typeof message["id"] === "number") this.#questions.get(message["id"])?.answer(message);
+  }
+
+  #takeFailure({ asked, why }: AnyMessage): void {
+    const question = typeof asked === "number" ? this.#questions.get(asked) : undefined;
+    const text = `${this.#options.agent} threw an error for ${question?.message.type}: ${why}`;
+    // Another copy of the question may have had an effect.
+    question?.fail(new OperationError(question.sent === 1, text));
   }
 
   #late({ message, sent }: Question): OperationError {

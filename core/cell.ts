@@ -48,6 +48,8 @@ export class Cell {
   tainted = true;
   /** When its handlers last threw, newest last; later by the time that it has taken to rebuild the agent since. */
   faultsAt: readonly number[] = [];
+  /** When a handler last threw, also for a client. */
+  faultedAt = 0;
   /** What its state may follow from, as in `Release.writes`. */
   writes = 0;
   /** Set by `ctx.stop` during a handler. */

@@ -100,6 +100,7 @@ export class CommitPath {
   take(batch: Batch | Carried): void {
     const { appends, sends, notes, faults } = batch;
     for (const note of notes) this.#duties.note(note);
+    for (const { fault } of notes) if (fault !== undefined) this.#duties.fault(fault);
     for (const fault of faults) this.#duties.fault(fault);
     if ("busy" in batch) this.wakeUp.arm(batch);
     let sent = 0;

@@ -6,13 +6,28 @@ import { AgentFailure, type Cell } from "./cell.ts";
 import type { Desk } from "./desk.ts";
 import { copyJson, type Json } from "./data.ts";
 import { type DeviceName, requireOutput } from "./devices.ts";
+import type { Fault, Note } from "./envelope.ts";
 import type { AgentId } from "./id.ts";
 
 /** The longest that a timer may be set for: a year, in milliseconds. */
 export const timerMsMax = 365 * 24 * 3_600_000;
 
+/** What the context has for an agent that runs another one in a host of its own. */
+export interface HostingContext {
+  /** Whether the box runs the checks of `HostOptions.checks`. */
+  readonly checks: boolean;
+  /** Passes on a note of that host, under the name that it has there. */
+  passOn(note: Note): void;
+  /** Reports a fault of that agent as the box reports those of its own. */
+  passOnFault(fault: Fault): void;
+}
+
+/** The part of a handler's context that the types of handlers leave out. */
+export const internalsOf = (ctx: { readonly self: AgentId }): HostingContext =>
+  ctx as RecordingContext;
+
 /** Each agent has one, which is open only while a handler runs. */
-export class RecordingContext {
+export class RecordingContext implements HostingContext {
   readonly self: AgentId;
   readonly attrs: unknown;
   #from: AgentId;
@@ -156,6 +171,24 @@ export class RecordingContext {
   note(event: string, detail?: Json): void {
     this.#requireOpen();
     this.#desk.note(this.self, event, detail === undefined ? undefined : copyJson(detail));
+  }
+
+  /** See {@linkcode HostingContext}. */
+  get checks(): boolean {
+    return this.#desk.checks;
+  }
+
+  passOn({ agent, event, detail }: Note): void {
+    this.#requireOpen();
+    // The fault follows, with what really becomes of the agent.
+    if (event !== "agent.faulted" && event !== "agent.stopped") {
+      this.#desk.note(agent, event, detail);
+    }
+  }
+
+  passOnFault(fault: Fault): void {
+    this.#requireOpen();
+    this.#desk.noteFault(fault, { fault });
   }
 
   stop(): void {

@@ -51,6 +51,8 @@ export interface DeskOptions {
   readonly takesTyped: (box: BoxId) => boolean;
   /** Whether this id belongs to a client outside the grid. Its mail goes to the driver, as mail for this box. */
   readonly isGuest: (agent: AgentId) => boolean;
+  /** See `HostOptions.leavesBox`. */
+  readonly leavesBox: ((message: AnyMessage) => boolean) | undefined;
   /** See `HostOptions.checks`. */
   readonly checks: boolean;
   readonly reuseBatch: boolean;
@@ -197,6 +199,12 @@ export class Desk {
 
   fault(fault: Fault): void {
     this.#faults.push(fault);
+    this.noteFault(fault);
+  }
+
+  noteFault({ agent, error, then }: Fault, more?: Pick<Note, "fault">): void {
+    const event = then === "stopped" ? "agent.stopped" : "agent.faulted";
+    this.#notes.push({ agent, event, detail: { why: messageOf(error) }, ...more });
   }
 
   ending(agent: AgentId): void {
@@ -243,7 +251,7 @@ export class Desk {
     const sender = box === here ? router.nameOf(from) : from;
     const plain: Outgoing = { from: sender, to, message: copy, box };
     const outgoing = this.trace === undefined ? plain : { ...plain, trace: this.trace };
-    if (box === here && !guest) deliver(outgoing);
+    if (box === here && !guest && !this.#options.leavesBox?.(copy)) deliver(outgoing);
     else this.#sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
   }
 

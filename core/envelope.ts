@@ -49,6 +49,8 @@ export interface Note {
   readonly event: string;
   /** What else there is to say. */
   readonly detail?: Json;
+  /** A fault of an agent that another agent hosts, and starts again by itself. A driver only reports it. */
+  readonly fault?: Fault;
 }
 
 /** A handler that threw, or an invariant that broke. */
@@ -62,6 +64,8 @@ export interface Fault {
    * `Host.revive` what the journal holds of the agent, once this batch's appends are in it.
    */
   readonly then: "rebuild" | "stopped";
+  /** Set if it threw for the message of a client. The client is told, and the fault never stops the agent. */
+  readonly isOfClient?: true;
 }
 
 /** A message that has arrived at a box. */

@@ -106,3 +106,9 @@ export function namesOn(grid: Grid, box: BoxId): string[] {
 export function agentsOf(grid: Grid, box: BoxId): AgentEntry[] {
   return [...grid.agents.values()].filter((entry) => entry.box === box);
 }
+
+/** The type that the grid file gives an agent, also one on several boxes; undefined for a client. */
+export function typeOf(id: AgentId, { agents, boxes }: Grid): string | undefined {
+  const door = () => boxes.map((box) => agents.get(doorOn(box, id))).find((entry) => entry);
+  return agents.get(id)?.type ?? door()?.type.replace(partPattern, "");
+}

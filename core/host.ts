@@ -10,6 +10,7 @@ import type { AgentDefinition } from "./define.ts";
 import { Desk, type HostCounters, Router } from "./desk.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "./envelope.ts";
 import { assert, messageOf } from "./error.ts";
+import { failureOf } from "./failure.ts";
 import { agentsOf, doorOn, type Grid } from "./grid.ts";
 import type { AgentId, BoxId } from "./id.ts";
 import type { SnapshotContent } from "./journal_format.ts";
@@ -41,6 +42,8 @@ export interface HostOptions {
    * they may answer. Mail for clients is handed out as mail for this box. Default: the box has no clients.
    */
   readonly isGuest?: (agent: AgentId) => boolean;
+  /** Whether a message for an agent of this box is handed out all the same, as one for another shard is; default: never. */
+  readonly leavesBox?: (message: AnyMessage) => boolean;
   /** The time of day in milliseconds; default: the monotonic time of the step. */
   readonly wallNow?: () => number;
   /**
@@ -69,7 +72,7 @@ export interface Acting {
   end(): void;
 }
 
-/** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. */
+/** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. Messages of clients do not count. */
 export const faultsMax = 5;
 
 /** See {@linkcode faultsMax}. */
@@ -139,6 +142,7 @@ export class Host {
       loss: options.loss ?? 0,
       takesTyped: options.takesTyped ?? (() => true),
       isGuest: options.isGuest ?? (() => false),
+      leavesBox: options.leavesBox,
       checks: options.checks ?? false,
       reuseBatch: options.reuseBatch ?? false,
       wallNow: options.wallNow,
@@ -234,7 +238,7 @@ export class Host {
     assert(cell !== undefined && !cell.tainted, `agent ${agent} has been rebuilt`);
     if (cell.status === "faulted") {
       // Only the time in which it ran counts. Otherwise one with a large state could fail and be rebuilt for ever.
-      const missedMs = now - (cell.faultsAt.at(-1) ?? now);
+      const missedMs = now - cell.faultedAt;
       cell.faultsAt = cell.faultsAt.map((at) => at + missedMs);
       cell.status = "idle";
       this.#queue.push({ kind: "start", agent });
@@ -426,7 +430,7 @@ export class Host {
     if (sender !== undefined) context.cell.writes = Math.max(context.cell.writes, sender.writes);
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#desk.trace = trace;
-    this.#run(context, from, intake.handler, message, context);
+    this.#run(context, from, intake.handler, message, context, envelope);
     this.#desk.trace = undefined;
   }
 
@@ -462,6 +466,7 @@ export class Host {
     handler: Handler,
     second: unknown,
     third: unknown,
+    mail?: Envelope,
   ): void {
     const { cell } = context;
     const { acting } = this.#options;
@@ -481,29 +486,29 @@ export class Host {
       }
       this.#desk.settle(cell);
     } catch (error) {
-      this.#takeBack(cell, queued, error);
+      this.#takeBack(cell, queued, error, mail);
     } finally {
       context.close();
       acting?.end();
     }
   }
 
-  #takeBack(cell: Cell, queued: number, error: unknown): void {
+  /** A client's message fails alone. Otherwise any client could stop an agent by repeating it. */
+  #takeBack(cell: Cell, queued: number, error: unknown, mail: Envelope | undefined): void {
     this.#desk.rollBack();
     this.#queue.length = queued;
-    this.#fault(cell, error);
-  }
-
-  #fault(cell: Cell, error: unknown): void {
     const agent = cell.entry.id;
+    const { now } = this.#desk;
+    const isOfClient = mail !== undefined && this.#options.isGuest?.(mail.from) === true;
+    if (isOfClient) this.#desk.mail(agent, mail.from, failureOf(mail.message, error), undefined);
+    else cell.faultsAt = [...cell.faultsAt.filter((at) => at >= now - faultWindowMs), now];
     this.#end(cell);
     cell.tainted = true;
-    const { now } = this.#desk;
-    cell.faultsAt = [...cell.faultsAt.filter((at) => at >= now - faultWindowMs), now];
+    cell.faultedAt = now;
     const stopped = error instanceof AgentFailure || cell.faultsAt.length >= faultsMax;
     cell.status = stopped ? "failed" : "faulted";
-    this.#desk.fault({ agent, error, then: stopped ? "stopped" : "rebuild" });
-    this.#desk.note(agent, stopped ? "agent.stopped" : "agent.faulted", { why: messageOf(error) });
+    const then = stopped ? "stopped" : "rebuild";
+    this.#desk.fault({ agent, error, then, ...isOfClient && { isOfClient } });
   }
 
   #end(cell: Cell): void {

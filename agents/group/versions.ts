@@ -61,6 +61,9 @@ export function withholdsCheckpoint(step: Step, after: number): boolean {
     heldVersion(machine, applicationOf(step)) > groupVersion(step);
 }
 
+/** Whether the agent cannot run beside this replica, whatever the other members do. */
+const isUnable = (step: Step): boolean => step.state.versions.hasNoActor || isOutdated(step);
+
 /** The disk of a replica has data that newer code has written. */
 export class NewerDataError extends TypeError {}
 
@@ -92,7 +95,7 @@ export function requireReadable(
 export function codeReport(step: Step): Report | undefined {
   const version = codeVersion(step.machine);
   const isUnfit = step.machine.journal !== undefined &&
-    (step.state.toRedirect !== undefined || step.state.versions.hasNoActor || isOutdated(step));
+    (step.state.toRedirect !== undefined || isUnable(step));
   if (isUnfit) return { version, unfit: true };
   return version > 1 ? { version } : undefined;
 }
@@ -102,7 +105,7 @@ export function takeCodeReport(step: Step, report: Report | undefined): void {
   const { state, ctx, machine } = step;
   const { codes } = state.versions;
   const { version = 1, unfit: isUnfit = false } = report ?? {};
-  const isFirst = version === 1 && codeVersion(machine) === 1 && !isOutdated(step);
+  const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
   if (isFirst && !codes.has(ctx.from)) return;
   codes.set(ctx.from, { version, isUnfit, heardAt: ctx.now });
 }
@@ -110,7 +113,7 @@ export function takeCodeReport(step: Step, report: Report | undefined): void {
 /** Whether this replica's code is the group's, or can act as if it was. */
 export function isFitToLead(step: Step): boolean {
   if (step.machine.journal === undefined) return true;
-  return groupVersion(step) === codeVersion(step.machine) && !isOutdated(step);
+  return groupVersion(step) === codeVersion(step.machine) && !isUnable(step);
 }
 
 /** Runs after each handler: a leader raises the group's version, or hands over to a member that has it. */
@@ -155,7 +158,7 @@ function proposeUpgrade(step: Step): void {
 /** Hands over to a member that can run the agent, if one is there. */
 function giveWay(step: Step): void {
   const { state: { versions }, ctx, machine, consensus } = step;
-  const mayServe = (version: number) => isOutdated(step) || version < codeVersion(machine);
+  const mayServe = (version: number) => isUnable(step) || version < codeVersion(machine);
   const successor = othersOf(step).find((agent) => {
     const code = versions.codes.get(agent);
     return code !== undefined && !code.isUnfit && ctx.now - code.heardAt < ctx.attrs.viewChangeMs &&
@@ -175,7 +178,7 @@ export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
   const { state: { versions }, ctx, machine, consensus } = step;
   const leads = consensus.leads(step) && consensus.isCurrent(step);
   if (!leads || isFitToLead(step)) return { leads };
-  if (isOutdated(step)) return { leads: false };
+  if (isUnable(step)) return { leads: false };
   if (commonVersion(step) === codeVersion(machine)) return { leads };
   const since = ctx.now - 2 * ctx.attrs.viewChangeMs;
   let heard = 1;

@@ -9,7 +9,8 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
 import { lengths } from "../../core/lengths.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";
-import { actorOf, agentIn } from "./actor.ts";
+import { actorOf } from "./actor.ts";
+import { agentIn } from "./actor_state.ts";
 
 const till = defineAgent({
   type: "till",

@@ -6,6 +6,7 @@ import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Json } from "../../core/data.ts";
+import { failureType } from "../../core/failure.ts";
 import type { AgentId } from "../../core/id.ts";
 import { shardOf } from "../../core/shard.ts";
 import { agentIdAttr } from "../ids.ts";
@@ -23,7 +24,8 @@ const patienceMsMin = 300;
 /** For how many senders and receivers a door remembers which actor they last had to do with. */
 const knownMax = 10_000;
 
-const attrs = z.strictObject({
+/** The attrs of a door. */
+export const doorAttrs = z.strictObject({
   /** The actors of each shard; one shard if the agent is not divided. */
   actors: z.array(z.array(agentIdAttr)),
   /** The field that says which shard a message belongs to. */
@@ -58,7 +60,7 @@ interface Mail {
   readonly number: number;
 }
 
-const parts = { attrs, protocol: doorProtocol, timers: ["ask"] } as const;
+const parts = { attrs: doorAttrs, protocol: doorProtocol, timers: ["ask"] } as const;
 
 type Returned = Omit<Mail, "number"> & { readonly number?: number; readonly term?: number };
 
@@ -93,8 +95,9 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
     ...parts,
     type: `${inner.type}#door`,
     doc: `Takes mail for a ${inner.type} that lives on several boxes.`,
-    protocol: { ...inner.protocol, ...doorProtocol },
-    init: ({ actors }: z.infer<typeof attrs>): Doors =>
+    protocol: { ...inner.protocol, ...doorProtocol, [failureType]: z.object({}) },
+    ...inner.fromClients && { fromClients: inner.fromClients },
+    init: ({ actors }: z.infer<typeof doorAttrs>): Doors =>
       actors.map(() => ({
         ...{ term: 0, actor: undefined, heardAt: 0, held: [] },
         ...{ moveAt: 0, moves: 0, count: 0 },

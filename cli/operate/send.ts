@@ -5,6 +5,7 @@ import type { AnyMessage } from "../../core/agent.ts";
 import { show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
+import { failureSender } from "../../core/failure.ts";
 import { type AgentEntry, doorOn } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
 import { faultOf } from "../../core/schema.ts";
@@ -161,7 +162,11 @@ async function ask(
     client,
     random: Math.random,
     receive: (envelope) => {
-      if (envelope.from === id && envelope.to === client) answer.resolve(envelope.message);
+      if (envelope.to !== client) return;
+      if (envelope.from === id) answer.resolve(envelope.message);
+      if (envelope.from !== failureSender(id)) return;
+      const why = JSON.stringify(envelope.message["why"]);
+      answer.reject(new Error(`Agent ${id} threw ${why}. The message had no effect`));
     },
     up: () => {
       if (!isSent) link.send({ from: client, to: id, message });

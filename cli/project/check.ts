@@ -94,7 +94,8 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
         console.log(`not checked, because it runs only with --run-plugins: ${left.join(", ")}`);
       }
     }
-    const isFine = grid !== undefined && data.every(({ fault }) => fault === undefined);
+    const isFine = grid !== undefined && data.every(({ fault }) => fault === undefined) &&
+      !problems.some(({ failsCheck }) => failsCheck);
     return isFine ? exitCodes.fine : exitCodes.badGrid;
   },
 };

@@ -8,7 +8,7 @@ import { severalKeys } from "./form.ts";
 import { readBy } from "./issues.ts";
 import { collectProblems, type Problem, type Report, type Source } from "./problem.ts";
 import { builtInServices } from "./service.ts";
-import { type AgentShape, type LookUp, mayLack } from "./shape.ts";
+import { type AgentShape, type LookUp, mayHoldMembers, mayLack } from "./shape.ts";
 import { oneOf, type Path, perhaps, quote, showPath } from "./wording.ts";
 
 /** The options of {@linkcode checkGrid}. */
@@ -176,10 +176,23 @@ function checkSharding(
   { shard }: DraftEntry,
   path: Path,
   { type, on = {}, protocol = {} }: AgentShape,
-  { report }: Checking,
+  { report, warn }: Checking,
 ): void {
   if (shard === undefined) return;
   const { by } = shard;
+  // The text of a key decides its shard. To sort its members first would move keys away from their data.
+  const loose = Object.keys(on).find((message) => {
+    const schema = protocol[message];
+    return schema !== undefined && mayHoldMembers(schema, by);
+  });
+  if (loose !== undefined) {
+    warn([...path, "shard"], {
+      found: `is by ${quote(by)}, which holds an object in the message ${quote(loose)} of ${type}`,
+      wanted: "a string, a number, or an array of those",
+      hint: "equal objects reach different shards if their members are written in another order",
+      failsCheck: true,
+    }, "key");
+  }
   for (const message of Object.keys(on)) {
     const schema = protocol[message];
     if (schema === undefined || !mayLack(schema, by)) continue;

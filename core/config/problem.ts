@@ -27,6 +27,8 @@ export interface Problem extends Place {
   readonly wanted: string;
   /** What was probably meant, or further reasons. */
   readonly hint?: string;
+  /** Set for a warning of wrong answers. `ovid check` fails, but boxes start, since the grid may have data already. */
+  readonly failsCheck?: true;
 }
 
 /** The file of a grid, so that problems found later can still point into it. */
@@ -75,7 +77,7 @@ export function compareProblems(a: Problem, b: Problem): number {
 }
 
 /** What a problem says, without its place. */
-export interface Finding extends Pick<Problem, "found" | "wanted"> {
+export interface Finding extends Pick<Problem, "found" | "wanted" | "failsCheck"> {
   readonly hint?: string | undefined;
 }
 

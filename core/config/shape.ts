@@ -45,3 +45,22 @@ export function fieldsOf(schema: Schema<unknown>): string[] | undefined {
   if (!areClosed) return undefined;
   return [...new Set(rules.flatMap(({ properties }) => Object.keys(Object(properties))))];
 }
+
+/** Whether the schema shows that a field may hold an object with several members, at any depth. */
+export function mayHoldMembers(schema: Schema<unknown>, field: string): boolean {
+  return alternatives(toJsonSchema(schema))
+    .some(({ properties }) =>
+      hasMembers((properties as Record<string, unknown> | undefined)?.[field])
+    );
+}
+
+function hasMembers(rule: unknown): boolean {
+  if (typeof rule !== "object" || rule === null) return false;
+  return alternatives(rule as Record<string, unknown>).some((form) => {
+    const { type, properties = {}, additionalProperties = false, items, prefixItems = [] } = form;
+    if (type === "array") return [items, prefixItems].flat().some(hasMembers);
+    const members = Object.values(properties as object);
+    return type === "object" &&
+      (members.length > 1 || additionalProperties !== false || members.some(hasMembers));
+  });
+}

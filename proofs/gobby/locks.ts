@@ -37,8 +37,8 @@ type Step =
   | { readonly kind: "end"; readonly lock: string; readonly token: number }
   /** Whether it is held under the token. */
   | { readonly kind: "isHeld"; readonly lock: string; readonly token: number }
-  /** Under which tokens it is held, the oldest first. */
-  | { readonly kind: "holders"; readonly lock: string }
+  /** How many hold it, and the tokens of the oldest of them: an answer may have room for only `listed`. */
+  | { readonly kind: "holders"; readonly lock: string; readonly listed: number }
   /** The token of the hold that came first. */
   | { readonly kind: "first"; readonly lock: string };
 
@@ -74,7 +74,10 @@ export const lockModel: Model<LockState> = {
       case "isHeld":
         return { state, result: holders.some(({ token }) => token === step.token) };
       case "holders":
-        return { state, result: holders.map(({ token }) => token) };
+        return {
+          state,
+          result: [holders.length, ...holders.slice(0, step.listed).map(({ token }) => token)],
+        };
       case "first":
         return { state, result: holders[0]?.token ?? null };
     }
@@ -145,7 +148,8 @@ export class GobbyLocks {
       return call({ kind: "end", lock, token }, true);
     }
     if (result.kind !== "lock") return undefined;
-    return call({ kind: "holders", lock }, result.holders.map(({ token }) => token));
+    const tokens = result.holders.map(({ token }) => token);
+    return call({ kind: "holders", lock, listed: tokens.length }, [result.holderCount, ...tokens]);
   }
 }
 

@@ -2,8 +2,9 @@
 // group catch up with each other, and then have the same state. A plain run compares only those that happen to be
 // equally far, and only for agents with `boxes`.
 
-import { type AgentEntry, partPattern } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
+import { wholeType } from "../../core/parts.ts";
 import { randomInteger } from "../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../grid/replicated.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
@@ -37,7 +38,6 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
     if (world.oldBoxes.length > 0) world.at(world.now + compareMs, compare);
   };
   if (comparable.length > 0) world.at(compareMs, compare);
-  let thrown: string | undefined;
   let isHealed = false;
   const callAll = () => {
     for (const box of world.grid.boxes) {
@@ -50,16 +50,9 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
   callAll();
   world.observe((event) => {
     if (event.kind === "upgrade") callAll();
-    if (event.kind !== "note" || event.note.event !== "agent.faulted") return;
-    // An actor starts its agent again, so the world sees no fault.
-    const { agent, detail } = event.note;
-    const name = (agent && world.grid.agents.get(agent)?.attrs.name) ?? agent;
-    const code = world.oldBoxes.includes(event.box) ? "old" : "new";
-    thrown ??= `Agent "${name}" faulted with the ${code} code: ${Object(detail).why}`;
   });
   return {
     ...play,
-    done: () => thrown === undefined ? play.done() : violated(thrown),
     healed(core) {
       isHealed = true;
       play.healed?.(core);
@@ -71,7 +64,7 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
 /** Whether a replica keeps the records of an agent whose version the upgrade raises. */
 function isRaised(replica: AgentId, old: Program, next: Program): boolean {
   const [before, after] = [old, next].map(({ grid, definitions }) =>
-    definitions.get(grid.agents.get(replica)?.type.replace(partPattern, "") ?? "")?.version
+    definitions.get(wholeType(grid.agents.get(replica)?.type ?? ""))?.version
   );
   return before !== after;
 }

@@ -6,7 +6,7 @@ import { perhaps } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
 import { OvidError } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import { type Grid, typeOf } from "../../core/grid.ts";
 import type { Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, type Random, seededRandom, seedMax } from "../../core/random.ts";
@@ -516,7 +516,7 @@ export class World {
     if (this.#allowFaults) return;
     const { agent, error } = failure.fault;
     const old = this.oldBoxes.includes(failure.box) ? this.#old : undefined;
-    const type = (old ?? this).grid.agents.get(agent)?.type ?? "";
+    const type = typeOf(agent, (old ?? this).grid) ?? "";
     const words = thrownWords(error, (old?.stackOf ?? this.#stackOf)(type, error));
     const which = this.#old === undefined ? "" : ` with the ${old ? "old" : "new"} code`;
     const code = error instanceof AmbientError ? "sim.determinism" : "sim.safety";

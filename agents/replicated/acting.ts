@@ -1,0 +1,186 @@
+// An actor while it runs the agent. It holds back what the agent sends until the group has committed what it appended.
+// A step that appends nothing asks the group whether this actor still runs the agent. So whatever leaves follows from
+// committed records alone, and another actor can go on from them at any time, as after a `kill -9`.
+
+import { internalsOf } from "../../core/context.ts";
+import type { Batch, Fault, Input, Outgoing } from "../../core/envelope.ts";
+import { failureOf } from "../../core/failure.ts";
+import { doorOn, isOn } from "../../core/grid.ts";
+import { faultsMax, faultWindowMs } from "../../core/host.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { lengths } from "../../core/lengths.ts";
+import {
+  type ActorContext,
+  type ActorStep,
+  type Mail,
+  nothingCopied,
+  submitToGroup,
+  versionField,
+} from "./actor_state.ts";
+
+/** How long an actor that gave up waits before it may run the agent again. */
+export const lookMs = 40;
+
+/** How many doors are remembered. */
+const doorsMax = 10_000;
+
+/** How many characters the records of one step may have, as JSON within JSON. The rest of the operation is short. */
+export const stepLengthMax: number = lengths.operation - 200;
+
+/** A message for the agent has come through a door. */
+export function takeMail(step: ActorStep, mail: Mail): void {
+  const { state, ctx } = step;
+  if (state.status !== "acting") return sendBack(mail, ctx);
+  const { door, from } = mail;
+  if (boxTowards(step, from) === undefined) {
+    state.doors.delete(from);
+    state.doors.set(from, door);
+    const [oldest] = state.doors.keys();
+    if (state.doors.size > doorsMax && oldest !== undefined) state.doors.delete(oldest);
+  }
+  stepAgent(step, mail);
+}
+
+/** Lets the agent take a message, and fires its timers. */
+export function stepAgent(step: ActorStep, mail?: Mail): void {
+  const { state, ctx } = step;
+  if (state.status !== "acting" || state.host === undefined) return;
+  const to = ctx.attrs.name;
+  const inputs: Input[] = mail === undefined
+    ? []
+    : [{ kind: "mail", envelope: { from: mail.from, to, message: mail.message } }];
+  state.wallNow = ctx.wallNow;
+  holdUntilCommitted(step, state.host.step(ctx.now, inputs), mail);
+}
+
+/** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
+export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): void {
+  const { state, ctx, rules } = step;
+  const { appends, sends, faults: [fault], wakeAt, busy } = batch;
+  const records = appends.map(({ record }) => record);
+  const length = records.reduce((sum, record) => sum + JSON.stringify(record).length + 1, 0);
+  if (length > stepLengthMax) return refuseStep(step, length, mail);
+  for (const note of batch.notes) internalsOf(ctx).passOn(note);
+  if (appends.length > 0 || sends.length > 0) {
+    const early = rules.mayLeave(false, appends.length);
+    if (early) release(step, state.term, sends);
+    state.held.push({ records, sends: early ? [] : sends, length, mail });
+  }
+  if (fault !== undefined) return takeFault(step, fault);
+  if (busy) ctx.setTimer("wake", 0);
+  else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
+  commitHeld(step);
+}
+
+/** No operation could hold the records of a step. That counts as if its handler had thrown. */
+function refuseStep(step: ActorStep, length: number, mail: Mail | undefined): void {
+  const { state, ctx } = step;
+  const agent = ctx.attrs.name;
+  const error = new RangeError(
+    `Cannot append ${length} characters in one step, expected at most ${stepLengthMax} for an agent on ` +
+      "several boxes. Spread the records over several steps",
+  );
+  const isOfClient = mail !== undefined && boxTowards(step, mail.from) === undefined;
+  if (isOfClient) {
+    const message = failureOf(mail.message, error);
+    const sends = [{ from: agent, to: mail.from, message, box: "" as BoxId }];
+    state.held.push({ records: [], sends, length: 0, mail });
+  }
+  takeFault(step, { agent, error, then: "rebuild", ...isOfClient && { isOfClient } });
+}
+
+/**
+ * The agent threw. As on a single box, the steps before take effect, and it then starts again from its records, unless
+ * that happens too often.
+ */
+function takeFault(step: ActorStep, fault: Fault): void {
+  const { state, ctx } = step;
+  if (!fault.isOfClient) {
+    state.faultsAt = [...state.faultsAt.filter((at) => at > ctx.now - faultWindowMs), ctx.now];
+  }
+  const isFinal = fault.then === "stopped" || state.faultsAt.length >= faultsMax;
+  internalsOf(ctx).passOnFault({ ...fault, then: isFinal ? "stopped" : "rebuild" });
+  state.status = isFinal ? "failing" : "faulted";
+  state.host = undefined;
+  commitHeld(step);
+}
+
+/** Asks the group to commit all steps that wait, as far as one operation can hold them. */
+function commitHeld(step: ActorStep): void {
+  const { state } = step;
+  if (state.committing !== undefined) return;
+  if (state.held.length === 0) return state.status === "acting" ? undefined : resign(step);
+  let length = 0;
+  const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
+  const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
+  const { term } = state;
+  const records = steps.flatMap((held) => held.records);
+  const append = { kind: "append", term, records, ...versionField(step) };
+  submitToGroup(step, records.length === 0 ? { kind: "confirm" } : append);
+  state.committing = { request: state.request, term, steps };
+}
+
+/** The group has answered whether it has committed the steps that it was asked to; `latest` is its term, if known. */
+export function onCommitResult(step: ActorStep, latest: number | undefined): void {
+  const { state, rules } = step;
+  const { term = 0, steps = [] } = state.committing ?? {};
+  state.committing = undefined;
+  const isCommitted = rules.isLatest(term, latest);
+  // Without an answer the records may be committed or not. With that of a later term they are not.
+  if (isCommitted) release(step, term, steps.flatMap((held) => held.sends));
+  else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
+  const { status } = state;
+  if (status !== "acting" && status !== "faulted" && status !== "failing") giveBack(step);
+  else if (isCommitted) commitHeld(step);
+  else resign(step);
+}
+
+/** Sends what followed from committed records, through the doors of its receivers' boxes. */
+function release(step: ActorStep, term: number, sends: readonly Outgoing[]): void {
+  for (const { to, message } of sends) {
+    const door = doorTowards(step, to);
+    if (door === undefined) continue;
+    step.ctx.sendTo(door, { type: "ovid.hand", term, to, message: message as never });
+  }
+}
+
+/**
+ * The box with the door that leads to an agent of the grid; undefined for clients. An agent on several boxes has a door
+ * on this one too, which finds it wherever it runs; the box that its own mail came through may be gone for good.
+ */
+function boxTowards({ ctx, grid }: ActorStep, id: AgentId): BoxId | undefined {
+  const own = grid.agents.get(ctx.self)?.box;
+  return own !== undefined && isOn(own, id, grid) ? own : grid.agents.get(id)?.box;
+}
+
+function doorTowards(step: ActorStep, to: AgentId): AgentId | undefined {
+  const { state, ctx, grid } = step;
+  const box = boxTowards(step, to);
+  if (box !== undefined) return doorOn(box, ctx.attrs.name);
+  const own = grid.agents.get(ctx.self)?.box;
+  return state.doors.get(to) ?? (own && doorOn(own, ctx.attrs.name));
+}
+
+/** Another actor goes on, or this one later, from what is committed. */
+export function resign(step: ActorStep): void {
+  const { state, ctx } = step;
+  const isFinal = state.status === "failing";
+  state.status = isFinal ? "failed" : "idle";
+  state.host = state.building = state.text = undefined;
+  state.copied = nothingCopied();
+  // What the group is committing comes first.
+  if (state.committing === undefined) giveBack(step);
+  state.request++;
+  // Another box may do better. This actor fails in its next step, since nothing that it sends now would leave then.
+  if (isFinal) ctx.sendTo(ctx.attrs.replica, { type: "stepDown" });
+  ctx.setTimer("look", isFinal ? 0 : lookMs);
+}
+
+/** Returns the mail of steps that the group was not asked to commit, so that another actor gets it. */
+export function giveBack({ state, ctx }: ActorStep): void {
+  for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
+}
+
+function sendBack({ door, ...mail }: Mail, ctx: ActorContext): void {
+  ctx.sendTo(door, { type: "ovid.back", ...mail });
+}

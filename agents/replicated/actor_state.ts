@@ -1,0 +1,164 @@
+// What an actor knows, and what each of its functions works with.
+
+import { z } from "zod";
+import type { AnyMessage, ContextOf } from "../../core/agent.ts";
+import type { Json } from "../../core/data.ts";
+import type { Copy } from "../../core/data_copy.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Outgoing } from "../../core/envelope.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { Host } from "../../core/host.ts";
+import type { AgentId } from "../../core/id.ts";
+import { groupProtocol } from "../group/protocol.ts";
+import { agentIdAttr } from "../ids.ts";
+import { versionOf } from "./journal.ts";
+import { doorProtocol, formerProtocol } from "./protocol.ts";
+import type { ActorRules } from "./rules.ts";
+import type { StateText } from "./state_text.ts";
+
+const attrs = z.strictObject({
+  name: agentIdAttr.describe("The agent's name"),
+  client: agentIdAttr.describe("The client of the group, on the same box"),
+  replica: agentIdAttr.describe("The replica of the journal on the same box"),
+  agent: z.record(z.string(), z.unknown()).describe("The agent's own attrs"),
+  former: agentIdAttr.optional()
+    .describe("Who has the agent's data from when it lived on one box"),
+  preferred: z.boolean().default(false)
+    .describe("Whether this actor is to run the agent whenever its box is up"),
+});
+
+/** A step of the agent: what it appended, and what may leave once that is committed. */
+export interface Held {
+  readonly records: readonly string[];
+  readonly sends: readonly Outgoing[];
+  readonly length: number;
+  /** The message that the agent took in this step, and the door that it came through. */
+  readonly mail: Mail | undefined;
+}
+
+export interface Mail {
+  readonly door: AgentId;
+  readonly from: AgentId;
+  readonly message: AnyMessage;
+  /** These belong to the door. */
+  readonly number?: number | undefined;
+  readonly term?: number | undefined;
+}
+
+export interface Actor {
+  /**
+   * `idle`: another actor runs the agent, or none. From `taking` to `upgrading`: this one begins to; see takeover.ts.
+   * `faulted`: the agent has thrown, and its earlier steps are being committed. `failing`: the same, but it has failed
+   * for good. `failed`: this actor is about to, as well.
+   */
+  status:
+    | "idle"
+    | "taking"
+    | "reading"
+    | "adopting"
+    | "building"
+    | "upgrading"
+    | "acting"
+    | "faulted"
+    | "failing"
+    | "failed";
+  term: number;
+  /** The group's version when this term began. */
+  agreed: number;
+  /** The state for the group, while it is `upgrading`. */
+  text: StateText | undefined;
+  /** Since when this actor could run the agent, but only by upgrading it without some of its boxes. */
+  hesitatesSince: number | undefined;
+  /** The copy of the durable state so far, and how many slices it has. The box does other work between two slices. */
+  copied: { readonly copy: Copy; slices: number };
+  /** Builds the agent from that copy, with pauses, and returns its host. */
+  building: Generator<void, Host> | undefined;
+  /** When this actor last sent `ovid.busy`; undefined if it has not in this term. */
+  busyAt: number | undefined;
+  /** Until when another actor counts as busy. */
+  waitsUntil: number;
+  host: Host | undefined;
+  held: Held[];
+  /** The steps that the group is asked to commit, and by which request. This actor may have resigned meanwhile. */
+  committing:
+    | { readonly request: number; readonly term: number; readonly steps: Held[] }
+    | undefined;
+  /** The number of the latest request to the group or the replica; answers to earlier ones do not count. */
+  request: number;
+  /** Through which door each client's mail came. */
+  readonly doors: Map<AgentId, AgentId>;
+  faultsAt: number[];
+  /** The time of day in the current step. */
+  wallNow: number;
+  /** How often the replica on this box was asked for the state in vain. */
+  reads: number;
+  /** How much of the old data the group has, and how much there is. */
+  adopted: { length: number; of: number };
+  /** When this actor last asked the group to make its replica the leader. */
+  ledAt: number;
+}
+
+export const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
+
+const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol };
+
+export const parts = { attrs, protocol, timers: ["look", "wake"] } as const;
+
+export type ActorContext = ContextOf<typeof parts>;
+
+/** One step of an actor. */
+export interface ActorStep {
+  readonly state: Actor;
+  readonly ctx: ActorContext;
+  /** The type of the agent that it runs. */
+  readonly inner: AgentDefinition;
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  readonly rules: ActorRules;
+}
+
+/** An actor that has just started. */
+export function newActor(): Actor {
+  return {
+    status: "idle",
+    term: 0,
+    agreed: 1,
+    text: undefined,
+    hesitatesSince: undefined,
+    copied: nothingCopied(),
+    building: undefined,
+    busyAt: undefined,
+    waitsUntil: 0,
+    host: undefined,
+    held: [],
+    committing: undefined,
+    request: 0,
+    doors: new Map(),
+    faultsAt: [],
+    wallNow: 0,
+    reads: 0,
+    adopted: { length: 0, of: 0 },
+    ledAt: 0,
+  };
+}
+
+/** Asks the group to execute an operation of the journal. */
+export function submitToGroup({ state, ctx }: ActorStep, operation: Json): void {
+  const command = { kind: "apply", operation } as const;
+  ctx.sendTo(ctx.attrs.client, { type: "invoke", id: ++state.request, command, urgent: true });
+}
+
+/** The field by which an operation names the version of the code that wrote it. */
+export function versionField({ inner }: ActorStep): { readonly version?: number } {
+  const version = versionOf(inner);
+  return version === 1 ? {} : { version };
+}
+
+/** The agent that an actor runs, if the state is that of an actor that runs one. */
+export function agentIn(state: Partial<Actor>) {
+  const { status, host, term = 0, committing } = state;
+  const [id] = status === "acting" && host !== undefined ? host.agents : [];
+  const inspected = id && host?.inspect(id);
+  if (id === undefined || inspected?.status !== "running") return undefined;
+  return { id, term, ...inspected, isCommitted: committing === undefined };
+}

@@ -1,0 +1,52 @@
+// The host in which an actor runs its agent. To the agent it looks like the box of the grid: the same names, routes,
+// clients and checks. All other agents are elsewhere, so that whatever it sends them comes back to the actor.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import { internalsOf } from "../../core/context.ts";
+import type { Json } from "../../core/data.ts";
+import { type AgentEntry, type Grid, partPattern } from "../../core/grid.ts";
+import { Host } from "../../core/host.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { shardOf } from "../../core/shard.ts";
+import type { ActorStep } from "./actor_state.ts";
+import { doorAttrs } from "./door.ts";
+
+const here = "here" as BoxId;
+const elsewhere = "elsewhere" as BoxId;
+
+/** A host with the actor's agent, which is not built yet. */
+export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep): Host {
+  const { name } = ctx.attrs;
+  const agents = new Map<AgentId, AgentEntry>();
+  for (const entry of grid.agents.values()) {
+    agents.set(entry.id, { ...entry, box: elsewhere });
+    if (!entry.type.endsWith("#actor")) continue;
+    // Another agent on several boxes is no client, though no entry has its name.
+    const id = entry.attrs["name"] as AgentId;
+    agents.set(id, { ...entry, id, type: entry.type.replace(partPattern, ""), box: elsewhere });
+  }
+  const routes = grid.agents.get(ctx.self)?.routes ?? new Map();
+  const attrs = ctx.attrs.agent as { [name: string]: Json };
+  agents.set(name, { id: name, type: "own", box: here, routes, attrs });
+  return new Host({
+    box: here,
+    grid: { file: "", agents, boxes: [], plugins: new Map() },
+    definitions: new Map([...definitions, ["own", inner]]),
+    seed: BigInt(Math.floor(ctx.random() * 2 ** 52)),
+    isGuest: (id) => !agents.has(id),
+    wallNow: () => state.wallNow,
+    checks: internalsOf(ctx).checks,
+    leavesBox: isForOtherShard(grid, ctx.self),
+  });
+}
+
+/** Tells whether a message that the agent sends to its own name has the key of another shard than this actor's. */
+function isForOtherShard({ agents }: Grid, actor: AgentId): (message: AnyMessage) => boolean {
+  for (const { type, attrs } of agents.values()) {
+    const { actors = [], by } = type.endsWith("#door") ? doorAttrs.parse(attrs) : {};
+    const own = actors.findIndex((shard) => shard.includes(actor));
+    if (own < 0) continue;
+    return (message) => by !== undefined && shardOf(message[by], actors.length) !== own;
+  }
+  return () => false;
+}

@@ -1,0 +1,254 @@
+// How an actor begins to run the agent, once the replica on its box leads:
+//
+//   taking      It ends the term of every other actor, by an entry of the log.
+//   reading     It copies the state from the replica beside it, slice by slice.
+//   adopting    Only once: it gives the group the data that the agent had on a single box.
+//   building    It builds the agent from the copy.
+//   upgrading   Only with newer code than the group's: it gives the group the upgraded state.
+
+import type { GroupMessage } from "../group/protocol.ts";
+import type { Json } from "../../core/data.ts";
+import { takeStep } from "../../core/data_copy.ts";
+import type { DurableImage } from "../../core/envelope.ts";
+import { assert } from "../../core/error.ts";
+import { doorOn, type Grid } from "../../core/grid.ts";
+import type { Host } from "../../core/host.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Infer } from "../../core/schema.ts";
+import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
+import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
+import { newInnerHost } from "./inner_host.ts";
+import { versionOf } from "./journal.ts";
+import { type formerProtocol, journalResult } from "./protocol.ts";
+import { beginText, nextPart } from "./state_text.ts";
+
+/** How often an actor reminds the replica on its box, which may have restarted, to say when it leads. */
+export const followMs = 1000;
+
+/** How often an actor that should run the agent asks the group to make its replica the leader. */
+const leadMs = 10_000;
+
+/** How long new code waits for boxes with the old code that are down, unless a message needs the agent sooner. */
+const upgradeMs = 10_000;
+
+/** How often, and how many times, it asks for the state that it has to go on from. */
+const readMs = 5;
+const readsMax = 100;
+
+/** How often an actor says that it is taking over a large state. The others then wait up to `followMs`. */
+const busyMs = 50;
+
+/** How often the rebuilding of the agent may pause before the actor lets its box do other work. */
+const pausesAtOnce = 4;
+
+/** Asks the replica on this box to say when it leads. */
+export function followReplica({ ctx }: ActorStep): void {
+  ctx.sendTo(ctx.attrs.replica, { type: "follow" });
+  ctx.setTimer("look", followMs);
+}
+
+/** The replica on this box says whether it leads. */
+export function onLeading(step: ActorStep, { leads, waits }: GroupMessage<"leading">): void {
+  const { state, ctx } = step;
+  if (state.status !== "idle" || ctx.from !== ctx.attrs.replica) return;
+  state.hesitatesSince = waits ? state.hesitatesSince ?? ctx.now : undefined;
+  if (ctx.now < state.waitsUntil) return ctx.setTimer("look", state.waitsUntil - ctx.now);
+  if (!leads) return claimLead(step);
+  if (ctx.now >= (state.hesitatesSince ?? -Infinity) + upgradeMs) takeOver(step);
+}
+
+/** Brings the agent back to the box that it belongs to, so that the shards of an agent do not gather on one. */
+function claimLead({ state, ctx }: ActorStep): void {
+  if (!ctx.attrs.preferred || ctx.now < state.ledAt + leadMs) return;
+  state.ledAt = ctx.now;
+  ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+}
+
+/** Begins a term. */
+export function takeOver(step: ActorStep): void {
+  const { state, ctx } = step;
+  state.status = "taking";
+  state.hesitatesSince = undefined;
+  submitToGroup(step, { kind: "take", attrs: ctx.attrs.agent as Json, ...versionField(step) });
+}
+
+/** The group has answered the latest operation of a takeover; `latest` is its term, if known. */
+export function onTakeoverResult(step: ActorStep, latest: number | undefined): void {
+  const { state, rules } = step;
+  if (state.status === "taking" && latest !== undefined) {
+    // The client answers in order, so an answer to what this actor wanted to commit before is lost.
+    state.committing = undefined;
+    giveBack(step);
+    state.term = latest;
+    state.reads = 0;
+    state.busyAt = undefined;
+    return readSlice(step);
+  }
+  if (state.status === "idle" || state.status === "failed") return;
+  if (!rules.isLatest(state.term, latest)) return resign(step);
+  if (state.status === "upgrading") return sendUpgrade(step);
+  if (state.status !== "adopting") return resign(step);
+  if (state.adopted.length < state.adopted.of) fetchOld(step);
+  else readSlice(step);
+}
+
+/** Goes on with a takeover that has paused, or whose question was not answered. Returns whether there is one. */
+export function continueTakeover(step: ActorStep): boolean {
+  const { status } = step.state;
+  if (status === "reading") readSlice(step);
+  else if (status === "building") buildAgent(step);
+  else if (status === "adopting") fetchOld(step);
+  else return false;
+  return true;
+}
+
+function readSlice({ state, ctx }: ActorStep): void {
+  state.status = "reading";
+  const operation = { kind: "copy", term: state.term, slice: state.copied.slices };
+  ctx.sendTo(ctx.attrs.replica, { type: "look", id: ++state.request, operation });
+  // The replica may have restarted meanwhile.
+  ctx.setTimer("look", lookMs);
+}
+
+/** The replica on this box has answered with a slice of the state. */
+export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">): void {
+  const { state, ctx, inner } = step;
+  if (id !== state.request || state.status !== "reading") return;
+  const { term, slice, adopted, agreed = 1 } = journalResult.parse(result);
+  if (term > state.term || ++state.reads > readsMax) return resign(step);
+  // The replica on this box has not executed the beginning of the term yet.
+  if (term < state.term) return ctx.setTimer("look", readMs);
+  // Old code never runs on newer data. The replica on this box hands over to one with the new code.
+  if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
+  state.agreed = agreed;
+  if (ctx.attrs.former !== undefined && !adopted) {
+    if (slice === undefined) return fetchOld(step);
+    const { name } = ctx.attrs;
+    ctx.fail(`${name} has other data on its "boxes" than on its "box": remove one from the grid`);
+  }
+  // Only this actor can change the state in its term, and it has not begun, so all slices are of one state.
+  if (slice === undefined) return beginBuilding(step, undefined);
+  const { copy } = state.copied;
+  for (const each of slice.steps) takeStep(copy, each);
+  if (!slice.isLast) {
+    state.copied.slices++;
+    // A duplicate of this answer no longer counts.
+    state.request++;
+    state.reads = 0;
+    return pause(step);
+  }
+  state.copied = nothingCopied();
+  beginBuilding(step, { copy: { version: slice.version, durable: copy[0][0] }, records: [] });
+}
+
+/** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */
+function fetchOld({ state, ctx }: ActorStep): void {
+  if (ctx.attrs.former === undefined) return;
+  if (state.status !== "adopting") state.adopted = { length: 0, of: 0 };
+  state.status = "adopting";
+  ctx.sendTo(ctx.attrs.former, { type: "ovid.old", offset: state.adopted.length });
+  ctx.setTimer("look", followMs);
+}
+
+/** A part of those data has come. */
+export function onOldPart(
+  step: ActorStep,
+  { offset, length, version, text }: Infer<typeof formerProtocol["ovid.oldPart"]>,
+): void {
+  const { state, ctx } = step;
+  if (ctx.from !== ctx.attrs.former || state.status !== "adopting") return;
+  if (offset !== state.adopted.length) return;
+  state.adopted = { length: offset + text.length, of: length };
+  ctx.clearTimer("look");
+  submitToGroup(step, { kind: "adopt", term: state.term, offset, length, version, text });
+}
+
+function beginBuilding(step: ActorStep, image: DurableImage | undefined): void {
+  step.state.status = "building";
+  step.state.building = rebuilt(newInnerHost(step), step.ctx.attrs.name, image);
+  buildAgent(step);
+}
+
+function* rebuilt(host: Host, name: AgentId, image?: DurableImage): Generator<void, Host> {
+  yield* host.rebuild(name, image);
+  return host;
+}
+
+/** Builds the agent a little further, and starts it once it is whole. */
+function buildAgent(step: ActorStep): void {
+  const { state, ctx, inner } = step;
+  for (let pauses = 0; state.host === undefined && pauses < pausesAtOnce; pauses++) {
+    const next = state.building?.next();
+    if (next?.done) state.host = next.value;
+  }
+  if (state.host === undefined) return pause(step);
+  state.building = undefined;
+  if (state.agreed >= versionOf(inner)) return startAgent(step, state.host);
+  state.status = "upgrading";
+  state.text = beginText(state.host.inspect(ctx.attrs.name)?.state);
+  sendUpgrade(step);
+}
+
+/** Gives the group the next part of the upgraded state, or starts the agent once the group has all of it. */
+function sendUpgrade(step: ActorStep): void {
+  const { state: { text, host, term }, ctx, inner: { version } } = step;
+  assert(text !== undefined && host !== undefined, "an actor upgrades an agent that it has built");
+  const part = nextPart(text);
+  if (part === undefined) {
+    ctx.note("agent.upgraded", { version });
+    return startAgent(step, host);
+  }
+  submitToGroup(step, { kind: "upgrade", term, version, ...part });
+  sayBusy(step);
+}
+
+function startAgent(step: ActorStep, host: Host): void {
+  const { state, ctx } = step;
+  // Another replica may have begun to lead meanwhile, and its actor would soon take over.
+  if (state.busyAt !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+  state.text = undefined;
+  state.status = "acting";
+  state.wallNow = ctx.wallNow;
+  announce(step, "ovid.acting");
+  holdUntilCommitted(step, host.boot(ctx.now));
+}
+
+/**
+ * Goes on in the next step of the box. Copying a large state can delay heartbeats until another replica leads. If its
+ * actor then began anew, the same would happen there, and no actor would ever finish.
+ */
+function pause(step: ActorStep): void {
+  step.ctx.setTimer("look", 0);
+  sayBusy(step);
+}
+
+function sayBusy(step: ActorStep): void {
+  const { state, ctx } = step;
+  if (state.busyAt !== undefined && ctx.now < state.busyAt + busyMs) return;
+  state.busyAt = ctx.now;
+  announce(step, "ovid.busy");
+}
+
+/** Tells the doors, and the other actors too if this one has asked them to wait. */
+function announce({ state, ctx, grid }: ActorStep, type: "ovid.busy" | "ovid.acting"): void {
+  const rivals = state.busyAt === undefined ? [] : rivalsIn(grid, ctx.self);
+  const doors = grid.boxes.map((box) => doorOn(box, ctx.attrs.name));
+  for (const to of [...doors.filter((door) => grid.agents.has(door)), ...rivals]) {
+    ctx.sendTo(to, { type, term: state.term });
+  }
+}
+
+/** Another actor says that it is busy, and should be left alone for `waitMs`, or that it has finished. */
+export function hearRival(step: ActorStep, term: number, waitMs: number): void {
+  const { state, ctx, grid } = step;
+  if (!rivalsIn(grid, ctx.self).includes(ctx.from)) return;
+  state.waitsUntil = ctx.now + waitMs;
+  if (state.status === "building" && term > state.term) resign(step);
+}
+
+/** The other actors of the same agent, or of the same shard. */
+function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
+  const group = self.replace(/\d+$/, "");
+  const isRival = (id: AgentId) => id !== self && id.replace(/\d+$/, "") === group;
+  return [...agents.keys()].filter(isRival);
+}
