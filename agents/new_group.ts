@@ -23,7 +23,7 @@ export function asNew(
   lost: ReadonlySet<AgentId> = new Set(),
 ): Grid {
   const agents = new Map(Array.from(grid.agents, ([id, entry]) => {
-    if (lost.has(id) || !isMember(entry, definitions)) return [id, entry];
+    if (lost.has(id) || definitions.get(entry.type)?.replica === undefined) return [id, entry];
     return [id, { ...entry, attrs: { ...entry.attrs, bootstrap: true } }];
   }));
   return { ...grid, agents };
@@ -32,25 +32,10 @@ export function asNew(
 /** The replicas that treat an empty disk as a lost one, because `bootstrap` is not true for them. */
 export function strangersIn(grid: Grid, definitions: Definitions): AgentEntry[] {
   return [...grid.agents.values()].filter((entry) => {
-    const told = entry.attrs.bootstrap ?? bootstrapRule(entry, definitions)?.default;
-    return isMember(entry, definitions) && told !== true;
+    const definition = definitions.get(entry.type);
+    if (definition?.replica === undefined) return false;
+    const { properties } = toJsonSchema(definition.attrs) ?? {};
+    const rules = properties as { readonly bootstrap?: { readonly default?: unknown } } | undefined;
+    return (entry.attrs.bootstrap ?? rules?.bootstrap?.default) !== true;
   });
-}
-
-function isMember(entry: AgentEntry, definitions: Definitions): boolean {
-  return bootstrapRule(entry, definitions) !== undefined;
-}
-
-/**
- * The schema of a replica's attr `bootstrap`; undefined for other agents. The type's name does not tell, since plugins
- * give their own names to what `makeVrReplica` and `makePaxosMember` make.
- */
-function bootstrapRule(
-  { type }: AgentEntry,
-  definitions: Definitions,
-): { readonly default?: unknown } | undefined {
-  const definition = definitions.get(type);
-  const schema = definition && toJsonSchema(definition.attrs);
-  const { replicas, bootstrap } = Object(Object(schema).properties);
-  return replicas !== undefined && Object(bootstrap).type === "boolean" ? bootstrap : undefined;
 }

@@ -8,12 +8,12 @@ import { makePaxosMember } from "./paxos/member.ts";
 import { paxosReplica } from "./goovid/paxos_chatroom/replica.ts";
 import { makeVrReplica } from "./vr/replica.ts";
 
-/** A plugin that is no replica, but has an attribute of the same name. */
+/** A plugin that is no replica, but has attrs of the same names. */
 const other = defineAgent({
   type: "other",
   version: 1,
   doc: "Is no replica.",
-  attrs: z.object({ bootstrap: z.boolean().default(false) }),
+  attrs: z.object({ replicas: z.int().default(3), bootstrap: z.boolean().default(false) }),
   protocol: {},
   init: () => ({}),
   on: {},

@@ -120,7 +120,10 @@ export class Box {
     this.#images = byPresentNames(images, grid);
     this.#origin = new Origin(
       options.journal?.folder,
-      this.#images.keys().some((id) => grid.agents.get(id)?.attrs["replicas"] !== undefined),
+      this.#images.keys().some((id) => {
+        const definition = options.definitions.get(grid.agents.get(id)?.type ?? "");
+        return definition?.replica !== undefined || definition?.type === "vr_client";
+      }),
     );
     this.seed = seed;
     this.#definitions = new Map(options.definitions);

@@ -6,8 +6,9 @@ import { copyJson, isWithinDepth, messageDepthMax } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
 import { failureSender, failureType } from "../core/failure.ts";
-import { doorOn, type Grid, isOn } from "../core/grid.ts";
+import { type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import { doorOn } from "../core/parts.ts";
 import type { Guest } from "./box_options.ts";
 
 /** Receives the mail for a guest. */

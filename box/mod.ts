@@ -69,7 +69,7 @@ export { isLoopback, parseBox } from "../core/config/address.ts";
 export { checkGrid, type CheckOptions } from "../core/config/check.ts";
 export type { Draft, DraftEntry } from "../core/config/draft.ts";
 export type { Sharding } from "../core/shard.ts";
-export type { Consensus } from "../core/config/form.ts";
+export type { Consensus } from "../core/parts.ts";
 export { gridOf } from "../core/config/expand.ts";
 export { type ParsedGrid, parseGrid, type ParseOptions } from "../core/config/parse.ts";
 export {

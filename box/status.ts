@@ -6,6 +6,7 @@ import type { AgentStatus } from "../core/agent.ts";
 import { agentsOf } from "../core/grid.ts";
 import type { Host } from "../core/host.ts";
 import type { AgentId } from "../core/id.ts";
+import { groupOf, roleOf } from "../core/parts.ts";
 import type { Infer } from "../core/schema.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
@@ -77,8 +78,9 @@ export function statusOf(
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   // What a running actor says is what its agent says, or one shard of it.
   const statuses = host.statuses(now).map((each) => {
-    const isActor = each.life === "running" && grid.agents.get(each.agent)?.type.endsWith("#actor");
-    return isActor ? { ...each, agent: each.agent.slice(0, each.agent.lastIndexOf("/")) } : each;
+    const isActor = each.life === "running" &&
+      roleOf(grid.agents.get(each.agent)?.type ?? "") === "actor";
+    return isActor ? { ...each, agent: groupOf(each.agent) } : each;
   });
   const late = statuses.filter(({ life, says }) =>
     life === "idle" || life === "faulted" || says.ready === false

@@ -295,6 +295,11 @@ export interface Agent<
    * say need it.
    */
   readonly fromClients?: readonly (keyof P & string)[];
+  /**
+   * Set for a replica of a group, to the name of its protocol. `ovid box --new` then sets its attr `bootstrap`, unless
+   * other replicas have heard from it before.
+   */
+  readonly replica?: string;
   /** The schema of its records. It must accept all records that older versions of the agent have written. */
   readonly record?: Schema<Rec>;
   /** The devices that it uses, such as `terminal`. It cannot use others. */
@@ -391,6 +396,7 @@ type PlainParts = Pick<
   | "routes"
   | "early"
   | "fromClients"
+  | "replica"
   | "record"
   | "devices"
   | "durable"

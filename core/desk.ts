@@ -16,9 +16,10 @@ import type {
   Output,
   Release,
 } from "./envelope.ts";
-import { doorOn, type Grid, type Target } from "./grid.ts";
+import type { Grid, Target } from "./grid.ts";
 import { messageOf } from "./error.ts";
 import type { AgentId, BoxId, VirtualId } from "./id.ts";
+import { nameOfDoor } from "./parts.ts";
 import { deriveSeed, type Random, seededRandom } from "./random.ts";
 import { oneLine } from "./text.ts";
 import type { Timers } from "./timers.ts";
@@ -324,10 +325,9 @@ export class Router {
       this.#boxes.set(entry.id, entry.box);
     }
     if (here === undefined) return;
-    const end = doorOn(here, "" as AgentId);
     for (const { id, box } of grid.agents.values()) {
-      const name = id.slice(0, -end.length) as AgentId;
-      if (box !== here || !id.endsWith(end) || this.#boxes.has(name)) continue;
+      const name = nameOfDoor(here, id);
+      if (box !== here || name === undefined || this.#boxes.has(name)) continue;
       this.#boxes.set(name, here);
       this.#names.set(id, name);
     }

@@ -1,9 +1,9 @@
 // The doors to agents that live on several boxes: on each box, a door has the agent's own name. Simulations make them for
 // their clients, and run in pages, so that this module needs nothing that reads grid files.
 
-import { type AgentEntry, doorOn } from "./grid.ts";
+import type { AgentEntry } from "./grid.ts";
 import { type AgentId, agentId, type BoxId } from "./id.ts";
-import { fieldIn } from "./shard.ts";
+import { doorOn, fieldIn, groupOf, partType, roleOf, wholeType } from "./parts.ts";
 
 /** What is known of an agent, as far as a door needs it. */
 interface Part {
@@ -18,12 +18,12 @@ export function doorsOf(
   boxes: readonly BoxId[],
 ): [AgentId, AgentEntry][] {
   const actors = Map.groupBy(
-    [...agents.values()].filter(({ type }) => type?.endsWith("#actor")),
+    [...agents.values()].filter(({ type = "" }) => roleOf(type) === "actor"),
     ({ attrs }) => agentId(String(attrs?.name)),
   );
   return [...actors].flatMap(([name, all]) => {
-    const type = all[0]?.type?.replace(/actor$/, "door") ?? "";
-    const shards = Map.groupBy(all, ({ id }) => id.slice(0, id.lastIndexOf("/")));
+    const type = partType(wholeType(all[0]?.type ?? ""), "door");
+    const shards = Map.groupBy(all, ({ id }) => groupOf(id));
     const [shard = ""] = shards.keys();
     const by = fieldIn(shard, name);
     const actors = Array.from(shards.values(), (shard) => shard.map(({ id }) => id));

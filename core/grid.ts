@@ -2,6 +2,7 @@
 
 import type { Json } from "./data.ts";
 import type { AgentId, BoxId, VirtualId } from "./id.ts";
+import { doorOn, formerOf, groupOf, nameOfDoor, roleOf, wholeType } from "./parts.ts";
 
 /** One agent behind a virtual destination, and the port at which text reaches it. */
 export interface Target {
@@ -62,17 +63,6 @@ export interface Grid {
   readonly links?: GridLinks;
 }
 
-/** The agent that has the name `name` on `box` alone: `tickets/at/127.0.0.1:5000` is called `tickets` there. */
-export function doorOn(box: BoxId, name: AgentId): AgentId {
-  return `${name}/at/${box}` as AgentId;
-}
-
-/** The end of the type of a part of an agent on several boxes. */
-export const partPattern = /#(actor|door|former|vr|paxos)$/;
-
-/** The part of an agent on several boxes that has its data from when it lived on one. */
-export const formerOf = (name: AgentId): AgentId => `${name}/old` as AgentId;
-
 /**
  * What a box has by the names of agents, by their names in this grid: the old data of an agent that now lives on several
  * boxes are those of a part of it.
@@ -81,14 +71,11 @@ export function byPresentNames<T>(
   entries: Iterable<readonly [AgentId, T]>,
   { agents }: Grid,
 ): Map<AgentId, T> {
-  const isFormer = (id: AgentId) => agents.get(id)?.type.endsWith("#former");
+  const isFormer = (id: AgentId) => roleOf(agents.get(id)?.type ?? "") === "former";
   return new Map(
     Array.from(entries, ([id, value]) => [isFormer(formerOf(id)) ? formerOf(id) : id, value]),
   );
 }
-
-/** Whether agents of a type keep the records of an agent on several boxes. */
-export const isReplica = (type: string): boolean => /#(vr|paxos)$/.test(type);
 
 /** Whether mail to `name` from `box` itself reaches an agent of that box. */
 export function isOn(box: BoxId, name: AgentId, { agents }: Grid): boolean {
@@ -97,8 +84,10 @@ export function isOn(box: BoxId, name: AgentId, { agents }: Grid): boolean {
 
 /** What lives on one box. An agent on several boxes has several parts there, `tickets/1` for one, and is named once. */
 export function namesOn(grid: Grid, box: BoxId): string[] {
-  const ids = agentsOf(grid, box).map(({ id }) => id).filter((id) => !id.endsWith(`/at/${box}`));
-  const parts = Map.groupBy(ids, (id) => id.slice(0, Math.max(0, id.lastIndexOf("/"))));
+  const ids = agentsOf(grid, box).map(({ id }) => id).filter((id) =>
+    nameOfDoor(box, id) === undefined
+  );
+  const parts = Map.groupBy(ids, groupOf);
   return [...parts].flatMap(([name, ids]) => name === "" || ids.length === 1 ? ids : [name]);
 }
 
@@ -109,6 +98,8 @@ export function agentsOf(grid: Grid, box: BoxId): AgentEntry[] {
 
 /** The type that the grid file gives an agent, also one on several boxes; undefined for a client. */
 export function typeOf(id: AgentId, { agents, boxes }: Grid): string | undefined {
-  const door = () => boxes.map((box) => agents.get(doorOn(box, id))).find((entry) => entry);
-  return agents.get(id)?.type ?? door()?.type.replace(partPattern, "");
+  const own = agents.get(id);
+  if (own !== undefined) return own.type;
+  const [door] = boxes.flatMap((box) => agents.get(doorOn(box, id)) ?? []);
+  return door && wholeType(door.type);
 }

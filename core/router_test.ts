@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
-import { agentsOf, doorOn } from "./grid.ts";
+import { agentsOf } from "./grid.ts";
 import { agentId, virtualId } from "./id.ts";
+import { doorOn } from "./parts.ts";
 import { Router } from "./desk.ts";
 import { boxA, boxB, makeGrid } from "../tests/rigs/hosts.ts";
 

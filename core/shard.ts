@@ -19,16 +19,3 @@ export function shardOf(value: Json | undefined, into: number): number {
   const text = typeof value === "string" ? value : JSON.stringify(value ?? null);
   return crc32c(encoder.encode(text)) % into;
 }
-
-/**
- * The name of a shard: `votes/topic/2of4`. The name includes how the agent is divided, so that a shard never loads the
- * data of another division.
- */
-export function shardName(agent: string, { by, into }: Sharding, shard: number): string {
-  return `${agent}/${by}/${shard + 1}of${into}`;
-}
-
-/** The field by which an agent is divided that has a shard of this name; undefined if it is not one. */
-export function fieldIn(name: string, agent: string): string | undefined {
-  return /^\/(.+)\/\d+of\d+$/.exec(name.slice(agent.length))?.[1];
-}

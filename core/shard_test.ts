@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
-import { fieldIn, shardName, shardOf } from "./shard.ts";
+import { shardOf } from "./shard.ts";
+import { fieldIn, shardName } from "./parts.ts";
 
 Deno.test("shardOf() gives what it has always given: data are kept by it", () => {
   const values = ["", "tea", "coffee", "Zürich", "10", 10, -1.5, true, null, undefined, ["a", 1]];

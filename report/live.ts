@@ -7,6 +7,8 @@ import { spansIn } from "../sim/diagram/layout.ts";
 import { States } from "./replay.ts";
 import { readRun, type Run, stepMin } from "./run.ts";
 import type { TraceEvent, TraceHead } from "./trace.ts";
+import type { AgentId, BoxId } from "../core/id.ts";
+import { doorOn } from "../core/parts.ts";
 
 /** What `ovid watch` tells its page of a box. Times are milliseconds since 1970. */
 export type Told =
@@ -157,7 +159,8 @@ export class LiveTrace {
 
   /** An agent on several boxes has its own name on each of them. */
   #homeOf(name: string, box: string): string {
-    return this.#homes.get(name) ?? (this.#homes.has(`${name}/at/${box}`) ? box : outside);
+    return this.#homes.get(name) ??
+      (this.#homes.has(doorOn(box as BoxId, name as AgentId)) ? box : outside);
   }
 
   /** States come now and then, between events, and belong to the last one. */

@@ -182,6 +182,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
   return defineAgent({
     type: "paxos_member",
     version: 1,
+    replica: "paxos",
     doc:
       "Keeps a machine, such as kv, together with other members by Multi-Paxos: as long as a majority of them runs and " +
       "is connected, no operation is lost, and all agree.",

@@ -5,9 +5,10 @@
 import { internalsOf } from "../../core/context.ts";
 import type { Batch, Fault, Input, Outgoing } from "../../core/envelope.ts";
 import { failureOf } from "../../core/failure.ts";
-import { doorOn, isOn } from "../../core/grid.ts";
+import { isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { doorOn } from "../../core/parts.ts";
 import { lengths } from "../../core/lengths.ts";
 import {
   type ActorContext,

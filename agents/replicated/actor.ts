@@ -3,8 +3,9 @@
 
 import type { AgentStatus } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { doorOn, type Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
+import { doorOn, isPartOf, partType } from "../../core/parts.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { onCommitResult, resign, stepAgent, takeMail } from "./acting.ts";
 import {
@@ -41,7 +42,7 @@ export function actorOf(
   );
   return defineAgent({
     ...parts,
-    type: `${inner.type}#actor`,
+    type: partType(inner.type, "actor"),
     doc: `Runs a ${inner.type} that lives on several boxes, while its box leads.`,
     init: newActor,
     start(state: Actor, ctx) {
@@ -61,7 +62,7 @@ export function actorOf(
       "ovid.lead": (state, { door }, ctx) => onLead(stepOf(state, ctx), door),
       "ovid.mail"(state, { type: _, ...mail }, ctx) {
         const { name } = ctx.attrs;
-        if (ctx.from === name || ctx.from.startsWith(`${name}/`)) {
+        if (ctx.from === name || isPartOf(ctx.from, name)) {
           takeMail(stepOf(state, ctx), mail);
         }
       },

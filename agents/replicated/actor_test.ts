@@ -501,7 +501,11 @@ Deno.test("an actor commits what the agent appends without an answer, and checks
   mail(agent, { type: "drop", amount: 5 });
   assertEquals(told(agent), [append(id + 1, 5)]);
   answer(agent, id + 1, 4);
-  assertThrows(() => mail(agent, add(-6)), Error, "the till owes money");
+  mail(agent, add(-6));
+  assertEquals([agent.notes.at(-1)?.detail, agentIn(agent.state)], [
+    { why: "the till owes money" },
+    undefined,
+  ]);
 });
 
 Deno.test("an agent that throws starts again from its records, but not five times in ten seconds", () => {

@@ -2,7 +2,8 @@
 // becomes `./counter.ts#actor`, `./counter.ts#door`, and `./counter.ts#vr` or `./counter.ts#paxos`.
 
 import type { AgentDefinition } from "../../core/define.ts";
-import { type Grid, partPattern } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid.ts";
+import { consensusOfType, partType, roleOf, wholeType } from "../../core/parts.ts";
 import { makePaxosMember } from "../paxos/member.ts";
 import { makeVrReplica } from "../vr/replica.ts";
 import { actorOf } from "./actor.ts";
@@ -19,16 +20,16 @@ export function withParts(
 ): ReadonlyMap<string, AgentDefinition> {
   const all = new Map(definitions);
   for (const { type } of grid.agents.values()) {
-    const inner = definitions.get(type.replace(partPattern, ""));
-    const [, part] = partPattern.exec(type) ?? [];
+    const inner = definitions.get(wholeType(type));
+    const part = roleOf(type);
     if (part === undefined || inner === undefined || all.has(type)) continue;
     if (part === "door") all.set(type, doorOf(inner, rules));
     else if (part === "former") all.set(type, formerDataOf(inner));
     else if (part === "actor") all.set(type, actorOf(inner, grid, definitions, rules));
     else {
-      const make = part === "vr" ? makeVrReplica : makePaxosMember;
+      const make = consensusOfType(type) === "vr" ? makeVrReplica : makePaxosMember;
       const actors = [...grid.agents.values()]
-        .filter((entry) => entry.type === type.replace(partPattern, "#actor"));
+        .filter((entry) => entry.type === partType(wholeType(type), "actor"));
       const journal = journalOf(inner, rules, actors.map(({ attrs }) => attrs["agent"]));
       all.set(type, make({ machines: new Map([["journal", journal]]) }));
     }

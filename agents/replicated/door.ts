@@ -8,6 +8,7 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Json } from "../../core/data.ts";
 import { failureType } from "../../core/failure.ts";
 import type { AgentId } from "../../core/id.ts";
+import { partType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { agentIdAttr } from "../ids.ts";
 import { doorProtocol } from "./protocol.ts";
@@ -93,7 +94,7 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
   const taken = Object.keys(inner.on);
   return defineAgent({
     ...parts,
-    type: `${inner.type}#door`,
+    type: partType(inner.type, "door"),
     doc: `Takes mail for a ${inner.type} that lives on several boxes.`,
     protocol: { ...inner.protocol, ...doorProtocol, [failureType]: z.object({}) },
     ...inner.fromClients && { fromClients: inner.fromClients },

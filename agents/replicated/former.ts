@@ -6,6 +6,7 @@ import { type Data, encodeData } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { formerProtocol, oldPartLength } from "./protocol.ts";
+import { groupOf, isPartOf } from "../../core/parts.ts";
 
 interface Former {
   readonly durable?: Data;
@@ -20,7 +21,7 @@ export function formerDataOf(inner: AgentDefinition): AgentDefinition {
   const { type, version, attrs, record, durable, apply, upgrade } = inner;
   function supply(state: Former, { offset }: { offset: number }, ctx: FormerContext): void {
     // Only the parts of the same agent may read it.
-    if (!ctx.from.startsWith(ctx.self.replace(/[^/]+$/, ""))) return;
+    if (!isPartOf(ctx.from, groupOf(ctx.self))) return;
     state.text ||= textOf(state, ctx);
     const { length } = state.text;
     const text = state.text.slice(offset, offset + oldPartLength);

@@ -4,9 +4,10 @@
 import type { AnyMessage } from "../../core/agent.ts";
 import { internalsOf } from "../../core/context.ts";
 import type { Json } from "../../core/data.ts";
-import { type AgentEntry, type Grid, partPattern } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { roleOf, wholeType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import type { ActorStep } from "./actor_state.ts";
 import { doorAttrs } from "./door.ts";
@@ -20,10 +21,10 @@ export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep
   const agents = new Map<AgentId, AgentEntry>();
   for (const entry of grid.agents.values()) {
     agents.set(entry.id, { ...entry, box: elsewhere });
-    if (!entry.type.endsWith("#actor")) continue;
+    if (roleOf(entry.type) !== "actor") continue;
     // Another agent on several boxes is no client, though no entry has its name.
     const id = entry.attrs["name"] as AgentId;
-    agents.set(id, { ...entry, id, type: entry.type.replace(partPattern, ""), box: elsewhere });
+    agents.set(id, { ...entry, id, type: wholeType(entry.type), box: elsewhere });
   }
   const routes = grid.agents.get(ctx.self)?.routes ?? new Map();
   const attrs = ctx.attrs.agent as { [name: string]: Json };
@@ -43,7 +44,7 @@ export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep
 /** Tells whether a message that the agent sends to its own name has the key of another shard than this actor's. */
 function isForOtherShard({ agents }: Grid, actor: AgentId): (message: AnyMessage) => boolean {
   for (const { type, attrs } of agents.values()) {
-    const { actors = [], by } = type.endsWith("#door") ? doorAttrs.parse(attrs) : {};
+    const { actors = [], by } = roleOf(type) === "door" ? doorAttrs.parse(attrs) : {};
     const own = actors.findIndex((shard) => shard.includes(actor));
     if (own < 0) continue;
     return (message) => by !== undefined && shardOf(message[by], actors.length) !== own;

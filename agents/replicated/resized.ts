@@ -3,24 +3,22 @@
 
 import type { DurableImage } from "../../core/envelope.ts";
 import type { AgentEntry } from "../../core/grid.ts";
-import { type AgentId, agentId } from "../../core/id.ts";
+import type { AgentId } from "../../core/id.ts";
+import { replicaName, type ReplicaPart, replicaPartOf } from "../../core/parts.ts";
 import { OfflineGroup, type OfflineOptions } from "../group/offline.ts";
 import { journalResult, oldPartLength } from "./protocol.ts";
 
 /**
- * The replicas that an agent had, by the beginning of their names, the number of its founders and the agents that have
- * data. If it has got more boxes since, a majority may consist mostly of later replicas.
+ * The replicas that a group had, by one of them and the agents that have data. If it has got more boxes since it was
+ * founded, a majority may consist mostly of later replicas.
  */
 export function formerReplicas(
-  prefix: string,
-  count: string,
+  one: ReplicaPart,
   withData: Iterable<AgentId>,
 ): { founders: AgentId[]; all: AgentId[] } {
-  const nameOf = (number: number) => agentId(`${prefix}${number}of${count}`);
-  const founders = Array.from({ length: Number(count) }, (_, index) => nameOf(index + 1));
-  const present = [...withData].filter((id) =>
-    id === nameOf(Number.parseInt(id.slice(prefix.length)))
-  );
+  const nameAt = (index = -1) => replicaName({ ...one, index });
+  const founders = Array.from({ length: one.founders }, (_, index) => nameAt(index));
+  const present = [...withData].filter((id) => id === nameAt(replicaPartOf(id)?.index));
   return { founders, all: [...new Set([...founders, ...present])] };
 }
 

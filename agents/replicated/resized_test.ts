@@ -71,6 +71,9 @@ Deno.test("resizedJournal() takes the data along to more boxes, and to another p
 Deno.test("formerReplicas() has the founders, and the replicas of boxes that the agent got later", () => {
   const withData = ["a/r3of3", "a/r5of3", "a/c5", "a/p4of3", "a/r1of5", "b/r4of3"].map(agentId);
   const founders = ["a/r1of3", "a/r2of3", "a/r3of3"];
-  const { all, ...rest } = formerReplicas("a/r", "3", withData);
+  const { all, ...rest } = formerReplicas(
+    { group: "a", consensus: "vr", index: 2, founders: 3 },
+    withData,
+  );
   assertEquals([rest.founders, all as string[]], [founders, [...founders, "a/r5of3"]]);
 });

@@ -11,9 +11,10 @@ import type { Json } from "../../core/data.ts";
 import { takeStep } from "../../core/data_copy.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { assert } from "../../core/error.ts";
-import { doorOn, type Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { Host } from "../../core/host.ts";
 import type { AgentId } from "../../core/id.ts";
+import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
 import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
 import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
@@ -248,7 +249,7 @@ export function hearRival(step: ActorStep, term: number, waitMs: number): void {
 
 /** The other actors of the same agent, or of the same shard. */
 function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
-  const group = self.replace(/\d+$/, "");
-  const isRival = (id: AgentId) => id !== self && id.replace(/\d+$/, "") === group;
-  return [...agents.keys()].filter(isRival);
+  const isRival = ({ id, type }: AgentEntry) =>
+    id !== self && groupOf(id) === groupOf(self) && roleOf(type) === "actor";
+  return [...agents.values()].filter(isRival).map(({ id }) => id);
 }

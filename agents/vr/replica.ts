@@ -122,6 +122,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
   return defineAgent({
     type: "vr_replica",
     version: 1,
+    replica: "vr",
     doc:
       "Keeps a machine, such as kv, together with other replicas: as long as a majority of them runs and is " +
       "connected, no operation is lost, and all agree.",

@@ -6,15 +6,17 @@ import { basename, dirname, join } from "@std/path";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
-import {
-  agentsOf,
-  byPresentNames,
-  doorOn,
-  type Grid,
-  isReplica,
-  partPattern,
-} from "../../core/grid.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import {
+  agentOfGroup,
+  doorOn,
+  entryOfData,
+  groupOf,
+  replicaPartOf,
+  roleOf,
+  wholeType,
+} from "../../core/parts.ts";
 import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
 import { readHeard } from "./heard.ts";
@@ -53,7 +55,7 @@ function keepersOf({ grid, box, definitions }: RosterOptions) {
   return agentsOf(grid, box).flatMap(({ id, type }) => {
     const definition = definitions.get(type);
     if (definition?.durable === undefined) return [];
-    const of = isReplica(type) ? definitions.get(type.replace(partPattern, ""))?.type : undefined;
+    const of = roleOf(type) === "replica" ? definitions.get(wholeType(type))?.type : undefined;
     const writer: Writer = { type: definition.type, version: definition.version, ...of && { of } };
     return [{ id, writer }];
   });
@@ -110,7 +112,7 @@ export async function requireOwn(
       throw new OvidError(
         "journal.elsewhere",
         `Cannot start ${box}: "${folder}" has the data of agent "${
-          nameOf(id)
+          entryOfData(id)
         }", which the grid file has moved to ${home}. ` +
           `Let it live here again, ${removal(dirname(dirname(folder)))}, or ${dismissal(folder)}`,
       );
@@ -126,7 +128,9 @@ export async function requireOwn(
     if (writer?.of !== undefined && writer.of !== of) {
       throw new OvidError(
         "journal.foreign",
-        `Cannot start agent "${nameOf(id)}": type "${writer.of}" wrote its data in "${folder}", ` +
+        `Cannot start agent "${
+          entryOfData(id)
+        }": type "${writer.of}" wrote its data in "${folder}", ` +
           `and the grid now makes it type "${of}"`,
       );
     }
@@ -141,7 +145,9 @@ export async function requireOwn(
     if (older !== undefined) {
       throw new OvidError(
         "journal.foreign",
-        `Cannot start agent "${nameOf(id)}" without data: "${folder}" has those of "${older}", ` +
+        `Cannot start agent "${
+          entryOfData(id)
+        }" without data: "${folder}" has those of "${older}", ` +
           "of the same type, which the grid no longer has. " +
           `Call the agent "${older}" again, or ${dismissal(folder)}`,
       );
@@ -151,26 +157,23 @@ export async function requireOwn(
   return roster;
 }
 
-/** The entry of the grid file that an id belongs to: it may be that of a replica, or of its client. */
-const nameOf = (id: string) => id.replace(/(\/[^/]+\/\d+of\d+)?\/([rp]\d+of\d+|[cgrs]\d+)$/, "");
-
 /** One of the agents `left` that may have got another name, since it is of this type. */
 function namesake({ type, of }: Writer, left: readonly string[], roster: Roster) {
   // A client of a group keeps nothing that another one could miss.
   if (type === "vr_client") return undefined;
   const id = left.find((id) => roster[id]?.type === type && roster[id]?.of === of);
-  return id && nameOf(id);
+  return id && entryOfData(id);
 }
 
 /** Whether the grid has the agent that this data belongs to, if only with other parts than before. */
 export function isNamed(id: AgentId, { agents, boxes }: Grid): boolean {
-  const name = nameOf(id) as AgentId;
+  const name = entryOfData(id) as AgentId;
   return agents.has(id) || agents.has(name) || boxes.some((box) => agents.has(doorOn(box, name)));
 }
 
 /** The agents that have data here though the grid no longer names them. */
 export function unnamedIn({ images, grid }: Pick<RosterOptions, "images" | "grid">): string[] {
-  return [...new Set([...images.keys()].filter((id) => !isNamed(id, grid)).map(nameOf))];
+  return [...new Set([...images.keys()].filter((id) => !isNamed(id, grid)).map(entryOfData))];
 }
 
 /** How to say that data are no longer needed. */
@@ -225,7 +228,7 @@ export async function requireAtHome(
     const data = await readData(realFiles, journal);
     const unnamed = renamed.filter((id) => data.has(id as AgentId));
     for (const { id, writer } of fresh) {
-      const [name, older] = [nameOf(id), namesake(writer, unnamed, roster)];
+      const [name, older] = [entryOfData(id), namesake(writer, unnamed, roster)];
       if (older === undefined) continue;
       warnings.set(
         name,
@@ -240,7 +243,7 @@ export async function requireAtHome(
     throw new OvidError(
       "journal.elsewhere",
       `Cannot start agent "${
-        nameOf(id)
+        entryOfData(id)
       }" on ${box}: its data are in ${where}, where it lived before. ` +
         (isBox
           ? `Let it live there again, ${images.has(id) ? "" : `${removal(grid)}, `}or ${
@@ -270,24 +273,24 @@ async function renamedGrids(grid: string): Promise<string[]> {
   return (await foldersIn(place)).filter((path) => !files.has(basename(path)));
 }
 
-/** The end of the name of a replica, after that of its agent: `/r2of3`, or `/topic/1of4/r2of3` in a shard. */
-const replicaPattern = /(\/[^/]+\/\d+of\d+)?\/[rp]\d+of\d+$/;
+/** The agent whose journal a replica keeps; any other agent itself. */
+function ownerOf(id: string): string {
+  const part = replicaPartOf(id);
+  return part === undefined ? id : agentOfGroup(part.group);
+}
 
 /** What to do about data of `former`, now that the agent `name` has `id` in its place. */
 function remedyFor(former: string, name: string, id: string): string {
-  const [before, now] = [former, id].map((each) => {
-    const [, group, protocol, boxes] = /^(.+)\/([rp])\d+of(\d+)$/.exec(each) ?? [];
-    return { group, protocol, boxes: Number(boxes) };
-  });
-  if (former === name && /^\/[^/]+$/.test(id.slice(name.length))) {
+  const [before, now] = [former, id].map(replicaPartOf);
+  if (former === name && groupOf(id) === name) {
     return `Add its old "box" beside "boxes", and it takes them along`;
   }
   if (id === name && before?.group === name) {
     return `Write "boxes" with one address instead of "box", and let ovid restore take these data along`;
   }
-  const isResized = before?.group !== undefined && before.group === now?.group;
-  if (isResized && before.protocol === now?.protocol && before.boxes < now.boxes) {
-    return `If it has got more boxes, add "founders": ${before.boxes} beside "boxes"`;
+  const isResized = before !== undefined && before.group === now?.group;
+  if (isResized && before.consensus === now?.consensus && before.founders < now.founders) {
+    return `If it has got more boxes, add "founders": ${before.founders} beside "boxes"`;
   }
   return `Change them back, ${isResized ? "let ovid restore take these data along, " : ""}or ` +
     "give the agent a new name, under which it begins anew";
@@ -310,8 +313,8 @@ export function requireUndivided(
   const ids = new Set(agents.map(({ id }) => id));
   const left = [...known].filter((id) => !ids.has(id));
   for (const { id, type } of agents) {
-    const name = isReplica(type) ? id.replace(replicaPattern, "") : id;
-    const former = left.find((each) => each === name || each.replace(replicaPattern, "") === name);
+    const name = roleOf(type) === "replica" ? ownerOf(id) : id;
+    const former = left.find((each) => each === name || ownerOf(each) === name);
     if (former === undefined) continue;
     throw new OvidError(
       "journal.elsewhere",

@@ -10,8 +10,9 @@ import { openJournal } from "../../box/journal/journal.ts";
 import { masterPortMin } from "../../box/master_port.ts";
 import { requireAtHome, requireUndivided, unnamedIn } from "../../box/journal/roster.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames, formerOf, type Grid, isReplica } from "../../core/grid.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
+import { formerOf, groupOf, roleOf } from "../../core/parts.ts";
 import { pause } from "../../transport/pause.ts";
 import { readAddresses } from "../grid/addresses.ts";
 import { dataFolder, terminalsOf } from "../grid/boxes.ts";
@@ -179,8 +180,8 @@ function requireNew(
 ): void {
   if (call.has("new")) return;
   for (const { id, type } of agentsOf(grid, box)) {
-    if (!isReplica(type) || images.has(id)) continue;
-    const name = agentId(id.slice(0, id.lastIndexOf("/")));
+    if (roleOf(type) !== "replica" || images.has(id)) continue;
+    const name = agentId(groupOf(id));
     if (!images.has(formerOf(name))) continue;
     throw new UsageError(
       `Cannot start box ${box} without --new: "${name}" has not moved to its "boxes" yet; use --new for their first start. ` +

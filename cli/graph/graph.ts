@@ -4,6 +4,7 @@ import { basename } from "@std/path";
 import type { Draft } from "../../core/config/draft.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
+import { isPartOf } from "../../core/parts.ts";
 import { type Call, type Command, exitCodes, warnIgnored } from "../shell/command.ts";
 import { printOrWrite } from "../shell/file_fault.ts";
 import { graphMermaid } from "./mermaid.ts";
@@ -56,7 +57,7 @@ function asWritten(grid: Grid, draft: Draft): Grid {
   const agents = new Map(grid.agents);
   for (const { id, type = "", boxes = [], routes } of draft.agents.values()) {
     if (boxes.length === 0) continue;
-    for (const part of grid.agents.keys()) if (part.startsWith(`${id}/`)) agents.delete(part);
+    for (const part of grid.agents.keys()) if (isPartOf(part, id)) agents.delete(part);
     agents.set(id, { id, type, box: boxes.join(", ") as BoxId, attrs: {}, routes });
   }
   return { ...grid, agents, boxes: [...new Set(Array.from(agents.values(), ({ box }) => box))] };

@@ -26,7 +26,8 @@ import {
   type Source,
 } from "../../core/config/problem.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { type Grid, partPattern } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid.ts";
+import { roleOf, wholeType } from "../../core/parts.ts";
 import type { Schema } from "../../core/schema.ts";
 import { builtInTypes, loadBuiltIns } from "./built_ins.ts";
 import { BadGridError, type Call, type Flags } from "../shell/command.ts";
@@ -92,7 +93,7 @@ export async function readGridFile(
   // The parts of an agent on several boxes are made from its own type. A file may name them, as `check --expand` does.
   const agents = new Map(
     [...expandAgents(draft), ...draft.agents].map(([id, entry]) => [id, ownerIn(entry)] as const)
-      .filter(([, { type = "" }]) => !partPattern.test(type) && !services.has(type)),
+      .filter(([, { type = "" }]) => roleOf(type) === undefined && !services.has(type)),
   );
   const types = Array.from(agents.values(), ({ type }) => type ?? "");
   const builtIns = await loadBuiltIns([...types, ...draft.plugins.keys()]);
@@ -153,8 +154,8 @@ function otherKind(path: string, text: string): string | undefined {
 /** The agent that an actor runs; any other entry as it is. */
 function ownerIn(entry: DraftEntry): DraftEntry {
   const { type = "", attrs } = entry;
-  if (!type.endsWith("#actor")) return entry;
-  return { ...entry, type: type.replace(partPattern, ""), attrs: Object(attrs?.agent) };
+  if (roleOf(type) !== "actor") return entry;
+  return { ...entry, type: wholeType(type), attrs: Object(attrs?.agent) };
 }
 
 /** The plugins that are services. Paths in what they return are relative to their own files. */
@@ -177,7 +178,7 @@ function servicesIn({ types }: Loaded, gridFile: string): Services {
 
 /** Adds the types of the parts of agents that live on several boxes. Few grids need the code for it. */
 async function addParts(loaded: Loaded, grid: Grid | undefined): Promise<Loaded> {
-  const parts = [...grid?.agents.values() ?? []].filter(({ type }) => partPattern.test(type));
+  const parts = [...grid?.agents.values() ?? []].filter(({ type }) => roleOf(type) !== undefined);
   if (grid === undefined || parts.length === 0) return loaded;
   const { withParts } = await import("../../agents/replicated/definitions.ts");
   const types = new Map(loaded.types);
@@ -206,12 +207,10 @@ function notLoaded(type: string, listed: readonly string[]): AgentShape | undefi
 export async function requireGrid(path: string, call: Call): Promise<RunnableGrid> {
   const { grid, problems, loaded } = await readGridFile(path, call);
   if (grid === undefined) throw refused("run", path, problems);
-  const parts = [...grid.agents.values()].filter(({ type }) => partPattern.test(type));
-  const confined = parts.find(({ type }) =>
-    loaded.types.get(type.replace(partPattern, ""))?.sandboxed
-  );
+  const parts = [...grid.agents.values()].filter(({ type }) => roleOf(type) !== undefined);
+  const confined = parts.find(({ type }) => loaded.types.get(wholeType(type))?.sandboxed);
   if (confined !== undefined) {
-    const type = confined.type.replace(partPattern, "");
+    const type = wholeType(confined.type);
     const cannot = `Cannot run grid ${JSON.stringify(path)} with --sandbox`;
     throw new BadGridError(`${cannot}: agents of type ${type} live on several boxes`);
   }

@@ -23,15 +23,16 @@ import {
 } from "../../box/journal/roster.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Append, DurableImage } from "../../core/envelope.ts";
-import {
-  type AgentEntry,
-  agentsOf,
-  byPresentNames,
-  type Grid,
-  isReplica,
-  partPattern,
-} from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import {
+  groupOf,
+  keepsDataOf,
+  partType,
+  replicaPartOf,
+  roleOf,
+  wholeType,
+} from "../../core/parts.ts";
 import { requireWhole } from "./backup.ts";
 import { type Command, drawSeed, exitCodes, UsageError } from "../shell/command.ts";
 import { fileFault, withDraft } from "../shell/file_fault.ts";
@@ -148,26 +149,22 @@ async function readBackup(
   return { images, roster: Object.fromEntries(writers) };
 }
 
-/** The parts of an agent on several boxes that have data: the replicas of its journal, and their clients. */
-const replicaPattern = /^(.+)\/([rp])\d+of(\d+)$/;
-const clientPattern = /^(.+)\/c\d+$/;
-
 /** Agents that had another number of boxes in the backup, or another consensus, get the data of their present replicas. */
 function resizeAgents(
   { grid, definitions }: RunnableGrid,
   images: Map<AgentId, DurableImage>,
 ): void {
-  const replicas = [...grid.agents.values()].filter(({ type }) => isReplica(type));
-  const present = Map.groupBy(replicas, ({ id }) => replicaPattern.exec(id)?.[1]);
+  const replicas = [...grid.agents.values()].filter(({ type }) => roleOf(type) === "replica");
+  const present = Map.groupBy(replicas, ({ id }) => groupOf(id));
   const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
   const former = new Map(strange.flatMap((id) => {
-    const [, name = "", letter, size = ""] = replicaPattern.exec(id) ?? [];
-    return present.has(name) ? [[name, { letter, size }]] : [];
+    const part = replicaPartOf(id);
+    return part !== undefined && present.has(part.group) ? [[part.group, part]] : [];
   }));
-  for (const [name, { letter, size }] of former) {
+  for (const [name, part] of former) {
     const next = present.get(name) ?? [];
-    const type = next[0]?.type.replace(partPattern, letter === "r" ? "#vr" : "#paxos") ?? "";
-    const { founders, all } = formerReplicas(`${name}/${letter}`, size, images.keys());
+    const type = partType(wholeType(next[0]?.type ?? ""), part.consensus);
+    const { founders, all } = formerReplicas(part, images.keys());
     const old = all.map((id): AgentEntry => ({
       ...{ id, type, box: grid.boxes[0] as BoxId, routes: new Map() },
       attrs: { replicas: founders, machine: "journal" },
@@ -178,11 +175,7 @@ function resizeAgents(
       definitions: withParts(definitions, { ...grid, agents }),
       seed: drawSeed(),
     });
-    for (const id of strange) {
-      if ([replicaPattern, clientPattern].some((each) => each.exec(id)?.[1] === name)) {
-        images.delete(id);
-      }
-    }
+    for (const id of strange) if (keepsDataOf(id, name)) images.delete(id);
     for (const [id, image] of resized) images.set(id, image);
   }
 }

@@ -6,8 +6,9 @@ import { z } from "zod";
 import type { BoxStatus } from "../../box/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/config/wording.ts";
-import { type Grid, isReplica } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { groupOf, roleOf } from "../../core/parts.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
@@ -186,8 +187,8 @@ function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents"> | undefi
     const { to, waitsFor } = upgradeSchema.safeParse(says["upgrade"]).data ?? {};
     if (waitsFor === undefined) return [];
     const boxes = waitsFor.map(boxOf).join(", ");
-    const isPart = isReplica(grid?.agents.get(agent as AgentId)?.type ?? "");
-    const what = isPart ? agent.slice(0, agent.lastIndexOf("/")) : `the group of ${agent}`;
+    const isPart = roleOf(grid?.agents.get(agent as AgentId)?.type ?? "") === "replica";
+    const what = isPart ? groupOf(agent) : `the group of ${agent}`;
     return [`the upgrade of ${what} to version ${to} waits for ${boxes}`];
   });
 }

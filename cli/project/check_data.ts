@@ -8,8 +8,9 @@ import { requireOwn, requireUndivided } from "../../box/journal/roster.ts";
 import { finish } from "../../core/capture.ts";
 import { Cell } from "../../core/cell.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames, isReplica, partPattern } from "../../core/grid.ts";
+import { agentsOf, byPresentNames } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
+import { roleOf, wholeType } from "../../core/parts.ts";
 import { requireWhole } from "../operate/backup.ts";
 import { UsageError } from "../shell/command.ts";
 import { fileFault } from "../shell/file_fault.ts";
@@ -73,7 +74,7 @@ export async function checkData(
 /** Runs the code of a replica's machine, or of its agent, over the whole log. */
 function checkLog(cell: Cell, definitions: RunnableGrid["definitions"]): void {
   const { id, type } = cell.entry;
-  const agent = isReplica(type) ? definitions.get(type.replace(partPattern, "")) : undefined;
+  const agent = roleOf(type) === "replica" ? definitions.get(wholeType(type)) : undefined;
   try {
     const application = replayLog(cell);
     if (application !== undefined && agent !== undefined) requireRunnable(agent, application);

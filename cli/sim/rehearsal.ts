@@ -1,6 +1,6 @@
 // `ovid sim NEW_GRID --from OLD_GRID`: reads both grid files, and makes the rehearsal of the upgrade.
 
-import { partPattern } from "../../core/grid.ts";
+import { roleOf } from "../../core/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
@@ -59,7 +59,7 @@ export async function loadRehearsal(path: string, from: string, call: Call): Pro
 function sameTypes({ loaded: old }: GridFile, { loaded: next }: GridFile): string[] {
   // An executable loads a file anew each time, so the definitions themselves do not tell.
   return [...old.types].filter(([type, { file }]) =>
-    !partPattern.test(type) && next.types.has(type) && next.types.get(type)?.file === file
+    roleOf(type) === undefined && next.types.has(type) && next.types.get(type)?.file === file
   ).map(([type]) => type);
 }
 

@@ -4,7 +4,7 @@ import type { Json } from "../data.ts";
 import type { GridLinks, GridSecurity, Target } from "../grid.ts";
 import type { Sharding } from "../shard.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
-import type { Consensus } from "./form.ts";
+import type { Consensus } from "../parts.ts";
 import type { Services } from "./service.ts";
 
 /** An agent as far as it could be read; fields with errors are undefined. */

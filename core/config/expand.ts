@@ -3,11 +3,11 @@
 
 import { doorsOf } from "../doors.ts";
 import { messageOf } from "../error.ts";
-import { type AgentEntry, formerOf, type Grid } from "../grid.ts";
+import type { AgentEntry, Grid } from "../grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../id.ts";
-import { shardName } from "../shard.ts";
+import { actorName, clientName, formerOf, partType, replicaName, shardName } from "../parts.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
-import { type Consensus, gridLimits } from "./form.ts";
+import { gridLimits } from "./form.ts";
 import { readJson } from "./json.ts";
 import { readAgent } from "./read_agent.ts";
 import { builtInServices, type Services } from "./service.ts";
@@ -91,9 +91,6 @@ export function expandAgents(
   return new Map<AgentId, DraftEntry>([...expanded, ...doors]);
 }
 
-/** The beginning of the last part of a replica's name. */
-const replicaLetters: Readonly<Record<Consensus, string>> = { vr: "r", paxos: "p" };
-
 /** An agent on several boxes: on each an actor that can run it, a replica of its journal, and the replicas' client. */
 function replicate(
   entry: DraftEntry,
@@ -101,12 +98,9 @@ function replicate(
   group: string = entry.id,
   first?: number,
 ): [AgentId, DraftEntry][] {
-  const { id: name, type, attrs = {}, routes, former, consensus = "vr" } = entry;
+  const { id: name, type = "", attrs = {}, routes, former, consensus = "vr" } = entry;
   const { founders: count = boxes.length } = entry;
-  // The name includes the protocol and the number of founders, so that a group never loads the data of another one.
-  const names = boxes.map((_, index) =>
-    `${group}/${replicaLetters[consensus]}${index + 1}of${count}`
-  );
+  const names = boxes.map((_, index) => replicaName({ group, consensus, index, founders: count }));
   // The first replica leads at first.
   const turn = (first ?? 0) % count;
   const founders = [...names.slice(turn, count), ...names.slice(0, turn)];
@@ -114,10 +108,10 @@ function replicate(
   const id = formerOf(name);
   const old: DraftEntry[] = former === undefined
     ? []
-    : [{ id, type: `${type}#former`, box: former, attrs, routes: new Map() }];
+    : [{ id, type: partType(type, "former"), box: former, attrs, routes: new Map() }];
   const parts = boxes.flatMap((box, index): DraftEntry[] => {
-    const id = agentId(`${group}/${index + 1}`);
-    const client = agentId(`${group}/c${index + 1}`);
+    const id = actorName(group, index);
+    const client = clientName(group, index);
     const replica = agentId(names[index] ?? "");
     const journal = { replicas: founders, machine: "journal" };
     const asker = { replicas, replica, ...count < boxes.length ? { joins: true } : {} };
@@ -132,9 +126,9 @@ function replicate(
       ...former === undefined ? {} : { former: formerOf(name) },
     };
     return [
-      { id, type: `${type}#actor`, box, attrs: actor, routes },
+      { id, type: partType(type, "actor"), box, attrs: actor, routes },
       { id: client, type: "vr_client", box, attrs: asker, routes: new Map() },
-      { id: replica, type: `${type}#${consensus}`, box, attrs: journal, routes: new Map() },
+      { id: replica, type: partType(type, consensus), box, attrs: journal, routes: new Map() },
     ];
   });
   return [...parts, ...old].map((part) => [part.id, part]);

@@ -1,5 +1,7 @@
 // The form of a grid file: the names and limits that the parser enforces and the JSON Schema states.
 
+import type { Consensus } from "../parts.ts";
+
 /**
  * The keys of an agent. `type` and either `box` or `boxes` are required. `founders`, `consensus` and `shard` go with
  * `boxes`. `attrs` and `routes` default to empty, `sandbox` to false.
@@ -18,9 +20,6 @@ export const agentKeys = [
 
 /** The keys that only an agent with `boxes` can have. */
 export const severalKeys = ["founders", "consensus", "shard"] as const;
-
-/** A protocol by which several boxes can agree: Viewstamped Replication, the default, or Multi-Paxos. */
-export type Consensus = "vr" | "paxos";
 
 /** Every {@linkcode Consensus}. */
 export const consensusNames: readonly Consensus[] = ["vr", "paxos"];

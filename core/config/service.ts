@@ -5,7 +5,7 @@ import { type AgentDefinition, defineAgent } from "../define.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { noFields, plainSchema, type Schema, validate } from "../schema.ts";
 import type { Sharding } from "../shard.ts";
-import type { Consensus } from "./form.ts";
+import type { Consensus } from "../parts.ts";
 
 /** The entry of a service in a grid file. */
 export interface ServiceEntry<A> {

@@ -5,6 +5,7 @@
 import { asNew } from "../../agents/new_group.ts";
 import { copyData, type Json } from "../../core/data.ts";
 import { agentId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
 import type { Subject } from "./explore.ts";
 import type { BoxState, BoxStep } from "./state.ts";
 import {
@@ -67,7 +68,7 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
     (_, client) =>
       Array.from({ length: requests }, (_, turn) => workload.asks?.(client, turn, sizes) ?? []),
   );
-  const several = [...own.agents.values()].find(({ type }) => type.endsWith("#actor"));
+  const several = [...own.agents.values()].find(({ type }) => roleOf(type) === "actor");
   if (several !== undefined) {
     refuse(`${several.attrs.name} has "boxes", expected agents on one box each`);
   }

@@ -8,6 +8,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
+import { groupOf, roleOf } from "../../core/parts.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
@@ -238,9 +239,9 @@ export class InvariantWatch {
   #replicated(): AgentView<unknown>[] {
     const views = new Map<string, AgentView<unknown>>();
     for (const { id: actor, type, box } of this.#grid.agents.values()) {
-      const state = type.endsWith("#actor") ? this.#world.inspect(actor)?.state : undefined;
+      const state = roleOf(type) === "actor" ? this.#world.inspect(actor)?.state : undefined;
       const running = state && agentIn(state);
-      const shard = actor.slice(0, actor.lastIndexOf("/"));
+      const shard = groupOf(actor);
       if (running === undefined || (this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, definition, isCommitted: synced } = running;
       const shown = this.#readOnly.show(this.shown(definition, running.state));

@@ -5,8 +5,9 @@ import type { Entry } from "../../agents/group/protocol.ts";
 import type { PaxosState } from "../../agents/paxos/state.ts";
 import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { type AgentEntry, type Grid, isReplica } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
+import { consensusOfType, groupOf, isPartOf, replicaPartOf, roleOf } from "../../core/parts.ts";
 import type { Random } from "../../core/random.ts";
 import { drawCore, type Quorum } from "../faults/injector.ts";
 import { differenceOf } from "../world/difference.ts";
@@ -197,12 +198,12 @@ interface Home {
 }
 
 function homesIn({ agents }: Grid): Home[] {
-  const journals = [...agents.values()].filter(({ type }) => isReplica(type));
-  const homes = Map.groupBy(journals, ({ id }) => id.slice(0, id.lastIndexOf("/")));
+  const journals = [...agents.values()].filter(({ type }) => roleOf(type) === "replica");
+  const homes = Map.groupBy(journals, ({ id }) => groupOf(id));
   return Array.from(homes, ([agent, replicas]) => (
     {
       agent,
-      isPaxos: replicas.every(({ type }) => type.endsWith("#paxos")),
+      isPaxos: replicas.every(({ type }) => consensusOfType(type) === "paxos"),
       boxes: new Map(replicas.map(({ id, box }) => [id, box])),
     }
   ));
@@ -217,7 +218,7 @@ export function quorumIn(grid: Grid): Quorum | undefined {
 /** While an agent has just got more boxes, its members may be any of them, so all must run in the end. */
 function quorumOf({ boxes: homes }: Home): Quorum {
   const boxes = [...homes.values()];
-  const hasGrown = [...homes.keys()].some((id) => !id.endsWith(`of${boxes.length}`));
+  const hasGrown = [...homes.keys()].some((id) => replicaPartOf(id)?.founders !== boxes.length);
   return hasGrown ? { boxes, size: boxes.length } : majorityOf(boxes);
 }
 
@@ -243,8 +244,8 @@ export function sparableDisks(
 /** The agents that live on one box, and are no parts of others; and old data, which can be on one box alone. */
 function plainAgents({ agents }: Grid, homes: readonly Home[]): AgentEntry[] {
   return [...agents.values()].filter(({ id, type }) =>
-    type.endsWith("#former") ||
-    !type.endsWith("#door") && !homes.some(({ agent }) => id.startsWith(`${agent}/`))
+    roleOf(type) === "former" ||
+    roleOf(type) !== "door" && !homes.some(({ agent }) => isPartOf(id, agent))
   );
 }
 

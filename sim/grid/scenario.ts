@@ -7,6 +7,7 @@ import { doorsOf } from "../../core/doors.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
+import { isPartOf, roleOf } from "../../core/parts.ts";
 import { validate } from "../../core/schema.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
@@ -150,7 +151,7 @@ function homesOf(name: string, { agents }: Grid): BoxId[] {
   const own = agents.get(agentId(name));
   if (own !== undefined) return [own.box];
   return [...agents.values()].filter(({ id, type }) =>
-    id.startsWith(`${name}/`) && !type.endsWith("#door")
+    isPartOf(id, name) && roleOf(type) !== "door"
   ).map(({ box }) => box);
 }
 

@@ -1,6 +1,7 @@
 // The groups of replicas in a rehearsed grid: those of agents with `boxes`, of services, and of the user's own machines.
 
-import { type AgentEntry, partPattern } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid.ts";
+import { roleOf } from "../../core/parts.ts";
 import { consensusOf } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
 import type { Program } from "./mismatch.ts";
@@ -24,7 +25,7 @@ export function hasVersion(world: World, replica: string): boolean {
  */
 export function upgradeTest(next: Program): (world: World) => boolean {
   const machines = groupsIn(next).filter((group) =>
-    !group.some(({ type }) => partPattern.test(type))
+    !group.some(({ type }) => roleOf(type) !== undefined)
   );
   return (world) =>
     world.oldBoxes.length === 0 &&

@@ -3,9 +3,16 @@
 
 import { quote } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { type Grid, partPattern } from "../../core/grid.ts";
-import { fieldIn } from "../../core/shard.ts";
+import type { Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
+import {
+  consensusOfType,
+  fieldIn,
+  groupOf,
+  isPartOf,
+  roleOf,
+  wholeType,
+} from "../../core/parts.ts";
 
 /** A grid, and the definitions by the names that it has for them. */
 export interface Program {
@@ -47,29 +54,29 @@ export function findMismatches(old: Program, next: Program): string[] {
 /** The agents of a grid; one that lives on several boxes by its own name. */
 function placesIn({ grid, definitions }: Program): Map<string, Placed> {
   const entries = [...grid.agents.values()];
-  const actors = entries.filter(({ type }) => type.endsWith("#actor"));
+  const actors = entries.filter(({ type }) => roleOf(type) === "actor");
   const homes = Map.groupBy(actors, ({ attrs }) => String(attrs.name));
   const places = new Map<string, Placed>();
   for (const { id, type, box } of entries) {
-    if ([...homes.keys()].some((name) => id.startsWith(`${name}/`))) continue;
+    if ([...homes.keys()].some((name) => isPartOf(id, name))) continue;
     places.set(id, { definition: definitions.get(type), place: `on ${box}` });
   }
   for (const [name, own] of homes) {
-    const parts = entries.filter(({ id }) => id.startsWith(`${name}/`));
-    const shards = [...new Set(own.map(({ id }) => id.slice(0, id.lastIndexOf("/"))))];
+    const parts = entries.filter(({ id }) => isPartOf(id, name));
+    const shards = [...new Set(own.map(({ id }) => groupOf(id)))];
     const boxes = [...new Set(own.map(({ box }) => box))];
     const by = fieldIn(shards[0] ?? "", agentId(name));
-    const replica = parts.find(({ type }) => /#(vr|paxos)$/.test(type));
+    const replica = parts.find(({ type }) => roleOf(type) === "replica");
     const founders = Object(replica?.attrs.replicas).length;
-    const former = parts.find(({ type }) => type.endsWith("#former"));
+    const former = parts.find(({ type }) => roleOf(type) === "former");
     const place = [
-      `on ${boxes.join(", ")} by ${replica?.type.endsWith("#paxos") ? "paxos" : "vr"}`,
+      `on ${boxes.join(", ")} by ${consensusOfType(replica?.type ?? "")}`,
       ...by === undefined ? [] : [`in ${shards.length} shards by ${quote(by)}`],
       ...founders === boxes.length ? [] : [`with ${founders} founders`],
       ...former === undefined ? [] : [`with data from ${former.box}`],
     ].join(" ");
     places.set(name, {
-      definition: definitions.get(own[0]?.type.replace(partPattern, "") ?? ""),
+      definition: definitions.get(wholeType(own[0]?.type ?? "")),
       place,
     });
   }

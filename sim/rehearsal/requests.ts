@@ -8,7 +8,7 @@ import type { MailSettings, Simulation, TerminalSettings } from "../../core/conf
 import { type Path, quote, showPath } from "../../core/config/wording.ts";
 import { copyJson, type Json } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { doorOn, partPattern } from "../../core/grid.ts";
+import { typeOf } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { type Schema, validate } from "../../core/schema.ts";
 import { equalJson } from "../checker/model.ts";
@@ -78,9 +78,7 @@ export function deafToNovelties(
 
 /** The definition behind the name of an agent, also of one that lives on several boxes. */
 function definitionOf(name: string, { grid, definitions }: Program): AgentDefinition | undefined {
-  const ids = [agentId(name), ...grid.boxes.map((box) => doorOn(box, agentId(name)))];
-  const [entry] = ids.flatMap((id) => grid.agents.get(id) ?? []);
-  return entry && definitions.get(entry.type.replace(partPattern, ""));
+  return definitions.get(typeOf(agentId(name), grid) ?? "");
 }
 
 /** What a rehearsal makes of a workload, and what the user should know about that, a sentence each. */

@@ -4,8 +4,9 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { copyData, type Data } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { type AgentEntry, agentsOf, doorOn, type Grid, partPattern } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
+import { doorOn, partType, wholeType } from "../../core/parts.ts";
 import { type Schema, validate } from "../../core/schema.ts";
 import { mailWorkload } from "../grid/mail.ts";
 import {
@@ -151,10 +152,10 @@ function workloadFor(
 /** Each definition that the old grid names, with the one that replaces it. Parts have that of their agent. */
 function successions(next: Program, old: Program) {
   return [...old.grid.agents.values()].flatMap(({ id, type: part }) => {
-    const type = part.replace(partPattern, "");
+    const type = wholeType(part);
     const before = old.definitions.get(type);
     const after = next.definitions.get(
-      next.grid.agents.get(id)?.type.replace(partPattern, "") ?? "",
+      wholeType(next.grid.agents.get(id)?.type ?? ""),
     );
     return before === undefined || after === undefined ? [] : [{ type, before, after }];
   });
@@ -182,7 +183,7 @@ function withOpenDoors(
 ): Map<string, AgentDefinition> {
   const all = new Map(definitions);
   for (const { type, after } of successions(other, own)) {
-    const door = definitions.get(`${type}#door`);
+    const door = definitions.get(partType(type, "door"));
     if (door === undefined) continue;
     const either = Object.entries(after.protocol).map(([name, second]) => {
       const first = door.protocol[name] ?? second;
@@ -191,7 +192,7 @@ function withOpenDoors(
       return [name, { "~standard": { version: 1, vendor: "ovid", validate: accept } }];
     });
     const protocol = { ...door.protocol, ...Object.fromEntries(either) };
-    all.set(`${type}#door`, { ...door, protocol });
+    all.set(partType(type, "door"), { ...door, protocol });
   }
   return all;
 }

@@ -5,9 +5,10 @@ import { finish } from "../../core/capture.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
-import { agentsOf, type Grid, partPattern } from "../../core/grid.ts";
+import { agentsOf, type Grid } from "../../core/grid.ts";
 import { Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
 import { differenceOf } from "./difference.ts";
 import type { StackOf } from "./thrown.ts";
 
@@ -35,8 +36,8 @@ export const sameVersionAdvice =
 
 /** The protocol of a replica, by its definition; undefined for other agents. */
 export function consensusOf(definition: AgentDefinition | undefined): "vr" | "paxos" | undefined {
-  if (definition?.type === "vr_replica") return "vr";
-  return definition?.type === "paxos_member" ? "paxos" : undefined;
+  const protocol = definition?.replica;
+  return protocol === "vr" || protocol === "paxos" ? protocol : undefined;
 }
 
 /** Whether old code has refused to start because its group has gone on to the new version. */
@@ -70,7 +71,7 @@ export function requireSameStates(
   for (const { id, type } of agentsOf(next.grid, box)) {
     const before = old.definitions.get(old.grid.agents.get(id)?.type ?? "");
     const after = next.definitions.get(type);
-    if (!images.has(id) || partPattern.test(type) || consensusOf(after) !== undefined) continue;
+    if (!images.has(id) || roleOf(type) !== undefined || consensusOf(after) !== undefined) continue;
     if (before?.durable === undefined || after === undefined) continue;
     if (before.version !== after.version && after.durable !== undefined) continue;
     const state = read(old, id);

@@ -105,6 +105,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
 
   return defineAgent({
     type: "paxos_replica",
+    replica: "paxos",
     doc:
       "GoOvid's replica: puts the commands of paxos_clients into one order by Multi-Paxos, and dumps them to a file.",
     attrs: attrsSchema,
