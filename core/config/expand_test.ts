@@ -171,6 +171,25 @@ Deno.test("checkGrid: every message says by a field which shard it is for", () =
   );
 });
 
+Deno.test("checkGrid: a key whose members can be written in another order fails the check alone", () => {
+  const one = { type: "store", boxes, shard: { by: "key", into: 4 } };
+  const { draft, source } = parseGrid(JSON.stringify({ one }), "g.json");
+  const verdictOf = (key: z.ZodType) => {
+    const protocol = { get: z.object({ key }) };
+    const shape = { type: "store", doc: "", attrs: noFields, protocol, on: protocol };
+    return checkGrid(draft, source, { lookUp: () => shape, known: [] })
+      .map(({ severity, failsCheck }) => [severity, failsCheck]);
+  };
+  const [text, pair] = [z.string(), z.object({ shop: z.string(), user: z.int() })];
+  for (const key of [text, z.int(), z.tuple([text, z.int()]), z.object({ shop: text })]) {
+    assertEquals(verdictOf(key), []);
+  }
+  const loose = [pair, pair.nullable(), z.array(pair), z.tuple([text, pair]), z.record(text, text)];
+  for (const key of [...loose, z.object({ pair })]) {
+    assertEquals(verdictOf(key), [["warning", true]]);
+  }
+});
+
 Deno.test("checkGrid: an agent with a device of a single box cannot live on several", () => {
   const { draft, source } = parseGrid(JSON.stringify({ one: { type: "tty", boxes } }), "g.json");
   const shape = { type: "tty", doc: "", attrs: noFields, devices: ["terminal"] };

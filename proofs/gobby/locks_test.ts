@@ -24,11 +24,16 @@ class Told {
     return this.told(operation, { kind: "released", revision: token + 1 }, invokeUs, returnUs);
   }
 
-  holders(tokens: readonly number[], invokeUs: number, returnUs: number): this {
+  holders(
+    tokens: readonly number[],
+    invokeUs: number,
+    returnUs: number,
+    count = tokens.length,
+  ): this {
     const holders = tokens.map((token) => ({ session: 1, token, mode: "shared" as const }));
     const result = {
       ...{ kind: "lock" as const, revision: 9, holders, waiters: [] },
-      ...{ holderCount: holders.length, waiterCount: 0, delay: null },
+      ...{ holderCount: count, waiterCount: 0, delay: null },
     };
     return this.told({ kind: "getLock", key: "l" }, result, invokeUs, returnUs);
   }
@@ -94,4 +99,15 @@ Deno.test("GobbyLocks: a repeated request gets the same grant, and refusals must
   const notHeld = { kind: "refused", why: "notHeld", key: "l", token: 2 } as const;
   assertEquals(again().told(late, notHeld, 21, 22).verdict, wrong);
   assertEquals(again().released(2, 20, 21).told(late, notHeld, 21, 22).verdict, fine);
+});
+
+Deno.test("GobbyLocks takes a list of holders that was cut for the oldest ones", () => {
+  const verdictOf = (tokens: number[], count: number) =>
+    new Told().acquired(1, 0, 1, "shared").acquired(2, 2, 3, "shared").acquired(3, 4, 5, "shared")
+      .holders(tokens, 6, 7, count).verdict;
+  assertEquals([verdictOf([1, 2], 3), verdictOf([1, 2], 2), verdictOf([2, 3], 3)], [
+    fine,
+    wrong,
+    wrong,
+  ]);
 });

@@ -100,3 +100,20 @@ Deno.test("a request from before an agent moved does not follow later ones of th
   world.runFor(1000);
   assertEquals(all(), [0, 2, 3, 1e6]);
 });
+
+Deno.test("an agent does not stay with a replica whose actor has failed, when that leads again", () => {
+  const { world, put } = listing(1n);
+  for (let fault = 1; fault <= 5; fault++) {
+    put(-1, "bob");
+    world.runFor(1000);
+  }
+  // Whichever box stops gracefully hands over to the next in turn, so the first one gets the lead again.
+  for (const box of [boxes[1], boxes[2]]) {
+    world.stop(box);
+    world.runFor(2000);
+    const running = [2, 3].filter((at) => agentIn(world.stateOf(`list/${at}`) ?? {}) !== undefined);
+    assertEquals(running.length, 1, `after ${box} has stopped`);
+    world.start(box);
+    world.runFor(1000);
+  }
+});
