@@ -3,8 +3,9 @@
 // same log gives the same text everywhere. Each part is written to disk when it arrives, so that a transfer continues
 // after a crash, and no single record carries a whole state. Parts are decoded one by one, so that no step takes long.
 //
-// The journal of an agent is an exception: replicas with different code may hold the same checkpoint as different texts.
-// Its parts name their source, one life of one replica, and parts of two sources are never joined.
+// That holds only while all replicas have always had the same code. New code may hold the same checkpoint as another text,
+// if only with its keys in another order. So an agent's journal, and a machine after version 1, name the source of each
+// part, one life of one replica, and parts of two sources are never joined.
 //
 // The replicas that have it keep the text, and the log after it, while another fetches them. Under load new checkpoints
 // soon truncate the log, and a transfer would have to start again with each of them. Nothing is kept for ever.
@@ -53,6 +54,8 @@ export interface Inquiry {
   silent: number;
   /** Which replica to ask next: a counter over the replicas. */
   turn: number;
+  /** Whether the last part came from another source, whose text is of use only from its beginning. */
+  wantsFirst?: boolean;
 }
 
 /** The length of a checkpoint that is still being encoded: more than any text has. */
@@ -86,14 +89,16 @@ export function takePart(
   inquiry: Inquiry,
   others: number,
 ): "same" | "another" | undefined {
+  inquiry.wantsFirst = fetched?.op === part.op && part.source !== fetched.source;
   // The sender is still encoding this part, so it is asked for again.
   if (part.text === "" && fetched?.op === part.op && inquiry.asked.delete(part.offset)) {
     return "same";
   }
-  const isNext = isContinuation(fetched, part);
+  const isNext = isContinuation(fetched, part) && part.source === fetched?.source;
   if (!isNext && !isBetter(fetched, part, inquiry, ctx.from, others)) return undefined;
   ctx.append({ kind: "part", from: ctx.from, part });
   if (isNext) return "same";
+  inquiry.wantsFirst = false;
   inquiry.asked.clear();
   return "another";
 }
@@ -104,18 +109,12 @@ function hasPart(fetched: DeepReadonly<Fetched>, offset: number): boolean {
   return offset < decodedLength(fetched) || fetched.texts.has(offset);
 }
 
-/** Replicas of earlier releases name no source. */
-function isOtherSource(one: string | undefined, other: string | undefined): boolean {
-  return one !== undefined && other !== undefined && one !== other;
-}
-
 /** Whether a part continues what has arrived. */
 function isContinuation(
   fetched: DeepReadonly<Fetched> | undefined,
-  { op, offset, length, text, source }: CheckpointPart,
+  { op, offset, length, text }: CheckpointPart,
 ): boolean {
   if (fetched?.op !== op || hasPart(fetched, offset) || offset % fetched.size !== 0) return false;
-  if (isOtherSource(fetched.source, source)) return false;
   if (fetched.length !== lengthUnknown && length !== lengthUnknown && length !== fetched.length) {
     return false;
   }
@@ -136,7 +135,7 @@ function isBetter(
   if (offset !== 0 || text === "") return false;
   if (fetched === undefined) return true;
   if (fetched.from !== from) return silent > patience + others;
-  return op > fetched.op || isOtherSource(fetched.source, source);
+  return op > fetched.op || source !== fetched.source;
 }
 
 /** Adds a part to those that it continues, or begins with the first one of another checkpoint. */
@@ -193,9 +192,10 @@ export function fetchedCopy(fetched: DeepReadonly<Fetched> | undefined): Data {
 /** The offsets of the parts to ask for next. From now on they count as being on their way. */
 export function partsToAsk(
   fetched: DeepReadonly<Fetched>,
-  { asked }: Inquiry,
+  { asked, wantsFirst }: Inquiry,
   agent: AgentId,
 ): number[] {
+  if (wantsFirst) return [0];
   const { length, size, from } = fetched;
   const offsets: number[] = [];
   for (const offset of asked) {
@@ -275,7 +275,6 @@ interface Offerable {
 interface PartName {
   readonly op: number;
   readonly offset: number;
-  readonly source?: string | undefined;
 }
 
 /** How long to wait for a silent reader: it may be decoding a large checkpoint, or be gone. */
@@ -365,18 +364,19 @@ export function supplyAfter<E>(
       readonly durable: Readonly<Record<"base" | "incarnation" | "starts", number>>;
     };
     readonly ctx: { readonly self: AgentId; readonly from: AgentId; readonly now: number };
-    readonly machine: { readonly journal?: object };
+    readonly machine: { readonly journal?: object; readonly version?: number };
   },
   { after, part }: { readonly after: number; readonly part?: PartName | undefined },
   checkpoint: Omit<Offerable, "size">,
   entries: () => readonly E[],
 ): { readonly after: number; readonly entries: readonly E[]; readonly part?: CheckpointPart } {
   const { state: { supply, durable: { base, incarnation, starts } }, ctx: { from, now } } = step;
-  const source = step.machine.journal &&
-    digestOf([step.ctx.self, incarnation, starts]).toString(36);
-  const asked = isOtherSource(part?.source, source) ? undefined : part;
+  const { journal, version = 1 } = step.machine;
+  const source = journal === undefined && version === 1
+    ? undefined
+    : digestOf([step.ctx.self, incarnation, starts]).toString(36);
   const offered = after < base
-    ? partOfCheckpoint(supply, { ...checkpoint, size: partLengthOf(step) }, base, asked)
+    ? partOfCheckpoint(supply, { ...checkpoint, size: partLengthOf(step) }, base, part)
     : undefined;
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {

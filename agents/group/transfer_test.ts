@@ -270,28 +270,30 @@ Deno.test("supplyAfter() remembers who fetches what, as many as a group can have
   }]);
 });
 
-Deno.test("parts of a journal's checkpoint are joined only if one life of one replica sent them", () => {
-  const partOf = (starts: number, application: string[], asked?: object) => {
-    const ctx = { attrs: { partLength: 100 }, self: agentId("r1"), from: reader, now: 0 };
-    const state = { supply: newSupply(), durable: { base: 5, incarnation: 0, starts } };
-    const step = { lengths, state, ctx, machine: { journal: {} } };
-    return supplyAfter(step, { after: 0, part: asked }, { op: 5, application }, () => []).part;
-  };
+Deno.test("parts of a checkpoint are not joined if their senders may have other texts", () => {
   const [before, after] = ["a", "b"].map((letter) => Array(100).fill(letter));
-  let fetched: Fetched | undefined;
-  const ctx = {
-    from: agentId("r1"),
-    append: ({ part, from }) => void (fetched = addPart(fetched, part, from)),
-  };
-  const take = (part: CheckpointPart) => takePart(ctx, fetched, part, newInquiry(), 2);
-  assertEquals(take(partOf(1, before)), "another");
-  const next = () => ({ op: 5, offset: fetched.decoded.length, source: fetched.source });
-  assertEquals(take(partOf(1, before, next())), "same");
-  // The sender has started again with new code, and has another text of the same length.
-  assertEquals(take(partOf(2, after, { op: 5, offset: 200 })), undefined);
-  assertEquals(take(partOf(2, after, next())), "another");
-  while (!isWhole(fetched)) assertEquals(take(partOf(2, after, next())), "same");
-  assertEquals(fetchedState(fetched), after);
+  const pairs = [[{ journal: {} }, { journal: {} }], [{}, { version: 2 }], [{ version: 2 }, {}]];
+  for (const [oldCode, newCode] of pairs) {
+    let fetched: Fetched | undefined;
+    const inquiry = newInquiry();
+    const sender = agentId("r1");
+    /** Asks the sender for the next part, and says what became of it. */
+    const fetchFrom = (starts: number, machine: object, application: string[]) => {
+      inquiry.asked.clear();
+      const part = fetched && { op: 5, offset: partsToAsk(fetched, inquiry, sender)[0] };
+      const state = { supply: newSupply(), durable: { base: 5, incarnation: 0, starts } };
+      const ctx = { attrs: { partLength: 100 }, self: sender, from: reader, now: 0 };
+      const step = { lengths, state, ctx, machine };
+      const sent = supplyAfter(step, { after: 0, part }, { op: 5, application }, () => []);
+      const append = ({ part, from }) => void (fetched = addPart(fetched, part, from));
+      return takePart({ from: sender, append }, fetched, sent.part, inquiry, 2);
+    };
+    assertEquals([1, 1].map((life) => fetchFrom(life, oldCode, before)), ["another", "same"]);
+    // The sender has started again with other code, and has another text of the same length.
+    assertEquals([2, 2].map((life) => fetchFrom(life, newCode, after)), [undefined, "another"]);
+    while (!isWhole(fetched)) assertEquals(fetchFrom(2, newCode, after), "same");
+    assertEquals(fetchedState(fetched), after);
+  }
 });
 
 Deno.test("a checkpoint that covers a part of what was executed counts the rest", () => {

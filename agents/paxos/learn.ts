@@ -94,7 +94,7 @@ function ask(step: Step, learning: Learning, agent: AgentId): void {
   learning.askedAt = ctx.now;
   if (fetched === undefined) return ctx.sendTo(agent, question);
   for (const offset of partsToAsk(fetched, learning, agent)) {
-    ctx.sendTo(agent, { ...question, part: { slot: fetched.op, offset, source: fetched.source } });
+    ctx.sendTo(agent, { ...question, part: { slot: fetched.op, offset } });
   }
 }
 
@@ -135,7 +135,7 @@ export function onLearn(step: Step, { after, part }: Paxos<"learn">): void {
   const { slot: op, application } = durable.checkpoint;
   const asked = {
     after,
-    part: part && { op: part.slot, offset: part.offset, source: part.source },
+    part: part && { op: part.slot, offset: part.offset },
   };
   const sent = supplyAfter(step, asked, { op, application }, () => decisionsAfter(step, after));
   const answer = { type: "decisions", epoch, decided, window, after: sent.after } as const;

@@ -79,7 +79,7 @@ export const paxosProtocol = {
   learn: z.object({
     epoch: count,
     after: count,
-    part: z.object({ slot: count, offset: count, ...source }).optional(),
+    part: z.object({ slot: count, offset: count }).optional(),
   }),
   /** The values of the slots that follow `after`, as many as fit in one message. */
   decisions: z.object({

@@ -70,7 +70,7 @@ export const vrProtocol = {
     want: z.enum(["view", "epoch"]),
     lastNormal: count,
     after: count,
-    part: z.object({ op: count, offset: count, source: z.string().optional() }).optional(),
+    part: z.object({ op: count, offset: count }).optional(),
   }),
   newState: z.object({
     ...stamp,

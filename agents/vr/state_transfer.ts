@@ -93,7 +93,7 @@ export function askForState(step: Step, agent?: AgentId): void {
   if (fetched === undefined) ctx.sendTo(asked, question);
   else {
     for (const offset of partsToAsk(fetched, transfer, asked)) {
-      ctx.sendTo(asked, { ...question, part: { op: fetched.op, offset, source: fetched.source } });
+      ctx.sendTo(asked, { ...question, part: { op: fetched.op, offset } });
     }
   }
   // The timeout grows with the number of parts on their way.
