@@ -6,7 +6,7 @@ import { copyData, type Data } from "../../core/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { doorOn, partType, wholeType } from "../../core/parts.ts";
+import { doorOn, partType, roleOf, wholeType } from "../../core/parts.ts";
 import { type Schema, validate } from "../../core/schema.ts";
 import { mailWorkload } from "../grid/mail.ts";
 import {
@@ -106,7 +106,7 @@ function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
   };
   const boxes = next.grid.boxes.filter((box) =>
     victims?.includes(box) ||
-    !agentsOf(next.grid, box).every((agent) => agent.type.endsWith("#door") || isSame(agent))
+    !agentsOf(next.grid, box).every((agent) => roleOf(agent.type) === "door" || isSame(agent))
   );
   return boxes.length > 0 ? boxes : next.grid.boxes;
 }
