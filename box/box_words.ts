@@ -2,8 +2,9 @@
 // message type that the receiver does not take, a body with invalid fields, a route without a target, or an agent that
 // is not in the grid.
 
+import { AgentFailure } from "../core/cell.ts";
 import type { Fault, Note } from "../core/envelope.ts";
-import { stackOf } from "../core/error.ts";
+import { messageOf, stackOf } from "../core/error.ts";
 import { typeOf } from "../core/grid.ts";
 import type { AgentId } from "../core/id.ts";
 import { NoteThrottle } from "../transport/throttle.ts";
@@ -95,7 +96,9 @@ export class BoxWords {
   }
 
   fault({ agent, error, then }: Fault): void {
-    const words = this.#sourceOf(agent)?.describe(error) ?? stackOf(error);
+    // An agent that gives up says why, and the stack of a built-in one would tell its user nothing.
+    const plain = error instanceof AgentFailure ? messageOf(error) : stackOf(error);
+    const words = this.#sourceOf(agent)?.describe(error) ?? plain;
     const what = then === "stopped" ? "was stopped" : "starts again from its durable state";
     this.#log.error(`agent ${agent} ${what}: ${words}`);
   }

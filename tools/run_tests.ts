@@ -21,6 +21,9 @@ const SYNOPSIS = "[--tier NAME] [--filter TEXT] [--seed N] [--jobs N] [--verbose
 /** Starts sixteen boxes at once, which need the machine to themselves. */
 const ALONE = "tests/e2e/conformance_test.ts";
 
+/** The longest step of `deno task test`. It begins first, so that no processor idles at the end. */
+const LONGEST = "tests/sim/seeds_test.ts";
+
 /** How many steps run at a time: one more than CI has processors, since tests of processes mostly wait. */
 const JOBS = 3;
 
@@ -68,7 +71,8 @@ function formatTotals({ passed, failed, skipped }: Totals): string {
 /** The files of each step, by its name: a folder of unit tests, or one file of tests/. */
 function groupTests(tests: readonly string[]): [name: string, files: string[]][] {
   const nameOf = (test: string) => test.startsWith("tests/") ? test : test.split("/", 1)[0] ?? "";
-  return [...Map.groupBy(tests, nameOf)];
+  const longestFirst = tests.toSorted((a, b) => Number(b === LONGEST) - Number(a === LONGEST));
+  return [...Map.groupBy(longestFirst, nameOf)];
 }
 
 /** Whether a file needs a quiet machine. At night that includes those with limits on real time. */

@@ -154,7 +154,7 @@ async function ask(
   { id, client, box, transport, address, message, timeoutMs }: Question,
 ): Promise<AnyMessage> {
   const perhapsDone =
-    `The message may have had an effect; to repeat it as the same client, add --as ${client}`;
+    `The message may have had an effect; to repeat it as the same client, use --as ${client}`;
   const answer = Promise.withResolvers<AnyMessage>();
   let isSent = false;
   const link = new ClientLink({

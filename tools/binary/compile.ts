@@ -26,7 +26,9 @@ async function compileNatively(files: Files, out: string): Promise<string | unde
       // A network that drops all packets must not delay the fallback.
       signal: AbortSignal.timeout(compileMsMax),
     }).output();
-    if (!success) return `its base cannot be had: ${causeOf(new TextDecoder().decode(stderr))}`;
+    if (!success) {
+      return `that needs to download its runtime (${causeOf(new TextDecoder().decode(stderr))})`;
+    }
     console.error("Trying what deno compile has made");
     const failure = await tryExecutable(draft);
     if (failure !== undefined) return `what it has made does not work: ${failure}`;
