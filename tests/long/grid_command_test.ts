@@ -157,8 +157,10 @@ Deno.test("ovid sim GRID: the model finds an agent that counts twice, and the co
   assertMatch(out, /Shrunk in \d+ runs to \d+ events/);
   assertStringIncludes(await Deno.readTextFile(trace), "append");
   assert(parseHistory(await Deno.readTextFile(history), "history").length > 0);
-  assertStringIncludes(await Deno.readTextFile(svg), `mine ${seed}`);
   const short = out.trim().split("\n").filter((line) => line.includes("ovid sim")).at(-1) ?? "";
+  // The picture is of the shortest run, which may have another seed.
+  const [, shortSeed] = /mine\.json (\d+)/.exec(short) ?? [];
+  assertStringIncludes(await Deno.readTextFile(svg), `<title>mine ${shortSeed}</title>`);
   assertEquals((await folder.ovid(...short.trim().split(" ").slice(1))).code, 10, short);
 });
 
