@@ -2,8 +2,6 @@
 // A node for Maelstrom's third challenge. It works as long as the network does: it tells its neighbours each message
 // only once.
 
-const { createInterface } = require("node:readline");
-
 const messages = new Set();
 let me = "";
 let neighbours = [];
@@ -26,9 +24,14 @@ const handlers = {
   read: () => ({ messages: [...messages] }),
 };
 
-createInterface({ input: process.stdin }).on("line", (line) => {
+function receive(line) {
   const { src, body } = JSON.parse(line);
   const answer = handlers[body.type](body, src);
   if (body.msg_id === undefined) return; // A node asks for no answer.
   send(src, { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...answer });
+}
+
+// This form of import works whether the nearest package.json makes this file a module or CommonJS.
+import("node:readline").then(({ createInterface }) => {
+  createInterface({ input: process.stdin }).on("line", receive);
 });

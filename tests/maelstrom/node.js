@@ -3,8 +3,6 @@
 // lines that ask for `isWrong`. node.py is the same in Python, so that what Ovid knows of nodes does not rest on one
 // language.
 
-const { createInterface } = require("node:readline");
-
 const [workload, mistake] = process.argv.slice(2);
 const isWrong = mistake === "wrong";
 
@@ -244,4 +242,7 @@ async function receive({ src, body }) {
   if (msg_id !== undefined) send(src, { ...answer, in_reply_to: msg_id });
 }
 
-createInterface({ input: process.stdin }).on("line", (line) => receive(JSON.parse(line)));
+// This form of import works whether the nearest package.json makes this file a module or CommonJS.
+import("node:readline").then(({ createInterface }) => {
+  createInterface({ input: process.stdin }).on("line", (line) => receive(JSON.parse(line)));
+});
