@@ -110,15 +110,18 @@ async function runTests(runner: StepRunner, options: Options): Promise<Totals> {
     together.push({ name: "examples in comments and pages", args });
   }
   console.log(`Running ${tests.length} files of tests in ${together.length + alone.length} steps`);
-  // Tests that compute for long run one after another, beside the others, which mostly wait.
+  // Tests that compute for long run one after another, beside the others, which mostly wait. Jobs that have no other
+  // tests left help with them.
   const lanes = Map.groupBy(together, ({ name }) => name.startsWith("tests/long/"));
-  await Promise.all(
-    Array.from(
-      lanes,
-      ([isLong, steps]) =>
-        runSteps(steps, { stepsMax: isLong ? 1 : options.jobs, run, print: console.log }),
-    ),
-  );
+  const long = (lanes.get(true) ?? []).values();
+  function* othersFirst(): Generator<Step> {
+    yield* lanes.get(false) ?? [];
+    yield* long;
+  }
+  await Promise.all([
+    runSteps(long, { stepsMax: 1, run, print: console.log }),
+    runSteps(othersFirst(), { stepsMax: options.jobs, run, print: console.log }),
+  ]);
   await runSteps(alone, { stepsMax: 1, run, print: console.log });
   return totals;
 }

@@ -52,12 +52,13 @@ function formatLine(status: string, start: number, text: string): string {
  *
  * @returns the names of the steps that failed.
  */
-export async function runSteps(steps: readonly Step[], options: RunOptions): Promise<string[]> {
+export async function runSteps(steps: Iterable<Step>, options: RunOptions): Promise<string[]> {
   const { stepsMax, run, print } = options;
-  const waiting = [...steps];
+  const waiting = steps[Symbol.iterator]();
   const failed: string[] = [];
   async function work(): Promise<void> {
-    for (let step = waiting.shift(); step !== undefined; step = waiting.shift()) {
+    for (let next = waiting.next(); !next.done; next = waiting.next()) {
+      const step = next.value;
       const start = performance.now();
       const { success, output, summary } = await run(step);
       const text = summary === undefined ? step.name : `${step.name}: ${summary}`;
