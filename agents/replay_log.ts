@@ -6,7 +6,7 @@ import type { Cell } from "../core/cell.ts";
 import type { Json } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { QuickChecks } from "../core/quick_check.ts";
-import { replay } from "../core/replay.ts";
+import { findNaN, misread, replay } from "../core/replay.ts";
 import { validate } from "../core/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
@@ -48,5 +48,9 @@ export function requireRunnable(
   const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
   const checked = validate(agent.attrs, (state as { readonly attrs: Json }).attrs);
   if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
-  finish(replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value));
+  const durable = finish(
+    replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value),
+  );
+  const field = finish(findNaN(durable));
+  if (field !== undefined) throw misread(field, "its log");
 }

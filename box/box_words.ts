@@ -17,6 +17,7 @@ export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
 /** The notes of a box or its replicas that are always logged as warnings, and the explanation to log for each. */
 const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["journal.full", "the journal goes on, and grows until the disk has room for a snapshot"],
+  ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [
     "replicas.differ",

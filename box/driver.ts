@@ -245,7 +245,7 @@ export class Driver {
     } catch (error) {
       const isFull = isDiskFull(error);
       // The journal has all that a restart needs, even if an agent keeps what is not plain data.
-      if (!isFull && !(error instanceof TypeError)) throw error;
+      if (!isFull && !(error instanceof TypeError || error instanceof RangeError)) throw error;
       const event = isFull ? "journal.full" : "snapshot.refused";
       this.#options.note({ agent: undefined, event, detail: messageOf(error) });
       return false;

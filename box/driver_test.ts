@@ -271,14 +271,16 @@ Deno.test("Driver goes on while an agent keeps what no snapshot can hold, and ma
     for (let i = 0; i < 20; i++) driver.take(add(1));
     await driver.idle();
   };
-  const { durable } = host.inspect(adderId)?.state as { durable: { at?: Date } };
-  durable.at = new Date(0);
+  const { durable } = host.inspect(adderId)?.state as { durable: { at?: unknown } };
+  durable.at = () => 0;
   await add20();
-  assertEquals([out.at(-1), failures, journal.stats.compactions], ["total 20", [], 0]);
+  durable.at = Array.from({ length: 300 }).reduce((inner) => [inner], 0);
+  await add20();
+  assertEquals([out.at(-1), failures, journal.stats.compactions], ["total 40", [], 0]);
   delete durable.at;
   await add20();
   await add20();
-  assertEquals([out.at(-1), failures, journal.stats.compactions > 0], ["total 60", [], true]);
+  assertEquals([out.at(-1), failures, journal.stats.compactions > 0], ["total 80", [], true]);
   await driver.close();
 });
 

@@ -2,13 +2,16 @@
 // snapshot of any size and answer its peers meanwhile.
 //
 // Small values are written at once. A large Map is written in slices. Before an entry changes, or is handed to code
-// that could change it, the capture writes that entry first. The guard that does this sits in the Map's prototype, so
-// the owner's code is the same with and without a capture. Data is a tree: an entry is reached only through its Map.
+// that could change it, the capture writes that entry first. That is enough for a tree, where an entry is
+// reached only through its Map. A state that may share objects is written from its `Past`, in the order of the text.
 // The elements of a large array, Set or object are copied at once, since nothing can guard them, and written in slices.
 // Strings are never copied.
 
+import { guardMap, isChangeable, isFreeMap, releaseMap } from "./capture_guard.ts";
+import { Past } from "./capture_past.ts";
+import { dataDepthMax, encodeData, encodePart, isPlainObject } from "./data.ts";
+import { isKeptShared } from "./data_sharing.ts";
 import { countDown } from "./data_slices.ts";
-import { dataDepthMax, encodeData, isPlainObject } from "./data.ts";
 
 /**
  * How data is cut into pieces.
@@ -37,7 +40,7 @@ export const pieceEnd = "\t";
  * @internal
  */
 export class Capture {
-  readonly #parts: (string | SlicedMap | SlicedItems)[] = [];
+  readonly #parts: (string | SlicedMap | SlicedItems | SharingState)[] = [];
   /** Why the data cannot be written. */
   readonly #fault: { readonly error: unknown } | undefined;
 
@@ -58,12 +61,14 @@ export class Capture {
   *[Symbol.iterator](): Generator<string, void> {
     if (this.#fault !== undefined) throw this.#fault.error;
     let text = "";
-    for (const part of this.#parts) {
-      if (typeof part === "string") text += part;
-      else {
-        yield text;
-        yield* part.pieces();
-        text = "";
+    for (const whole of this.#parts) {
+      for (const part of whole instanceof SharingState ? whole.parts() : [whole]) {
+        if (typeof part === "string") text += part;
+        else {
+          yield text;
+          yield* part.pieces();
+          text = "";
+        }
       }
     }
     yield text;
@@ -76,9 +81,12 @@ export class Capture {
 
   #add(value: unknown, depth: number, slicing: Slicing): void {
     const { entriesMin, length } = slicing;
-    // A Map that the state holds twice is guarded already, and copied the second time.
-    const isFree = value instanceof Map && Object.getPrototypeOf(value) === Map.prototype;
-    if (isFree && value.size >= entriesMin) {
+    if (isChangeable(value) && isKeptShared(value)) {
+      this.#parts.push(new SharingState(value, depth, slicing));
+      return;
+    }
+    // A Map that the data holds twice is guarded already, and copied the second time.
+    if (isFreeMap(value) && value.size >= entriesMin) {
       this.#parts.push('{"$map":[', new SlicedMap(value, depth + 2, length), "]}");
       return;
     }
@@ -89,9 +97,7 @@ export class Capture {
     }
     const { start, values, names, end } = items;
     this.#parts.push(start);
-    // The simulator sets a low limit, to find faults in captures of Maps. Sets and objects are copied at once anyway.
-    const isListed = Array.isArray(value) || value instanceof Map;
-    if (values.length >= (isListed ? entriesMin : slicingDefault.entriesMin)) {
+    if (isSliced(value, items, entriesMin)) {
       this.#parts.push(new SlicedItems(values, names, depth + 1, slicing));
     } else {
       for (const [index, each] of values.entries()) {
@@ -123,9 +129,15 @@ function itemsOf(value: unknown, entriesMin: number): Items | undefined {
   if (!isPlainObject(value)) return undefined;
   const names = Object.keys(value);
   // Other names need a special encoding, and are rare.
-  if (names.some((name) => name.startsWith("$") || name === "__proto__")) return undefined;
+  if (names.some((name) => name.startsWith("$"))) return undefined;
   // Object.values() takes several times as long for a large object.
   return { start: "{", values: names.map((name) => value[name]), names, end: "}" };
+}
+
+function isSliced(value: unknown, { values }: Items, entriesMin: number): boolean {
+  // The simulator sets a low limit, to find faults in captures of Maps. Sets and objects are copied at once anyway.
+  const isListed = Array.isArray(value) || value instanceof Map;
+  return values.length >= (isListed ? entriesMin : slicingDefault.entriesMin);
 }
 
 function nameIn(names: Items["names"], index: number): string {
@@ -188,6 +200,7 @@ class SlicedItems {
 /** Like copyJson(), but keeps undefined properties, so that a state that is read back has the same fields. */
 function copyPlain(value: unknown): unknown {
   if (!isChangeable(value)) return value;
+  if (isKeptShared(value)) throw new TypeError("Not a tree");
   if (Array.isArray(value)) return value.map(copyPlain);
   if (!isPlainObject(value)) throw new TypeError("Not JSON");
   const copy = { ...value };
@@ -208,8 +221,7 @@ class SlicedMap {
     this.#map = map;
     this.#depth = depth;
     this.#length = length;
-    this.#keys = Array.from(map.keys());
-    Object.setPrototypeOf(map, this.#guard());
+    this.#keys = guardMap(map, (key) => this.#write(key));
   }
 
   *pieces(): Generator<string, void> {
@@ -218,7 +230,7 @@ class SlicedMap {
   }
 
   release(): void {
-    Object.setPrototypeOf(this.#map, Map.prototype);
+    releaseMap(this.#map);
     this.#early.clear();
   }
 
@@ -231,71 +243,73 @@ class SlicedMap {
   #write(key: unknown): void {
     if (this.#map.has(key) && !this.#early.has(key)) this.#early.set(key, this.#entry(key));
   }
-
-  /** Writes every entry whose value the caller could change through a reference. */
-  #writeObjects(): void {
-    for (const key of this.#keys) {
-      if (isChangeable(Map.prototype.get.call(this.#map, key))) this.#write(key);
-    }
-  }
-
-  #guard(): Map<unknown, unknown> {
-    const write = (key: unknown) => this.#write(key);
-    const writeObjects = () => this.#writeObjects();
-    const writeAll = () => this.#keys.forEach(write);
-    const own = Map.prototype;
-    const guard: ThisType<Map<unknown, unknown>> = {
-      get(key: unknown) {
-        const value = own.get.call(this, key);
-        if (isChangeable(value)) write(key);
-        return value;
-      },
-      set(key: unknown, value: unknown) {
-        write(key);
-        return own.set.call(this, key, value);
-      },
-      getOrInsert(key: unknown, value: unknown) {
-        write(key);
-        return own.getOrInsert.call(this, key, value);
-      },
-      getOrInsertComputed(key: unknown, make: (key: unknown) => unknown) {
-        write(key);
-        return own.getOrInsertComputed.call(this, key, make);
-      },
-      delete(key: unknown) {
-        write(key);
-        return own.delete.call(this, key);
-      },
-      clear() {
-        writeAll();
-        own.clear.call(this);
-      },
-      forEach(
-        act: (value: unknown, key: unknown, map: Map<unknown, unknown>) => void,
-        self?: unknown,
-      ) {
-        writeObjects();
-        own.forEach.call(this, act, self);
-      },
-      values() {
-        writeObjects();
-        return own.values.call(this);
-      },
-      entries() {
-        writeObjects();
-        return own.entries.call(this);
-      },
-      [Symbol.iterator]() {
-        writeObjects();
-        return own.entries.call(this);
-      },
-    };
-    return Object.setPrototypeOf(guard, own);
-  }
 }
 
-function isChangeable(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
+/** Text that goes into the current piece, or many items in pieces of their own. */
+type Part = string | { pieces(): Iterable<string> };
+
+/** A state that may hold an object in several places, as it was. */
+class SharingState {
+  readonly #state: object;
+  readonly #depth: number;
+  readonly #slicing: Slicing;
+  readonly #past: Past;
+
+  constructor(state: object, depth: number, slicing: Slicing) {
+    this.#state = state;
+    this.#depth = depth;
+    this.#slicing = slicing;
+    this.#past = new Past(state, slicing.entriesMin);
+  }
+
+  /** Take the pieces of each part before the next part. */
+  *parts(): Generator<Part, void> {
+    yield* this.#partsOf(this.#state, this.#depth);
+    this.release();
+  }
+
+  release(): void {
+    this.#past.release();
+  }
+
+  *#partsOf(value: unknown, depth: number): Generator<Part, void> {
+    const { sharing } = this.#past;
+    const { entriesMin, length } = this.#slicing;
+    if (!isChangeable(value) || sharing.has(value) || depth >= dataDepthMax) {
+      return yield encodePart(value, depth, sharing);
+    }
+    const write = (part: unknown) => encodePart(part, depth + 1, sharing);
+    const past = this.#past.guarded(value);
+    if (past !== undefined) {
+      sharing.meet(value);
+      const entry = (key: unknown) => `[${write(key)},${write(past.valueOf(key))}]`;
+      return yield* ['{"$map":[', { pieces: () => joined(past.keys, entry, length) }, "]}"];
+    }
+    const items = itemsOf(sharing.contentOf(value), entriesMin);
+    if (items === undefined) return yield encodePart(value, depth, sharing);
+    sharing.meet(value);
+    const { start, values, names, end } = items;
+    yield start;
+    if (!(value instanceof Map) && isSliced(value, items, entriesMin)) {
+      const item = (part: unknown, index: number) => nameIn(names, index) + write(part);
+      yield { pieces: () => joined(values, item, length) };
+    } else {
+      for (const [index, each] of values.entries()) {
+        yield `${index === 0 ? "" : ","}${nameIn(names, index)}`;
+        if (value instanceof Map) yield* this.#partsOfPair(each as unknown[], depth + 1);
+        else yield* this.#partsOf(each, depth + 1);
+      }
+    }
+    yield end;
+  }
+
+  *#partsOfPair([key, value]: unknown[], depth: number): Generator<Part, void> {
+    yield "[";
+    yield* this.#partsOf(key, depth);
+    yield ",";
+    yield* this.#partsOf(value, depth);
+    yield "]";
+  }
 }
 
 /** Runs pausing work to its end, for callers with nothing else to do in between. */

@@ -9,8 +9,9 @@ import { messageOf } from "./error.ts";
 import type { AgentEntry } from "./grid.ts";
 import { type QuickCheck, QuickChecks } from "./quick_check.ts";
 import type { Random } from "./random.ts";
-import { readRecord, replay } from "./replay.ts";
+import { findNaN, readRecord, replay } from "./replay.ts";
 import { describeIssues, faultOf, type Schema, validate } from "./schema.ts";
+import { type SearchBudget, StorableCheck } from "./storable.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -56,8 +57,13 @@ export class Cell {
   stopping = false;
   /** Why the agent starts, by what {@linkcode rebuild} found. */
   startReason: StartReason = "new";
+  /** The field of the durable state in which {@linkcode rebuild} found NaN after records, which may have been misread. */
+  fieldWithNaN: string | undefined;
   state: object = {};
+  /** Whether a record was applied since {@linkcode requireStorable}. */
+  hasApplied = false;
   #durable: unknown;
+  #storable: StorableCheck | undefined;
   readonly #quick: QuickChecks;
   /** Cached by type of message. */
   readonly #intakes = new Map<string, Intake>();
@@ -86,6 +92,10 @@ export class Cell {
     this.#durable = definition.durable === undefined
       ? undefined
       : yield* this.#named(replay(definition, this.#quick, image, this.attrs));
+    const isReplayed = definition.replica === undefined && (image?.records.length ?? 0) > 0;
+    this.fieldWithNaN = isReplayed ? yield* findNaN(this.#durable) : undefined;
+    this.hasApplied = false;
+    this.#storable = undefined;
     this.startReason = empty ? "new" : "recovered";
     const volatile = definition.init(this.attrs, entry.id);
     this.state = Object.defineProperty(volatile, "durable", {
@@ -161,6 +171,15 @@ export class Cell {
   /** Changes the durable state by one record. */
   apply(record: unknown): void {
     this.definition.apply?.(this.#durable, record);
+    this.hasApplied = true;
+  }
+
+  /** @throws {TypeError} if the durable state has what no snapshot can hold, and the budget allows a search. */
+  requireStorable(budget: SearchBudget): void {
+    this.hasApplied = false;
+    // The state of a replica is large, and mostly its log.
+    if (this.definition.replica !== undefined) return;
+    (this.#storable ??= new StorableCheck(budget)).afterStep(this.#durable);
   }
 
   /** The durable state as a snapshot holds it; undefined for an agent without one. */

@@ -1,6 +1,7 @@
 // Plain data: what messages, records and states are made of, how it is copied, written and read back.
-// Messages are JSON; durable and volatile states may also hold Maps, Sets, bigints and bytes.
+// Messages are JSON; durable and volatile states may also hold Maps, Sets, Dates, bigints and bytes.
 
+import { linkAtOnce, type Reading, Reference, type Sharing, sharingFor } from "./data_sharing.ts";
 import { messageOf } from "./error.ts";
 import { readJson } from "./json.ts";
 
@@ -13,7 +14,7 @@ export type Json =
   | readonly Json[]
   | { readonly [key: string]: Json | undefined };
 
-/** Data of a state: JSON, Maps, Sets, bigints and bytes. No closures, classes or Dates. */
+/** Data of a state: JSON, any number, Maps, Sets, Dates, bigints and bytes. No closures or classes. */
 export type Data =
   | null
   | undefined
@@ -22,6 +23,7 @@ export type Data =
   | bigint
   | string
   | Uint8Array
+  | Date
   | readonly Data[]
   | ReadonlyMap<Data, Data>
   | ReadonlySet<Data>
@@ -32,6 +34,7 @@ export type DeepReadonly<T> = Json extends T ? T
   : T extends (...args: never[]) => unknown ? never
   : T extends string | number | boolean | bigint | null | undefined | symbol ? T
   : T extends Uint8Array ? Readonly<Uint8Array>
+  : T extends Date ? Date
   : T extends ReadonlyMap<infer K, infer V> ? ReadonlyMap<DeepReadonly<K>, DeepReadonly<V>>
   : T extends ReadonlySet<infer E> ? ReadonlySet<DeepReadonly<E>>
   : { readonly [K in keyof T]: DeepReadonly<T[K]> };
@@ -42,13 +45,34 @@ export const dataDepthMax = 256;
 /** How deep a client's message may be nested. Agents put it into messages and states of their own. */
 export const messageDepthMax: number = dataDepthMax - 16;
 
-function refuse(value: unknown, wanted: string): never {
-  const found = typeof value === "object" && value !== null
+/** What a value is, for an error message. */
+export function kindName(value: unknown): string {
+  return typeof value === "object" && value !== null
     ? `a ${value.constructor?.name ?? "strange object"}`
     : typeof value === "number"
     ? String(value)
     : `a ${typeof value}`;
-  throw new TypeError(`Cannot use ${found} as data, expected ${wanted}`);
+}
+
+function refuse(value: unknown, wanted: string): never {
+  throw new TypeError(`Cannot use ${kindName(value)} as data, expected ${wanted}`);
+}
+
+/** The Date of a time in milliseconds; an invalid one for NaN. */
+export function dateAt(ms: number): Date {
+  // deno-lint-ignore ovid/pure -- With an argument, it does not read the clock.
+  return new Date(ms);
+}
+
+/** Sets a property. An assignment to `__proto__` might set the prototype. */
+export function setProperty(object: object, key: string, value: unknown): void {
+  if (key !== "__proto__") (object as Record<string, unknown>)[key] = value;
+  else {Object.defineProperty(object, key, {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    });}
 }
 
 /** Whether an object has no class of its own. */
@@ -181,15 +205,18 @@ function isPlainNumber(value: number): boolean {
 
 /**
  * Plain data as JSON. That has no Maps and so on, so each is written as an object with one key that begins with "$". A
- * plain object with such a key is wrapped in {"$object": ...}.
+ * plain object with such a key is wrapped in {"$object": ...}. Kinds that the first releases lack begin with
+ * "$object": null, which those refuse. They would take a new key for that of a plain object.
+ *
+ * @param outer The sharing of the state that the value is part of.
  */
-export function toJsonValue(value: unknown, depth: number): unknown {
+export function toJsonValue(value: unknown, depth: number, outer?: Sharing): unknown {
   switch (typeof value) {
     case "string":
     case "boolean":
       return value;
     case "number":
-      if (!Number.isFinite(value)) refuse(value, "a finite number");
+      if (!Number.isFinite(value)) return { $object: null, number: String(value) };
       return value === 0 ? 0 : value;
     case "bigint":
       return { $bigint: String(value) };
@@ -201,72 +228,106 @@ export function toJsonValue(value: unknown, depth: number): unknown {
       return refuse(value, "plain data");
   }
   if (value === null) return null;
+  if (value instanceof Reference) return { $object: null, same: [value.back, value.nesting + 1] };
+  const sharing = sharingFor(value, outer);
+  return sharing?.meet(value) ?? objectToJson(sharing?.contentOf(value) ?? value, depth, sharing);
+}
+
+function objectToJson(value: object, depth: number, sharing: Sharing | undefined): unknown {
   if (depth >= dataDepthMax) {
     throw new RangeError(`Cannot write data nested deeper than ${dataDepthMax}`);
   }
-  const write = (part: unknown) => toJsonValue(part, depth + 1);
+  const write = (part: unknown) => toJsonValue(part, depth + 1, sharing);
   if (Array.isArray(value)) return Array.from(value, write);
   if (value instanceof Map) return { $map: Array.from(value, ([k, v]) => [write(k), write(v)]) };
   if (value instanceof Set) return { $set: Array.from(value, write) };
   if (value instanceof Uint8Array) return { $bytes: Array.from(value) };
+  if (value instanceof Date) {
+    return { $object: null, date: Number.isNaN(value.getTime()) ? null : value.getTime() };
+  }
   if (!isPlainObject(value)) return refuse(value, "plain data");
   const copy: Record<string, unknown> = {};
   let dollar = false;
   for (const key of Object.keys(value)) {
-    const property = value[key];
-    if (key === "__proto__") refuse(value, "data without a key __proto__");
     dollar ||= key.startsWith("$");
-    copy[key] = write(property);
+    setProperty(copy, key, write(value[key]));
   }
   return dollar ? { $object: copy } : copy;
 }
 
-/** The reverse. It refuses what `toJsonValue` would not write again: every state that can be read can be written. */
-export function fromJsonValue(value: unknown, depth: number): unknown {
+/**
+ * The reverse. It refuses what `toJsonValue` would not write again: every state that can be read can be written.
+ *
+ * @param reading Is told if the result has references, which the caller must link once it has all of the data.
+ */
+export function fromJsonValue(value: unknown, depth: number, reading: Reading): unknown {
   if (typeof value === "number" && !Number.isFinite(value)) refuse(value, "a finite number");
   if (typeof value !== "object" || value === null) return value;
+  const object = value as Record<string, unknown>;
+  const first = Array.isArray(value) ? undefined : Object.keys(object)[0];
+  const tagged = first?.startsWith("$") ? object[first] : undefined;
+  if (first === "$bigint") return BigInt(tagged as string);
+  if (first === "$undefined") return undefined;
+  const isLater = first === "$object" && tagged === null;
+  if (isLater && !("date" in object)) return numberOrReference(object, reading);
   if (depth >= dataDepthMax) {
     throw new RangeError(`Cannot read data nested deeper than ${dataDepthMax}`);
   }
-  if (Array.isArray(value)) return elementsOf(value, depth + 1);
-  const object = value as Record<string, unknown>;
-  const first = Object.keys(object)[0];
-  const tagged = first?.startsWith("$") ? object[first] : undefined;
+  if (isLater) return dateAt(object["date"] === null ? NaN : wholeNumber(object["date"]));
+  if (Array.isArray(value)) return elementsOf(value, depth + 1, reading);
   switch (first) {
     case "$map":
       return new Map((tagged as unknown[][]).map((pair) => {
-        const [key, value] = elementsOf(pair, depth + 1);
+        const [key, value] = elementsOf(pair, depth + 1, reading);
         return [key, value];
       }));
     case "$set":
-      return new Set(elementsOf(tagged as unknown[], depth + 1));
+      return new Set(elementsOf(tagged as unknown[], depth + 1, reading));
     case "$bytes":
       return Uint8Array.from(tagged as number[]);
-    case "$bigint":
-      return BigInt(tagged as string);
-    case "$undefined":
-      return undefined;
   }
   const source = first === "$object" ? tagged as Record<string, unknown> : object;
   const copy: Record<string, unknown> = {};
   for (const key of Object.keys(source)) {
-    if (key === "__proto__") refuse(value, "data without a key __proto__");
-    copy[key] = fromJsonValue(source[key], depth + 1);
+    setProperty(copy, key, fromJsonValue(source[key], depth + 1, reading));
   }
   return copy;
 }
 
-function elementsOf(values: readonly unknown[], depth: number): unknown[] {
-  return values.map((part) => fromJsonValue(part, depth));
+function numberOrReference({ number, same }: Record<string, unknown>, reading: Reading): unknown {
+  if (number === "NaN" || number === "Infinity" || number === "-Infinity") return Number(number);
+  if (!Array.isArray(same)) throw new TypeError("It has a kind of value that this release lacks");
+  reading.hasReferences = true;
+  return new Reference(wholeNumber(same[0]), wholeNumber(same[1] ?? 0));
+}
+
+function wholeNumber(value: unknown): number {
+  return Number.isInteger(value) ? value as number : refuse(value, "a whole number");
+}
+
+function elementsOf(values: readonly unknown[], depth: number, reading: Reading): unknown[] {
+  return values.map((part) => fromJsonValue(part, depth, reading));
+}
+
+function fromWhole(value: unknown): unknown {
+  const reading: Reading = {};
+  const list = [fromJsonValue(value, 0, reading)];
+  if (reading.hasReferences) linkAtOnce(list);
+  return list[0];
 }
 
 /**
  * Plain data as one line of JSON text. The same data in the same insertion order gives the same text.
  *
- * @throws {TypeError} if it holds a closure, a class instance, a Date, or a number that is not finite.
+ * @throws {TypeError} if it holds a closure or a class instance.
  */
 export function encodeData(data: unknown, depth = 0): string {
-  return JSON.stringify(toJsonValue(data, depth));
+  return encodePart(data, depth, undefined);
+}
+
+/** Like {@linkcode encodeData}, for the next part of a longer text. */
+export function encodePart(data: unknown, depth: number, sharing: Sharing | undefined): string {
+  return JSON.stringify(toJsonValue(data, depth, sharing));
 }
 
 /**
@@ -275,9 +336,18 @@ export function encodeData(data: unknown, depth = 0): string {
  * @throws {SyntaxError} if the text is not JSON or not of our making.
  */
 export function decodeData(text: string): Data {
+  return decodeBy(text, fromWhole);
+}
+
+/** Like {@linkcode decodeData}, for a part of a longer text. Its references are not linked. */
+export function decodePart(text: string, reading: Reading): Data {
+  return decodeBy(text, (parsed) => fromJsonValue(parsed, 0, reading));
+}
+
+function decodeBy(text: string, convert: (parsed: unknown) => unknown): Data {
   const parsed = readJson(text);
   try {
-    return fromJsonValue(parsed, 0) as Data;
+    return convert(parsed) as Data;
   } catch (error) {
     throw new SyntaxError(`Cannot decode data: ${messageOf(error)}`);
   }
@@ -285,5 +355,5 @@ export function decodeData(text: string): Data {
 
 /** A deep copy of plain data, Maps and Sets included. */
 export function copyData<T>(data: T): T {
-  return fromJsonValue(toJsonValue(data, 0), 0) as T;
+  return fromWhole(toJsonValue(data, 0)) as T;
 }

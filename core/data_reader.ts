@@ -2,8 +2,9 @@
 // large state, and its box cannot answer meanwhile. The time for a piece depends only on its length, and on that of
 // a string that it continues. A reader is plain data itself, so it can be part of a durable state.
 
-import { copyData, type Data, dataDepthMax, decodeData } from "./data.ts";
+import { copyData, type Data, dataDepthMax, decodePart } from "./data.ts";
 import { addItem, itemsIn } from "./data_copy.ts";
+import { link, linkAtOnce, type Reading } from "./data_sharing.ts";
 import { messageOf } from "./error.ts";
 import { stringEnd } from "./json.ts";
 
@@ -20,7 +21,7 @@ interface Open {
 }
 
 /** The progress of reading some data. It can make several copies, which share only their strings. */
-export interface DataReader {
+export interface DataReader extends Reading {
   /** From the outermost to the innermost. The first is a list around the data. */
   readonly open: Open[];
   /** The beginning of the next item. */
@@ -50,9 +51,11 @@ export function* readPieces(pieces: readonly string[]): Generator<void, Data> {
   const reader = newDataReader(1);
   for (const [index, piece] of pieces.entries()) {
     if (index > 0) yield;
-    readOn(reader, piece, index === pieces.length - 1);
+    readPiece(reader, piece, index === pieces.length - 1);
   }
-  return copiesOf(reader)[0];
+  const list = copiesOf(reader);
+  if (reader.hasReferences) yield* link(list);
+  return list[0];
 }
 
 /** Begins to read into this many copies. */
@@ -62,6 +65,17 @@ export function newDataReader(copies: number): DataReader {
 
 /** Reads the next piece of the text. If the text is malformed, {@linkcode copiesOf} says so. */
 export function readOn(reader: DataReader, piece: string, isLast: boolean): void {
+  readPiece(reader, piece, isLast);
+  if (!isLast || !reader.hasReferences || reader.fault !== undefined) return;
+  delete reader.hasReferences;
+  try {
+    for (const list of reader.open[0]?.copies ?? []) linkAtOnce(list as Data[]);
+  } catch (error) {
+    reader.fault = messageOf(error);
+  }
+}
+
+function readPiece(reader: DataReader, piece: string, isLast: boolean): void {
   if (reader.fault !== undefined) return;
   // The comma completes data that is a single item.
   reader.rest += isLast ? `${piece},` : piece;
@@ -92,7 +106,12 @@ function readItems(reader: DataReader): boolean {
   const length = itemsLength(text);
   const whole = text.slice(0, length);
   // The list around the data does not count towards its depth.
-  if (length > 0) add(inner, outer === undefined ? [decodeData(whole)] : decodeItems(inner, whole));
+  if (length > 0) {
+    add(
+      inner,
+      outer === undefined ? [decodePart(whole, reader)] : decodeItems(inner, whole, reader),
+    );
+  }
   const rest = reader.rest = text.slice(text[length] === "," ? length + 1 : length);
   const end = ends[inner.start];
   if (outer !== undefined && rest.startsWith(end)) {
@@ -105,7 +124,7 @@ function readItems(reader: DataReader): boolean {
   const [start] = startPattern.exec(rest.slice(name.length)) ?? [];
   if (start === undefined || open.length > dataDepthMax) return false;
   const key = name === "" ? "" : name.endsWith(":") ? JSON.parse(name.slice(0, -1)) : undefined;
-  if (key === undefined || key === "__proto__") return false;
+  if (key === undefined) return false;
   open.push(opened(start as Open["start"], key, inner.copies.length));
   reader.rest = rest.slice(name.length + start.length);
   return true;
@@ -125,13 +144,13 @@ function itemsLength(text: string): number {
 }
 
 function opened(start: Open["start"], key: string, length: number): Open {
-  return { start, key, copies: Array.from({ length }, () => decodeItems({ start }, "")) };
+  return { start, key, copies: Array.from({ length }, () => decodeItems({ start }, "", {})) };
 }
 
 /** Some items of a collection, as one of the same kind; bytes as a list. */
-function decodeItems({ start }: Pick<Open, "start">, items: string): Collection {
+function decodeItems({ start }: Pick<Open, "start">, items: string, reading: Reading): Collection {
   const kind = start === "{" ? '{"$object":{' : start === '{"$bytes":[' ? "[" : start;
-  return decodeData(kind + items + ends[kind]) as Collection;
+  return decodePart(kind + items + ends[kind], reading) as Collection;
 }
 
 function add({ copies }: Open, items: Collection): void {

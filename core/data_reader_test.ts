@@ -98,7 +98,7 @@ Deno.test("copiesOf() refuses what decodeData() refuses", () => {
     "1,2",
     "[1,x,2]",
     '{"a"x[1,2]}',
-    '{"__proto__":[1,2]}',
+    '[[],{"$object":null,"same":[3]}]',
     "]",
   ];
   for (const text of malformed) {

@@ -170,12 +170,26 @@ Deno.test("encodeData() keeps undefined, so that a state that is read back has t
 });
 
 Deno.test("encodeData() refuses values that are not plain data", () => {
-  const refused = [NaN, -Infinity, () => 1, Symbol("a"), new Date(0), new Point(), new WeakMap()];
+  const refused = [() => 1, Symbol("a"), new Point(), new WeakMap()];
   for (const value of refused) {
     assertThrows(() => encodeData(value), TypeError, "Cannot use");
     assertThrows(() => encodeData(new Map([[value, value]])), TypeError, "Cannot use");
   }
-  assertThrows(() => encodeData(JSON.parse(`{"__proto__": 1}`)), TypeError, "__proto__");
+});
+
+Deno.test("encodeData() keeps Dates, numbers that are not finite, and a key __proto__", () => {
+  const value = [
+    new Date(5),
+    new Date(NaN),
+    NaN,
+    Infinity,
+    -Infinity,
+    JSON.parse(`{"__proto__":{"a":1}}`),
+  ];
+  const copy = decodeData(encodeData(value)) as typeof value;
+  assertEquals(copy.slice(0, -1), value.slice(0, -1));
+  assertEquals(Object.entries(copy[5]), [["__proto__", { a: 1 }]]);
+  assertEquals(Object.getPrototypeOf(copy[5]), Object.prototype);
 });
 
 Deno.test("decodeData() refuses text that encodeData() does not write", () => {
@@ -184,7 +198,9 @@ Deno.test("decodeData() refuses text that encodeData() does not write", () => {
   }
   // What encodeData() would not write again.
   const deep = "[".repeat(dataDepthMax + 1) + "]".repeat(dataDepthMax + 1);
-  for (const text of ["1e999", `[-1e999]`, `{"__proto__":{"a":1}}`, deep]) {
+  for (
+    const text of ["1e999", `[-1e999]`, `{"$object":null}`, `{"$object":null,"date":"x"}`, deep]
+  ) {
     assertThrows(() => decodeData(text), SyntaxError, "Cannot decode data");
   }
 });

@@ -14,6 +14,8 @@ export interface Digest {
   cost: number;
   /** The values that are partly read, from the outermost to the innermost. */
   readonly open: Open[];
+  /** Set for data that is nested too deep, as cyclic data is. All such data counts as equal. */
+  isTooDeep?: true;
 }
 
 type Open =
@@ -46,10 +48,9 @@ export function continueDigest(digest: Digest, cost: number): boolean {
   const { open } = digest;
   const until = digest.cost + cost;
   for (let top = open.at(-1); top !== undefined && digest.cost < until; top = open.at(-1)) {
-    if (top.depth >= dataDepthMax) {
-      // Such data, which may be cyclic, cannot be stored either. All of it counts as equal.
-      open.length = digest.sum = 0;
-    } else if (!addNext(digest, top)) open.pop();
+    if (top.depth >= dataDepthMax) digest.isTooDeep = true;
+    else if (!addNext(digest, top)) open.pop();
+    if (digest.isTooDeep) open.length = digest.sum = 0;
   }
   return open.length === 0;
 }
@@ -58,6 +59,14 @@ export function continueDigest(digest: Digest, cost: number): boolean {
 export function digestOf(data: unknown, depth = 0): number {
   const digest = beginDigest(data, depth);
   continueDigest(digest, Infinity);
+  return digest.sum;
+}
+
+/** The digest of a key. Going on after one that is too deep would take for ever in a cycle of Sets. */
+function digestOfKey(outer: Digest, key: unknown, depth: number): number {
+  const digest = beginDigest(key, depth);
+  continueDigest(digest, Infinity);
+  if (digest.isTooDeep) outer.isTooDeep = true;
   return digest.sum;
 }
 
@@ -82,7 +91,9 @@ function addNext(digest: Digest, top: Open): boolean {
       if (done) return false;
       const [key, value] = entry;
       const isText = typeof key === "string";
-      const path = isText ? hashText(top.path, key) : mix(top.path, digestOf(key, depth));
+      const path = isText
+        ? hashText(top.path, key)
+        : mix(top.path, digestOfKey(digest, key, depth));
       digest.cost += isText ? key.length : valueCost;
       // A Set has each element as both key and value.
       add(digest, value === key ? undefined : value, mix(path, value === key ? 1 : 0), depth);
@@ -131,7 +142,7 @@ function opened(value: object, path: number, depth: number): Open {
   if (value instanceof Uint8Array) return { kind: "text", text: value, path, depth, next: 0 };
   if (value instanceof Date) return { kind: "list", items: [+value], path, depth, next: 0 };
   if (value instanceof Map || value instanceof Set) {
-    // During a snapshot, a Map's own `entries` would first write all of its values: see capture.ts.
+    // During a snapshot, a Map's own `entries` would first save all of its values: see capture_guard.ts.
     const entries = value instanceof Map ? Map.prototype.entries.call(value) : value.entries();
     return { kind: "entries", entries, path, depth, next: 0 };
   }

@@ -17,6 +17,7 @@ import { doorOn } from "./parts.ts";
 import type { SnapshotContent } from "./journal_format.ts";
 import { faultOf, type Schema } from "./schema.ts";
 import { deriveSeed, type Random, seededRandom } from "./random.ts";
+import { checkingBudget, servingBudget } from "./storable.ts";
 import { type Timer, Timers } from "./timers.ts";
 
 /** The options of a host. */
@@ -49,9 +50,14 @@ export interface HostOptions {
   readonly wallNow?: () => number;
   /**
    * Whether each agent's `check` runs after every handler, and a handler throws that sends what its agent's protocol
-   * does not have; default false.
+   * does not have, or stores what no snapshot can hold; default false.
    */
   readonly checks?: boolean;
+  /**
+   * Whether the agents depend on copies of their states. A handler then throws that stores what cannot be copied, as
+   * long as the state is small enough to search. Default false.
+   */
+  readonly needsCopies?: boolean;
   /**
    * Whether all steps return the same batch object, for a driver that carries out each batch before the next step, or
    * keeps a copy. Default false.
@@ -407,6 +413,13 @@ export class Host {
     const { cell } = context;
     const { definition, startReason } = cell;
     cell.status = "running";
+    if (cell.fieldWithNaN !== undefined) {
+      this.#desk.note(
+        cell.entry.id,
+        "state.nan",
+        `its durable state has NaN in ${cell.fieldWithNaN}`,
+      );
+    }
     const start: Handler = (state, ctx) => definition.start?.(state, ctx, startReason);
     this.#run(context, cell.entry.id, start, context, undefined);
   }
@@ -480,7 +493,11 @@ export class Host {
     try {
       const result = handler(cell.state, second, third);
       if (result !== undefined) refusePromise(result);
-      if (this.#options.checks) cell.definition.check?.(cell.state);
+      const { checks, needsCopies } = this.#options;
+      if (checks) cell.definition.check?.(cell.state);
+      if (cell.hasApplied && (checks || needsCopies)) {
+        cell.requireStorable(checks ? checkingBudget : servingBudget);
+      }
       if (cell.stopping) {
         this.#end(cell);
         this.#desk.ending(cell.entry.id);

@@ -25,6 +25,7 @@ export function outline(value: unknown, room: OutlineRoom, depth = 0): Json {
   if (typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "number") return Number.isFinite(value) ? value : String(value);
   if (typeof value !== "object" || value === null) return null;
+  if (value instanceof Date) return value.toJSON() ?? "Invalid Date";
   if (depth >= room.depthMax || room.parts <= 0) return "…";
   const inner = (part: unknown): Json => {
     room.parts--;

@@ -3,6 +3,7 @@
 
 import type { Data } from "./data.ts";
 import { readPieces } from "./data_reader.ts";
+import { keepShared } from "./data_sharing.ts";
 import type { AgentDefinition } from "./define.ts";
 import type { DurableImage } from "./envelope.ts";
 import { messageOf } from "./error.ts";
@@ -74,9 +75,15 @@ export function* replay(
   const base = snapshot
     ? { ...snapshot, durable: yield* readPieces([snapshot.durable].flat()) }
     : copy;
+  const isUpgrade = base !== undefined && base.version !== definition.version;
+  // Before `upgrade`, which may change the old state.
+  const hadNaN = isUpgrade &&
+    (yield* findNaN([base.durable, definition.durable?.(attrs)])) !== undefined;
   const durable = base === undefined
     ? definition.durable?.(attrs)
     : upgraded(definition, base.durable, base.version, attrs);
+  const strange = isUpgrade && !hadNaN ? yield* findNaN(durable) : undefined;
+  if (strange !== undefined) throw misread(strange, `upgrade() from version ${base?.version}`);
   for (const [index, record] of records.entries()) {
     if (index % recordsAtOnce === 0) yield;
     let advice = '. The schema "record" must accept what older versions wrote';
@@ -89,11 +96,13 @@ export function* replay(
       throw new Error(`${which} does not apply: ${messageOf(error)}${advice}`, { cause: error });
     }
   }
-  const isRead = records.length === 0 && base?.version === definition.version;
-  const strange = image === undefined || isRead ? undefined : yield* findNaN(durable);
-  if (strange === undefined) return durable;
-  throw new Error(
-    `its durable state has NaN or an infinite number in ${strange} after ${records.length} records. ` +
+  return definition.replica === undefined ? keepShared(durable) : durable;
+}
+
+/** The error for NaN in a field, which is what arithmetic makes of a field that older data lacks. */
+export function misread(field: string, after: string): Error {
+  return new Error(
+    `its durable state has NaN in ${field} after ${after}. ` +
       "apply() and upgrade() must accept what older versions wrote",
   );
 }
@@ -130,23 +139,30 @@ function kindOf(value: unknown): string {
   if (value instanceof Map) return "a Map";
   if (value instanceof Set) return "a Set";
   if (value instanceof Uint8Array) return "bytes";
+  if (value instanceof Date) return "a Date";
   return Array.isArray(value) ? "an array" : "an object";
 }
 
-/** The field of a state that has a number which no snapshot can hold, somewhere within. */
-function* findNaN(state: unknown): Generator<void, string | undefined> {
+/** The field of a state that has NaN somewhere within. */
+export function* findNaN(state: unknown): Generator<void, string | undefined> {
   const fields = kindOf(state) === "an object" ? Object.entries(Object(state)) : [["it", state]];
   let checked = 0;
+  const seen = new Set<object>();
   for (const [name, field] of fields) {
-    const rest: unknown[] = [field];
-    while (rest.length > 0) {
-      const value = rest.pop();
-      if (++checked % valuesAtOnce === 0) yield;
-      if (typeof value === "number" && !Number.isFinite(value)) return JSON.stringify(name);
-      if (typeof value !== "object" || value === null || value instanceof Uint8Array) continue;
-      if (value instanceof Map) { for (const entry of value) rest.push(...entry); }
-      else if (value instanceof Set) { for (const element of value) rest.push(element); }
-      else for (const part of Object.values(value)) rest.push(part);
+    let level: unknown[] = [field];
+    while (level.length > 0) {
+      const below: unknown[] = [];
+      for (const value of level) {
+        if (++checked % valuesAtOnce === 0) yield;
+        if (Number.isNaN(value)) return JSON.stringify(name);
+        if (typeof value !== "object" || value === null || value instanceof Uint8Array) continue;
+        if (seen.has(value)) continue;
+        seen.add(value);
+        if (value instanceof Map) { for (const entry of value) below.push(...entry); }
+        else if (value instanceof Set) { for (const element of value) below.push(element); }
+        else for (const part of Object.values(value)) below.push(part);
+      }
+      level = below;
     }
   }
   return undefined;

@@ -7,7 +7,7 @@ import { encodeData } from "./data.ts";
 import { defineAgent } from "./define.ts";
 import type { DurableImage } from "./envelope.ts";
 import { QuickChecks } from "./quick_check.ts";
-import { replay } from "./replay.ts";
+import { findNaN, replay } from "./replay.ts";
 
 interface Till {
   total: number;
@@ -44,19 +44,15 @@ Deno.test("replay() gives fields that a record lacks the defaults of its schema"
   assertEquals(read({ record, apply }, { records }), { total: 10 });
 });
 
-Deno.test("replay() refuses records that a loose schema accepts, and that make no sense to apply()", () => {
+Deno.test("replay() accepts records that make NaN, and findNaN() names the field", () => {
   const record = z.object({ cents: z.number().optional() });
   const sum = (durable: Till, { cents }: { cents: number }) => void (durable.total += cents);
-  assertThrows(
-    () => read({ record, apply: sum }, { records }),
-    Error,
-    'NaN or an infinite number in "total" after 1 records',
-  );
-  const durable = () => ({ totals: new Map([["a", { sum: 0 }]]) });
+  assertEquals(read({ record, apply: sum }, { records }), { total: NaN });
+  const durable = () => ({ least: Infinity, totals: new Map([["a", { sum: 0 }]]) });
   const within = ({ totals }: ReturnType<typeof durable>, { cents }: { cents: number }) => {
     totals.set("a", { sum: cents * 2 });
   };
-  assertThrows(() => read({ record, durable, apply: within }, { records }), Error, '"totals"');
+  assertEquals(finish(findNaN(read({ record, durable, apply: within }, { records }))), '"totals"');
 });
 
 Deno.test("replay() refuses a snapshot without a field that the code now expects", () => {
@@ -76,6 +72,8 @@ Deno.test("replay() refuses a snapshot without a field that the code now expects
 Deno.test("replay() refuses what upgrade() has made NaN of", () => {
   const upgrade = (old: object) => ({ total: Number(Reflect.get(old, "totl")) });
   assertThrows(() => read({ version: 2, upgrade }, snapshotOf({ total: 5 })), Error, "NaN");
+  const careful = { version: 2, upgrade: (old: object) => old };
+  assertEquals(read(careful, snapshotOf({ total: NaN })), { total: NaN }, "the old state had it");
 });
 
 Deno.test("replay() refuses a field that upgrade() has left undefined", () => {

@@ -256,6 +256,8 @@ interface Offer {
   length: number;
   /** Refers to the state in the checkpoint itself, which must not change until it is encoded. */
   readonly slices: DataSlices;
+  /** Set if the state is not plain data. The replica that asks then waits, and this one goes on serving. */
+  isRefused?: true;
 }
 
 /** A replica that fetches, and the op-number after which it needs the log. */
@@ -324,7 +326,7 @@ export function release(supply: Supply, now: number): void {
 
 /** Whether the checkpoint on offer is still being encoded. */
 export function isEncoding({ offer }: Supply): boolean {
-  return offer !== undefined && !isComplete(offer.slices);
+  return offer !== undefined && !offer.isRefused && !isComplete(offer.slices);
 }
 
 /**
@@ -419,7 +421,15 @@ function partAt(offer: Offer, offset: number): CheckpointPart {
 
 function encodePart(offer: Offer): void {
   const { size, parts, slices } = offer;
-  offer.rest += nextSlice(slices, size - offer.rest.length);
+  if (offer.isRefused) return;
+  try {
+    offer.rest += nextSlice(slices, size - offer.rest.length);
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    // The box reports the same fault as `snapshot.refused`.
+    offer.isRefused = true;
+    return;
+  }
   while (offer.rest.length >= size || (isComplete(slices) && offer.rest !== "")) {
     const part = offer.rest.slice(0, size);
     offer.rest = offer.rest.slice(size);

@@ -303,3 +303,13 @@ Deno.test("a checkpoint that covers a part of what was executed counts the rest"
   cutLengths(supply, 1, 2);
   assertEquals([supply.lengths, supply.uncoveredLength], [[5 * mebi, 8, 16], 24]);
 });
+
+Deno.test("partOfCheckpoint() offers no text of a state that is not plain data, and does not throw", () => {
+  const supply = newSupply();
+  const checkpoint = { op: 5, application: [() => 1] as never, size: 100 };
+  for (const asked of [undefined, { op: 5, offset: 0 }]) {
+    const { text, length } = partOfCheckpoint(supply, checkpoint, 5, asked);
+    assertEquals([text, length], ["", Number.MAX_SAFE_INTEGER]);
+  }
+  assertEquals(isEncoding(supply), false);
+});

@@ -37,6 +37,7 @@ export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep
     isGuest: (id) => !agents.has(id),
     wallNow: () => state.wallNow,
     checks: internalsOf(ctx).checks,
+    needsCopies: true,
     leavesBox: isForOtherShard(grid, ctx.self),
   });
 }

@@ -12,6 +12,7 @@
 import { type Data, decodeData, encodeData, type Json } from "../../core/data.ts";
 import { type CopyStep, copySteps } from "../../core/data_copy.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "../../core/data_reader.ts";
+import { keepShared } from "../../core/data_sharing.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { assert } from "../../core/error.ts";
 import { readJson } from "../../core/json.ts";
@@ -95,6 +96,7 @@ export function journalOf(
   function applyRecords(state: Journal, records: readonly string[]): void {
     cursors.delete(state);
     bringUpToDate(state, definition, present);
+    keepShared(state.durable);
     // As text, since `apply` may keep parts of a record and change them later.
     for (const record of records) {
       definition.apply?.(state.durable, readRecord(definition, quick, readJson(record)));

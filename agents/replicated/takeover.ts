@@ -8,8 +8,7 @@
 
 import type { GroupMessage } from "../group/protocol.ts";
 import type { Json } from "../../core/data.ts";
-import { takeStep } from "../../core/data_copy.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import { type Copy, endCopy, takeStep } from "../../core/data_copy.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { Host } from "../../core/host.ts";
@@ -139,7 +138,7 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
     return pause(step);
   }
   state.copied = nothingCopied();
-  beginBuilding(step, { copy: { version: slice.version, durable: copy[0][0] }, records: [] });
+  beginBuilding(step, { version: slice.version, copy });
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */
@@ -164,14 +163,21 @@ export function onOldPart(
   submitToGroup(step, { kind: "adopt", term: state.term, offset, length, version, text });
 }
 
-function beginBuilding(step: ActorStep, image: DurableImage | undefined): void {
+/** A whole copy of the durable state. */
+interface Copied {
+  readonly version: number;
+  readonly copy: Copy;
+}
+
+function beginBuilding(step: ActorStep, copied: Copied | undefined): void {
   step.state.status = "building";
-  step.state.building = rebuilt(newInnerHost(step), step.ctx.attrs.name, image);
+  step.state.building = rebuilt(newInnerHost(step), step.ctx.attrs.name, copied);
   buildAgent(step);
 }
 
-function* rebuilt(host: Host, name: AgentId, image?: DurableImage): Generator<void, Host> {
-  yield* host.rebuild(name, image);
+function* rebuilt(host: Host, name: AgentId, copied?: Copied): Generator<void, Host> {
+  const copy = copied && { version: copied.version, durable: yield* endCopy(copied.copy) };
+  yield* host.rebuild(name, copy && { copy, records: [] });
   return host;
 }
 

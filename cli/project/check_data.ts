@@ -11,6 +11,7 @@ import { messageOf } from "../../core/error.ts";
 import { agentsOf, byPresentNames } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/parts.ts";
+import { misread } from "../../core/replay.ts";
 import { requireWhole } from "../operate/backup.ts";
 import { UsageError } from "../shell/command.ts";
 import { fileFault } from "../shell/file_fault.ts";
@@ -56,6 +57,8 @@ export async function checkData(
         try {
           const cell = new Cell(entry, definition, () => 0);
           finish(cell.rebuild(image));
+          const { fieldWithNaN } = cell;
+          if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${verdict.records} records`);
           checkLog(cell, definitions);
           verdicts.push(verdict);
         } catch (error) {

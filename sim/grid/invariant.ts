@@ -289,7 +289,9 @@ const readers: ReadonlySet<PropertyKey> = new Set([
 
 /** A proxy must return the very parts of a frozen target, so it gets a copy, which never goes stale. */
 function thawed(data: object): object {
-  if (!Object.isFrozen(data) || data instanceof Map || data instanceof Set) return data;
+  if (
+    !Object.isFrozen(data) || data instanceof Map || data instanceof Set || data instanceof Date
+  ) return data;
   return Array.isArray(data) ? [...data] : { ...data };
 }
 
@@ -331,6 +333,9 @@ export class ReadOnly {
     }
     if (target instanceof Uint8Array) {
       return typeof value === "function" ? value.bind(target.slice()) : value;
+    }
+    if (target instanceof Date && typeof value === "function" && key !== "constructor") {
+      return value.bind(structuredClone(target));
     }
     return typeof value === "function" ? value : this.show(value);
   }

@@ -9,6 +9,7 @@ import { agentsOf, type Grid } from "../../core/grid.ts";
 import { Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
+import { findNaN, misread } from "../../core/replay.ts";
 import { differenceOf } from "./difference.ts";
 import type { StackOf } from "./thrown.ts";
 
@@ -73,11 +74,14 @@ export function requireSameStates(
     const after = next.definitions.get(type);
     if (!images.has(id) || roleOf(type) !== undefined || consensusOf(after) !== undefined) continue;
     if (before?.durable === undefined || after === undefined) continue;
-    if (before.version !== after.version && after.durable !== undefined) continue;
     const state = read(old, id);
     let found;
     try {
-      found = differenceOf(state, read(next, id));
+      const upgraded = read(next, id);
+      if (before.version !== after.version && after.durable !== undefined) {
+        const field = finish(findNaN(state)) === undefined ? finish(findNaN(upgraded)) : undefined;
+        if (field !== undefined) throw misread(field, `the records of agent ${id}`);
+      } else found = differenceOf(state, upgraded);
     } catch (error) {
       throw refusal(box, error);
     }

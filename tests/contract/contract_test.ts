@@ -1,13 +1,20 @@
 // The agent contract (docs/contract.md), promise by promise, for every way to deploy an agent. A feature of the contract
 // is done when it has its row here.
 
-import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
 import { OperationError } from "../../client/operation_error.ts";
 import { faultsMax } from "../../core/host.ts";
 import { type Deployed, deployments, Real, Simulated } from "./deployments.ts";
 
 const add = (amount: number, more = {}) => ({ type: "add", key: "a", amount, ...more });
 const look = (grid: Deployed, key = "a") => grid.ask({ type: "look", key });
+const keep = (what: string) => ({ type: "keep", key: "a", what });
 const sumOf = async (grid: Deployed, key = "a") => (await look(grid, key))["sum"];
 
 type Rows<G> = Record<string, (grid: G, isReplicated: boolean) => Promise<void>>;
@@ -35,6 +42,20 @@ const everywhere: Rows<Deployed> = {
     await grid.crash();
     const { sum, adds, why } = await look(grid);
     assertEquals([sum, adds, why], [5, 0, "recovered"]);
+  },
+
+  async "a crash keeps Dates, all numbers, a key __proto__, and an object that is held twice"(
+    grid,
+  ) {
+    await grid.ask(keep("values"));
+    await grid.ask(keep("visit"));
+    await grid.crash();
+    const { values, odd, guests } = await grid.ask(keep("visit"));
+    assertEquals({ values, odd, guests }, {
+      values: ["Date 5", "Date NaN", "NaN", "Infinity", "-Infinity"],
+      odd: [["__proto__", 1]],
+      guests: [{ visits: 2 }],
+    });
   },
 
   async "a timer fires with its key, unless it was cleared"(grid) {
@@ -90,6 +111,19 @@ const simulated: Rows<Simulated> = {
     assertEquals([grid.faults(), await sumOf(grid)], [["probe: a sum is negative"], 0]);
   },
 
+  async "what cannot be stored is a fault of the step that stores it"(grid) {
+    const names = { function: "a function", instance: "a Purse", cycle: "a cycle" };
+    for (const [index, [what, name]] of Object.entries(names).entries()) {
+      await look(grid);
+      grid.tell(keep(what));
+      await grid.until("the fault", () => grid.faults().length > index);
+      assertStringIncludes(
+        grid.faults()[index] ?? "",
+        `probe: Cannot store ${name} at durable.kept.bad[0].`,
+      );
+    }
+  },
+
   async "a message outside the agent's protocol is a fault"(grid) {
     await look(grid);
     grid.tell({ type: "stray", key: "a" });
@@ -126,6 +160,26 @@ const real: Rows<Real> = {
     }
     assertEquals((await grid.ask(add(1)))["sum"], 1);
     assertEquals(grid.logged.filter((line) => line.includes("was stopped")), []);
+  },
+
+  async "what cannot be stored does not end the service"(grid, isReplicated) {
+    await grid.ask(add(1));
+    for (const what of ["function", "instance", "cycle"]) {
+      const asked = grid.ask(keep(what));
+      if (isReplicated) await assertRejects(() => asked, OperationError, "Cannot store");
+      else await asked;
+    }
+    await grid.crash();
+    assertEquals((await grid.ask(add(1)))["sum"], 2);
+  },
+
+  async "what cannot be stored does not end the service of a state too large to search"(grid) {
+    await grid.ask(keep("ballast"));
+    for (const what of ["function", "instance", "cycle"]) {
+      await grid.ask(keep(what));
+      await grid.crash();
+    }
+    assertEquals((await grid.ask(add(1)))["sum"], 1);
   },
 
   async "the status has what the agent says, under its name"(grid) {

@@ -15,6 +15,10 @@ export const requests = {
     throws: z.enum(["now", "next"]).optional(),
   }),
   look: keyed,
+  /** Stores values that JSON lacks, or one that no snapshot can hold, and says what the state has. */
+  keep: keyed.extend({
+    what: z.enum(["values", "visit", "ballast", "function", "instance", "cycle"]),
+  }),
   /** Sets or clears a timer, which adds 100. */
   wind: keyed.extend({ ms: z.int().nullable() }),
   /** Asks the agent behind the route `friend`, and answers with its answer. */
@@ -25,17 +29,38 @@ export const requests = {
   credit: keyed.extend({ throws: z.boolean().optional() }),
 };
 
+class Purse {}
+
+const keepers: Record<string, (kept: Map<string, unknown>) => void> = {
+  values(kept) {
+    kept.set("values", [new Date(5), new Date(NaN), 0 / 0, 1 / 0, -1 / 0]);
+    kept.set("odd", Object.fromEntries([["__proto__", 1]]));
+    const guest = { visits: 0 };
+    kept.set("guest", guest).set("guests", new Set([guest]));
+  },
+  visit: (kept) => void (Object(kept.get("guest")).visits++),
+  ballast: (kept) => void kept.set("ballast", new Array(20_000).fill(0)),
+  function: (kept) => void kept.set("bad", [() => 1]),
+  instance: (kept) => void kept.set("bad", [new Purse()]),
+  cycle: (kept) => void kept.set("bad", [kept]),
+};
+
 export const probe = defineAgent({
   type: "probe",
   attrs: z.object({ colour: z.string().default("blue") }),
   protocol: { ...requests, seen: keyed.loose() },
-  fromClients: ["add", "look", "wind", "relay", "stray"],
+  fromClients: ["add", "keep", "look", "wind", "relay", "stray"],
   routes: ["friend"],
   timers: ["ring"],
   asks: { look: "seen" },
   record: z.object({ key: z.string(), amount: z.int(), id: z.int().optional() }).loose(),
-  durable: () => ({ sums: new Map<string, number>(), done: new Set<number>() }),
-  apply({ sums, done }, { key, amount, id }) {
+  durable: () => ({
+    sums: new Map<string, number>(),
+    done: new Set<number>(),
+    kept: new Map<string, unknown>(),
+  }),
+  apply({ sums, done, kept }, { key, amount, id, what }) {
+    keepers[String(what)]?.(kept);
     sums.set(key, (sums.get(key) ?? 0) + amount);
     if (id !== undefined) done.add(id);
   },
@@ -51,6 +76,19 @@ export const probe = defineAgent({
       }
       ctx.answer({ type: "seen", key, sum: state.durable.sums.get(key) });
       if (throws === "now") throw new Error(`no ledger in ${ctx.self}`);
+    },
+    keep({ durable: { done, kept } }, { id, key, what }, ctx) {
+      if (!done.has(id)) ctx.append({ id, key, amount: 0, what });
+      const [values, odd, guests] = ["values", "odd", "guests"].map((name) =>
+        Object(kept.get(name) ?? [])
+      );
+      ctx.answer({
+        type: "seen",
+        key,
+        values: values.map((each: unknown) => each instanceof Date ? `Date ${+each}` : `${each}`),
+        odd: Object.entries(odd),
+        guests: [...guests],
+      });
     },
     credit(_state, { key, throws }, ctx) {
       ctx.append({ key, amount: 10 });

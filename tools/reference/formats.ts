@@ -12,6 +12,7 @@ import {
   encodeSnapshot,
   encodeSynced,
 } from "../../core/journal_format.ts";
+import { keepShared } from "../../core/data_sharing.ts";
 import { traceVersion } from "../../report/trace.ts";
 import { wireVersion } from "../../transport/wire.ts";
 import { table, verbatim } from "./markdown.ts";
@@ -65,5 +66,9 @@ const samples: readonly (readonly [shown: string, value: Data])[] = [
   ["Uint8Array.of(1, 2)", Uint8Array.of(1, 2)],
   ["5n", 5n],
   ["undefined", undefined],
+  ["new Date(5)", new Date(5)],
+  ["new Date(NaN)", new Date(NaN)],
+  ["-Infinity", -Infinity],
+  ["[list, list]", keepShared(new Array(2).fill([]))],
   ["{ $price: 1 }", { $price: 1 }],
 ];
