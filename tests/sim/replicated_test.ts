@@ -97,6 +97,35 @@ Deno.test("an agent on three boxes goes on from a whole copy of a large state, w
   assert(copied > 10, `${copied} copies`);
 });
 
+/** A counter whose total is one object in two places. */
+const sharing = defineAgent({
+  type: "counter",
+  protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
+  record: z.object({ amount: z.int() }),
+  durable() {
+    const total = { value: 0, at: new Date(0), mean: NaN };
+    return { byName: new Map([["total", total]]), all: [total], value: 0 };
+  },
+  apply(durable, { amount }) {
+    for (const total of durable.all) total.at.setTime(total.value += amount);
+    durable.value = durable.byName.get("total")?.at.getTime() ?? 0;
+  },
+  on: {
+    add(state, { amount }, ctx) {
+      ctx.append({ amount });
+      ctx.reply({ type: "total", value: state.durable.value });
+    },
+  },
+});
+
+Deno.test("an agent on three boxes keeps an object in two places and a Date, whatever fails", () => {
+  const scenario = scenarioOf(sharing);
+  for (let seed = 1n; seed <= 10n; seed++) {
+    const { verdict, failure } = runScenario(scenario, seed);
+    assertEquals([verdict, failure], ["fine", undefined], `seed ${seed}`);
+  }
+});
+
 /** A grid of agents, and a world in which its boxes start for the first time. */
 function worldOf(agents: object, types: readonly AgentDefinition[]) {
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
