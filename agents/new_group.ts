@@ -12,7 +12,8 @@ type Definitions = ReadonlyMap<string, AgentDefinition>;
 export const standingBy: ReadonlyMap<string, string> = new Map(
   ["paxos.standing_by", "vr.standing_by"].map((note) => [
     note,
-    "it waits to be taken in, as spares do; if its group has never run, move the data of its boxes away, and start them with --new",
+    'it waits to be taken in, as spares do; a group that runs does that, see "A lost disk" in docs/recovery.md. ' +
+    "Only if its group has never run, stop its boxes and start them with --new, which keeps all data",
   ]),
 );
 

@@ -2,6 +2,7 @@
 // port for its masters.
 
 import { type AnyMessage, stopMsMax } from "../core/agent.ts";
+import type { Json } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { agentsOf, byPresentNames } from "../core/grid.ts";
 import type { Envelope, Fault, Input, Note, Outgoing } from "../core/envelope.ts";
@@ -27,13 +28,14 @@ import { Devices, standardOutput } from "./devices/devices.ts";
 import { Driver } from "./driver.ts";
 import { Garbage } from "./garbage.ts";
 import { Guests } from "./guests.ts";
+import { Founders, wordsOnRival } from "./journal/founders.ts";
 import { HeardReplicas } from "./journal/heard.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links_awaited.ts";
 import { MasterPort } from "./master_port.ts";
 import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
 import { memoryJournal } from "./journal/memory.ts";
-import { Origin } from "./journal/origin.ts";
+import { Origin, wordsOnOrigin } from "./journal/origin.ts";
 import { enrol } from "./journal/roster.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
@@ -83,6 +85,9 @@ export class Box {
   readonly #journal: Journal;
   readonly #heard: HeardReplicas;
   readonly #origin: Origin;
+  readonly #founders: Founders;
+  /** The boxes whose data do not go with those of this one, each with the reason. No mail passes. */
+  readonly #objections = new Map<BoxId, string>();
   readonly #driver: Driver;
   readonly #mesh: Mesh;
   readonly #membership: Membership;
@@ -125,6 +130,10 @@ export class Box {
         return definition?.replica !== undefined || definition?.type === "vr_client";
       }),
     );
+    this.#founders = new Founders(
+      options.journal?.folder,
+      agentsOf(grid, box).filter(({ type }) => options.definitions.get(type)?.replica),
+    );
     this.seed = seed;
     this.#definitions = new Map(options.definitions);
     this.#words = new BoxWords(log, options, (agent) => this.#guests.hasBeen(agent));
@@ -144,13 +153,14 @@ export class Box {
         spans: true, // It takes mail that names its span.
         ...this.#origin.hello,
       },
+      greeting: () => this.#founders.hello,
       limits: { backlog },
       events: {
         up: (peer) => this.#onUp(peer),
         heard: (peer) => this.#membership.heard(peer, machineNow()),
         down: (peer, reason) => this.#onDown(peer, reason),
         mail: (peer, envelope) => {
-          if (this.#origin.ignores(peer)) return;
+          if (this.#objections.has(peer)) return;
           // A link may only carry mail from agents that live on its own box.
           if (grid.agents.get(envelope.from)?.box !== peer) {
             return this.#words.often(
@@ -377,6 +387,8 @@ export class Box {
       ...{ options: this.#options, startedAt: this.#startedAt, now: now() },
       ...{ host: this.host, driver: this.#driver, mesh: this.#mesh, journal: this.#journal },
       heard: this.#heard.names,
+      founders: this.#founders.names,
+      objections: [...this.#objections.values()],
       isLinked: this.#links.isOver,
     });
   }
@@ -467,6 +479,7 @@ export class Box {
       this.host.observer?.(outgoing);
       return this.#guests.tell(outgoing);
     }
+    if (this.#objections.has(home)) return;
     const outcome = this.#mesh.send(home, outgoing);
     if (outcome !== "sent" && this.#options.debug) {
       this.#log.debug(`mail.${outcome} ${from} -> ${to} ${message.type}`);
@@ -479,11 +492,22 @@ export class Box {
     this.#log.info(`linked to ${peer}`);
     try {
       const { hello } = this.#mesh.links().find((link) => link.peer === peer) ?? {};
-      if (!this.#origin.meet(peer, hello)) this.#log.error(wordsOnOrigin(peer));
+      const objection = this.#objectionTo(peer, hello);
+      this.#objections.delete(peer);
+      if (objection !== undefined) {
+        this.#objections.set(peer, objection);
+        this.#log.error(objection);
+      }
     } catch (error) {
       return this.#end.resolve({ why: "failed", error });
     }
     this.#links.up(peer);
+  }
+
+  #objectionTo(peer: BoxId, hello: Json | undefined): string | undefined {
+    if (!this.#origin.meet(hello)) return wordsOnOrigin(peer);
+    const rival = this.#founders.meet(hello);
+    return rival && wordsOnRival(this.#options.box, peer, rival);
   }
 
   #onDown(peer: BoxId, reason: string): void {
@@ -525,10 +549,6 @@ export class Box {
     return this.#agentEnds.getOrInsertComputed(agent, () => Promise.withResolvers());
   }
 }
-
-const wordsOnOrigin = (peer: BoxId) =>
-  `ignores all mail from ${peer}: the data of one of the two boxes are older than the last ovid restore. ` +
-  "Stop that box, move its data folder away, and start it without --new";
 
 const now = () => performance.now();
 

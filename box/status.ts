@@ -39,6 +39,10 @@ export function makeStatusSchema() {
     journalBytes: count,
     /** The replicas on other boxes that have written to those of this box. */
     heard: z.array(z.string()).readonly().default([]),
+    /** The founders of its groups that it knows to have begun. */
+    founders: z.array(z.string()).readonly().optional(),
+    /** What needs an operator, in words, though the box may be ready. */
+    objections: z.array(z.string()).readonly().optional(),
     links: z.array(z.object({
       peer: z.string(),
       up: z.boolean(),
@@ -67,17 +71,31 @@ interface BoxParts {
   readonly mesh: Pick<Mesh, "links">;
   readonly journal: Pick<Journal, "bytesSinceSnapshot" | "snapshotBytes">;
   readonly heard: readonly AgentId[];
+  readonly founders: readonly AgentId[];
+  readonly objections: readonly string[];
   /** Whether the box has linked to the others, or has waited long enough for them. */
   readonly isLinked: boolean;
 }
 
+const wordsOnMissing = (replica: AgentId, missing: string) =>
+  `has a grid file without ${missing}, which the group of ${replica} still counts as members, so it survives ` +
+  'fewer losses. Name their boxes again, or read "Remove boxes" in docs/boxes.md';
+
 /** Describes a running box. */
 export function statusOf(
-  { options: { box, grid, version = "" }, startedAt, now, isLinked, heard, ...parts }: BoxParts,
+  { options, startedAt, now, isLinked, heard, founders, ...parts }: BoxParts,
 ): BoxStatus {
+  const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   // What a running actor says is what its agent says, or one shard of it.
+  const objections = [...parts.objections];
   const statuses = host.statuses(now).map((each) => {
+    if (definitions.get(grid.agents.get(each.agent)?.type ?? "")?.replica !== undefined) {
+      const { members = [], ...says } = each.says;
+      const missing = [members].flat().filter((id) => !grid.agents.has(id as AgentId));
+      if (missing.length > 0) objections.push(wordsOnMissing(each.agent, missing.join(", ")));
+      return { ...each, says };
+    }
     const isActor = each.life === "running" &&
       roleOf(grid.agents.get(each.agent)?.type ?? "") === "actor";
     return isActor ? { ...each, agent: groupOf(each.agent) } : each;
@@ -98,7 +116,7 @@ export function statusOf(
     statuses,
     ...{ queued: host.queued, held: driver.held, syncMs: driver.syncMs ?? null },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
-    heard,
+    ...{ heard, founders, objections },
     links: mesh.links().map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }
     )),

@@ -306,7 +306,7 @@ export class Mesh {
 
   #greet({ link, pingable }: Session): void {
     if (pingable) link.send(this.#pingLine);
-    if (this.#helloLine !== undefined) link.send(this.#helloLine);
+    if (this.#helloLine !== undefined) link.send(this.#hello(this.#options.greeting?.()));
   }
 
   // Greets an unidentified peer only once it is admitted, so that a rejected box never believes that it is linked.

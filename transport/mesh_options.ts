@@ -96,6 +96,8 @@ export interface MeshOptions {
   readonly random: Random;
   /** The contents of our hello; `box` is added to it. */
   readonly hello: { readonly [key: string]: Json };
+  /** What only the first hello on a link to another box says besides. */
+  readonly greeting?: () => { readonly [key: string]: Json };
   readonly events: MeshEvents;
   readonly limits?: Partial<MeshLimits>;
 }

@@ -27,6 +27,9 @@ const box = "restore" as BoxId;
 const askMs = 100;
 const answerMsMax = 60_000;
 
+/** The replicas cannot agree. */
+export class NoMajority extends Error {}
+
 /** See the top of this file. */
 export class OfflineGroup {
   readonly #names: readonly AgentId[];
@@ -35,7 +38,7 @@ export class OfflineGroup {
   #requests = 0;
   #now = 0;
 
-  /** @throws {Error} if the replicas cannot agree, as when a majority of them has no data. */
+  /** @throws {NoMajority} if the replicas cannot agree, as when a majority of them has no data. */
   constructor({ replicas, definitions, images, wallNow, seed }: OfflineOptions) {
     this.#names = replicas.map(({ id }) => id);
     const agents = new Map(replicas.map((entry) => [entry.id, { ...entry, box }]));
@@ -86,7 +89,7 @@ export class OfflineGroup {
       }
       if (!busy) this.#now = Math.max(this.#now, Math.min(wakeAt, askAt));
     }
-    throw new Error(
+    throw new NoMajority(
       `Cannot restore ${this.#names.join(", ")}: the backup lacks the data of a majority of them`,
     );
   }

@@ -129,12 +129,16 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       const step = stepOf(state, ctx);
       const position = consensus.position(step);
       if (!consensus.takesPart(step)) return { member: false, position };
+      const stamp = consensus.stamp(step);
+      const members = consensus.members(step).map(({ agent }) => agent);
       const hears = consensus.leads(step) || state.heardAt + state.patienceMs > ctx.now;
       return {
         leader: hears ? consensus.leader(step) : null,
-        ...consensus.stamp(step),
+        ...stamp,
         position,
         ready: !(hears && consensus.isBehind(step)),
+        // The box compares them with its grid, which has those of the first epoch.
+        ...stamp.epoch === 0 ? {} : { members },
         ...versionStatus(step),
         ...auditStatus(step),
       };
@@ -170,10 +174,24 @@ function tellFollower(step: Step): void {
   ctx.sendTo(agent, { type: "leading", ...leading });
 }
 
-/** The incarnation of a replica that starts: that of its disk, or a new one if the disk is empty. */
-export function incarnationOf({ state, ctx, rules }: Step): number {
-  const { incarnation } = state.durable;
-  if (incarnation >= 0) return incarnation;
+/**
+ * Whether the data of a replica say only that it has waited to be taken in. It has promised nothing then: it was no
+ * founder, and knows of no later epoch.
+ */
+export function isBlank(durable: { readonly incarnation: number; readonly base: number }): boolean {
+  const { log, epoch = 0 } = durable as { log?: readonly unknown[]; epoch?: number };
+  // Paxos keeps its epochs in the log.
+  return durable.incarnation !== 0 && epoch === 0 && durable.base === 0 && log?.length === 0;
+}
+
+/**
+ * The incarnation of a replica that starts: that of its disk, or a new one if the disk is empty. A founder that has only
+ * waited so far can still begin its group.
+ */
+export function incarnationOf({ state: { durable }, ctx, rules }: Step): number {
+  const { incarnation } = durable;
+  const founds = ctx.attrs.bootstrap && ctx.attrs.replicas.includes(ctx.self) && isBlank(durable);
+  if (incarnation >= 0 && !founds) return incarnation;
   return rules.firstIncarnation(ctx.attrs.bootstrap, 1 + Math.floor(ctx.random() * 2 ** 31));
 }
 

@@ -17,6 +17,14 @@ export function readHeard(folder: string): AgentId[] {
   return text.split("\n").filter((line) => line !== "") as AgentId[];
 }
 
+/** Adds to the replicas that the journal `folder` has heard from. */
+export function addHeard(folder: string, replicas: readonly AgentId[]): void {
+  if (replicas.length === 0) return;
+  const path = join(folder, fileName);
+  const marker = ifThere(() => Deno.statSync(path).size) ? "" : `${markerOf("heard")}\n`;
+  Deno.writeTextFileSync(path, `${marker}${replicas.join("\n")}\n`, { append: true });
+}
+
 export class HeardReplicas {
   readonly #agents: Grid["agents"];
   readonly #folder: string | undefined;
@@ -51,9 +59,6 @@ export class HeardReplicas {
     }
     this.#silent.delete(from);
     this.#heard.add(from);
-    if (this.#folder === undefined) return;
-    const path = join(this.#folder, fileName);
-    const marker = ifThere(() => Deno.statSync(path).size) ? "" : `${markerOf("heard")}\n`;
-    Deno.writeTextFileSync(path, `${marker}${from}\n`, { append: true });
+    if (this.#folder !== undefined) addHeard(this.#folder, [from]);
   }
 }

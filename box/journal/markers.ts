@@ -4,7 +4,14 @@
 import { OvidError } from "../../core/error.ts";
 
 /** The version of each format that this build writes, and the newest that it reads. */
-export const formatVersions = { agents: 1, heard: 1, restored: 1, backup: 1, gobby: 1 } as const;
+export const formatVersions = {
+  agents: 1,
+  heard: 1,
+  founders: 1,
+  restored: 1,
+  backup: 1,
+  gobby: 1,
+} as const;
 
 export type FormatName = keyof typeof formatVersions;
 

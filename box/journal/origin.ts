@@ -37,7 +37,6 @@ export class Origin {
   readonly #folder: string | undefined;
   /** The name of the restore, empty for none; undefined while the replicas of this box have no data. */
   #name: string | undefined;
-  readonly #strangers = new Set<BoxId>();
 
   /** @param folder The journal's; undefined if that is in memory. */
   constructor(folder: string | undefined, hasReplicas: boolean) {
@@ -56,23 +55,19 @@ export class Origin {
    *
    * @throws {Error} if the disk fails.
    */
-  meet(peer: BoxId, hello: Json | undefined): boolean {
-    this.#strangers.delete(peer);
+  meet(hello: Json | undefined): boolean {
     const { restored } = Object(hello);
     if (typeof restored !== "string" || restored === this.#name) return true;
-    if (this.#name !== undefined) {
-      this.#strangers.add(peer);
-      return false;
-    }
+    if (this.#name !== undefined) return false;
     // The replicas of this box will get their data from the others.
     if (restored === "") return true;
     this.#name = restored;
     if (this.#folder !== undefined) markRestored(this.#folder, restored);
     return true;
   }
-
-  /** Whether the mail of a box must be ignored. */
-  ignores(peer: BoxId): boolean {
-    return this.#strangers.has(peer);
-  }
 }
+
+/** Why a box ignores one whose data come from elsewhere, and what to do. */
+export const wordsOnOrigin = (peer: BoxId): string =>
+  `ignores all mail from ${peer}: the data of one of the two boxes are older than the last ovid restore. ` +
+  "Stop that box, move its data folder away, and start it without --new";

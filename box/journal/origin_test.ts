@@ -32,6 +32,7 @@ Deno.test("Box ignores replicas whose data are from before a restore, but not th
     await eventually("both say so", () => say.every((says) => says()));
     for (const { box } of [a, b]) await box.settle();
     assertEquals([a, b].map(({ box }) => box.status().heard), [[], []]);
+    assertEquals([a, b].map(({ box }) => box.status().objections?.length), [1, 1]);
   }
   await using b = await grounds.start(boxB, {
     journal: { ...memoryJournal(new MemoryStore()), folder: fresh },

@@ -19,6 +19,7 @@ import {
 } from "../../core/parts.ts";
 import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
+import { readFounders } from "./founders.ts";
 import { readHeard } from "./heard.ts";
 import { formatVersions, requireVersion } from "./markers.ts";
 import { readRestored } from "./origin.ts";
@@ -101,6 +102,7 @@ export async function requireOwn(
   const { grid, box, images } = options;
   before ??= await readRoster(folder, grid);
   readHeard(folder);
+  readFounders(folder);
   readRestored(folder);
   const roster: { [agent: string]: Roster[string] } = {};
   for (const id of images.keys()) {
@@ -250,7 +252,7 @@ export async function requireAtHome(
             dismissal(journal)
           }`
           // This start has made the new folder, and `mv` would put the old one into it.
-          : `If the grid file was renamed, move "${grid}" away, and rename "${other}" to it; otherwise delete "${other}"`),
+          : `If the grid file was renamed, move "${grid}" away, and rename "${other}" to it; otherwise move "${other}" away`),
     );
   }
   return warnings;

@@ -2,7 +2,9 @@
 // from them: those that run say so, and those of this machine have it in their folders.
 
 import { strangersIn } from "../../agents/new_group.ts";
+import { readFounders } from "../../box/journal/founders.ts";
 import { readHeard } from "../../box/journal/heard.ts";
+import type { AgentEntry } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { RunnableGrid } from "../grid/file.ts";
@@ -19,23 +21,25 @@ export interface Witnesses {
   readonly journalOf: (box: BoxId) => string;
 }
 
-/** The replicas of `box` that have taken part before, but are not among those with data. */
+/** Those of the replicas without data in the journal `folder` that have begun before. */
 export async function findLost(
   { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
-  box: BoxId,
-  withData: ReadonlyMap<AgentId, unknown>,
+  empty: readonly AgentEntry[],
+  folder: string,
   { transport, addressOf, journalOf }: Witnesses,
 ): Promise<Set<AgentId>> {
-  const { here = [], there = [] } = Object.groupBy(
-    strangersIn(grid, definitions),
-    (replica) => replica.box === box ? "here" : "there",
-  );
-  const empty = new Set(here.map(({ id }) => id).filter((id) => !withData.has(id)));
-  if (empty.size === 0) return empty;
-  const others = new Set(there.map((replica) => replica.box));
-  const heard = await Promise.all(Array.from(others, async (other) => {
+  const { marks, drawn } = readFounders(folder);
+  const others = new Set(strangersIn(grid, definitions).map(({ box }) => box));
+  for (const { box } of empty) others.delete(box);
+  const heard: string[] = [];
+  const begun: string[] = [...marks.keys()];
+  await Promise.all(Array.from(others, async (other) => {
     const answer = await ask(transport, other, addressOf(other), answerMsMax);
-    return [...readHeard(journalOf(other)), ..."status" in answer ? answer.status.heard : []];
+    const status = "status" in answer ? answer.status : undefined;
+    heard.push(...readHeard(journalOf(other)), ...status?.heard ?? []);
+    begun.push(...readFounders(journalOf(other)).marks.keys(), ...status?.founders ?? []);
   }));
-  return empty.intersection(new Set<string>(heard.flat()));
+  // A founder that was killed before its first record has its mark on this disk, and has promised nothing.
+  const isLost = (id: AgentId) => heard.includes(id) || (begun.includes(id) && !drawn.has(id));
+  return new Set(empty.map(({ id }) => id).filter(isLost));
 }

@@ -1,22 +1,21 @@
 // Runs one box in the foreground, with its log, data folder and terminal.
 
 import { join } from "@std/path";
-import { asNew, standingBy, strangersIn } from "../../agents/new_group.ts";
+import { standingBy } from "../../agents/new_group.ts";
 import { Box } from "../../box/box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { standardOutput } from "../../box/devices/devices.ts";
-import { exists } from "../../box/if_there.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { masterPortMin } from "../../box/master_port.ts";
 import { requireAtHome, requireUndivided, unnamedIn } from "../../box/journal/roster.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
-import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
-import { formerOf, groupOf, roleOf } from "../../core/parts.ts";
+import { agentsOf, byPresentNames } from "../../core/grid.ts";
+import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import { readAddresses } from "../grid/addresses.ts";
 import { dataFolder, terminalsOf } from "../grid/boxes.ts";
 import { starterOf } from "./child_box.ts";
+import { beginReplicas, requireNew } from "./first_start.ts";
 import {
   type Call,
   drawSeed,
@@ -116,24 +115,19 @@ export async function runOneBox(
   requireNew(grid, box, images, call);
   const addressOf = (id: BoxId) => addresses.get(id) ?? id;
   const journalOf = (id: BoxId) => join(dataFolder(path, id), "journal");
-  const lost = call.has("new")
-    ? await (await import("./lost_disk.ts")).findLost(
-      { grid, definitions },
-      box,
-      images,
-      { transport, addressOf, journalOf },
-    )
-    : new Set<AgentId>();
-  for (const id of lost) {
-    log.warn(`agent ${id} is not new, but has lost its disk: other boxes have heard from it`);
-  }
+  const start = { box, folder: join(folder, "journal"), images, isNew: call.has("new") };
+  const begun = await beginReplicas(
+    { grid, definitions },
+    { ...start, warn: (text) => log.warn(text) },
+    { transport, addressOf, journalOf },
+  );
   const secret = findSecret(grid, call);
   const telemetry = await openTelemetry(box);
   const reload = call.has("watch") ? await import("./plugin_reload.ts") : undefined;
   starting[Symbol.dispose]();
   return await runBox({
     box,
-    grid: call.has("new") ? asNew(grid, definitions, lost) : grid,
+    grid: begun,
     definitions,
     sources: sourcesOf(types),
     ...sandboxesOf(types, call),
@@ -168,28 +162,6 @@ export async function runOneBox(
   });
 }
 
-/**
- * Refuses the first start of an agent on several boxes without --new if its old data are here: its replicas would wait
- * forever.
- */
-function requireNew(
-  grid: Grid,
-  box: BoxId,
-  images: ReadonlyMap<AgentId, unknown>,
-  call: Call,
-): void {
-  if (call.has("new")) return;
-  for (const { id, type } of agentsOf(grid, box)) {
-    if (roleOf(type) !== "replica" || images.has(id)) continue;
-    const name = agentId(groupOf(id));
-    if (!images.has(formerOf(name))) continue;
-    throw new UsageError(
-      `Cannot start box ${box} without --new: "${name}" has not moved to its "boxes" yet; use --new for their first start. ` +
-        'If some have started without it, first read "Move an agent that has data" in docs/boxes.md',
-    );
-  }
-}
-
 /** The notes of agents whose part in a group has changed, and what to tell the user. */
 const changes: ReadonlyMap<string, string> = new Map([
   ["gobby.serves", "is Gobby's master now"],
@@ -211,25 +183,6 @@ export interface RunOptions {
   readonly about: string;
   /** Starts what goes on beside the box, and ends with it. */
   readonly beside?: (box: Box) => AsyncDisposable;
-}
-
-/**
- * Fails if all replicas of a grid would start with an empty disk and without `--new`: they would wait forever, and
- * `--new` would have no effect later.
- *
- * @throws {UsageError} in that case.
- */
-export function requireBegun(path: string, { grid, definitions }: RunnableGrid, call: Call): void {
-  if (call.has("new")) return;
-  const members = strangersIn(grid, definitions);
-  if (members.length === 0) return;
-  for (const box of new Set(members.map((member) => member.box))) {
-    if (exists(dataFolder(path, box))) return;
-  }
-  const name = JSON.stringify(path);
-  throw new UsageError(
-    `Cannot start grid ${name} without --new: its replicas have no data yet; use --new for the first start only`,
-  );
 }
 
 /** Runs a box until it ends by itself, by a signal, or with its parent. Returns the exit code. */

@@ -5,7 +5,7 @@ import { GroupClient } from "../../client/group_client.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import { isLoopback, parseBox } from "../../core/config/address.ts";
 import { crc32c } from "../../core/crc.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { messageOf } from "../../core/error.ts";
 import { builtIns } from "../../agents/registry.ts";
@@ -132,7 +132,8 @@ async function runServer(members: readonly BoxId[], call: Call): Promise<number>
     const group = { grid: groupGrid(members, false), definitions: builtIns };
     const journalOf = (member: BoxId) => join(home, String(members.indexOf(member)), "journal");
     const witnesses = { transport: tcp, addressOf, journalOf };
-    const lost = await findLost(group, box, new Map(), witnesses);
+    const own = agentsOf(group.grid, box);
+    const lost = await findLost(group, own, join(folder, "journal"), witnesses);
     if (lost.size > 0) throw diskLost("the others have heard from it before");
   }
   if (bootstrap) log.info("first start: this replica may begin with an empty disk");
@@ -170,7 +171,7 @@ function isFirstStart(folder: string): boolean {
 function diskLost(sign: string): Error {
   return new Error(
     `The data of this replica are gone: ${sign}. It must not come back as itself; let another take its place. If the ` +
-      "whole group is new, delete the data of all replicas, and use --new",
+      "whole group is new, move the data of all replicas away, and use --new",
   );
 }
 

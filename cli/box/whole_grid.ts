@@ -9,7 +9,8 @@ import { type Child, passOn, Screen, startChild, stopChild } from "./child_box.t
 import { type Call, exitCodes, UsageError } from "../shell/command.ts";
 import type { RunnableGrid } from "../grid/file.ts";
 import { readLogFormat, wantsColour } from "../shell/log.ts";
-import { chooseTerminal, readBoxFlags, requireBegun } from "./one_box.ts";
+import { requireBegun } from "./first_start.ts";
+import { chooseTerminal, readBoxFlags } from "./one_box.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { makeSecret } from "../grid/secret.ts";
 import { endedBy, onStopSignals } from "../shell/signals.ts";
@@ -28,7 +29,7 @@ export async function runGrid(path: string, runnable: RunnableGrid, call: Call):
     }
   }
   readBoxFlags(call);
-  requireBegun(path, runnable, call);
+  await requireBegun(path, runnable, call);
   makeSecret(grid, call);
   const attached = chooseTerminal(terminalsOf(grid, definitions), call);
   const screen = attached === undefined ? undefined : openScreen();

@@ -25,8 +25,8 @@ function hintFor(replicas: readonly GroupReplica[]): string[] {
   const lost = members.filter(({ state }) => state === "lost");
   if (2 * lost.length < members.length) return [];
   return [
-    "Most replicas have lost their disks, so the group cannot add any. If it has never run, delete the data of all",
-    "boxes, and start them with --new.",
+    "Most replicas have lost their disks, so the group cannot add any. If it has never run, stop all",
+    'boxes, and start them with --new. Otherwise read "A lost majority" in docs/recovery.md.',
   ];
 }
 

@@ -4,10 +4,10 @@
 import { join } from "@std/path";
 import { markedName } from "../../agents/gobby/readings.ts";
 import { restoredStore } from "../../agents/gobby/restored.ts";
-import { withParts } from "../../agents/replicated/definitions.ts";
-import { formerReplicas, resizedJournal } from "../../agents/replicated/resized.ts";
 import { exists } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
+import { markFounders } from "../../box/journal/founders.ts";
+import { addHeard } from "../../box/journal/heard.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { drawRestoreName, markRestored } from "../../box/journal/origin.ts";
 import { readData } from "../../box/journal/recovery.ts";
@@ -25,14 +25,7 @@ import { count } from "../../core/config/wording.ts";
 import type { Append, DurableImage } from "../../core/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import {
-  groupOf,
-  keepsDataOf,
-  partType,
-  replicaPartOf,
-  roleOf,
-  wholeType,
-} from "../../core/parts.ts";
+import { fitGroups, groupsOf, nameOf } from "./restore_groups.ts";
 import { requireWhole } from "./backup.ts";
 import { type Command, drawSeed, exitCodes, UsageError } from "../shell/command.ts";
 import { fileFault, withDraft } from "../shell/file_fault.ts";
@@ -52,9 +45,12 @@ export const command: Command = {
 so boxes may have other addresses than before, and agents another number of "boxes". No box may have data yet, on any
 machine. Afterwards start all boxes, without --new. If they are on several machines, run this once, and copy to each
 machine the folders of its boxes. Gobby begins a new store with the old keys: all sessions have ended, and revisions and
-lock tokens go on above all earlier ones.`,
+lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas.`,
   operands: [2, 2],
-  flags: gridFlags,
+  flags: {
+    "--from-survivor": "Go on without a majority of a group; acknowledged changes may be lost",
+    ...gridFlags,
+  },
   examples: {
     "ovid restore examples/own_agent/grid.json monday": {
       doc: "Writes the data folder of each box",
@@ -68,7 +64,7 @@ lock tokens go on above all earlier ones.`,
     const runnable = await requireGrid(path, call);
     const { grid, definitions } = runnable;
     requireNoData(path, grid);
-    const { images, roster } = await readBackup(backup, runnable);
+    const { images, warnings } = await readBackup(backup, runnable, call.has("from-survivor"));
     const all = new Map([...images, ...restoreGobby(runnable, images)]);
     const boxes = grid.boxes.map((box) => {
       const agents = agentsOf(grid, box).flatMap(({ id }) => {
@@ -77,7 +73,10 @@ lock tokens go on above all earlier ones.`,
       });
       return { grid, box, definitions, images: new Map(agents) };
     });
-    for (const options of boxes) await requireOwn(backup, options, roster);
+    const { begun = [], unborn = [] } = Object.groupBy(
+      groupsOf(runnable),
+      (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
+    );
     const home = gridFolder(path);
     await Deno.mkdir(home, { recursive: true });
     const name = drawRestoreName();
@@ -87,6 +86,7 @@ lock tokens go on above all earlier ones.`,
         const folder = join(draft, fileNameOf(options.box));
         await writeData(folder, options);
         markRestored(join(folder, "journal"), name);
+        markBegun(join(folder, "journal"), options.box, begun);
       }
       // A box or another restore may have begun meanwhile.
       requireNoData(path, grid);
@@ -95,10 +95,26 @@ lock tokens go on above all earlier ones.`,
       }
     });
     const restored = `restored the data of ${count(all.size, "agent")}`;
-    console.log(`${restored}; start all boxes, without --new`);
+    const how = unborn.length === 0
+      ? "start all boxes, without --new"
+      : `start all boxes with --new, this once: the replicas of ${
+        unborn.map(nameOf).join(", ")
+      } have no data yet`;
+    for (const warning of warnings) console.error(`ovid: ${warning}`);
+    console.log(`${restored}; ${how}`);
     return exitCodes.fine;
   },
 };
+
+/** Records that the groups of a box have begun, so that --new takes no replica whose data are missing for a new one. */
+function markBegun(journal: string, box: BoxId, groups: readonly AgentEntry[][]): void {
+  const { here = [], there = [] } = Object.groupBy(
+    groups.filter((group) => group.some((replica) => replica.box === box)).flat(),
+    (replica) => replica.box === box ? "here" : "there",
+  );
+  addHeard(journal, there.map(({ id }) => id));
+  markFounders(journal, { beginning: [], withData: here, now: Date.now() });
+}
 
 function requireNoData(path: string, { boxes }: Grid): void {
   for (const box of boxes) {
@@ -110,11 +126,12 @@ function requireNoData(path: string, { boxes }: Grid): void {
   }
 }
 
-/** The data of each agent in a backup, and who wrote them. */
+/** The data of each agent in a backup, and what may be missing from them. */
 async function readBackup(
   backup: string,
   runnable: RunnableGrid,
-): Promise<{ images: Map<AgentId, DurableImage>; roster: Roster }> {
+  goesOn: boolean,
+): Promise<{ images: Map<AgentId, DurableImage>; warnings: string[] }> {
   const { grid } = runnable;
   const images = new Map<AgentId, DurableImage>();
   const writers: [string, Roster[string]][] = [];
@@ -137,7 +154,12 @@ async function readBackup(
     }
   }
   if (images.size === 0) throw refuse("it has no data of any agent");
-  resizeAgents(runnable, images);
+  const roster = Object.fromEntries(writers);
+  for (const box of grid.boxes) {
+    const own = new Map([...images].filter(([id]) => grid.agents.get(id)?.box === box));
+    await requireOwn(backup, { ...runnable, box, images: own }, roster);
+  }
+  const warnings = fitGroups(runnable, images, { goesOn, refuse });
   const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
   for (const box of grid.boxes) requireUndivided(backup, { grid, box }, strange);
   if (strange.length > 0) {
@@ -146,38 +168,7 @@ async function readBackup(
       `it has data of ${names}, which the grid does not have; remove an agent from the grid file only after the restore`,
     );
   }
-  return { images, roster: Object.fromEntries(writers) };
-}
-
-/** Agents that had another number of boxes in the backup, or another consensus, get the data of their present replicas. */
-function resizeAgents(
-  { grid, definitions }: RunnableGrid,
-  images: Map<AgentId, DurableImage>,
-): void {
-  const replicas = [...grid.agents.values()].filter(({ type }) => roleOf(type) === "replica");
-  const present = Map.groupBy(replicas, ({ id }) => groupOf(id));
-  const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
-  const former = new Map(strange.flatMap((id) => {
-    const part = replicaPartOf(id);
-    return part !== undefined && present.has(part.group) ? [[part.group, part]] : [];
-  }));
-  for (const [name, part] of former) {
-    const next = present.get(name) ?? [];
-    const type = partType(wholeType(next[0]?.type ?? ""), part.consensus);
-    const { founders, all } = formerReplicas(part, images.keys());
-    const old = all.map((id): AgentEntry => ({
-      ...{ id, type, box: grid.boxes[0] as BoxId, routes: new Map() },
-      attrs: { replicas: founders, machine: "journal" },
-    }));
-    const agents = new Map([...replicas, ...old].map((entry) => [entry.id, entry]));
-    const resized = resizedJournal({
-      ...{ replicas: old, next, images, wallNow: Date.now() },
-      definitions: withParts(definitions, { ...grid, agents }),
-      seed: drawSeed(),
-    });
-    for (const id of strange) if (keepsDataOf(id, name)) images.delete(id);
-    for (const [id, image] of resized) images.set(id, image);
-  }
+  return { images, warnings };
 }
 
 /** The data of the replicas of every Gobby that the backup has. */

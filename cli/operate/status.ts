@@ -8,7 +8,7 @@ import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { groupOf, roleOf } from "../../core/parts.ts";
+import { groupOf, replicaPartOf, roleOf } from "../../core/parts.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
@@ -148,29 +148,34 @@ function describe(answer: Answer): string {
 
 /** Everything that is not as it should be. */
 function troublesOf(answers: readonly Answer[]): string[] {
-  return [...answers.flatMap(troublesAt), ...isUnborn(answers) ? [unborn] : []];
+  return [...answers.flatMap(troublesAt), ...unbornIn(answers)];
 }
 
-const unborn =
-  "no replica belongs to a group: if the grid is new, delete its data, and start all boxes with --new; otherwise restore a backup";
-
-/** Whether there are replicas, and all of them wait for a group to take them in. */
-function isUnborn(answers: readonly Answer[]): boolean {
-  const says = answers.flatMap((answer) =>
-    "fault" in answer ? [] : answer.status.statuses.map(({ says }) => says)
-  );
-  return answers.every((answer) => !("fault" in answer)) &&
-    says.some(({ member }) => member === false) && !says.some((each) => "leader" in each);
+/** Names the groups whose replicas all wait to be taken in. */
+function unbornIn(answers: readonly Answer[]): string[] {
+  // A group may be on the box that is down.
+  if (answers.some((answer) => "fault" in answer)) return [];
+  const all = answers.flatMap((answer) => "fault" in answer ? [] : answer.status.statuses);
+  const isUnborn = (statuses: typeof all) =>
+    statuses.some(({ says }) => says["member"] === false) &&
+    !statuses.some(({ says }) => "leader" in says);
+  const advice =
+    "stop all boxes and start them with --new, which keeps all data; otherwise restore a backup";
+  if (isUnborn(all)) return [`no replica belongs to a group: if the grid is new, ${advice}`];
+  const groups = Map.groupBy(all, ({ agent }) => replicaPartOf(agent)?.group);
+  return [...groups].filter(([name, statuses]) => name !== undefined && isUnborn(statuses))
+    .map(([name]) => `no replica of ${name} belongs to its group: if that agent is new, ${advice}`);
 }
 
 function troublesAt(answer: Answer): string[] {
   if ("fault" in answer) return [describe(answer)];
-  const { box, status: { awaits, links, statuses } } = answer;
+  const { box, status: { awaits, links, statuses, objections = [] } } = answer;
   const down = links.filter(({ up }) => !up).map(({ peer }) => peer);
   const alone = statuses.filter(({ says }) => says["leader"] === null);
   return [
     ...awaits.length === 0 ? [] : [describe(answer)],
     ...down.length === 0 ? [] : [`${box} has no link to ${down.join(", ")}`],
+    ...objections.map((words) => `${box} ${words}`),
     ...alone.map(({ agent }) => `${agent} hears no leader`),
     ...statuses.flatMap(({ agent, says: { differsFrom, position } }) =>
       position !== undefined && Array.isArray(differsFrom)

@@ -35,6 +35,7 @@ export function formatBlocks(): Record<string, string> {
       ["snapshot", versionIn(snapshot), "its first line"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
       ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
+      ["`founders`", `${formatVersions.founders}`, "its first line, `ovid founders N`"],
       ["`restored`", `${formatVersions.restored}`, "its first words, `ovid restored N`"],
       ["backup", `${formatVersions.backup}`, "its file `FORMAT`, `ovid backup N`"],
       ["snapshot file of Gobby", `${formatVersions.gobby}`, "the field `gobby` of its first line"],

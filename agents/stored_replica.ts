@@ -1,0 +1,121 @@
+// The data of a replica outside its group, for VR and Paxos alike: what they amount to, and how a group goes on from them
+// when a majority of its replicas is lost for good.
+
+import { encodeData } from "../core/data.ts";
+import type { AgentDefinition } from "../core/define.ts";
+import type { DurableImage } from "../core/envelope.ts";
+import { assert } from "../core/error.ts";
+import type { AgentEntry } from "../core/grid.ts";
+import { Host } from "../core/host.ts";
+import type { AgentId } from "../core/id.ts";
+import type { Member } from "./group/protocol.ts";
+import { isBlank } from "./group/replica.ts";
+import { type Durable as PaxosDurable, logEnd } from "./paxos/state.ts";
+import { type Durable as VrDurable, opNumber } from "./vr/state.ts";
+
+type Definitions = ReadonlyMap<string, AgentDefinition>;
+type Images = ReadonlyMap<AgentId, DurableImage>;
+type Durable = VrDurable | PaxosDurable;
+
+/** The snapshot of a replica that has never taken part is shorter than this. */
+const blankLengthMax = 256 * 1024;
+
+function durableOf(entry: AgentEntry, definitions: Definitions, image?: DurableImage): Durable {
+  const { id, box } = entry;
+  const grid = { file: "", agents: new Map([[id, entry]]), boxes: [box], plugins: new Map() };
+  const host = new Host({ box, grid, definitions, seed: 0n });
+  Array.from(host.rebuild(id, image));
+  return Object(host.inspect(id)?.state).durable;
+}
+
+/** Whether a replica has data of its group. One that has only waited to be taken in has none. */
+export function hasTakenPart(entry: AgentEntry, definitions: Definitions, images: Images): boolean {
+  const image = images.get(entry.id);
+  if (image === undefined) return false;
+  const length = image.snapshot?.durable.reduce((sum, piece) => sum + piece.length, 0) ?? 0;
+  if (length > blankLengthMax) return true;
+  try {
+    if (image.records.some((record) => JSON.parse(record).kind !== "start")) return true;
+    return !isBlank(durableOf(entry, definitions, image));
+  } catch {
+    // Data that cannot be read are data all the same. The start of the replica says what is wrong.
+    return true;
+  }
+}
+
+/** A replica that has executed all of its log, also what it does not know to be committed. */
+export interface Survivor {
+  readonly id: AgentId;
+  readonly position: number;
+  readonly members: readonly Member[];
+  /** Of two survivors, the one that is larger in the first number that differs has the later data. */
+  readonly rank: readonly number[];
+  readonly durable: Durable;
+}
+
+function survivorOf(entry: AgentEntry, definitions: Definitions, image?: DurableImage): Survivor {
+  const { id, type } = entry;
+  const durable = durableOf(entry, definitions, image);
+  const apply = (record: object) => definitions.get(type)?.apply?.(durable, record);
+  if ("lastNormal" in durable) {
+    const { complete, epoch, lastNormal, replicas: members } = durable;
+    const position = opNumber(durable);
+    apply({ kind: "checkpoint", op: position, keep: 0 });
+    const rank = [Number(complete), epoch, lastNormal, position];
+    return { id, position, members, rank, durable };
+  }
+  const decided = logEnd(durable);
+  let position = decided;
+  while (durable.accepted.has(position + 1)) position++;
+  apply({ kind: "decided", to: position });
+  apply({ kind: "checkpoint", slot: position, keep: 0 });
+  const { members } = durable.checkpoint.application.configuration;
+  return {
+    id,
+    position,
+    members,
+    rank: [decided, durable.promise.ballot.round, position],
+    durable,
+  };
+}
+
+/** The one of `replicas` that has the latest data; undefined if none has any. */
+export function latestOf(
+  replicas: readonly AgentEntry[],
+  definitions: Definitions,
+  images: Images,
+): Survivor | undefined {
+  let latest: Survivor | undefined;
+  for (const entry of replicas.filter((each) => hasTakenPart(each, definitions, images))) {
+    const next = survivorOf(entry, definitions, images.get(entry.id));
+    const lead = next.rank.map((each, at) => each - (latest?.rank[at] ?? -1)).find(Boolean) ?? 0;
+    if (lead > 0) latest = next;
+  }
+  return latest;
+}
+
+/** The data with which `founders` begin a group that has the state of a survivor. */
+export function foundedOn(
+  { durable: old, position }: Survivor,
+  founders: readonly AgentEntry[],
+  definitions: Definitions,
+): Map<AgentId, DurableImage> {
+  return new Map(founders.map((entry) => {
+    const fresh = durableOf(entry, definitions);
+    const version = definitions.get(entry.type)?.version;
+    assert(version !== undefined, "a replica that was built has a definition");
+    const { application } = old.checkpoint;
+    const checkpoint = "lastNormal" in fresh
+      ? { op: position, application: { ...application, epoch: 0 } }
+      : {
+        slot: position,
+        application: {
+          ...application,
+          configuration: { ...fresh.checkpoint.application.configuration, start: position + 1 },
+          ...{ old: [], next: null },
+        },
+      };
+    const durable = { ...fresh, incarnation: 0, starts: 1, base: position, checkpoint };
+    return [entry.id, { snapshot: { version, durable: [encodeData(durable)] }, records: [] }];
+  }));
+}

@@ -1,0 +1,159 @@
+// Tells a group of replicas from one of the same names that was founded later, as when boxes lose their disks and still
+// start with --new. Nothing in their messages differs, and the new group would overwrite the data of the old one. So each
+// founder draws a mark, boxes pass on the marks that they know when they link, and two boxes that know different marks of
+// one founder exchange no mail.
+
+import { join } from "@std/path";
+import type { Json } from "../../core/data.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { ifThere } from "../if_there.ts";
+import { readHeard } from "./heard.ts";
+import { afterMarker, markerOf } from "./markers.ts";
+import { replaceFile } from "./replace_file.ts";
+
+const fileName = "founders";
+
+/**
+ * When a founder began, by the time of day, and a unique name. One that has drawn no mark, because its data come from a
+ * restore or an earlier release, has no name: it began at that time or before.
+ */
+type Mark = { readonly at: number; readonly name?: string };
+
+interface Stored {
+  readonly marks: Map<AgentId, Mark>;
+  /** The founders whose marks were drawn on this disk. */
+  readonly drawn: Set<AgentId>;
+}
+
+/** What the journal `folder` knows of founders. */
+export function readFounders(folder: string | undefined): Stored {
+  const path = join(folder ?? "", fileName);
+  const found = folder && ifThere(() => Deno.readTextFileSync(path));
+  const text = afterMarker("founders", found ?? "{}", path);
+  try {
+    const { marks, drawn } = JSON.parse(text);
+    return { marks: marksIn(marks), drawn: new Set(drawn) };
+  } catch (error) {
+    throw new OvidError("journal.corrupt", `Cannot read "${path}": ${messageOf(error)}`);
+  }
+}
+
+function write(folder: string, { marks, drawn }: Stored): void {
+  const text = JSON.stringify({ marks: Object.fromEntries(marks), drawn: [...drawn] });
+  replaceFile(join(folder, fileName), `${markerOf("founders")}\n${text}\n`);
+}
+
+function marksIn(json: unknown): Map<AgentId, Mark> {
+  const marks = new Map<AgentId, Mark>();
+  for (const [id, mark] of Object.entries(Object(json))) {
+    const { at, name } = Object(mark);
+    if (typeof at !== "number") continue;
+    marks.set(id as AgentId, typeof name === "string" ? { at, name } : { at });
+  }
+  return marks;
+}
+
+/** Whether two marks can be those of the same life of a founder. */
+function fit(a: Mark, b: Mark): boolean {
+  if (a.name === undefined) return b.name === undefined || b.at <= a.at;
+  return b.name === undefined ? a.at <= b.at : a.name === b.name;
+}
+
+/** The founders of the groups of these replicas. */
+export function foundersOf(replicas: readonly AgentEntry[]): Set<AgentId> {
+  return new Set(replicas.flatMap(({ attrs }) => [attrs["replicas"] ?? []].flat() as AgentId[]));
+}
+
+/** Before a box starts, marks the founders that begin now, and those without a mark that are known to have taken part. */
+export function markFounders(
+  folder: string,
+  { beginning, withData, now }: {
+    readonly beginning: readonly AgentEntry[];
+    readonly withData: readonly AgentEntry[];
+    readonly now: number;
+  },
+): void {
+  const { marks, drawn } = readFounders(folder);
+  const { size } = marks;
+  const lacksMark = (id: AgentId, founders: Set<AgentId>) => founders.has(id) && !marks.has(id);
+  const founders = foundersOf(withData);
+  for (const id of [...withData.map(({ id }) => id), ...readHeard(folder)]) {
+    if (lacksMark(id, founders)) marks.set(id, { at: now });
+  }
+  const name = crypto.randomUUID();
+  for (const entry of beginning) {
+    if (!lacksMark(entry.id, foundersOf([entry]))) continue;
+    marks.set(entry.id, { at: now, name });
+    drawn.add(entry.id);
+  }
+  if (marks.size > size) write(folder, { marks, drawn });
+}
+
+/** A founder of which another box knows a different life. */
+export interface Rival {
+  readonly founder: AgentId;
+  /** Whether that life began after the one that this box knows. */
+  readonly isLater: boolean;
+}
+
+/** Why `box` ignores `peer`, and what to do. */
+export function wordsOnRival(box: BoxId, peer: BoxId, { founder, isLater }: Rival): string {
+  const [earlier, later] = isLater ? [box, peer] : [peer, box];
+  return `ignores all mail from ${peer}: ${founder} was started with --new a second time, on an empty disk. ` +
+    `${earlier} has the data from before that, and ${later} those since. ` +
+    'Keep both, and read "A group that was founded twice" in docs/recovery.md';
+}
+
+/** See the top of this file. */
+export class Founders {
+  readonly #folder: string | undefined;
+  readonly #stored: Stored;
+  readonly #founders: ReadonlySet<AgentId>;
+
+  /**
+   * @param folder The journal's; undefined if that is in memory.
+   * @param replicas Those of this box.
+   */
+  constructor(folder: string | undefined, replicas: readonly AgentEntry[]) {
+    this.#folder = folder;
+    this.#stored = readFounders(folder);
+    this.#founders = foundersOf(replicas);
+  }
+
+  /** The founders that are known to have begun. */
+  get names(): AgentId[] {
+    return this.#ofGrid(this.#stored.marks).map(([id]) => id);
+  }
+
+  /** What this box tells another when they link. */
+  get hello(): { readonly [key: string]: Json } {
+    const marks = this.#ofGrid(this.#stored.marks);
+    return marks.length === 0 ? {} : { founders: Object.fromEntries(marks) };
+  }
+
+  /**
+   * Takes what another box tells, unless their data do not go together.
+   *
+   * @throws {Error} if the disk fails.
+   */
+  meet(hello: Json | undefined): Rival | undefined {
+    const { marks } = this.#stored;
+    const told = this.#ofGrid(marksIn(Object(hello).founders));
+    for (const [founder, mark] of told) {
+      const own = marks.get(founder);
+      if (own !== undefined && !fit(own, mark)) return { founder, isLater: own.at < mark.at };
+    }
+    const news = told.filter(([id, { name }]) =>
+      !marks.has(id) || (name !== undefined && marks.get(id)?.name === undefined)
+    );
+    for (const [id, mark] of news) marks.set(id, mark);
+    if (news.length > 0 && this.#folder !== undefined) write(this.#folder, this.#stored);
+    return undefined;
+  }
+
+  #ofGrid(marks: ReadonlyMap<AgentId, Mark>): [AgentId, Mark][] {
+    return [...marks].filter(([id]) => this.#founders.has(id));
+  }
+}
