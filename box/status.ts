@@ -87,15 +87,19 @@ export function statusOf(
 ): BoxStatus {
   const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
-  // What a running actor says is what its agent says, or one shard of it.
   const objections = [...parts.objections];
   const statuses = host.statuses(now).map((each) => {
     if (definitions.get(grid.agents.get(each.agent)?.type ?? "")?.replica !== undefined) {
       const { members = [], ...says } = each.says;
-      const missing = [members].flat().filter((id) => !grid.agents.has(id as AgentId));
+      // The members of the first epoch come from the grid file, which may have had more of them.
+      const group = says["epoch"] === 0 && groupOf(each.agent);
+      const earlier = group ? [...heard, ...founders].filter((id) => groupOf(id) === group) : [];
+      const missing = [...new Set([members, earlier].flat())]
+        .filter((id) => !grid.agents.has(id as AgentId));
       if (missing.length > 0) objections.push(wordsOnMissing(each.agent, missing.join(", ")));
       return { ...each, says };
     }
+    // What a running actor says is what its agent says, or one shard of it.
     const isActor = each.life === "running" &&
       roleOf(grid.agents.get(each.agent)?.type ?? "") === "actor";
     return isActor ? { ...each, agent: groupOf(each.agent) } : each;

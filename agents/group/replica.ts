@@ -129,16 +129,14 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       const step = stepOf(state, ctx);
       const position = consensus.position(step);
       if (!consensus.takesPart(step)) return { member: false, position };
-      const stamp = consensus.stamp(step);
-      const members = consensus.members(step).map(({ agent }) => agent);
       const hears = consensus.leads(step) || state.heardAt + state.patienceMs > ctx.now;
       return {
         leader: hears ? consensus.leader(step) : null,
-        ...stamp,
+        ...consensus.stamp(step),
         position,
         ready: !(hears && consensus.isBehind(step)),
-        // The box compares them with its grid, which has those of the first epoch.
-        ...stamp.epoch === 0 ? {} : { members },
+        // For the box, which compares them with its grid.
+        members: consensus.members(step).map(({ agent }) => agent),
         ...versionStatus(step),
         ...auditStatus(step),
       };

@@ -124,7 +124,7 @@ export class Founders {
 
   /** The founders that are known to have begun. */
   get names(): AgentId[] {
-    return this.#ofGrid(this.#stored.marks).map(([id]) => id);
+    return [...this.#stored.marks.keys()];
   }
 
   /** What this box tells another when they link. */

@@ -35,7 +35,7 @@ export async function requireBegun(
 ): Promise<void> {
   if (call.has("new")) return;
   const refuse = (why: string) =>
-    new UsageError(`Cannot start grid ${JSON.stringify(path)} without --new: ${why}`);
+    new UsageError(`Cannot start grid ${JSON.stringify(path)} ${why}`);
   const members = strangersIn(grid, definitions);
   if (members.length === 0) return;
   const journalOf = (box: BoxId) => join(dataFolder(path, box), "journal");
@@ -51,10 +51,12 @@ export async function requireBegun(
     for (const each of replicas) {
       hasBegun ||= hasTakenPart(each, definitions, await dataOf(each.box));
     }
-    if (!hasBegun && (await dataOf(former.box)).has(former.id)) throw refuse(notMoved(name));
+    if (!hasBegun && (await dataOf(former.box)).has(former.id)) {
+      throw refuse(`without --new: ${notMoved(name)}`);
+    }
   }
   if (members.some(({ box }) => exists(dataFolder(path, box)))) return;
-  throw refuse("its replicas have no data yet; use --new for the first start only");
+  throw refuse("without --new: its replicas have no data yet; use --new for the first start only");
 }
 
 /**

@@ -245,3 +245,14 @@ Deno.test("an agent that moves to three boxes needs --new, also after a start wi
   await site.stop();
   await check();
 });
+
+Deno.test("status fails for a Gobby that was founded on five boxes, and now has three", async () => {
+  await using site = new Site("paxos");
+  site.write({ locks: { type: "gobby", boxes: five.map(at) } });
+  await site.start(five, { isNew: true });
+  await site.whole();
+  await site.stop();
+  site.write({ locks: { type: "gobby", boxes: three.map(at) } });
+  await site.start(three);
+  await site.says("has a grid file without locks/r");
+});
