@@ -7,8 +7,12 @@ import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";
 import { afterMarker, markerOf } from "./markers.ts";
+import { replaceFile } from "./replace_file.ts";
 
 const fileName = "heard";
+
+/** What replicas pass on for clients. Those that take no part yet do so too, but send no other replica anything else. */
+const forClients: ReadonlySet<string> = new Set(["request", "reply", "group"]);
 
 /** The replicas that those with data in the journal `folder` have heard from. */
 export function readHeard(folder: string): AgentId[] {
@@ -23,6 +27,14 @@ export function addHeard(folder: string, replicas: readonly AgentId[]): void {
   const path = join(folder, fileName);
   const marker = ifThere(() => Deno.statSync(path).size) ? "" : `${markerOf("heard")}\n`;
   Deno.writeTextFileSync(path, `${marker}${replicas.join("\n")}\n`, { append: true });
+}
+
+/** Takes replicas out of those that the journal `folder` has heard from. */
+export function forgetHeard(folder: string, replicas: ReadonlySet<AgentId>): void {
+  const heard = readHeard(folder);
+  const kept = heard.filter((id) => !replicas.has(id));
+  if (kept.length === heard.length) return;
+  replaceFile(join(folder, fileName), [markerOf("heard"), ...kept, ""].join("\n"));
 }
 
 export class HeardReplicas {
@@ -52,11 +64,11 @@ export class HeardReplicas {
    *
    * @throws {Error} if the disk fails.
    */
-  hear({ from, to }: Pick<Envelope, "from" | "to">): void {
-    // A replica that takes no part yet answers clients, but writes to no other replica.
+  hear({ from, to, message }: Pick<Envelope, "from" | "to" | "message">): void {
     if (!this.#silent.has(from) || this.#agents.get(from)?.type !== this.#agents.get(to)?.type) {
       return;
     }
+    if (forClients.has(message.type)) return;
     this.#silent.delete(from);
     this.#heard.add(from);
     if (this.#folder !== undefined) addHeard(this.#folder, [from]);

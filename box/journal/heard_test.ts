@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { AgentEntry } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { HeardReplicas, readHeard } from "./heard.ts";
+import { forgetHeard, HeardReplicas, readHeard } from "./heard.ts";
 
 const [here, there] = ["127.0.0.1:5000", "127.0.0.1:5001"] as [BoxId, BoxId];
 const [r1, c1, r2, c2] = [agentId("r1"), agentId("c1"), agentId("r2"), agentId("c2")];
@@ -19,12 +19,18 @@ const agents = new Map([
 Deno.test("HeardReplicas.hear() remembers replicas that write to replicas, over a restart", async () => {
   const folder = await Deno.makeTempDir({ prefix: "ovid-heard-" });
   const heard = new HeardReplicas({ agents }, here, folder);
-  heard.hear({ from: r2, to: c1 });
-  heard.hear({ from: c2, to: r1 });
+  const message = { type: "prepare" };
+  for (const type of ["request", "reply", "group"]) {
+    heard.hear({ from: r2, to: r1, message: { type } });
+  }
+  heard.hear({ from: r2, to: c1, message });
+  heard.hear({ from: c2, to: r1, message });
   assertEquals([heard.names, readHeard(folder)], [[], []]);
-  heard.hear({ from: r2, to: r1 });
-  heard.hear({ from: r2, to: r1 });
+  heard.hear({ from: r2, to: r1, message });
+  heard.hear({ from: r2, to: r1, message });
   assertEquals([heard.names, readHeard(folder)], [[r2], [r2]]);
   assertEquals(new HeardReplicas({ agents }, here, folder).names, [r2]);
+  forgetHeard(folder, new Set([r2]));
+  assertEquals(readHeard(folder), []);
   await Deno.remove(folder, { recursive: true });
 });

@@ -5,8 +5,8 @@ import { asNew, strangersIn } from "../../agents/new_group.ts";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { exists } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
-import { markFounders } from "../../box/journal/founders.ts";
-import { readHeard } from "../../box/journal/heard.ts";
+import { foundersOf, markFounders } from "../../box/journal/founders.ts";
+import { forgetHeard, readHeard } from "../../box/journal/heard.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
@@ -93,6 +93,8 @@ export async function beginReplicas(
     strangersIn(grid, definitions).filter((replica) => replica.box === box),
     (replica) => hasTakenPart(replica, definitions, images) ? "withData" : "empty",
   );
+  // A replica that has only waited relies on no promise, but earlier releases have counted the requests that it got.
+  forgetHeard(folder, foundersOf(empty.filter(({ id }) => images.has(id))));
   const lost = isNew && empty.length > 0
     ? await (await import("./lost_disk.ts")).findLost(
       { grid, definitions },
