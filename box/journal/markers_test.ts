@@ -35,7 +35,11 @@ Deno.test("a box marks each of its small files, and reads them again", () =>
   withFiles({}, async (folder) => {
     const read = (name: string) => Deno.readTextFileSync(join(folder, name));
     await enrol(folder, options);
-    new HeardReplicas(grid, boxA, folder).hear({ from: agentId("b"), to: agentId("a") });
+    new HeardReplicas(grid, boxA, folder).hear({
+      from: agentId("b"),
+      to: agentId("a"),
+      message: { type: "prepare" },
+    });
     markRestored(folder, drawRestoreName());
     assertEquals(JSON.parse(read("agents.json")), { $version: 1, ...roster });
     assertEquals(read("heard"), "ovid heard 1\nb\n");
