@@ -18,8 +18,8 @@ import { selectTests, type Tier, TIERS } from "./tiers.ts";
 
 const SYNOPSIS = "[--tier NAME] [--filter TEXT] [--seed N] [--jobs N] [--verbose] [PATH ...]";
 
-/** Starts sixteen boxes at once, which need the machine to themselves. */
-const ALONE = "tests/e2e/conformance_test.ts";
+/** Tests that need the machine to themselves: their servers must keep up with the original master's pauses. */
+const ALONE = ["tests/e2e/conformance_test.ts", "tests/master/pace_test.ts"];
 
 /** The longest step of `deno task test`. It begins first, so that no processor idles at the end. */
 const LONGEST = "tests/sim/seeds_test.ts";
@@ -77,7 +77,7 @@ function groupTests(tests: readonly string[]): [name: string, files: string[]][]
 
 /** Whether a file needs a quiet machine. At night that includes those with limits on real time. */
 function runsAlone(test: string, tier: Tier): boolean {
-  return test === ALONE ||
+  return ALONE.includes(test) ||
     tier === "nightly" && Deno.readTextFileSync(join(ROOT, test)).includes('/real_time.ts";');
 }
 

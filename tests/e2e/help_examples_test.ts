@@ -10,7 +10,7 @@ import { eventually, freePorts, ovidCommand, projectPath } from "./support.ts";
 /** How long an example may take before it is killed, and has failed. */
 const endMsMax = 300_000;
 
-/** Replacements for lines that take long, or use fixed ports or the project's own folder by default. */
+/** Replacements for lines that take long, draw a seed, or use fixed ports or the project's own folder by default. */
 const adapted: Readonly<Record<string, (port: () => number) => string>> = {
   "ovid bench": () => "ovid bench text --rounds 1",
   "ovid bench scale --svg scale.svg": () => "ovid bench scale --rounds 1 --svg scale.svg",
@@ -20,6 +20,11 @@ const adapted: Readonly<Record<string, (port: () => number) => string>> = {
     () =>
       "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --nemesis partition " +
       "--recovery 2 --diagram lost.svg",
+  "ovid sim kvs": () => "ovid sim kvs 1",
+  "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
+    () =>
+      "ovid sim compare examples/guide/05_two_copies/repaired.json " +
+      "examples/guide/06_majorities/repaired.json --runs 20 --seed 1",
   "ovid chatroom 0 3 10000": (port) => `ovid chatroom 0 3 ${port()} --base-port ${port()}`,
   "ovid lab chat 0 3 10000": (port) => `ovid lab chat 0 3 ${port()} --base-port ${port()}`,
 };

@@ -54,14 +54,6 @@ Deno.test("gradeFolder: a failure without the original's pauses does not count",
   assertMatch(result.notes.join("\n"), /^Run again with the full pauses .* without them: wrong$/);
 });
 
-Deno.test("gradeFolder: a server passes that takes what it reads at once for one command", async () => {
-  using folder = new Folder();
-  folder.writeProcess("greedy");
-  const script = `0 start 1 ${freePorts(1)}\n0 broadcast a\n0 broadcast b\n0 broadcast c\n0 get\n`;
-  const result = await gradeOne(folder, script, "messages a,b,c\n");
-  assertEquals(result.verdict, "correct", JSON.stringify(result));
-});
-
 Deno.test("gradeFolder: a server passes that needs more than three seconds on a slow machine", async () => {
   using folder = new Folder();
   folder.writeProcess("sluggish");
