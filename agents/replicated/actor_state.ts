@@ -90,7 +90,7 @@ export interface Actor {
   faultsAt: number[];
   /** The time of day in the current step. */
   wallNow: number;
-  /** How often the replica on this box was asked for the state in vain. */
+  /** How often this actor has asked the replica on its box for the same slice of the state. */
   reads: number;
   /** How much of the old data the group has, and how much there is. */
   adopted: { length: number; of: number };
