@@ -12,6 +12,7 @@ import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
 import { journalOf } from "./replicated/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
+import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";
 
 /**
@@ -22,17 +23,9 @@ import * as vr from "./vr/state.ts";
  */
 export function replayLog(cell: Cell): GroupApplication | undefined {
   const { record } = cell.definition;
-  if (record === vr.recordSchema) {
-    const { durable } = cell.state as { readonly durable: vr.Durable };
-    cell.apply({ kind: "checkpoint", op: vr.opNumber(durable), keep: 0 });
-    return durable.checkpoint.application;
-  }
-  if (record !== paxos.recordSchema) return undefined;
-  const { durable } = cell.state as { readonly durable: paxos.Durable };
-  let slot = paxos.logEnd(durable);
-  while (durable.accepted.has(slot + 1)) slot++;
-  cell.apply({ kind: "decided", to: slot });
-  cell.apply({ kind: "checkpoint", slot, keep: 0 });
+  if (record !== vr.recordSchema && record !== paxos.recordSchema) return undefined;
+  const { durable } = cell.state as { readonly durable: vr.Durable | paxos.Durable };
+  executeWholeLog(durable, (each) => cell.apply(each));
   return durable.checkpoint.application;
 }
 

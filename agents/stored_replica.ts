@@ -1,6 +1,7 @@
 // The data of a replica outside its group, for VR and Paxos alike: what they amount to, and how a group goes on from them
 // when a majority of its replicas is lost for good.
 
+import { finish } from "../core/capture.ts";
 import { encodeData } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { DurableImage } from "../core/envelope.ts";
@@ -24,7 +25,7 @@ function durableOf(entry: AgentEntry, definitions: Definitions, image?: DurableI
   const { id, box } = entry;
   const grid = { file: "", agents: new Map([[id, entry]]), boxes: [box], plugins: new Map() };
   const host = new Host({ box, grid, definitions, seed: 0n });
-  Array.from(host.rebuild(id, image));
+  finish(host.rebuild(id, image));
   return Object(host.inspect(id)?.state).durable;
 }
 
@@ -53,30 +54,35 @@ export interface Survivor {
   readonly durable: Durable;
 }
 
+/** Executes all of a replica's log into its checkpoint, by `apply` of its definition. Returns the position after it. */
+export function executeWholeLog(durable: Durable, apply: (record: object) => void): number {
+  if ("lastNormal" in durable) {
+    const op = opNumber(durable);
+    apply({ kind: "checkpoint", op, keep: 0 });
+    return op;
+  }
+  let slot = logEnd(durable);
+  while (durable.accepted.has(slot + 1)) slot++;
+  apply({ kind: "decided", to: slot });
+  apply({ kind: "checkpoint", slot, keep: 0 });
+  return slot;
+}
+
 function survivorOf(entry: AgentEntry, definitions: Definitions, image?: DurableImage): Survivor {
   const { id, type } = entry;
   const durable = durableOf(entry, definitions, image);
   const apply = (record: object) => definitions.get(type)?.apply?.(durable, record);
   if ("lastNormal" in durable) {
     const { complete, epoch, lastNormal, replicas: members } = durable;
-    const position = opNumber(durable);
-    apply({ kind: "checkpoint", op: position, keep: 0 });
+    const position = executeWholeLog(durable, apply);
     const rank = [Number(complete), epoch, lastNormal, position];
     return { id, position, members, rank, durable };
   }
   const decided = logEnd(durable);
-  let position = decided;
-  while (durable.accepted.has(position + 1)) position++;
-  apply({ kind: "decided", to: position });
-  apply({ kind: "checkpoint", slot: position, keep: 0 });
+  const position = executeWholeLog(durable, apply);
   const { members } = durable.checkpoint.application.configuration;
-  return {
-    id,
-    position,
-    members,
-    rank: [decided, durable.promise.ballot.round, position],
-    durable,
-  };
+  const rank = [decided, durable.promise.ballot.round, position];
+  return { id, position, members, rank, durable };
 }
 
 /** The one of `replicas` that has the latest data; undefined if none has any. */
