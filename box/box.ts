@@ -7,6 +7,7 @@ import type { AgentDefinition } from "../core/define.ts";
 import { agentsOf, byPresentNames } from "../core/grid.ts";
 import type { Envelope, Fault, Input, Note, Outgoing } from "../core/envelope.ts";
 import type { DeviceEvent } from "../core/devices.ts";
+import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import { type Answer, Membership } from "../core/membership.ts";
@@ -88,6 +89,8 @@ export class Box {
   readonly #founders: Founders;
   /** The boxes whose data do not go with those of this one, each with the reason. No mail passes. */
   readonly #objections = new Map<BoxId, string>();
+  /** Why agents were stopped, for the status. */
+  readonly #failures = new Map<AgentId, string>();
   readonly #driver: Driver;
   readonly #mesh: Mesh;
   readonly #membership: Membership;
@@ -389,6 +392,7 @@ export class Box {
       heard: this.#heard.names,
       founders: this.#founders.names,
       objections: [...this.#objections.values()],
+      failures: this.#failures,
       isLinked: this.#links.isOver,
     });
   }
@@ -537,7 +541,9 @@ export class Box {
 
   #fault(fault: Fault): void {
     this.#words.fault(fault);
-    if (fault.then === "stopped") this.#agentEnded(fault.agent);
+    if (fault.then !== "stopped") return;
+    this.#failures.set(fault.agent, messageOf(fault.error).split("\n", 1).join());
+    this.#agentEnded(fault.agent);
   }
 
   #agentEnded(agent: AgentId): void {

@@ -224,7 +224,7 @@ Deno.test("Box outlives agents that throw and agents that give up, and says so",
   first.box.deviceEvent(a, line("fail"));
   await first.box.agentEnd(a);
   assert(first.logged().some((entry) => entry.includes("was stopped")));
-  assertEquals(first.box.status().awaits, ["a restart, since agent a has failed"]);
+  assertEquals(first.box.status().awaits, ["a restart, since agent a has failed: as asked"]);
   assertEquals(first.box.alive, [boxA, boxB]);
 });
 

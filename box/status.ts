@@ -2,16 +2,17 @@
 // message. A box answers whatever its groups do, so that a supervisor never waits for other boxes.
 
 import { z } from "zod";
-import type { AgentStatus } from "../core/agent.ts";
+import { type AgentStatus, awaitsField } from "../core/agent.ts";
 import { agentsOf } from "../core/grid.ts";
 import type { Host } from "../core/host.ts";
 import type { AgentId } from "../core/id.ts";
-import { groupOf, roleOf } from "../core/parts.ts";
+import { agentOfGroup, groupOf, roleOf } from "../core/parts.ts";
 import type { Infer } from "../core/schema.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
 import type { Driver } from "./driver.ts";
 import type { Journal } from "./journal/journal.ts";
+import { type AgentCondition, readinessOf } from "./readiness.ts";
 
 /** Makes the schema of {@linkcode BoxStatus}, for programs that receive it. A box need not build it. */
 export function makeStatusSchema() {
@@ -24,11 +25,19 @@ export function makeStatusSchema() {
     upMs: count,
     /** What it still waits for, in words; empty if it is ready. */
     awaits: z.array(z.string()).readonly(),
+    /** The agents and services that cannot serve until other boxes are up. */
+    lacks: z.array(z.string()).readonly().optional(),
     /** How many agents it has. */
     agents: count,
     /** The agents that are not running, and those that say something of themselves. */
     statuses: z.array(
-      z.object({ agent: z.string(), life: z.string(), says: z.custom<AgentStatus>() }),
+      z.object({
+        agent: z.string(),
+        life: z.string(),
+        says: z.custom<AgentStatus>(),
+        /** What it needs before it can serve, in words. */
+        needs: z.string().optional(),
+      }),
     ).readonly(),
     /** Messages that wait for their agents, and batches that wait for the disk. */
     queued: count,
@@ -73,6 +82,8 @@ interface BoxParts {
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
+  /** Why agents were stopped. */
+  readonly failures: ReadonlyMap<string, string>;
   /** Whether the box has linked to the others, or has waited long enough for them. */
   readonly isLinked: boolean;
 }
@@ -83,12 +94,12 @@ const wordsOnMissing = (replica: AgentId, missing: string) =>
 
 /** Describes a running box. */
 export function statusOf(
-  { options, startedAt, now, isLinked, heard, founders, ...parts }: BoxParts,
+  { options, startedAt, now, isLinked, heard, founders, failures, ...parts }: BoxParts,
 ): BoxStatus {
   const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   const objections = [...parts.objections];
-  const statuses = host.statuses(now).map((each) => {
+  const conditions = host.statuses(now).map((each): AgentCondition => {
     if (definitions.get(grid.agents.get(each.agent)?.type ?? "")?.replica !== undefined) {
       const { members = [], ...says } = each.says;
       // The members of the first epoch come from the grid file, which may have had more of them.
@@ -97,31 +108,34 @@ export function statusOf(
       const missing = [...new Set([members, earlier].flat())]
         .filter((id) => !grid.agents.has(id as AgentId));
       if (missing.length > 0) objections.push(wordsOnMissing(each.agent, missing.join(", ")));
-      return { ...each, says };
+      const failure = failures.get(each.agent);
+      return { ...each, says, failure, members: each.says["members"] as AgentId[] | undefined };
     }
-    // What a running actor says is what its agent says, or one shard of it.
-    const isActor = each.life === "running" &&
-      roleOf(grid.agents.get(each.agent)?.type ?? "") === "actor";
-    return isActor ? { ...each, agent: groupOf(each.agent) } : each;
+    const isActor = roleOf(grid.agents.get(each.agent)?.type ?? "") === "actor";
+    // An actor fails because its agent has.
+    const cause = isActor ? failures.get(agentOfGroup(groupOf(each.agent))) : undefined;
+    return { ...each, failure: cause ?? failures.get(each.agent) };
   });
-  const late = statuses.filter(({ life, says }) =>
-    life === "idle" || life === "faulted" || says.ready === false
-  );
-  // Or an upgrade would go on to the next box with code that fails.
-  const failed = statuses.filter(({ life }) => life === "failed");
+  const links = mesh.links();
+  const down = new Set(links.filter(({ up }) => !up).map(({ peer }) => peer));
+  const { awaits, lacks } = readinessOf(conditions, grid, down);
+  const statuses = conditions.map(({ agent, life, says: { [awaitsField]: needs, ...says } }) => {
+    // What a running actor says is what its agent says, or one shard of it.
+    const isActor = life === "running" && roleOf(grid.agents.get(agent)?.type ?? "") === "actor";
+    const name = isActor ? groupOf(agent) : agent;
+    if (needs === undefined) return { agent: name, life, says };
+    return { agent: name, life, says: { ...says, ready: false }, needs: String(needs) };
+  });
   return {
     ...{ type: "status", box, version, upMs: Math.round(now - startedAt) },
-    awaits: [
-      ...isLinked ? [] : ["its links to the other boxes"],
-      ...late.map(({ agent }) => `agent ${agent}`),
-      ...failed.map(({ agent }) => `a restart, since agent ${agent} has failed`),
-    ],
+    awaits: [...isLinked ? [] : ["its links to the other boxes"], ...awaits],
+    lacks,
     agents: agentsOf(grid, box).length,
     statuses,
     ...{ queued: host.queued, held: driver.held, syncMs: driver.syncMs ?? null },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
     ...{ heard, founders, objections },
-    links: mesh.links().map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
+    links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }
     )),
   };

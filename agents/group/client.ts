@@ -3,7 +3,7 @@
 // operation fails, it says whether it certainly did not happen.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
+import { awaitsField, type ContextOf, type StateOf } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -253,7 +253,10 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
       },
     },
     /** The next box must not be stopped before the group has as many replicas again as it should have. */
-    status: ({ isSettled }) => isSettled ? {} : { ready: false },
+    status({ isSettled, request }) {
+      if (!isSettled) return { ready: false, [awaitsField]: "its replica to be a member" };
+      return request?.command.kind === "open" ? { [awaitsField]: "an answer from its group" } : {};
+    },
     check(state) {
       if (state.calls.length > callsMax) throw new Error(`${state.calls.length} calls wait`);
       if (state.request !== undefined && state.calls.length === 0) {

@@ -269,7 +269,7 @@ function besideReplica(incarnation: number, members = replicas): Client {
 Deno.test("vr_client lets the group take in the replica on its box that has lost its disk", () => {
   const agent = besideReplica(9);
   const status = () => vrClient.status?.(agent.state, undefined);
-  assertEquals(status(), { ready: false });
+  assertEquals(status(), { ready: false, "ovid.awaits": "its replica to be a member" });
   reply(agent, requests(agent)[0]?.message, { kind: "opened", session: 7 }, 2);
   const renewed = [["r2", 0], ["r0", 0], ["r1", 9]].map(([agent, incarnation]) => (
     { agent, incarnation }

@@ -8,7 +8,7 @@
 // leader.ts replaces a silent leader, lease.ts lets one read alone, and transfer.ts brings replicas that are behind up to
 // date. versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
 
-import type { AgentStatus, Done } from "../../core/agent.ts";
+import { type AgentStatus, awaitsField, type Done } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/lengths.ts";
@@ -124,14 +124,17 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       yield* copyCheckpoint(state);
       machine.journal?.open((state.checkpointCopy as GroupApplication).state);
     },
-    /** What `ovid status` shows. A replica that hears no leader is ready: it must not keep others from starting. */
+    /** What `ovid status` shows. */
     status(state: S, ctx: C): AgentStatus {
       const step = stepOf(state, ctx);
       const position = consensus.position(step);
       if (!consensus.takesPart(step)) return { member: false, position };
       const hears = consensus.leads(step) || state.heardAt + state.patienceMs > ctx.now;
+      const isLed = consensus.leads(step) || (hears && consensus.follows(step));
+      const awaits = isLed ? awaitedUnderLeader(step) : "a leader";
       return {
-        leader: hears ? consensus.leader(step) : null,
+        leader: isLed ? consensus.leader(step) : null,
+        ...awaits && { [awaitsField]: awaits },
         ...consensus.stamp(step),
         position,
         ready: !(hears && consensus.isBehind(step)),
@@ -158,6 +161,13 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       }),
     },
   };
+}
+
+/** What a replica whose group has a leader still needs before it can serve. */
+function awaitedUnderLeader(step: Step): string | undefined {
+  const { consensus } = step;
+  if (consensus.isBehind(step)) return "to catch up";
+  return consensus.leads(step) && !consensus.isCurrent(step) ? "to execute its log" : undefined;
 }
 
 /** Tells the agent that asked for it whether this replica leads, if that has changed. */

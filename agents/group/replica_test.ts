@@ -60,6 +60,13 @@ Deno.test("status() names the leader as long as it is heard, and tells a replica
   assertEquals(statusOf(leader), ["r0", true, undefined]);
 });
 
+Deno.test("status() names no leader during a view change", () => {
+  const agent = replica("r1", patient);
+  agent.deliver("r0", { type: "startViewChange", epoch: 0, view: 2 });
+  const status = vrReplica.status?.(agent.state, { now: agent.now, self: agentId(agent.id) });
+  assertEquals([status?.view, status?.leader, status?.["ovid.awaits"]], [2, null, "a leader"]);
+});
+
 Deno.test("an agent that follows a replica is told when it leads, and when it no longer does", () => {
   const agent = replica("r0", patient);
   const told = () => said(agent, "leads").filter((text) => text.startsWith("d "));

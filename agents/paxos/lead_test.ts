@@ -130,7 +130,7 @@ Deno.test("status() says that a member is not ready while it lacks what its lead
   first.deliver("r1", p1b({ decided: 2 }));
   assertEquals(
     statusOf(first),
-    ["r0", true],
-    "others need not wait for a member that tries to lead",
+    [null, true],
+    "a member that tries to lead is no leader yet",
   );
 });

@@ -1,7 +1,7 @@
 // An actor of an agent that lives on several boxes. There is one on each of them, and the one beside the group's leader
 // runs the agent. This file is the wiring: takeover.ts says how an actor begins, and acting.ts how it runs the agent.
 
-import type { AgentStatus } from "../../core/agent.ts";
+import { type AgentStatus, awaitsField } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -104,8 +104,22 @@ function onLead({ state, ctx, grid }: ActorStep, door: AgentId): void {
   ctx.sendTo(ctx.attrs.replica, { type: "lead" });
 }
 
-/** What the agent says of itself, if this actor runs it. */
-function statusOfAgent({ status, host }: Actor, now: number): AgentStatus {
+/** What an actor needs while it is on its way to running the agent. */
+const awaitedIn: { readonly [status in Actor["status"]]?: string } = {
+  taking: "to begin its term",
+  reading: "to copy its state",
+  adopting: "the data from its former box",
+  building: "to build its state",
+  upgrading: "to store its upgraded state",
+  faulted: "to start again",
+  failing: "to start again on another box",
+};
+
+/** What the agent says of itself, if this actor runs it; or why no actor runs it yet. */
+function statusOfAgent({ status, host, waitsUntil }: Actor, now: number): AgentStatus {
+  const isWaiting = status === "idle" && now < waitsUntil;
+  const awaits = isWaiting ? "another box to finish taking over" : awaitedIn[status];
+  if (awaits !== undefined) return { [awaitsField]: awaits };
   const [own] = status === "acting" ? host?.statuses(now) ?? [] : [];
   return own?.life === "stopped" ? { stopped: true } : own?.says ?? {};
 }

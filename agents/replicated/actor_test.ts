@@ -137,6 +137,21 @@ const append = (id: number, ...amounts: number[]) =>
     })
   }`;
 
+Deno.test("an actor says what it needs until it runs the agent", () => {
+  const agent = actor();
+  const { status } = actorOf(till, { agents: new Map() } as never, new Map());
+  const needs = () => status?.(agent.state, { now: agent.now })["ovid.awaits"];
+  assertEquals(needs(), undefined);
+  agent.take();
+  lead(agent);
+  assertEquals(needs(), "to begin its term");
+  const id = Number(agent.take().sent[0]?.message["id"]);
+  answer(agent, id, 4);
+  assertEquals(needs(), "to copy its state");
+  looked(agent, id + 1, { term: 4, slice: sliceOf(1) });
+  assertEquals(needs(), undefined);
+});
+
 Deno.test("an actor runs the agent once its replica leads and has executed the beginning of its term", () => {
   const agent = actor();
   assertEquals(told(agent), ["r1 follow {}", 'c1 #1 {"kind":"confirm"}']);

@@ -30,13 +30,14 @@ export const command: Command = {
   name: "status",
   synopsis: "GRID [BOX]",
   doc:
-    `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked and every group has a leader, and with
+    `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked and every group can serve, and with
 1 otherwise. A box that does not answer within ${answerS} s counts as down. For each replica it shows the leader,
 and how many operations it is behind. It names the boxes that an upgrade waits for, and exits with 1 if the states of
 two replicas differ.
---live and --ready are for supervisors, such as Kubernetes. They look at BOX alone and never wait for a quorum: a box
-is ready once it has linked to the boxes that are up, and its replicas have caught up with the leader that they hear. It
-is not ready if one of its agents has failed for good.
+--live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
+the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
+state. It is not ready if one of its agents has failed for good. They never wait for a quorum: if too few boxes are up
+for a group, --ready says so and exits with 0, so that the next box can be started.
 With --wait, a script can restart one box after another.
 
 To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow
@@ -47,7 +48,7 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
     "--json": "Print a JSON object for each box, one a line; its troubles are what is wrong there",
     "--watch": "Look again every second, until Ctrl-C",
     "--live": "Exit with 0 if BOX answers",
-    "--ready": "Exit with 0 if BOX is ready",
+    "--ready": "Exit with 0 if BOX is ready, or waits only for boxes that are down",
     "--wait MS": "Look again for so long, in ms, until it can exit with 0",
     ...clientFlags,
     ...gridFlags,
@@ -116,7 +117,8 @@ async function probe(
   const look = () => ask(transport, box, addresses.get(box) ?? box);
   const answer = await lookUntil(isFine, waitMs, look);
   const condition = `${box} is ${call.has("ready") ? "ready" : "live"}`;
-  console.log(isFine(answer) ? condition : describe(answer));
+  const lacking = call.has("ready") ? lacksAt(answer) : [];
+  console.log(isFine(answer) ? lacking[0] ?? condition : describe(answer));
   return isFine(answer) ? exitCodes.fine : exitCodes.failure;
 }
 
@@ -146,6 +148,12 @@ function describe(answer: Answer): string {
   return `${answer.box} waits for ${answer.status.awaits.join(", ")}`;
 }
 
+function lacksAt(answer: Answer): string[] {
+  const { lacks = [] } = "fault" in answer ? {} : answer.status;
+  if (lacks.length === 0) return [];
+  return [`${answer.box} needs more boxes before it can serve ${lacks.join(", ")}`];
+}
+
 /** Everything that is not as it should be. */
 function troublesOf(answers: readonly Answer[]): string[] {
   return [...answers.flatMap(troublesAt), ...unbornIn(answers)];
@@ -171,10 +179,12 @@ function troublesAt(answer: Answer): string[] {
   if ("fault" in answer) return [describe(answer)];
   const { box, status: { awaits, links, statuses, objections = [] } } = answer;
   const down = links.filter(({ up }) => !up).map(({ peer }) => peer);
-  const alone = statuses.filter(({ says }) => says["leader"] === null);
+  // Boxes of earlier releases do not say what their replicas need.
+  const alone = statuses.filter(({ says, needs }) => says["leader"] === null && !needs);
   return [
     ...awaits.length === 0 ? [] : [describe(answer)],
     ...down.length === 0 ? [] : [`${box} has no link to ${down.join(", ")}`],
+    ...lacksAt(answer),
     ...objections.map((words) => `${box} ${words}`),
     ...alone.map(({ agent }) => `${agent} hears no leader`),
     ...statuses.flatMap(({ agent, says: { differsFrom, position } }) =>
@@ -216,7 +226,7 @@ export function asText(answers: readonly Answer[], grid?: Pick<Grid, "agents">):
     ...[
       box,
       status.version,
-      formatDuration(status.upMs - status.upMs % 1000, { ignoreZero: true }),
+      formatDuration(status.upMs - status.upMs % 1000, { ignoreZero: true }) || "0s",
     ],
     ...[`${status.agents}`, `${status.queued}`, `${status.held}`, formatBytes(status.journalBytes)],
     inMs(status.syncMs),
@@ -227,8 +237,8 @@ export function asText(answers: readonly Answer[], grid?: Pick<Grid, "agents">):
     status.statuses.map((each) => ({ box, ...each }))
   );
   const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
-  const agents = statuses.map(({ agent, box, life, says }) => {
-    const { ready: _, leader, position, ...rest } = says;
+  const agents = statuses.map(({ agent, box, life, says, needs }) => {
+    const { ready, leader, position, ...rest } = says;
     // A replica's remarks have lines of their own.
     const isShown = (name: string) =>
       position === undefined || (name !== "upgrade" && name !== "differsFrom");
@@ -237,6 +247,7 @@ export function asText(answers: readonly Answer[], grid?: Pick<Grid, "agents">):
     const behind = Math.max(0, lead - Number(position)) || 0;
     const words = [
       ...life === "running" ? [] : [life],
+      ...needs ? [`needs ${needs}`] : ready === false ? ["not ready"] : [],
       ...leader === agent ? ["leads"] : typeof leader === "string" ? [`follows ${leader}`] : [],
       ...behind === 0 ? [] : [`${behind} behind`],
       ...position === undefined ? [] : [`position ${position}`],
@@ -245,7 +256,7 @@ export function asText(answers: readonly Answer[], grid?: Pick<Grid, "agents">):
         return `${name} ${JSON.stringify(value)}`;
       }),
     ];
-    return [agent, box, words.join(", ")];
+    return [agent, box, words.join(", ") || (ready ? "ready" : "running")];
   });
   const remarks = [
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
@@ -266,5 +277,5 @@ function slowest(links: BoxStatus["links"]): number | null {
 }
 
 function inMs(ms: number | null): string {
-  return ms === null ? "" : `${ms.toFixed(1)} ms`;
+  return ms === null ? "-" : `${ms.toFixed(1)} ms`;
 }

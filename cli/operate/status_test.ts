@@ -60,3 +60,9 @@ Deno.test("ovid status calls replicas that differ a trouble, and an upgrade none
     "! the state of r1 differs from that of r3",
   );
 });
+
+Deno.test("ovid status has no empty row", () => {
+  const rows = (says: AgentStatus) => asText([answer("a", says)]).split("\n")[4]?.split(/\s{2,}/);
+  assertEquals(rows({ ready: false }), ["a", "10.0.0.1:5000", "not ready"]);
+  assertEquals(rows({ ready: true }), ["a", "10.0.0.1:5000", "ready"]);
+});

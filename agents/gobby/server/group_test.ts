@@ -45,12 +45,13 @@ Deno.test("gobby_server begins its term again if the group has not answered", ()
 });
 
 Deno.test("gobby_server says in its status whether it is the master", () => {
-  const status = ({ server }: Setting) => gobbyServer.status?.(server.state as never, {} as never);
+  const status = ({ server }: Setting) =>
+    gobbyServer.status?.(server.state as never, { now: server.now, self: server.id, attrs: {} });
   const setting = new Setting();
-  assertEquals(status(setting), { master: false, term: 0 });
+  assertEquals(status(setting), { master: false, term: 0, "ovid.awaits": "to begin its term" });
   assertEquals(status(setting.serve()), { master: true, term: 1 });
   const standby = new Setting(["s1", "s2"]);
-  assertEquals(status(standby), {});
+  assertEquals(status(standby), { "ovid.awaits": "a master" });
   assertEquals(standby.server.notes.filter(({ event }) => event === "gobby.retired"), []);
 });
 

@@ -6,6 +6,7 @@
 // owns the lease by its own clock, so that at any true time one server answers. And each batch names its term, so that
 // the group refuses it once another master has begun, regardless of clocks.
 
+import { awaitsField } from "../../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../../core/lengths.ts";
 import { checkLease } from "../../lease/invariants.ts";
@@ -217,7 +218,12 @@ export function makeGobbyServer(
       },
     },
     onStop: (state, ctx) => step(state, ctx, () => leave(leaseOf(state, ctx))),
-    status: ({ phase, term }) => phase === "none" ? {} : { master: phase === "serving", term },
+    status(state, ctx) {
+      const { phase, term } = state;
+      if (phase === "serving") return { master: true, term };
+      if (phase !== "none") return { master: false, term, [awaitsField]: "to begin its term" };
+      return knownOwner(leaseOf(state, ctx)).owner === null ? { [awaitsField]: "a master" } : {};
+    },
     check(state) {
       checkLease(state.lease);
       checkServer(state);
