@@ -58,6 +58,11 @@ export function count(amount: number, thing: string): string {
   return `${String(amount).replace(/\B(?=(\d{3})+$)/g, ",")} ${thing}${amount === 1 ? "" : "s"}`;
 }
 
+/** The same without commas, for output that programs read too. */
+export function plural(amount: number, thing: string): string {
+  return `${amount} ${thing}${amount === 1 ? "" : "s"}`;
+}
+
 /** Lists the allowed `choices`; a long list is shortened. */
 export function oneOf(choices: readonly string[]): string {
   if (choices.length <= 1) return choices[0] ?? "nothing here";

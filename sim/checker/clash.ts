@@ -15,7 +15,8 @@
 import { anyResult, type Call } from "./history.ts";
 import { isInert, type Model } from "./model.ts";
 import { preparePart } from "./part.ts";
-import { type Budget, explain, type Finding } from "./search.ts";
+import { explain } from "./explain.ts";
+import type { Budget, Finding } from "./search.ts";
 
 /**
  * What a contradiction relies on besides its own answers:

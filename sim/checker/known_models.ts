@@ -222,6 +222,7 @@ function gathering<S extends Json>(
       return f === "read" ? { state, result: state } : { state: add(state, value), result: null };
     },
     encode: (state) => JSON.stringify(state),
+    isSum: typeof initial === "number",
     isRead: (operation) => wordsOf(operation).f === "read",
     passage(operation, result) {
       if (wordsOf(operation).f !== "read") return { from: "any" };

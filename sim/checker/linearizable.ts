@@ -2,12 +2,14 @@
 // after the other, each at some moment between its invocation and its answer. The search is bounded; if it ends
 // without an answer, it says so.
 
+import { plural } from "../../core/config/wording.ts";
 import { assert } from "../../core/error.ts";
 import { anyResult, type Call } from "./history.ts";
 import { findClash, type Premise } from "./clash.ts";
 import type { Model } from "./model.ts";
 import { preparePart } from "./part.ts";
-import { type Budget, explain } from "./search.ts";
+import { explain } from "./explain.ts";
+import type { Budget } from "./search.ts";
 import { formatMs } from "../world/event.ts";
 
 /** The limits of a check. */
@@ -163,7 +165,8 @@ export function shownOthers(verdict: Verdict): readonly Call[] {
 export function verdictLines(verdict: Verdict): string[] {
   if (verdict.kind === "linearizable") return ["The history is linearizable"];
   const { part, calls } = verdict;
-  const where = part === "" ? `${calls} calls` : `${calls} calls on ${JSON.stringify(part)}`;
+  const on = part === "" ? "" : ` on ${JSON.stringify(part)}`;
+  const where = plural(calls, "call") + on;
   if (verdict.kind === "unknown") {
     return [
       `Cannot tell whether the history is linearizable: ${where} reached the limit of ` +
@@ -172,7 +175,11 @@ export function verdictLines(verdict: Verdict): string[] {
   }
   const { clash, others, isSmallest, premise } = verdict;
   const lines = [
-    `The history is not linearizable: no order of these ${where} gives these answers`,
+    `The history is not linearizable: ${
+      calls === 1
+        ? `the only call${on} cannot get this answer`
+        : `no order of these ${where} gives these answers`
+    }`,
     `${clashTitle(clash.length, isSmallest)}${
       premise === "nothing" ? ", whatever happened before" : ""
     }:`,

@@ -150,13 +150,18 @@ Deno.test("checkLinearizable() uses the times of the other calls if fewer answer
   // The last addition counts twice. To try the 39 others in any order would take too long.
   let total = 0;
   const history = Array.from({ length: 40 }, (_, index) => {
-    const amount = 1 + index % 9;
+    const amount = 1 + index ** 3;
     total += index < 39 ? amount : 2 * amount;
     return call({ kind: "add", amount }, { kind: "total", total }, [10 * index, 10 * index + 5]);
   });
-  const verdict = checkLinearizable(history, counterModel);
-  assert(verdict.kind === "not linearizable");
-  assertEquals([verdict.clash, verdict.premise], [history.slice(-1), "times"]);
+  const explanationBy = (model: Model<string>) => {
+    const verdict = checkLinearizable(history, model, { configurationsMax: 2000 });
+    assert(verdict.kind === "not linearizable");
+    return [verdict.clash, verdict.premise];
+  };
+  assertEquals(explanationBy({ ...counterModel, isSum: false }), [history.slice(-1), "times"]);
+  // All the others together are too little, which needs no search.
+  assertEquals(explanationBy(counterModel), [history.slice(-1), "initial state"]);
 });
 
 Deno.test("checkLinearizable() does not know what it has not the steps for", () => {

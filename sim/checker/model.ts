@@ -27,6 +27,11 @@ export interface Model<S> {
   isRead?(operation: Json): boolean;
   /** What an operation with this result tells about the states before and after it; see {@linkcode Passage}. */
   passage?(operation: Json, result: Json | undefined): Passage;
+  /**
+   * Whether it is a counter: a state is encoded as a whole number, and an operation adds the same amount to every state.
+   * With small amounts, the checker finds that out by itself.
+   */
+  readonly isSum?: boolean;
 }
 
 /**
@@ -210,6 +215,7 @@ export const counterModel: Model<string> = {
   },
   encode: (encoded) => encoded,
   isRead: (operation) => counterCall(operation).kind === "read",
+  isSum: true,
   passage(operation, result) {
     const amount = amountOf(operation);
     if (result === undefined) return amount === 0 ? some : { from: "any" };

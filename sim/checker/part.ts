@@ -40,6 +40,7 @@ export class States<S> {
   encoded = 0;
   readonly #model: Model<S>;
   readonly #numbers = new Map<string, number>();
+  readonly #encodings: string[] = [];
   readonly #states: ({ readonly state: S } | undefined)[] = [];
 
   constructor(model: Model<S>) {
@@ -52,8 +53,14 @@ export class States<S> {
     const number = this.#states.length;
     this.remembered += encoding.length;
     this.#numbers.set(encoding, number);
+    this.#encodings[number] = encoding;
     this.#states.push(undefined);
     return number;
+  }
+
+  /** Empty for a state that no step names. */
+  encodingOf(number: number): string {
+    return this.#encodings[number] ?? "";
   }
 
   add(state: S): number {

@@ -15,9 +15,11 @@
 
 import type { Json } from "../../core/data.ts";
 import { assert, OvidError } from "../../core/error.ts";
+import { EventRing } from "./event_ring.ts";
 import { anyResult } from "./history.ts";
 import { equalJson, type Model } from "./model.ts";
 import { never, nowhere, type Part, type Step } from "./part.ts";
+import { type Outcome, Reach, type Summand } from "./sums.ts";
 import { thrownWords } from "../world/thrown.ts";
 
 /** The remaining budget, which the search counts down. */
@@ -45,9 +47,23 @@ const stepsInConfiguration = 1024;
 const charactersInConfiguration = 64;
 const charactersInStep = 8;
 
-/** Searches for an order of the part's steps that explains all answers. */
-export function explain<S>(part: Part<S>, budget: Budget): Finding {
-  return new Search(part, budget).run();
+/** For how many invocations and returns the search looks ahead whether their totals can be reached. */
+const eventsAheadMax = 128;
+
+/** So many of them cost as much as a step. */
+const eventsInStep = 8;
+
+/** What a search may skip. Its "no" then proves nothing. */
+export interface Haste {
+  /** How many unanswered steps may follow each other. */
+  readonly inRowMax?: number;
+  /** With how many choices of unanswered steps it goes on from the same state and the same answered steps. */
+  readonly waysMax?: number;
+}
+
+export interface SearchOptions extends Haste {
+  /** The summand of each step, if the model is a counter. */
+  readonly summands?: readonly Summand[] | undefined;
 }
 
 /** A configuration on the way to the current one, and what is still to be tried from it. */
@@ -59,7 +75,10 @@ interface Frame {
   next: number;
 }
 
-class Search<S> {
+/** One search for an order of the part's steps that explains all answers. */
+export class Search<S> {
+  readonly #haste: Haste;
+  readonly #reach: Reach | undefined;
   readonly #part: Part<S>;
   readonly #steps: readonly Step[];
   readonly #budget: Budget;
@@ -87,9 +106,13 @@ class Search<S> {
   #taken = 0n;
   #firstReturn = 0;
   #farthestReturn = 0;
+  /** What the configurations that were seen have cost. */
+  #remembered = 0;
 
-  constructor(part: Part<S>, budget: Budget) {
+  constructor(part: Part<S>, budget: Budget, { summands, ...haste }: SearchOptions = {}) {
     const { steps, places } = part;
+    this.#haste = haste;
+    this.#reach = summands && new Reach(summands);
     this.#part = part;
     this.#steps = steps;
     this.#budget = budget;
@@ -124,16 +147,20 @@ class Search<S> {
     return (slots + 15) >> 4;
   }
 
-  run(): Finding {
+  /** Searches with this share of the budget that is left. After "unknown", it can go on where it was. */
+  run(share = 1): Finding {
+    const budget = this.#budget;
+    const stepsKept = (1 - share) * Math.max(0, budget.steps);
+    const configurationsKept = (1 - Math.sqrt(share)) * Math.max(0, budget.configurations);
     const isImpossible = this.#steps.some(({ answered, from }) => answered && from === "none");
     if (isImpossible || this.#needs.areHopeless(this.#part.initial)) return this.#conclude("no");
     while (true) {
       this.#placeInert();
       if (this.#answersLeft === 0) return this.#conclude("yes");
-      if (this.#budget.steps <= 0 || this.#budget.configurations <= 0) {
+      if (budget.steps <= stepsKept || budget.configurations <= configurationsKept) {
         return this.#conclude("unknown");
       }
-      const children = this.#isNew() ? this.#children() : [];
+      const children = this.#isInReach() && this.#isNew() ? this.#children() : [];
       this.#frames.push({
         state: this.#state,
         placed: this.#placed.length,
@@ -142,6 +169,13 @@ class Search<S> {
       });
       if (!this.#advance()) return this.#conclude("no");
     }
+  }
+
+  /** Ends the search, and gives its memory back to the budget. */
+  forget(): void {
+    this.#seen.clear();
+    this.#budget.configurations += this.#remembered;
+    this.#remembered = 0;
   }
 
   #conclude(explained: Finding["explained"]): Finding {
@@ -176,6 +210,7 @@ class Search<S> {
     this.#placed.push(index);
     this.#needs.count(step, -1);
     this.#state = state;
+    this.#reach?.count(index, -1);
     if (!step.answered) {
       this.#taken |= this.#bits.get(index) ?? 0n;
       return;
@@ -189,6 +224,7 @@ class Search<S> {
     const step = this.#stepOf(index);
     this.#isPlaced[index] = 0;
     this.#needs.count(step, 1);
+    this.#reach?.count(index, 1);
     if (!step.answered) {
       this.#taken ^= this.#bits.get(index) ?? 0n;
       return;
@@ -204,27 +240,63 @@ class Search<S> {
     if (from === "none") return nowhere;
     if (from === "only" && state !== named) return nowhere;
     if (from === "but" && state === named) return nowhere;
-    const { model, states, isTold } = this.#part;
+    const { states, isTold } = this.#part;
     if (isTold || (from !== "some" && to !== nowhere && states.get(to) !== undefined)) return to;
     const key = likeness * 2 ** 32 + state;
     const remembered = this.#transitions.get(key);
     if (remembered !== undefined) return remembered;
+    const { next } = this.#apply(step, state, false);
+    if (this.#transitions.size >= transitionsMax) this.#transitions.clear();
+    this.#transitions.set(key, next);
+    return next;
+  }
+
+  /** Asks the model, at the expense of the budget. */
+  readonly outcome: Outcome = (step, state) => {
+    this.#budget.steps--;
+    return this.#apply(step, state, true);
+  };
+
+  /** @param keepsMisfit Whether the next state is wanted even if the result does not fit. */
+  #apply(step: Step, state: number, keepsMisfit: boolean): ReturnType<Outcome> {
+    const { model, states } = this.#part;
     const present = states.get(state);
     assert(present !== undefined, "a state that was reached is known");
     const applied = applyModel(model, present.state, step.operation);
     const fits = !step.answered || step.result === anyResult ||
       equalJson(applied.result, step.result);
     const { size, remembered: rememberedBefore, encoded } = states;
-    const next = fits ? states.add(applied.state) : nowhere;
+    const next = fits || keepsMisfit ? states.add(applied.state) : nowhere;
     if (fits && next !== state && applied.state === present.state) {
       throw modelFault(step.operation, "it changed the state in place\nIt must return a new one");
     }
     this.#budget.configurations -= states.size - size +
       (states.remembered - rememberedBefore) / charactersInConfiguration;
     this.#budget.steps -= (states.encoded - encoded) / charactersInStep;
-    if (this.#transitions.size >= transitionsMax) this.#transitions.clear();
-    this.#transitions.set(key, next);
-    return next;
+    return { next, fits };
+  }
+
+  /** Whether each of the next answers can still find its total, if the model is a counter. If not, nothing explains it. */
+  #isInReach(): boolean {
+    const [reach, ring] = [this.#reach, this.#ring];
+    if (reach === undefined) return true;
+    if (!reach.hasEnough) return false;
+    reach.begin();
+    let [place, lost] = [ring.after(ring.end), 0];
+    for (let events = 0; place !== ring.end && events < eventsAheadMax; events++) {
+      this.#budget.steps -= 1 / eventsInStep;
+      for (; lost < this.#unanswered.length; lost++) {
+        const index = this.#unanswered[lost] ?? nowhere;
+        if (this.#stepOf(index).invokedAt > place) break;
+        this.#budget.steps -= 1 / eventsInStep;
+        if (this.#isPlaced[index] === 0) reach.invoke(index);
+      }
+      const index = ring.stepAt(place);
+      if (this.#stepOf(index).invokedAt === place) reach.invoke(index);
+      else if (!reach.answer(index)) return false;
+      place = ring.after(place);
+    }
+    return true;
   }
 
   #isAvailable(step: Step): boolean {
@@ -282,14 +354,15 @@ class Search<S> {
     key.set([state & 0xffff, state >>> 16, place & 0xffff, place >>> 16]);
     const name = String.fromCharCode(...key);
     const takenBefore = this.#seen.get(name);
-    this.#budget.configurations -= this.#weight;
-    if (takenBefore === undefined) {
-      this.#seen.set(name, [this.#taken]);
-      return true;
+    if (takenBefore === undefined) this.#seen.set(name, [this.#taken]);
+    else {
+      if (takenBefore.length >= (this.#haste.waysMax ?? Infinity)) return false;
+      this.#budget.steps -= takenBefore.length * this.#weight;
+      if (takenBefore.some((taken) => (taken & this.#taken) === taken)) return false;
+      takenBefore.push(this.#taken);
     }
-    this.#budget.steps -= takenBefore.length * this.#weight;
-    if (takenBefore.some((taken) => (taken & this.#taken) === taken)) return false;
-    takenBefore.push(this.#taken);
+    this.#budget.configurations -= this.#weight;
+    this.#remembered += this.#weight;
     return true;
   }
 
@@ -299,8 +372,9 @@ class Search<S> {
     let answered = this.#window.filter((index) => this.#isOffered(index));
     answered.sort((a, b) => this.#stepOf(a).returnedAt - this.#stepOf(b).returnedAt);
     const missed = needs.areTold ? this.#missedStates() : undefined;
-    let unanswered = this.#unanswered.filter((index) => this.#isOffered(index, missed));
-    this.#budget.steps -= this.#unanswered.length;
+    const optional = this.#isRowFull() ? [] : this.#unanswered;
+    let unanswered = optional.filter((index) => this.#isOffered(index, missed));
+    this.#budget.steps -= optional.length;
     if (needs.letOverwrittenGoFirst) {
       // A step that follows all states may as well be preceded by a step that it overwrites. So among the steps that
       // follow all states, this one is the only choice.
@@ -317,7 +391,21 @@ class Search<S> {
     const deadlines = new Map(
       children.map((index) => [index, this.#deadlineOf(this.#stepOf(index))]),
     );
-    return children.sort((a, b) => (deadlines.get(a) ?? never) - (deadlines.get(b) ?? never));
+    // An amount that closes a gap first, then large ones: small ones fit into more of the gaps that are left.
+    const sizeOf = (index: number) => {
+      const amount = this.#reach?.amountOf(index) ?? 0;
+      return this.#reach?.isLacking(amount) ? Number.MAX_SAFE_INTEGER : Math.abs(amount);
+    };
+    return children.sort((a, b) =>
+      (deadlines.get(a) ?? never) - (deadlines.get(b) ?? never) || sizeOf(b) - sizeOf(a)
+    );
+  }
+
+  /** Whether as many unanswered steps were placed last as a hasty search allows. */
+  #isRowFull(): boolean {
+    const { inRowMax = Infinity } = this.#haste;
+    return this.#placed.length >= inRowMax &&
+      this.#placed.slice(-inRowMax).every((index) => !this.#stepOf(index).answered);
   }
 
   /** The place by which the step should be placed: where it returns, or where a read of its state returns. */
@@ -471,62 +559,6 @@ class Needs {
 
 function add(counts: Int32Array, index: number, by: number): void {
   counts[index] = (counts[index] ?? 0) + by;
-}
-
-/** Invocations and returns by their places; `end` stands before the first and after the last. */
-class EventRing {
-  readonly end: number;
-  readonly #following: Int32Array;
-  readonly #preceding: Int32Array;
-  readonly #stepAt: Int32Array;
-
-  constructor(steps: readonly Step[], places: number) {
-    this.end = places;
-    this.#following = new Int32Array(places + 1);
-    this.#preceding = new Int32Array(places + 1);
-    this.#stepAt = new Int32Array(places + 1).fill(nowhere);
-    steps.forEach((step, index) => {
-      if (!step.answered) return;
-      this.#stepAt[step.invokedAt] = index;
-      this.#stepAt[step.returnedAt] = index;
-    });
-    let last = this.end;
-    for (let place = 0; place <= this.end; place++) {
-      if (place < this.end && this.stepAt(place) === nowhere) continue;
-      this.#join(last, place);
-      last = place;
-    }
-  }
-
-  /** The place after this one; after the end the first one. */
-  after(place: number): number {
-    return this.#following[place] ?? this.end;
-  }
-
-  /** The number of the step that is invoked or returns here. */
-  stepAt(place: number): number {
-    return this.#stepAt[place] ?? nowhere;
-  }
-
-  /** Removes a step. An iteration that stands at its invocation can still continue. */
-  remove({ invokedAt, returnedAt }: Step): void {
-    for (const place of [returnedAt, invokedAt]) {
-      this.#join(this.#preceding[place] ?? this.end, this.after(place));
-    }
-  }
-
-  /** Puts back the step that was removed last. */
-  restore({ invokedAt, returnedAt }: Step): void {
-    for (const place of [invokedAt, returnedAt]) {
-      this.#following[this.#preceding[place] ?? this.end] = place;
-      this.#preceding[this.after(place)] = place;
-    }
-  }
-
-  #join(preceding: number, following: number): void {
-    this.#following[preceding] = following;
-    this.#preceding[following] = preceding;
-  }
 }
 
 /** Names the model in its errors, which would otherwise look like errors of what it judges. */

@@ -20,6 +20,9 @@ import {
   modelOf,
   type Passage,
 } from "../../sim/checker/model.ts";
+import { preparePart } from "../../sim/checker/part.ts";
+import { Search, type SearchOptions } from "../../sim/checker/search.ts";
+import { findSummands, hasGap } from "../../sim/checker/sums.ts";
 import { isShort } from "../rigs/short.ts";
 
 /** Whether one call must come before another: it had ended, or its client had moved on. */
@@ -206,6 +209,64 @@ for (const { name, machine, operation, thinkMin } of worlds) {
     });
   }
 }
+
+/** Counters, by what an addition answers and does. The last two are not counters, and the checker must not be fooled. */
+const adders = {
+  totals: (total: number, amount: number) => [total + amount, total + amount],
+  silent: (total: number, amount: number) => [total + amount, amount === 0 ? total : null],
+  coarse: (total: number, amount: number) => [total + amount, total >> 1],
+  capped: (total: number, amount: number) => [Math.min(total + amount, 5), total],
+  covered: (total: number, amount: number) => [total + amount < 0 ? total : total + amount, total],
+} satisfies Record<string, (total: number, amount: number) => [number, Json]>;
+
+// Histories that the twin can judge are too easy to get beyond the plain search, so this calls the others itself.
+Deno.test("Search: agrees with the twin when it knows of sums, and invents nothing in haste", () => {
+  const amounts = fc.constantFrom([0, 1, 2, 3, 5], [0, -1, -2, -4], [0, 1, -1, 2, -3]);
+  const deeds = amounts.chain((some) => deedsOf(fc.constantFrom(...some), { ...small, lies: 2 }));
+  const seen = { yes: 0, no: 0, gap: 0, "no counter": 0 };
+  fc.assert(
+    fc.property(fc.constantFrom(...Object.values(adders)), deeds, (add, deeds) => {
+      const plain: Model<{ total: number }> = {
+        initial: () => ({ total: 1 }),
+        apply({ total }, amount) {
+          const [next, result] = add(total, Number(amount));
+          return { state: { total: next }, result };
+        },
+        encode: JSON.stringify,
+      };
+      const calls = historyOf({
+        initial: plain.initial,
+        apply(state, amount) {
+          const applied = plain.apply(Object(state), amount);
+          Object.assign(Object(state), applied.state);
+          return applied.result;
+        },
+      }, deeds);
+      const expected = isLinearizable(calls, plain) ? "yes" : "no";
+      const told = calls.map((call) => ({
+        ...call,
+        operation: { kind: "add", amount: call.operation },
+        result: call.result === undefined
+          ? undefined
+          : { kind: "total", total: Number(call.result) - 1 },
+      }));
+      const parts = [preparePart<unknown>(calls, plain)];
+      if (add === adders.totals) parts.push(preparePart(told, counterModel));
+      for (const part of parts) {
+        const search = (options?: SearchOptions) =>
+          new Search(part, { steps: 1e9, configurations: 1e9 }, options);
+        const summands = findSummands(part, search().outcome, Infinity);
+        const isGap = summands !== undefined && hasGap(summands);
+        seen[summands === undefined ? "no counter" : isGap ? "gap" : expected]++;
+        assertEquals(search({ summands }).run().explained, expected);
+        if (expected === "yes") assert(!isGap);
+        else assertEquals(search({ summands, inRowMax: 1, waysMax: 1 }).run().explained, "no");
+      }
+    }),
+    { numRuns: 2 * runs },
+  );
+  for (const count of Object.values(seen)) assert(count > runs / 50, JSON.stringify(seen));
+});
 
 /** With so few calls, the clash can always be reduced to the smallest. */
 function requireSmallest<S>(calls: readonly Call[], model: Model<S>, verdict: Verdict): void {
