@@ -140,7 +140,10 @@ export async function requireOwn(
       throw new OvidError(
         "journal.foreign",
         `Cannot start agent "${id}": type "${writer.type}", version ${writer.version}, wrote its data in ` +
-          `"${folder}", and the grid now makes it type "${type}", version ${version}`,
+          `"${folder}", and the grid now makes it type "${type}", version ${version}. ` +
+          (writer.type === type
+            ? laterVersionAdvice(id, writer.version, grid)
+            : `Give it the type "${writer.type}" again, or give the new agent another name`),
       );
     }
     const older = images.has(id) ? undefined : namesake(present, renamed, roster);
@@ -157,6 +160,13 @@ export async function requireOwn(
     roster[id] = present;
   }
   return roster;
+}
+
+/** What to do about code that is older than the data of an agent. */
+function laterVersionAdvice(id: AgentId, version: number, { agents }: Grid): string {
+  const advice = `Start this box with version ${version} of the agent's code, or a later one`;
+  if (roleOf(agents.get(id)?.type ?? "") !== "former") return advice;
+  return `These are the data that "${groupOf(id)}" had before it moved to several boxes. ${advice}`;
 }
 
 /** One of the agents `left` that may have got another name, since it is of this type. */

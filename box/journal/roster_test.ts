@@ -47,9 +47,12 @@ Deno.test("enrol() refuses data that another type or a newer version wrote", () 
     assertEquals(
       (await refused("counter", 3)).message,
       `Cannot start agent "a": type "till", version 3, wrote its data in "${folder}", and the grid now makes it ` +
-        `type "counter", version 3`,
+        `type "counter", version 3. Give it the type "till" again, or give the new agent another name`,
     );
-    await refused("till", 2);
+    assertEquals(
+      (await refused("till", 2)).message.split(". ").at(-1),
+      "Start this box with version 3 of the agent's code, or a later one",
+    );
     await enrol(folder, { ...asked("till", 3), images });
     // Without data there is nothing to misread.
     await enrol(folder, { ...asked("counter", 1), images: new Map() });
