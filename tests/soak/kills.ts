@@ -195,6 +195,8 @@ export async function requireEqualJournals(homes: readonly [string, string][]): 
         look,
         ({ type }) => type === "looked",
       );
+      // A replica answers null to what it does not take for a read, and all such answers would be equal.
+      assert(typeof Object(result).term === "number", `${replica} shows no state`);
       all.push(JSON.stringify(result));
     }
     return new Set(all).size;
