@@ -73,7 +73,8 @@ async function simulate(
     if (text === undefined) return;
     const result: Result = JSON.parse(text);
     if (result.verdict === "fine") fine++;
-    else failed = result;
+    // The batch goes on after a history that is too hard to judge, and ends with a failure.
+    else if (failed === undefined || failed.verdict === "unknown") failed = result;
   });
   const end = (verdict: Verdict, ...faults: string[]): TestRun => {
     return { name, verdict, runs: 1, ms: performance.now() - start, faults, notes: faults };

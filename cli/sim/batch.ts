@@ -45,6 +45,10 @@ const confirmedMax = 10;
 /** A result, and what a guide learns from the run. */
 type Covered = Result & { readonly moments?: readonly Moment[] };
 
+/** A history that is too hard to judge is not fine, but nothing in it is known to be wrong: the search goes on. */
+export const isFailure = ({ verdict }: Result): boolean =>
+  verdict !== "fine" && verdict !== "unknown";
+
 function runOne({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
   const run = twice ? checkDeterminism : runScenario;
   if (guide === undefined) return run(scenario, seed, { changes });
@@ -73,7 +77,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
   let failures = 0;
   const take = async ({ moments = [], ...result }: Covered) => {
     if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
-    if (result.verdict === "fine" || batch.interruption.signal.aborted) return show(result);
+    if (!isFailure(result) || batch.interruption.signal.aborted) return show(result);
     show(failures++ < confirmedMax ? await confirm(batch, result) : result);
   };
   const next = (): Trial | undefined => {

@@ -2,6 +2,7 @@
 
 import { type Changes, makePlan, repeatCommand } from "../../sim/runs/plan.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
+import { plural } from "../../core/config/wording.ts";
 import { formatUpgrade } from "../../sim/faults/rollout.ts";
 import { formatStep } from "../../sim/faults/schedule.ts";
 import type { Result } from "../../sim/runs/run.ts";
@@ -76,14 +77,14 @@ export function formatFailure(
   const command = repeatCommand(name, seed, changes, from);
   // The long list of faults comes first, so that a terminal shows the rest.
   return [
-    `seed     ${seed}, after ${virtualMs} virtual ms and ${events} events`,
+    `seed     ${seed}, after ${virtualMs} virtual ms and ${plural(events, "event")}`,
     formatOptions(scenario, BigInt(seed), changes),
     "",
     `${verdictWords[verdict]}`,
     `  ${failure.replaceAll("\n", "\n  ")}`,
     ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
     "",
-    `${storyTitle ?? `The last ${story.length} events`}:`,
+    `${storyTitle ?? `The last ${plural(story.length, "event")}`}:`,
     ...story,
     "",
     "Again with:",
@@ -95,7 +96,9 @@ export function formatFailure(
 /** The result of a single run without a failure. */
 export function formatRun(result: Result): string {
   return [
-    `fine: ${result.events} events in ${result.virtualMs} virtual ms, hash ${result.hash}`,
+    `fine: ${
+      plural(result.events, "event")
+    } in ${result.virtualMs} virtual ms, hash ${result.hash}`,
     ...Object.entries(result.counters).map(([mark, count]) => `  ${mark.padEnd(32)} ${count}`),
   ].join("\n");
 }
@@ -105,11 +108,21 @@ export function formatMissed(marks: readonly string[]): string {
   return `never reached: ${marks.join(", ")}`;
 }
 
+/** The runs of a batch whose histories were too hard to judge, with the commands that repeat the first ones. */
+export function formatUnjudged(runs: number, commands: readonly string[]): string {
+  const more = runs - commands.length;
+  return [
+    `${plural(runs, "run")} with a history that is too hard to judge; the answers may be wrong:`,
+    ...commands.map((command) => `  ${command}`),
+    ...more > 0 ? [`  and ${more} more`] : [],
+  ].join("\n");
+}
+
 /** @param moments How many different ones a guided search has reached. */
 export function formatSummary(summary: Summary, seconds: number, moments?: number): string {
   const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
   const lines = [
-    `${runs} ${moments === undefined ? "seeds" : "runs"} in ${seconds.toFixed(1)} s: ${
+    `${plural(runs, moments === undefined ? "seed" : "run")} in ${seconds.toFixed(1)} s: ${
       formatCount(events)
     } events, ` +
     `${formatCount(events / seconds)} a second; ${

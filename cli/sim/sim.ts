@@ -1,7 +1,7 @@
 // `ovid sim`: runs a grid of agents in virtual time with every kind of fault, from a seed.
 
 import { join, resolve } from "@std/path";
-import { inColumns } from "../../core/config/wording.ts";
+import { inColumns, plural } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Reported } from "../../report/page.ts";
 import { type Call as HistoryCall, historyLines } from "../../sim/checker/history.ts";
@@ -27,11 +27,18 @@ import {
   warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/file_fault.ts";
-import { type Batch, runBatch, trialOf, work } from "./batch.ts";
+import { type Batch, isFailure, runBatch, trialOf, work } from "./batch.ts";
 import { refuseSandbox } from "../grid/sandbox.ts";
 import { changeFlags, findScenario, muteAgents, readChanges, requirePlan } from "./call.ts";
 import { Interruption } from "../shell/signals.ts";
-import { formatFailure, formatHeadline, formatMissed, formatRun, formatSummary } from "./report.ts";
+import {
+  formatFailure,
+  formatHeadline,
+  formatMissed,
+  formatRun,
+  formatSummary,
+  formatUnjudged,
+} from "./report.ts";
 import { formatCount, Progress } from "../shell/progress.ts";
 import { runComparison } from "./compare.ts";
 
@@ -91,9 +98,10 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     "--runs N": "Run N seeds, counting up from SEED",
     "--seconds S": "Start no new seed after S seconds",
     "--guided": "Aim more faults at moments that few runs have reached; for long searches",
-    "--until-failure": "Stop after the first failure",
+    "--until-failure":
+      "Stop after the first failure; go on after a history that is too hard to judge",
     "--jobs N": "Number of processes; default: one per processor",
-    "--shrink": "Shorten the schedule of a failure as far as possible",
+    "--shrink": "Shorten a failure as far as possible; another seed may show it in a shorter run",
     "--check-determinism": "Run each seed twice, and show the first step that differs",
     "--trace FILE": "Write every event of the run to FILE",
     "--history FILE": "Write the clients' calls and answers to FILE, as JSON lines",
@@ -233,7 +241,7 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
 }
 
 async function runSeeds(batch: Batch, call: Call): Promise<number> {
-  const { scenario, first, guide } = batch;
+  const { scenario, name, from, first, guide } = batch;
   const changesOf = (result: Result) => trialOf(batch, result).changes;
   const single = ["trace", "history", "against", "mermaid"];
   refuseFlags(call, single, "for more than one run, expected one SEED");
@@ -249,12 +257,13 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
       progress.show(() =>
         `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds, ` +
         `${formatCount(summary.events / progress.seconds)} events a second, ` +
-        `${summary.failed} failures`
+        plural(summary.failed - summary.verdicts.unknown, "failure")
       );
     })
   );
   progress.end();
-  const { failures } = summary;
+  const failures = summary.failures.filter(isFailure);
+  const unjudged = summary.failures.filter((result) => !isFailure(result));
   const [failure] = failures;
   const shrinks = call.has("shrink") && !batch.interruption.signal.aborted;
   if (!json) {
@@ -267,8 +276,15 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
       console.log(`\n${formatFailure(batch, failure, changesOf(failure))}\n`);
     }
     console.log(formatSummary(summary, progress.seconds, guide?.reached));
+    if (unjudged.length > 0) {
+      const listed = unjudged.slice(0, listedFailuresMax);
+      const commands = listed.map((each) => repeatCommand(name, each.seed, changesOf(each), from));
+      console.log(`\n${formatUnjudged(unjudged.length, commands)}`);
+    }
   } else if (summary.missed.length > 0) console.error(`ovid: ${formatMissed(summary.missed)}`);
-  if (failure === undefined) return summary.missed.length > 0 ? exitCodes.failure : exitCodes.fine;
+  if (failure === undefined) {
+    return summary.missed.length + unjudged.length > 0 ? exitCodes.failure : exitCodes.fine;
+  }
   const shrunk = shrinks ? await tellShrunk(batch, failure, console.log) : undefined;
   const drawn = shrunk ?? trialOf(batch, failure);
   await draw(call, scenario, drawn.seed, drawn.changes);
@@ -312,7 +328,10 @@ async function tellShrunk(
     changes: shrunk.changes,
     storyLines: shrunkStoryLines,
   });
-  say(`\nShrunk in ${shrunk.runs} runs to ${result.events} events:\n`);
+  say(`\nShrunk in ${plural(shrunk.runs, "run")} to ${plural(result.events, "event")}:\n`);
+  if (shrunk.seed !== seed) {
+    say(`Seed ${shrunk.seed} fails in the same way as seed ${seed}, in a shorter run.\n`);
+  }
   say(formatFailure(batch, result, shrunk.changes, true));
   return shrunk;
 }

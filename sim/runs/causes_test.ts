@@ -38,7 +38,7 @@ const behind = (word: string) => [
   `speaker <  line "${word}"`,
   `speaker -> keeper  say {"word":"${word}"}`,
   `keeper !  append "${word}"`,
-  "b2 synced 1 records",
+  "b2 synced 1 record",
   `keeper -> speaker  heard {"word":"${word}"}`,
   `speaker >  print "keeper ${word}"`,
 ];

@@ -4,6 +4,7 @@
 //
 // A message is shown when its fate is known, and a record when it is durable: what follows from either comes after it.
 
+import { plural } from "../../core/config/wording.ts";
 import type { Append, Output } from "../../core/envelope.ts";
 import { count } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
@@ -75,7 +76,7 @@ export class Narrator {
     }
     this.#sinceUs = nowUs;
     const leftOut = lines.length - shown.length;
-    if (leftOut > 0) texts.push(`(${leftOut} lines left out)`);
+    if (leftOut > 0) texts.push(`(${plural(leftOut, "line")} left out)`);
     return texts;
   }
 
@@ -110,7 +111,7 @@ export class Narrator {
     switch (event.kind) {
       case "start": {
         const { records, tornBytes } = event;
-        const torn = tornBytes === 0 ? "" : `, a torn tail of ${tornBytes} bytes cut`;
+        const torn = tornBytes === 0 ? "" : `, a torn tail of ${plural(tornBytes, "byte")} cut`;
         const found = records === 0 ? "an empty disk" : count(records, "record");
         return this.add(atUs, box, "::", `starts with ${found}${torn}`);
       }
@@ -161,7 +162,7 @@ export class Narrator {
     if (device === "process" || device === "http") {
       this.add(atUs, agent, ">", plainWords({ ...output }, kindWords));
     } else if (device === "file") {
-      const text = output.type === "write" ? `${output.lines.length} lines` : output.text;
+      const text = output.type === "write" ? plural(output.lines.length, "line") : output.text;
       this.add(atUs, agent, ">", `${output.path}: ${oneLine(text)}`);
     } else if (output.type === "print") {
       this.add(atUs, agent, ">", oneLine(this.#cast.printed?.(output.text) ?? output.text));

@@ -1,5 +1,6 @@
 // What happens in a simulated world, as observers, the transcript and its hash see it.
 
+import { plural } from "../../core/config/wording.ts";
 import type { DeviceEvent, DeviceOutput } from "../../core/devices.ts";
 import type { Append, Envelope, Fault, Note, Output } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
@@ -275,12 +276,12 @@ function describeBoxEvent(event: BoxEvent): string {
   const { box } = event;
   switch (event.kind) {
     case "start":
-      return `${box} starts with ${event.records} records` +
-        (event.tornBytes === 0 ? "" : `, ${event.tornBytes} bytes of a torn tail cut`);
+      return `${box} starts with ${plural(event.records, "record")}` +
+        (event.tornBytes === 0 ? "" : `, ${plural(event.tornBytes, "byte")} of a torn tail cut`);
     case "upgrade":
-      return `${box} is upgraded: the new code gets ${
-        event.hasSnapshot ? "a snapshot and " : ""
-      }${event.records} records`;
+      return `${box} is upgraded: the new code gets ${event.hasSnapshot ? "a snapshot and " : ""}${
+        plural(event.records, "record")
+      }`;
     case "crash":
       return `${box} crashes: ${event.why}`;
     case "pause":
@@ -295,7 +296,7 @@ function describeBoxEvent(event: BoxEvent): string {
     case "append":
       return `${event.append.agent} !  append ${event.append.record}`;
     case "sync":
-      return `${box} synced ${event.records} records`;
+      return `${box} synced ${plural(event.records, "record")}`;
     case "snapshot":
       return `${box} wrote a snapshot of ${event.bytes} bytes`;
     case "input":

@@ -202,3 +202,14 @@ Deno.test("ovid sim --guided: learns from several processes, and names the scrip
   const again = await sim("kvs", result.seed, "--script", script, "--json");
   assertEquals(JSON.parse(again.out), result);
 });
+
+Deno.test("ovid sim: goes on after a history that is too hard to judge, and names its seed", async () => {
+  const batch = (runs: string) =>
+    sim("tests/sim/too_hard.ts", "2", "--runs", runs, "--until-failure", "--jobs", "1");
+  const [unsure, wrong] = await Promise.all([batch("2"), batch("9")]);
+  assertEquals([unsure.code, wrong.code], [1, 10]);
+  assertStringIncludes(wrong.out, "fine 1, safety 1, liveness 0, unknown 1");
+  for (const { out } of [unsure, wrong]) {
+    assertMatch(out, /1 run with a history that is too hard to judge.*\n {2}ovid sim \S+ 3\n/);
+  }
+});
