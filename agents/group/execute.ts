@@ -8,7 +8,7 @@ import type { AgentId } from "../../core/id.ts";
 import { shapeFault } from "../../core/replay.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { open } from "../machine/sessions.ts";
-import { type Command, type Entry, keptLengthMax, type Outcome } from "./protocol.ts";
+import { checkpointLength, type Command, type Entry, type Outcome } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
 import type { GroupApplication, GroupVolatile, Step } from "./step.ts";
 import { cutLengths, type Fetched, fetchedState, release } from "./transfer.ts";
@@ -177,7 +177,7 @@ export function checkpointIfDue(step: Step): void {
   const audited = own !== undefined && own.sum === undefined ? own.position : Infinity;
   const excess = Math.max(
     operations / ctx.attrs.checkpointOperations,
-    supply.uncoveredLength / keptLengthMax,
+    supply.uncoveredLength / checkpointLength,
   );
   if (operations === 0 || (excess < 1 && executed < audited)) return;
   const from = consensus.checkpointOf(step).position;
@@ -185,7 +185,7 @@ export function checkpointIfDue(step: Step): void {
   if (to <= from) return;
   release(supply, ctx.now);
   if (!rules.mayCheckpoint(supply)) return;
-  if (excess > excessMax && supply.uncoveredLength > catchUpLength) {
+  if (excess > excessMax && supply.uncoveredLength > excessMax * checkpointLength) {
     // A checkpoint executes its entries again. After a long wait, it catches up over several steps of the box.
     if (supply.caughtUpAt === ctx.now) return;
     supply.caughtUpAt = ctx.now;
@@ -196,6 +196,5 @@ export function checkpointIfDue(step: Step): void {
   if (durable.base !== base) ctx.note(`${consensus.name}.truncated`, { base: durable.base });
 }
 
-/** One checkpoint covers at most so many times what makes one due, unless that has fewer characters than this. */
-const excessMax = 2;
-const catchUpLength = 256 * 1024;
+/** One checkpoint covers at most so many times what makes one due, unless the entries are short. */
+const excessMax = 3;

@@ -2,7 +2,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { counter } from "../machine/counter.ts";
 import type { Sessions } from "../machine/sessions.ts";
 import { checkpointIfDue, copyCheckpoint, executeOnce } from "./execute.ts";
-import { type Entry, keptLengthMax } from "./protocol.ts";
+import { checkpointLength, type Entry } from "./protocol.ts";
 import { groupRules } from "./rules.ts";
 import type { Step } from "./step.ts";
 import { countEntry, newSupply, partOfCheckpoint, type Supply } from "./transfer.ts";
@@ -57,8 +57,12 @@ Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so 
     return [durable.base, notes, supply.uncoveredLength === 0];
   };
   assertEquals([made(9, 1), made(10, 1)], [[0, 0, false], [5, 1, true]]);
-  assertEquals([made(9, keptLengthMax - 1), made(9, keptLengthMax)], [[0, 0, false], [4, 1, true]]);
-  assertEquals(made(5, keptLengthMax), [0, 0, true]);
+  assertEquals([made(9, checkpointLength - 1), made(9, checkpointLength)], [[0, 0, false], [
+    4,
+    1,
+    true,
+  ]]);
+  assertEquals(made(5, checkpointLength), [0, 0, true]);
   // Nothing that is still being encoded may change, unless no replica waits for it any more.
   const offering = newSupply();
   const application = Array.from({ length: 1000 }, () => 1);

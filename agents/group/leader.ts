@@ -9,15 +9,31 @@
 // With this step, a leader is replaced only when a quorum misses it. A leader that hears no quorum resigns by itself,
 // so one that can decide nothing soon falls silent and is missed. Safety does not depend on any of this.
 
+import { noteDelay, silenceMsMin } from "./delay.ts";
 import { promisedMs } from "./lease.ts";
 import { othersOf, quorumOf, type Step } from "./step.ts";
+
+/** A leader waits this many times longer for its quorum. Its resignation helps only if links fail in one direction. */
+const leaderPatience = 6;
 
 /** Restarts the wait for a silent leader. */
 export function beginPatience(step: Step): void {
   const { state, ctx } = step;
   state.heardAt = ctx.now;
+  state.yieldsUntil = undefined;
   drawPatience(step);
-  ctx.setTimer("patience", state.patienceMs);
+  waitFor(step, patienceOf(step));
+}
+
+/** How long to wait for a silent leader now. */
+export function patienceOf(step: Step): number {
+  const { state, ctx } = step;
+  return state.patienceMs + silenceMsMin(step) - ctx.attrs.viewChangeMs;
+}
+
+function waitFor({ state, ctx }: Step, ms: number): void {
+  state.patienceEndsAt = ctx.now + ms;
+  ctx.setTimer("patience", ms);
 }
 
 /** Draws how long to wait for a silent leader, so that the replicas do not all lose patience at once. */
@@ -31,13 +47,28 @@ export function onPatienceEnd(step: Step): void {
   const { state, ctx, consensus } = step;
   // The box stops, and no other replica has taken over in time.
   if (state.toRedirect !== undefined) return ctx.stop();
+  excuseStall(step, ctx.now - state.patienceEndsAt);
   const leads = consensus.leads(step);
   const heardAt = leads ? quorumHeardAt(step) : state.heardAt;
-  if (heardAt + state.patienceMs > ctx.now) consensus.lasts(step);
-  const restMs = Math.max(heardAt + state.patienceMs - ctx.now, promisedMs(step));
-  if (restMs > 0) ctx.setTimer("patience", restMs);
+  if (heardAt + patienceOf(step) > ctx.now) {
+    state.yieldsUntil = undefined;
+    consensus.lasts(step);
+  }
+  const endsAt = heardAt + patienceOf(step) * (leads ? leaderPatience : 1);
+  const restMs = Math.max(endsAt - ctx.now, promisedMs(step));
+  if (restMs > 0) waitFor(step, restMs);
   else if (leads) consensus.resign(step);
   else askForPreVotes(step);
+}
+
+/** The timer is late, so this box has stood still. It could hear nothing meanwhile, and that is no silence of others. */
+function excuseStall(step: Step, lateMs: number): void {
+  const { state, ctx } = step;
+  if (lateMs <= ctx.attrs.heartbeatMs) return;
+  noteDelay(step, lateMs);
+  const excused = (heardAt: number) => Math.min(ctx.now, heardAt + lateMs);
+  state.heardAt = excused(state.heardAt);
+  for (const [agent, heardAt] of state.heard) state.heard.set(agent, excused(heardAt));
 }
 
 /**
@@ -55,7 +86,7 @@ function quorumHeardAt(step: Step): number {
 function askForPreVotes(step: Step): void {
   const { state, ctx, consensus } = step;
   state.preVotes.clear();
-  ctx.setTimer("patience", ctx.attrs.resendMs);
+  waitFor(step, ctx.attrs.resendMs);
   // A replica that is a quorum by itself need not ask.
   if (!standIfMissed(step)) consensus.askForPreVotes(step);
 }
@@ -64,7 +95,15 @@ function askForPreVotes(step: Step): void {
 export function preVoteOf(step: Step): { readonly granted: boolean; readonly silentMs: number } {
   const { state, ctx, rules, consensus } = step;
   const silentMs = consensus.leads(step) ? 0 : Math.max(0, Math.floor(ctx.now - state.heardAt));
-  return { granted: rules.isMissed(silentMs, ctx.attrs.viewChangeMs), silentMs };
+  return { granted: rules.isMissed(silentMs, silenceMsMin(step)), silentMs };
+}
+
+/**
+ * Lets another replica that misses the leader try first, so that two do not hold an election each. Only once: the other
+ * may be unable to hear any answer.
+ */
+export function yieldOnce(step: Step): void {
+  step.state.yieldsUntil ??= step.ctx.now + silenceMsMin(step);
 }
 
 /** Another replica misses the leader too. */
@@ -77,16 +116,18 @@ export function takePreVote(step: Step): void {
  * Another replica has heard the leader `silentMs` ago. The wait counts from then: otherwise all would keep each other
  * waiting for a dead leader.
  */
-export function hearThroughOther({ state, ctx }: Step, silentMs: number): void {
+export function hearThroughOther(step: Step, silentMs: number): void {
+  const { state, ctx } = step;
   state.heardAt = Math.max(state.heardAt, ctx.now - silentMs);
-  ctx.setTimer("patience", Math.max(1, state.heardAt + state.patienceMs - ctx.now));
+  waitFor(step, Math.max(1, state.heardAt + patienceOf(step) - ctx.now));
 }
 
 /** Tries to lead if a quorum misses the leader. Returns whether it does. */
 function standIfMissed(step: Step): boolean {
   const { state, ctx, rules, consensus } = step;
   // The leader may have been heard since.
-  if (state.heardAt + state.patienceMs > ctx.now) return false;
+  if (state.heardAt + patienceOf(step) > ctx.now) return false;
+  if (ctx.now < (state.yieldsUntil ?? 0)) return false;
   if (!rules.isMissedByQuorum(state.preVotes.size, quorumOf(step))) return false;
   consensus.stand(step);
   return true;

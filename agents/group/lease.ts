@@ -8,6 +8,7 @@
 import type { z } from "zod";
 import type { Json } from "../../core/data.ts";
 import type { ReplicaAttrs } from "./attrs.ts";
+import { noteDelay } from "./delay.ts";
 import type { leaseClock } from "./protocol.ts";
 import { type Grant, type GroupState, quorumOf, type Step } from "./step.ts";
 
@@ -53,9 +54,11 @@ export function promisedMs(
 }
 
 /** The leader records a replica's promise. */
-export function takeGrant({ state, ctx }: Step, { lease }: Stamp): void {
+export function takeGrant(step: Step, { lease }: Stamp): void {
+  const { state, ctx } = step;
   // An earlier life of this replica had another clock.
   if (lease === undefined || lease.start !== state.durable.starts) return;
+  noteDelay(step, ctx.now - lease.sentAt);
   state.grants.set(ctx.from, laterGrant(state.grants.get(ctx.from), lease, ctx.attrs));
 }
 

@@ -11,8 +11,14 @@ import { sessionsMax } from "../machine/sessions.ts";
 /** The largest group. */
 export const replicasMax = 99;
 
-/** The most characters of entries that are executed between two checkpoints, and that stay in the log before one. */
+/** The most characters of entries that stay in the log before a checkpoint. */
 export const keptLengthMax = 8 * 1024 * 1024;
+
+/**
+ * How many characters of executed entries make a checkpoint due. It executes them again in one step, and so does a
+ * replica after a restart.
+ */
+export const checkpointLength = 128 * 1024;
 
 // A message schema cannot transform its input, so this one checks the id and casts the type.
 export const agentSchema = z.string().refine(
@@ -122,6 +128,9 @@ export type CallOutcome = z.infer<typeof callOutcomeSchema>;
 
 /** The epoch and the view that the sender is in. */
 export const stamp = { epoch: count, view: count };
+
+/** In a pre-vote and its answer: the sender has restarted, and heard no leader since. */
+export const cold = { cold: z.boolean().optional() };
 
 /** When the message was sent, by the sender's monotonic clock and its wall clock, and in which life of the sender. */
 export const leaseClock = z.object({

@@ -15,8 +15,10 @@ import { type Lengths, lengths as lengthsDefault } from "../../core/lengths.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { builtInMachines } from "../machines.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
+import { isSlow } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
+import { patienceOf } from "./leader.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
@@ -129,7 +131,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       const step = stepOf(state, ctx);
       const position = consensus.position(step);
       if (!consensus.takesPart(step)) return { member: false, position };
-      const hears = consensus.leads(step) || state.heardAt + state.patienceMs > ctx.now;
+      const hears = consensus.leads(step) || state.heardAt + patienceOf(step) > ctx.now;
       const isLed = consensus.leads(step) || (hears && consensus.follows(step));
       const awaits = isLed ? awaitedUnderLeader(step) : "a leader";
       return {
@@ -151,8 +153,10 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       locate: open((step: Step<S, C, R>) => redirect(step, step.ctx.from)),
       look: open<GroupMessage<"look">>(onLook),
       lead: open((step: Step<S, C, R>) => {
-        // With other code than the group's, it would only hand over again.
-        if (isFitToLead(step) || isMember(step, step.ctx.from)) consensus.lead(step);
+        // With other code than the group's, it would only hand over again. In a slow group, the agent that asks has
+        // probably lost patience too early, and an election would slow the group further.
+        const isWelcome = isFitToLead(step) && !isSlow(step);
+        if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       stepDown: open(onStepDown),
       follow: open(({ state, ctx }: Step<S, C, R>) => {

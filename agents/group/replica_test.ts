@@ -41,7 +41,7 @@ function primary(more = {}): Replica {
 
 Deno.test("status() names the leader as long as it is heard, and tells a replica that is behind", () => {
   const statusOf = (agent: Replica) => {
-    const ctx = { now: agent.now, self: agentId(agent.id) };
+    const ctx = { now: agent.now, self: agentId(agent.id), attrs: { viewChangeMs: 100 } };
     const status = vrReplica.status?.(agent.state, ctx) ?? {};
     return [status.leader, status.ready, status.member];
   };
@@ -63,7 +63,11 @@ Deno.test("status() names the leader as long as it is heard, and tells a replica
 Deno.test("status() names no leader during a view change", () => {
   const agent = replica("r1", patient);
   agent.deliver("r0", { type: "startViewChange", epoch: 0, view: 2 });
-  const status = vrReplica.status?.(agent.state, { now: agent.now, self: agentId(agent.id) });
+  const status = vrReplica.status?.(agent.state, {
+    now: agent.now,
+    self: agentId(agent.id),
+    attrs: patient,
+  });
   assertEquals([status?.view, status?.leader, status?.["ovid.awaits"]], [2, null, "a leader"]);
 });
 

@@ -95,6 +95,16 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   heardAt: number;
   /** How long to wait for the leader, drawn anew each time. */
   patienceMs: number;
+  /** When the timer of that wait is due. */
+  patienceEndsAt: number;
+  /** The longest recent delay, and when it ended: see delay.ts. */
+  delay: { readonly ms: number; readonly at: number };
+  /** When each other replica was last heard as a leader, and of which view. */
+  readonly beats: Map<AgentId, { readonly view: number; at: number }>;
+  /** `over` once it has heard a leader or taken part in an election. `cold` if another one has restarted with it. */
+  start: "alone" | "cold" | "over";
+  /** Until when it lets another replica try to lead first; undefined if it has not done so in this silence. */
+  yieldsUntil: number | undefined;
   /** Replicas that miss the leader too, by their answers since this replica last asked. */
   readonly preVotes: Set<AgentId>;
   /** Only at a leader: when each other replica was last heard. */
@@ -143,6 +153,11 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     held: new Map(),
     heardAt: 0,
     patienceMs: 0,
+    patienceEndsAt: 0,
+    delay: { ms: 0, at: 0 },
+    beats: new Map(),
+    start: "alone",
+    yieldsUntil: undefined,
     preVotes: new Set(),
     heard: new Map(),
     grants: new Map(),

@@ -52,6 +52,8 @@ export interface Inquiry {
   readonly asked: Set<number>;
   /** How many requests in a row had no useful answer. */
   silent: number;
+  /** How often the wait for an answer is doubled. */
+  backOff: number;
   /** Which replica to ask next: a counter over the replicas. */
   turn: number;
   /** Whether the last part came from another source, whose text is of use only from its beginning. */
@@ -70,9 +72,29 @@ const partsAheadMax = 8;
 /** How many requests may time out before other replicas than the sender of the parts are asked. */
 const patience = 3;
 
+/** How often the wait for an answer doubles at most. */
+export const doublingsMax = 4;
+
 /** The state before any request was sent. */
 export function newInquiry(): Inquiry {
-  return { asked: new Set(), silent: 0, turn: 0 };
+  return { asked: new Set(), silent: 0, backOff: 0, turn: 0 };
+}
+
+/** How long to wait for an answer. The wait grows with the number of parts on their way. */
+export function answerMs({ asked, backOff }: Inquiry, resendMs: number): number {
+  return resendMs * Math.max(1, asked.size) * 2 ** backOff;
+}
+
+/**
+ * An answer was of use. If it came late, the next wait is longer: a replica that is only slow answers every repetition
+ * too, and those long answers would make it slower still.
+ */
+export function countAnswer(inquiry: Inquiry): void {
+  const { backOff, silent } = inquiry;
+  inquiry.backOff = silent === 0
+    ? Math.max(0, backOff - 1)
+    : Math.min(backOff + silent, doublingsMax);
+  inquiry.silent = 0;
 }
 
 /**

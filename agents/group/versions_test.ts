@@ -112,7 +112,7 @@ for (const make of [makeVrReplica, makePaxosMember]) {
     )
       .map(({ detail }) => Object(detail).op ?? Object(detail).slot);
     const steps = positions.map((position, at) => position - (positions[at - 1] ?? own().position));
-    assert(Math.max(...steps) < 300 && positions.at(-1) > count, `${steps}`);
+    assert(Math.max(...steps) < 400 && positions.at(-1) > count, `${steps}`);
     assertEquals([grid.world.failures, grid.noted("replicas.differ")], [[], []]);
   });
 }

@@ -3,6 +3,7 @@
 
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/lengths.ts";
+import { noteElection } from "../group/delay.ts";
 import { promise as promiseLease, promisedMs } from "../group/lease.ts";
 import { partLengthOf } from "../group/transfer.ts";
 import { type Ballot, isSameBallot } from "./ballot.ts";
@@ -56,6 +57,7 @@ function promise(step: Step, ballot: Ballot): void {
     ctx.append(record);
   }
   state.promised = ballot;
+  noteElection(step);
 }
 
 /** The values accepted in slots later than `after`, as many as fit in one message. */

@@ -2,6 +2,7 @@
 // once a quorum misses the leader: agents/group/leader.ts.
 
 import { auditStamp, reportStamp, takeAudit, takeReport } from "../group/audit.ts";
+import { coldStamp, noteCold } from "../group/delay.ts";
 import {
   beginPatience,
   hearThroughOther,
@@ -105,15 +106,23 @@ function onScoutDelayed(step: Step, scout: Scout): void {
 }
 
 /** Another member misses the leader. */
-export function onPreVote(step: Step): void {
+export function onPreVote(step: Step, message: Paxos<"preVote">): void {
+  noteCold(step, message);
   const { state: { decided }, ctx } = step;
-  ctx.reply({ type: "preVoted", ...stampOf(step), ...preVoteOf(step), decided });
+  ctx.reply({
+    type: "preVoted",
+    ...stampOf(step),
+    ...coldStamp(step),
+    ...preVoteOf(step),
+    decided,
+  });
 }
 
 /** Another member says whether it misses the leader too, and how many decisions it knows. */
 export function onPreVoted(step: Step, message: Paxos<"preVoted">): void {
   const { state, ctx } = step;
   const { ballot, granted, silentMs, decided } = message;
+  noteCold(step, message);
   hearBallot(step, ballot);
   if (state.leader !== undefined) return;
   if (granted) return takePreVote(step);

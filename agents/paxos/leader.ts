@@ -17,6 +17,7 @@ import {
   newPoll,
   resign,
   type Step,
+  takeRepeat,
 } from "./leadership.ts";
 import { beginLearning } from "./learn.ts";
 import type { Paxos, Value } from "./protocol.ts";
@@ -78,7 +79,7 @@ function askForPromise(step: Step, scout: Scout, acceptor: AgentId): void {
 
 /** Asks silent acceptors again. */
 export function resendP1a(step: Step, scout: Scout): void {
-  scout.askedAt = step.ctx.now;
+  if (!takeRepeat(step, scout)) return;
   for (const acceptor of scout.acceptors) {
     if (!scout.answered.has(acceptor)) askForPromise(step, scout, acceptor);
   }
@@ -229,10 +230,8 @@ function askToAccept(
 
 /** Asks silent acceptors again, for each slot whose value no quorum has accepted yet. */
 export function resendP2a(step: Step, leader: Leader): void {
-  const { ctx } = step;
   for (const [slot, commander] of leader.commanders) {
-    if (commander.chosen || commander.askedAt + ctx.attrs.resendMs > ctx.now) continue;
-    commander.askedAt = ctx.now;
+    if (commander.chosen || !takeRepeat(step, commander)) continue;
     for (const acceptor of commander.acceptors) {
       if (!commander.answered.has(acceptor)) askToAccept(step, leader, slot, commander, acceptor);
     }

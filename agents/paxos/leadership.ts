@@ -2,9 +2,11 @@
 
 import type { Context, DirectMessage } from "../../core/agent.ts";
 import type { AgentId } from "../../core/id.ts";
+import { noteBeat } from "../group/delay.ts";
 import { beginPatience } from "../group/leader.ts";
 import { dropRequests } from "../group/requests.ts";
 import { applicationOf, isOneOf, othersOf, type Step as GroupStep } from "../group/step.ts";
+import { doublingsMax } from "../group/transfer.ts";
 import { type Ballot, compareBallots, isSameBallot } from "./ballot.ts";
 import type { PaxosAttrs, PaxosProtocol } from "./protocol.ts";
 import type { PaxosRules } from "./rules.ts";
@@ -57,7 +59,20 @@ export function newPoll(step: Step): Poll {
     asked: new Set(),
     answered: new Set(),
     askedAt: step.ctx.now,
+    repeats: 0,
   };
+}
+
+/**
+ * Counts a repetition of a poll's question, if one is due. The wait doubles from the third on: questions or answers carry
+ * whole batches, and their copies would fill a slow link.
+ */
+export function takeRepeat({ ctx }: Step, poll: Poll): boolean {
+  const waitMs = ctx.attrs.resendMs * 2 ** Math.min(Math.max(0, poll.repeats - 1), doublingsMax);
+  if (ctx.now < poll.askedAt + waitMs) return false;
+  poll.askedAt = ctx.now;
+  poll.repeats++;
+  return true;
 }
 
 /** Whether a quorum has agreed. */
@@ -83,6 +98,7 @@ export function hearBallot(step: Step, ballot: Ballot): void {
 /** Takes note that the leader of a ballot is alive. It leads if there is no later ballot. */
 export function hearLeader(step: Step, ballot: Ballot): void {
   const { state, ctx } = step;
+  noteBeat(step, ballot.round);
   hearBallot(step, ballot);
   if (!isSameBallot(ballot, state.ballot)) return;
   state.heardAt = ctx.now;

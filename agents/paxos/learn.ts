@@ -6,6 +6,7 @@ import type { DeepReadonly } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { applicationOf } from "../group/step.ts";
 import {
+  countAnswer,
   fetchedCopy,
   isWhole,
   newInquiry,
@@ -98,11 +99,6 @@ function ask(step: Step, learning: Learning, agent: AgentId): void {
   }
 }
 
-/** How long to wait for an answer: `resendMs` for each part that was asked for. */
-export function patienceMs({ ctx }: Step, { asked }: Learning): number {
-  return ctx.attrs.resendMs * Math.max(1, asked.size);
-}
-
 /** The agents that a member can ask when it is behind. */
 function agentsToAsk(step: Step, { toldBy }: Learning): AgentId[] {
   const { configuration, old } = applicationOf(step);
@@ -157,7 +153,7 @@ export function onDecisions(step: Step, message: Paxos<"decisions">): void {
   const came = message.part === undefined
     ? takeValues(step, learning, message)
     : takeSnapshot(step, learning, message.part);
-  if (came) learning.silent = 0;
+  if (came) countAnswer(learning);
   beginLearning(step, ctx.from, message.decided);
   if (came && state.decided < learning.until) ask(step, learning, ctx.from);
 }

@@ -3,13 +3,16 @@
 
 import { requestTypes } from "../group/protocol.ts";
 import type { Done } from "../../core/agent.ts";
+import { finish } from "../../core/capture.ts";
 import type { DeepReadonly } from "../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { coldStamp } from "../group/delay.ts";
 import { beginPatience, drawPatience } from "../group/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import { incarnationOf, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import { applicationOf, type Consensus } from "../group/step.ts";
+import { answerMs } from "../group/transfer.ts";
 import { builtInMachines } from "../machines.ts";
 import { onP1a, onP2a } from "./acceptor.ts";
 import { bottom, isSameBallot, viewOf } from "./ballot.ts";
@@ -43,7 +46,7 @@ import {
   stampOf,
   type Step,
 } from "./leadership.ts";
-import { askNext, endLearning, onDecisions, onLearn, patienceMs } from "./learn.ts";
+import { askNext, endLearning, onDecisions, onLearn } from "./learn.ts";
 import { checkpoint, perform, performAgain } from "./perform.ts";
 import { type PaxosAttrs, paxosAttrs, paxosProtocol } from "./protocol.ts";
 import {
@@ -112,7 +115,8 @@ const paxos: Consensus<Step> = {
     resign(step);
     beginPatience(step);
   },
-  askForPreVotes: (step) => sendToOthers(step, { type: "preVote", ...stampOf(step) }),
+  askForPreVotes: (step) =>
+    sendToOthers(step, { type: "preVote", ...stampOf(step), ...coldStamp(step) }),
   stand(step) {
     backOff(step);
     startScout(step);
@@ -143,10 +147,11 @@ export function makeRoles(options: PaxosMemberOptions) {
     apply(durable: Durable, record: DeepReadonly<PaxosRecord>): Done {
       applyRecord(durable, record, machineOf(durable.machine), rules);
     },
-    prepare(state: PaxosState): Generator<void, void> {
+    *prepare(state: PaxosState): Generator<void, void> {
       const { log, accepted } = state.durable;
       const values = [...log, ...Array.from(accepted.values(), ({ value }) => value)];
-      return handlers.prepare(state, values.flat());
+      yield* handlers.prepare(state, values.flat());
+      yield* performAgain(state, machineOf(state.durable.machine), rules);
     },
     start: alone(onStart),
     /** Messages from members. */
@@ -216,7 +221,8 @@ function onStart(step: Step): void {
   // No message leaves before this record is on disk, so no two starts have the same number.
   const { window, machine } = ctx.attrs;
   ctx.append({ kind: "start", incarnation, window, machine });
-  performAgain(step);
+  // A type that is made of these roles need not have `prepare`.
+  if (state.application === undefined) finish(performAgain(state, step.machine, step.rules));
   const { epoch, members } = configurationOf(step);
   const { promise } = durable;
   state.promised = state.ballot = promise.epoch === epoch ? promise.ballot : bottom;
@@ -258,11 +264,10 @@ function onResend(step: Step): void {
   const { state, ctx } = step;
   const { leader, learning } = state;
   state.resends = false;
-  const isLate = (askedAt: number, ms = ctx.attrs.resendMs) => askedAt + ms <= ctx.now;
-  if (learning !== undefined && isLate(learning.askedAt, patienceMs(step, learning))) {
+  if (learning && learning.askedAt + answerMs(learning, ctx.attrs.resendMs) <= ctx.now) {
     askNext(step, learning);
   }
-  if (leader?.scout !== undefined && isLate(leader.scout.askedAt)) resendP1a(step, leader.scout);
+  if (leader?.scout !== undefined) resendP1a(step, leader.scout);
   if (leader !== undefined) resendP2a(step, leader);
   if (state.retiring) urgeMembers(step);
 }

@@ -3,13 +3,15 @@
 import type { DeepReadonly } from "../../core/data.ts";
 import { assert } from "../../core/error.ts";
 import { checkpointIfDue, executeFrom, reply, takeWaiting } from "../group/execute.ts";
-import type { Entry, Outcome } from "../group/protocol.ts";
+import { checkpointLength, type Entry, type Outcome } from "../group/protocol.ts";
 import { applicationOf } from "../group/step.ts";
 import { countEntry, cutLengths, entriesToKeep } from "../group/transfer.ts";
+import type { AnyMachine } from "../machine/machine.ts";
 import { configurationOf, type Step } from "./leadership.ts";
 import { writeDecisions } from "./learn.ts";
 import type { Value } from "./protocol.ts";
 import { execute, type Outcomes } from "./records.ts";
+import type { PaxosRules } from "./rules.ts";
 import { logEnd, operationsIn, type PaxosState, valueAt } from "./state.ts";
 
 /** Executes all decided slots. */
@@ -26,17 +28,27 @@ export function perform(step: Step): void {
   checkpointIfDue(step);
 }
 
-/** Executes the log on disk after a start. It sends no answers, since no client waits for them any more. */
-export function performAgain(step: Step): void {
-  const { state } = step;
-  const { durable } = state;
+/** Executes the log on disk before a start, with pauses. It sends no answers, since no client waits for them any more. */
+export function* performAgain(
+  state: PaxosState,
+  machine: AnyMachine,
+  rules: PaxosRules,
+): Generator<void, void> {
+  const { durable, supply } = state;
   state.executed = durable.checkpoint.slot;
   state.decided = logEnd(durable);
   executeFrom(state, durable.checkpoint.application);
-  while (state.executed < state.decided) performNext(step);
+  for (let pausedAt = 0; state.executed < state.decided;) {
+    performNext({ state, machine, rules });
+    if (supply.uncoveredLength < pausedAt + checkpointLength) continue;
+    pausedAt = supply.uncoveredLength;
+    yield;
+  }
 }
 
-function performNext(step: Step): { value: DeepReadonly<Value>; outcomes: Outcomes } {
+function performNext(
+  step: Pick<Step, "state" | "machine" | "rules">,
+): { value: DeepReadonly<Value>; outcomes: Outcomes } {
   const { state, machine, rules } = step;
   const slot = ++state.executed;
   const value = valueAt(state.durable, slot);

@@ -123,8 +123,9 @@ export interface Poll {
   readonly acceptors: readonly AgentId[];
   readonly asked: Set<AgentId>;
   readonly answered: Set<AgentId>;
-  /** When the question was last sent. */
+  /** When the question was last sent, and how often it was repeated. */
   askedAt: number;
+  repeats: number;
 }
 
 /** A scout (section 2.4) has a quorum promise a ballot, and collects what was accepted in earlier ones. */

@@ -18,7 +18,7 @@ import {
   request,
   sentTo,
 } from "../../tests/rigs/paxos_member.ts";
-import { keptLengthMax } from "../group/protocol.ts";
+import { checkpointLength } from "../group/protocol.ts";
 import { bottom } from "./ballot.ts";
 
 /** The records since the last call: `decided` for `{ kind: "decided", to: 1 }`. */
@@ -438,7 +438,9 @@ Deno.test("paxos_member: a member asks others for a snapshot when its sender has
   });
   assertEquals(next, ["r0", "r0", "r0", "r2"]);
   agent.deliver("r0", { ...offer, part: { ...firstPart, offset: 1 } });
-  assertEquals([askedNext(), askedNext(), askedNext()], ["r0", "r0", "r0"]);
+  // That answer came after many timeouts, so the member now waits 16 times as long.
+  const later = Array.from({ length: 48 }, askedNext);
+  assertEquals([later.indexOf("r0"), later.filter(Boolean)], [15, ["r0", "r0", "r0"]]);
 });
 
 Deno.test("paxos_member: a member drops the parts of a snapshot when it gets the decisions themselves", () => {
@@ -519,8 +521,8 @@ Deno.test("paxos_member: a checkpoint keeps as many operations before it as it s
 
 Deno.test("paxos_member: long operations make a checkpoint due, however few they are", () => {
   const agent = leader();
-  const value = "x".repeat(60_000);
-  const due = Math.ceil(keptLengthMax / JSON.stringify([entry(100, put(value))]).length);
+  const value = "x".repeat(10_000);
+  const due = Math.ceil(checkpointLength / JSON.stringify([entry(100, put(value))]).length);
   const checkpoints = Array.from({ length: due }, (_, index) => {
     agent.deliver("c", request(index + 1, put(value)));
     agent.deliver("r1", p2b(index + 2));

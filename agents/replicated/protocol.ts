@@ -33,7 +33,7 @@ export const doorProtocol = {
   "ovid.who": z.object({ door: agentSchema, term: count }),
   /** A door reaches no actor that runs the agent, and asks this one to do it. */
   "ovid.lead": z.object({ door: agentSchema }),
-  /** An actor is copying a large state. Doors and the other actors wait for it, until it says that it acts. */
+  /** An actor is taking over, or copying a large state. Doors and the other actors wait for it, until it says that it acts. */
   "ovid.busy": z.object({ term: count }),
   /** An actor runs the agent, for the given term. */
   "ovid.acting": z.object({ term: count }),

@@ -57,7 +57,7 @@ Deno.test("a replica asks all others in turn for the log, and goes on after what
   assertEquals(asked(agent), ["r2 view 0 after 5"]);
 });
 
-Deno.test("a replica that is far behind writes its log after every four answers, and asks on", () => {
+Deno.test("a replica that is far behind writes its log after every two answers, and asks on", () => {
   const agent = behind();
   const entries = openings(9);
   const ends = entries.map((entry, after) => {
@@ -65,7 +65,7 @@ Deno.test("a replica that is far behind writes its log after every four answers,
     agent.deliver("r0", newState({ op: 9, after, entries: [entry] }));
     return opOf(agent);
   });
-  assertEquals([ends, asked(agent)], [[0, 0, 0, 4, 4, 4, 4, 8, 9], []]);
+  assertEquals([ends, asked(agent)], [[0, 2, 2, 4, 4, 6, 6, 8, 9], []]);
 });
 
 Deno.test("useless answers do not keep a replica waiting for its primary", () => {
@@ -319,7 +319,11 @@ Deno.test("a replica that fetches a checkpoint takes the log after it, too", () 
 
 Deno.test("status() says that a replica is not ready while it fetches what it lacks", () => {
   const isReady = (agent: Replica) =>
-    makeVrReplica().status?.(agent.state, { now: agent.now, self: agentId(agent.id) }).ready;
+    makeVrReplica().status?.(agent.state, {
+      now: agent.now,
+      self: agentId(agent.id),
+      attrs: patient,
+    }).ready;
   assertEquals([isReady(replica("r1")), isReady(behind())], [true, false]);
 });
 

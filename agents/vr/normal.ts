@@ -1,7 +1,9 @@
 // Normal operation: section 4.1, with the batches of section 6.2.
 
 import { assert } from "../../core/error.ts";
+import { jsonLength } from "../../core/lengths.ts";
 import { auditStamp, reportStamp, takeAudit, takeReport } from "../group/audit.ts";
+import { noteBeat } from "../group/delay.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
@@ -73,7 +75,9 @@ function acknowledge(step: Step, message: Vr<"prepare" | "commit">): void {
 /** Whether the sender is this replica's primary. If it leads a later view, this replica begins to join that view. */
 function follows(step: Step, view: number): boolean {
   const { state, ctx } = step;
-  if (ctx.from !== primaryOf(step, view) || view < state.view) return false;
+  if (ctx.from !== primaryOf(step, view)) return false;
+  noteBeat(step, view);
+  if (view < state.view) return false;
   // This counts even while this replica fetches the log of the view. Otherwise it would replace a healthy primary.
   state.heardAt = ctx.now;
   if (state.status === "transitioning") {
@@ -116,7 +120,7 @@ export function advance(step: Step): void {
     const held = [opNumber(state.durable)];
     for (const agent of othersOf(step)) held.push(state.acknowledged.get(agent) ?? 0);
     const committed = rules.committedOp(held, quorumOf(step));
-    if (committed <= state.commit) return;
+    if (committed <= Math.max(state.commit, state.toExecute)) return;
     commitTo(step, committed);
     pause(step);
   }
@@ -154,16 +158,28 @@ export function onHeartbeat(step: Step): void {
   ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
 }
 
-/** Section 4.1, steps 5 and 7: executes all operations up to `op` that the log holds, in their order. */
+/**
+ * Section 4.1, steps 5 and 7: executes all operations up to `op` that the log holds, in their order. After a restart or
+ * a state transfer those may be many, so one step executes no more than one message carries.
+ */
 export function commitTo(step: Step, op: number): void {
-  const { state, machine, rules, consensus } = step;
+  const { state, ctx, machine, rules, consensus } = step;
   const { durable } = state;
   const application = applicationOf(step);
   const last = Math.min(op, opNumber(durable));
-  while (state.commit < last) {
+  if (state.toExecute > 0) return void (state.toExecute = Math.max(state.toExecute, last));
+  for (let left = step.lengths.part; state.commit < last;) {
+    if (left < 0) {
+      // Every later log has these entries too, so a view change need not end this.
+      state.toExecute = last;
+      ctx.setTimer("execute", 0);
+      break;
+    }
     const entry = entryAt(durable, ++state.commit);
     assert(entry !== undefined, "what is not executed is in the log");
-    countEntry(state.supply, JSON.stringify(entry).length);
+    const length = jsonLength(entry);
+    left -= length;
+    countEntry(state.supply, length);
     const { epoch } = application;
     const outcome = execute(application, entry, state.commit, machine, rules);
     const waiting = takeWaiting(step, entry);
@@ -173,6 +189,13 @@ export function commitTo(step: Step, op: number): void {
     if (ends) consensus.enterEpoch(step);
   }
   checkpointIfDue(step);
+}
+
+/** The box has done its other work, so the execution of committed entries goes on. */
+export function onExecute(step: Step): void {
+  const { toExecute } = step.state;
+  step.state.toExecute = 0;
+  commitTo(step, toExecute);
 }
 
 /** Section 5.1: writes a checkpoint of the state after `op`. Returns how many entries before it stay in the log. */

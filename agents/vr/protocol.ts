@@ -9,6 +9,7 @@ import type { Received } from "../../core/agent.ts";
 import {
   auditCall,
   checkpointPartSchema,
+  cold,
   commandSchema,
   groupProtocol,
   leaseClock,
@@ -31,6 +32,20 @@ export const entrySchema = z.object({
 export type Entry = z.infer<typeof entrySchema>;
 
 const suffix = { after: count, entries: z.array(entrySchema).readonly() };
+/** The view and the op-number of an entry. */
+export interface Viewstamp {
+  readonly view: number;
+  readonly op: number;
+}
+
+/** How many views of its log a message describes. */
+export const viewstampsMax = 8;
+
+/** Where the latest views end in the sender's log: see viewstamps.ts. Earlier releases do not send this. */
+const viewstamps = {
+  viewstamps: z.array(z.object({ view: count, op: count })).max(viewstampsMax).readonly()
+    .optional(),
+};
 const lease = { lease: leaseClock.optional() };
 
 /** The messages of replicas: those of every group, and those of the protocol. */
@@ -43,9 +58,10 @@ export const vrProtocol = {
   commit: z.object({ ...stamp, op: count, commit: count, ...lease, audit: auditCall.optional() }),
 
   /** Asks whether others miss the primary of the view too: `granted` if so. They last heard it `silentMs` ago. */
-  preVote: z.object(stamp),
+  preVote: z.object({ ...stamp, ...cold }),
   preVoted: z.object({
     ...stamp,
+    ...cold,
     granted: z.boolean(),
     silentMs: count,
     op: count,
@@ -54,8 +70,15 @@ export const vrProtocol = {
 
   /** Section 4.2. */
   startViewChange: z.object(stamp),
-  doViewChange: z.object({ ...stamp, lastNormal: count, op: count, commit: count, ...suffix }),
-  startView: z.object({ ...stamp, op: count, commit: count, ...suffix }),
+  doViewChange: z.object({
+    ...stamp,
+    lastNormal: count,
+    op: count,
+    commit: count,
+    ...suffix,
+    ...viewstamps,
+  }),
+  startView: z.object({ ...stamp, op: count, commit: count, ...suffix, ...viewstamps }),
 
   /** Section 4.3. */
   recovery: z.object({ ...stamp, nonce: count }),
@@ -77,6 +100,7 @@ export const vrProtocol = {
     want: z.enum(["view", "epoch"]),
     lastNormal: count,
     ...suffix,
+    ...viewstamps,
     /** Where the sender's log ends. */
     op: count,
     commit: count,

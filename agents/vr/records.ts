@@ -45,6 +45,9 @@ export function applyRecord(
       return;
     case "normal":
       return becomeNormal(durable, record, machine, rules);
+    case "stage":
+      durable.staged = [...durable.staged?.slice(0, record.offset) ?? [], ...record.entries];
+      return;
     case "part":
       durable.fetched = addPart(durable.fetched, record.part, record.from);
       return;
@@ -64,7 +67,7 @@ export function applyRecord(
 
 function becomeNormal(
   durable: Durable,
-  { view, after, entries, checkpoint }: DeepReadonly<Extract<VrRecord, { kind: "normal" }>>,
+  { view, after, staged, entries, checkpoint }: DeepReadonly<Extract<VrRecord, { kind: "normal" }>>,
   machine: AnyMachine,
   rules: VrRules,
 ): void {
@@ -82,8 +85,10 @@ function becomeNormal(
     durable.base = checkpoint.op;
     durable.log = [];
   }
-  // They may be more than a call can have arguments.
-  for (const entry of entries) durable.log.push(entry);
+  assert((staged?.to ?? 0) <= (durable.staged?.length ?? 0), "staged entries are on disk first");
+  const first = staged && durable.staged?.slice(staged.from, staged.to);
+  durable.log = durable.log.concat(first ?? [], entries);
+  delete durable.staged;
 }
 
 /** Section 5.1: executes the log up to the checkpoint, and drops entries that other replicas are unlikely to need. */

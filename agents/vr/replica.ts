@@ -4,6 +4,7 @@
 import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
+import { coldStamp } from "../group/delay.ts";
 import { drawPatience, onPatienceEnd } from "../group/leader.ts";
 import { makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
@@ -14,6 +15,7 @@ import {
   advance,
   checkpoint,
   onCommit,
+  onExecute,
   onHeartbeat,
   onPauseEnd,
   onPrepare,
@@ -75,7 +77,8 @@ const vr: Consensus<Step> = {
     urgeMembers(step);
   },
   resign: (step) => startViewChange(step, step.state.view + 1),
-  askForPreVotes: (step) => sendToOthers(step, { type: "preVote", ...stampOf(step) }),
+  askForPreVotes: (step) =>
+    sendToOthers(step, { type: "preVote", ...stampOf(step), ...coldStamp(step) }),
   // This replica has just reached a quorum; the next in turn may not be able to.
   stand: standForPrimary,
   enterEpoch,
@@ -128,7 +131,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       "connected, no operation is lost, and all agree.",
     attrs: replicaAttrs(machines),
     protocol: vrProtocol,
-    timers: ["prepare", "heartbeat", "patience", "resend"],
+    timers: ["prepare", "execute", "heartbeat", "patience", "resend"],
     // PREPARE need not wait for the primary's disk: its own vote counts only in the commit-number of a later message.
     early: ["prepare"],
     // The answer to getState shows how far a replica is. It changes nothing.
@@ -163,6 +166,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
     },
     onTimer: {
       prepare: (state, ctx) => onPauseEnd(stepOf(state, ctx)),
+      execute: alone(onExecute),
       heartbeat: (state, ctx) => onHeartbeat(stepOf(state, ctx)),
       patience: alone(onPatience),
       resend: alone(onResend),
@@ -201,16 +205,17 @@ function onPatience(step: Step): void {
 /** Resends messages that were not answered. */
 function onResend(step: Step): void {
   const { state, ctx } = step;
+  const isRepeated = state.status === "viewChange" || state.status === "replaced";
+  // A transfer has a longer wait of its own.
   if (state.transfer !== undefined) askForState(step);
+  else if (isRepeated) ctx.setTimer("resend", ctx.attrs.resendMs);
   switch (state.status) {
     case "recovering":
       return sendRecovery(step);
     case "viewChange":
-      ctx.setTimer("resend", ctx.attrs.resendMs);
       sendToOthers(step, { type: "startViewChange", ...stampOf(step) });
       return sendVote(step);
     case "replaced":
-      ctx.setTimer("resend", ctx.attrs.resendMs);
       return urgeMembers(step);
     default:
       return;

@@ -340,6 +340,7 @@ Deno.test("vr_replica: a vote carries the log, the commit-number, and the latest
       commit: 1,
       after: 0,
       entries: [entry(0, 1), entry(0, 2)],
+      viewstamps: [{ view: 0, op: 2 }],
     })),
   );
 });

@@ -70,6 +70,8 @@ export interface Durable {
   checkpoint: Checkpoint;
   /** A later checkpoint that is on its way from other replicas. */
   fetched?: Fetched | undefined;
+  /** The beginning of a long log that is on its way. It counts for nothing until a `normal` record names it. */
+  staged?: Entry[] | undefined;
 }
 
 const entries = z.array(entrySchema).readonly();
@@ -97,9 +99,13 @@ export const recordSchema = z.discriminatedUnion("kind", [
     kind: z.literal("normal"),
     view: count,
     after: count,
+    /** Which of the staged entries come before `entries`. */
+    staged: z.object({ from: count, to: count }).optional(),
     entries,
     checkpoint: z.object({ op: count, text: z.string().optional() }).optional(),
   }),
+  /** Entries of a log that is being fetched. They follow the first `offset` of those staged before. */
+  z.object({ kind: z.literal("stage"), offset: count, entries }),
   /** A part of a checkpoint that is being fetched. */
   z.object({ kind: z.literal("part"), from: agentSchema, part: checkpointPartSchema }),
   z.object({ kind: z.literal("checkpoint"), op: count, keep: count }),
@@ -139,10 +145,12 @@ export interface Transfer extends Inquiry {
   readonly from: AgentId | undefined;
   /** The op-number that the log must reach; undefined until a replica has answered. */
   until: number | undefined;
-  /** The op-number before the first of `entries`. */
+  /** The op-number before the first entry. */
   after: number;
+  /** How many entries are staged on disk, before `entries`. */
+  staged: number;
   readonly entries: Entry[];
-  /** In how many messages entries have come. */
+  /** In how many messages `entries` have come. */
   messages: number;
   /** Whether the log begins after the checkpoint that was fetched. */
   hasCheckpoint: boolean;
@@ -155,8 +163,10 @@ export interface Volatile extends GroupVolatile<Application> {
   status: Status;
   /** The view-number. At least the one on disk. */
   view: number;
-  /** The op-number of the latest entry known to be committed. At least the checkpoint's. Never falls. */
+  /** The commit-number: that of the latest entry that was executed. At least the checkpoint's. Never falls. */
   commit: number;
+  /** Up to which op-number the log is committed, while its execution pauses for other work of the box; else 0. */
+  toExecute: number;
   /** The last op-number of each PREPARE that is under way: only at a primary. */
   batches: number[];
   /** Whether a next PREPARE must wait for its own step. Then the timer for it is armed: only at a primary. */
@@ -188,6 +198,7 @@ export function newVolatile(): Volatile {
     status: "spare",
     view: 0,
     commit: 0,
+    toExecute: 0,
     batches: [],
     pausing: false,
     acknowledged: new Map(),

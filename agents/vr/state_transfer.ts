@@ -6,7 +6,9 @@ import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
 import { othersOf } from "../group/step.ts";
 import {
+  answerMs,
   type CheckpointPart,
+  countAnswer,
   isHopeless,
   isWhole,
   newInquiry,
@@ -19,9 +21,10 @@ import { withholdsCheckpoint } from "../group/versions.ts";
 import type { Vr } from "./protocol.ts";
 import { opNumber, type ReplicaState, type Transfer } from "./state.ts";
 import { leaveView, primaryOf, stampOf, type Step } from "./status.ts";
+import { sharedOp, viewstampsOf } from "./viewstamps.ts";
 
-/** After this many messages, a replica that only extends its log writes their entries, and fetches the rest anew. */
-const messagesMax = 4;
+/** After this many messages, a replica writes their entries, so that no step writes a long log at once. */
+const messagesMax = 2;
 
 /** Begins to fetch a log, and asks `first` before all others. */
 export function beginTransfer(
@@ -36,6 +39,7 @@ export function beginTransfer(
     ...newInquiry(),
     until: undefined,
     after,
+    staged: 0,
     entries: [],
     messages: 0,
     hasCheckpoint: false,
@@ -64,7 +68,7 @@ function useCheckpoint(step: Step, transfer: Transfer): void {
   const fetched = fetchedFor(step, transfer);
   if (fetched === undefined || !isWhole(fetched)) return;
   transfer.after = fetched.op;
-  transfer.entries.length = 0;
+  transfer.staged = transfer.entries.length = 0;
   transfer.hasCheckpoint = true;
 }
 
@@ -96,13 +100,12 @@ export function askForState(step: Step, agent?: AgentId): void {
       ctx.sendTo(asked, { ...question, part: { op: fetched.op, offset } });
     }
   }
-  // The timeout grows with the number of parts on their way.
-  ctx.setTimer("resend", ctx.attrs.resendMs * Math.max(1, transfer.asked.size));
+  ctx.setTimer("resend", answerMs(transfer, ctx.attrs.resendMs));
 }
 
 /** The op-number up to which the log has been fetched. */
-function transferEnd({ after, entries }: DeepReadonly<Transfer>): number {
-  return after + entries.length;
+function transferEnd({ after, staged, entries }: DeepReadonly<Transfer>): number {
+  return after + staged + entries.length;
 }
 
 /** Section 5.2: any replica may be asked. For the state before an epoch, so may the replicas of the epoch before. */
@@ -124,8 +127,15 @@ function agentsToAsk(step: Step, { want, from }: Transfer): AgentId[] {
  * In the paper the replica first drops everything after its commit-number. But others may be doing the same, and if the
  * primary then fails, an operation that a quorum held is lost. So here the replica keeps its old log, as that of the
  * view it belongs to, until the new one replaces it in a single record.
+ *
+ * @param shared Up to which op-number the two logs are known to be equal.
  */
-export function joinView(step: Step, view: number, from: AgentId): void {
+export function joinView(
+  step: Step,
+  view: number,
+  from: AgentId,
+  shared = step.state.commit,
+): void {
   const { state, ctx } = step;
   if (view === state.view && state.transfer?.want === "view") return;
   if (view > state.view) voteFor(step, view);
@@ -135,7 +145,7 @@ export function joinView(step: Step, view: number, from: AgentId): void {
   beginTransfer(
     step,
     { want: "view", view, lastNormal: view, from: undefined },
-    state.commit,
+    shared,
     from,
   );
 }
@@ -190,7 +200,8 @@ export function onGetState(step: Step, message: Vr<"getState">): void {
       Math.max(message.after, wanted.op) - durable.base,
     );
   const sent = supplyAfter(step, message, durable.checkpoint, entries);
-  ctx.reply({ type: "newState", ...stampOf(step), ...wanted, ...sent });
+  const viewstamps = wanted.want === "view" ? viewstampsOf(durable) : undefined;
+  ctx.reply({ type: "newState", ...stampOf(step), ...wanted, ...sent, viewstamps });
 }
 
 /** Which log to send, and how far it goes; undefined if this replica does not have the requested one. */
@@ -229,19 +240,41 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
   if (transfer.lastNormal !== message.lastNormal) return;
   if (transfer.want === "view" && message.view !== transfer.view) return;
   if (transfer.from !== undefined && transfer.from !== ctx.from) return;
-  const came = message.part === undefined
+  const skipped = skipShared(step, transfer, message);
+  const taken = message.part === undefined
     ? takeEntries(step, transfer, message)
     : takeCheckpoint(step, transfer, message.part);
+  const came = skipped || taken;
   transfer.until ??= message.op;
   transfer.commit = Math.max(transfer.commit, message.commit);
   if (came) {
-    transfer.silent = 0;
+    countAnswer(transfer);
     // A replica that joins a view and gets its log has no reason to replace its primary: section 4.2.
     state.heardAt = ctx.now;
   }
   if (transferEnd(transfer) >= transfer.until) return transfer;
-  if (state.status === "normal" && transfer.messages >= messagesMax) return transfer;
+  if (transfer.messages >= messagesMax) {
+    // A log of the current view is of use at once, and the rest is fetched anew.
+    if (state.status === "normal") return transfer;
+    stageEntries(step, transfer);
+  }
   if (came) askForState(step, ctx.from);
+}
+
+/** Goes on after the entries that this replica's own log shares with the sender's. Returns whether there are any. */
+function skipShared({ state }: Step, transfer: Transfer, { viewstamps }: Vr<"newState">): boolean {
+  const shared = sharedOp(state.durable, viewstamps);
+  if (shared <= transferEnd(transfer)) return false;
+  Object.assign(transfer, { after: shared, staged: 0, entries: [], hasCheckpoint: false });
+  return true;
+}
+
+/** Writes the entries fetched so far beside the log, which they replace only once all have arrived. */
+function stageEntries({ ctx }: Step, transfer: Transfer): void {
+  const entries = transfer.entries.splice(0);
+  ctx.append({ kind: "stage", offset: transfer.staged, entries });
+  transfer.staged += entries.length;
+  transfer.messages = 0;
 }
 
 /** Fetches the log of a later view instead, since the sender no longer has the one with which the epoch began. */
@@ -272,7 +305,7 @@ function takeCheckpoint(step: Step, transfer: Transfer, part: CheckpointPart): b
   if (taken === undefined) return false;
   if (taken === "another") {
     // No replica has the log before this checkpoint any more.
-    Object.assign(transfer, { after: state.commit, entries: [], hasCheckpoint: false });
+    Object.assign(transfer, { after: state.commit, staged: 0, entries: [], hasCheckpoint: false });
   }
   useCheckpoint(step, transfer);
   return true;

@@ -3,21 +3,23 @@
 import type { Context, DirectMessage } from "../../core/agent.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
+import { jsonLength } from "../../core/lengths.ts";
 import type { ReplicaAttrs } from "../group/attrs.ts";
 import { beginPatience } from "../group/leader.ts";
 import { dropRequests } from "../group/requests.ts";
 import { othersOf, type Step as GroupStep } from "../group/step.ts";
-import { firstPart } from "../group/transfer.ts";
+import { partLengthOf } from "../group/transfer.ts";
 import type { Vr, VrProtocol } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
 import { opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
+import { viewstampsOf } from "./viewstamps.ts";
 
 /** The context of a replica's handlers. */
 export type ReplicaContext = Context<
   ReplicaAttrs,
   VrProtocol,
   never,
-  "prepare" | "heartbeat" | "patience" | "resend",
+  "prepare" | "execute" | "heartbeat" | "patience" | "resend",
   VrRecord,
   never
 >;
@@ -46,13 +48,29 @@ export function sendToOthers(step: Step, message: DirectMessage<VrProtocol>): vo
   for (const agent of othersOf(step)) step.ctx.sendTo(agent, message);
 }
 
-/** A suffix of the log after op-number `after`, as much of it as one message carries. */
-export function suffixAfter(step: Step, after: number): Pick<Vr<"startView">, "entries"> & {
-  readonly after: number;
-} {
-  const { base, log } = step.state.durable;
-  const start = Math.max(after, base);
-  return { after: start, entries: firstPart(step, log.slice(start - base)) };
+/** How many characters of entries a message of a view change carries. It is repeated until the view has begun. */
+const tailLength = 16 * 1024;
+
+/**
+ * Section 5.3: what a message of a view change says of the log. That is its viewstamps, and its last entries after
+ * op-number `after` as far as they are short. A replica that lacks more fetches it.
+ */
+export function tailAfter(
+  step: Step,
+  after: number,
+): Pick<Vr<"startView">, "after" | "entries" | "viewstamps"> {
+  const { durable } = step.state;
+  const { base, log } = durable;
+  let start = log.length;
+  for (
+    let left = Math.min(tailLength, partLengthOf(step));
+    start > Math.max(0, after - base);
+    start--
+  ) {
+    left -= jsonLength(log[start - 1]) + 1;
+    if (left < 0) break;
+  }
+  return { after: base + start, entries: log.slice(start), viewstamps: viewstampsOf(durable) };
 }
 
 /** Drops everything that was under way in the view before. */

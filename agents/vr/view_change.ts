@@ -3,8 +3,15 @@
 
 import type { DeepReadonly } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
+import { coldStamp, noteCold, noteElection } from "../group/delay.ts";
 import { executeFrom } from "../group/execute.ts";
-import { beginPatience, hearThroughOther, preVoteOf, takePreVote } from "../group/leader.ts";
+import {
+  beginPatience,
+  hearThroughOther,
+  preVoteOf,
+  takePreVote,
+  yieldOnce,
+} from "../group/leader.ts";
 import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
 import { cutLengths, fetchedCopy } from "../group/transfer.ts";
@@ -22,15 +29,18 @@ import {
   sendToOthers,
   stampOf,
   type Step,
-  suffixAfter,
+  tailAfter,
 } from "./status.ts";
+import { sharedOp } from "./viewstamps.ts";
 
-/** How many committed operations DOVIEWCHANGE carries besides the uncommitted ones. */
-const overlapOperations = 200;
+/** How many committed operations DOVIEWCHANGE carries at most: the new primary may know of a few commits less. */
+const overlapOperations = 20;
 
 /** A log that replaces this replica's log after op-number `after`. */
 interface Replacement {
   readonly after: number;
+  /** Which of the entries that are staged on disk come first. */
+  readonly staged?: { readonly from: number; readonly to: number } | undefined;
   readonly entries: readonly DeepReadonly<Entry>[];
   /** The checkpoint that precedes them, if it was fetched. */
   readonly checkpoint?: { readonly op: number } | undefined;
@@ -42,6 +52,7 @@ export function startViewChange(step: Step, view: number): void {
   voteFor(step, view);
   leaveView(step, "viewChange");
   state.attempts++;
+  noteElection(step);
   beginPatience(step);
   ctx.setTimer("resend", ctx.attrs.resendMs);
   ctx.note("vr.view_change.started", { epoch: state.durable.epoch, view });
@@ -72,10 +83,17 @@ export function standForPrimary(step: Step): void {
 
 /** Votes for the next view that `replica` leads. Section 4.2 does not need the views between. */
 export function startViewOf(step: Step, replica: AgentId): void {
+  const view = nextViewOf(step, replica);
+  if (view < Infinity) startViewChange(step, view);
+}
+
+/** The next view that `replica` leads; infinite if it is no member. */
+function nextViewOf(step: Step, replica: AgentId): number {
   const { view: now, durable: { replicas } } = step.state;
   for (let view = now + 1; view <= now + replicas.length; view++) {
-    if (primaryOf(step, view) === replica) return startViewChange(step, view);
+    if (primaryOf(step, view) === replica) return view;
   }
+  return Infinity;
 }
 
 /** Whether this replica may vote for a view later than its own: not while it has promised not to. */
@@ -138,23 +156,12 @@ export function sendVote(step: Step): void {
     lastNormal: durable.lastNormal,
     op: opNumber(durable),
     commit: state.commit,
-    ...suffixForPrimary(step),
+    ...tailAfter(step, state.commit - overlapOperations),
   } as const;
   if (primary !== ctx.self) return ctx.sendTo(primary, vote);
   if (state.doViewChanges.has(ctx.self)) return;
   state.doViewChanges.set(ctx.self, vote);
   tryStart(step);
-}
-
-/**
- * Section 5.3: not the whole log, but enough of it that the new primary rarely has to ask for more. The new primary
- * may know of a few commits less than this replica.
- */
-function suffixForPrimary(step: Step): ReturnType<typeof suffixAfter> {
-  const { commit, durable } = step.state;
-  const long = suffixAfter(step, Math.max(0, commit - overlapOperations));
-  const isWhole = long.after + long.entries.length === opNumber(durable);
-  return isWhole ? long : suffixAfter(step, commit);
 }
 
 /** Section 4.2, step 3: the new primary gathers the votes of a quorum, itself included. */
@@ -187,14 +194,19 @@ function tryStart(step: Step): void {
   const own = opNumber(state.durable);
   if (best === ctx.self) return startView(step, { after: own, entries: [] });
   const { after, entries, lastNormal, op } = vote;
-  // Two logs of the same view are equal as far as both reach. In any two logs the committed parts are equal.
-  const shared = lastNormal === state.durable.lastNormal ? own : state.commit;
+  // Two logs of the same view are equal as far as both reach.
+  const shared = lastNormal === state.durable.lastNormal ? own : sharedWith(step, vote);
   if (after <= shared && after + entries.length >= op) {
     return startView(step, { after, entries });
   }
   // Section 5.3: the votes carried too little of the log. Fetch the rest from the replica that has it.
   const wanted = { want: "view", view: state.view, lastNormal, from: best } as const;
-  beginTransfer(step, wanted, state.commit, best);
+  beginTransfer(step, wanted, shared, best);
+}
+
+/** Up to which op-number this replica's log is equal to another. In any two logs the committed parts are. */
+function sharedWith({ state }: Step, { viewstamps }: Pick<Vr<"startView">, "viewstamps">): number {
+  return Math.max(state.commit, sharedOp(state.durable, viewstamps));
 }
 
 /** Section 4.2, steps 3 and 4: the new primary has the log of its view, and tells the others. */
@@ -219,7 +231,7 @@ function sendStartView(step: Step, agent: AgentId, commit: number): void {
     ...stampOf(step),
     op: opNumber(state.durable),
     commit: state.commit,
-    ...suffixAfter(step, Math.min(commit, state.commit)),
+    ...tailAfter(step, Math.min(commit, state.commit)),
   });
 }
 
@@ -231,7 +243,8 @@ export function onStartView(step: Step, message: Vr<"startView">): void {
   if (state.status === "transitioning") return;
   // Its log is here already. This one may be older.
   if (view === state.durable.lastNormal) return;
-  if (after > state.commit || after + entries.length < op) return joinView(step, view, ctx.from);
+  const shared = sharedWith(step, message);
+  if (after > shared || after + entries.length < op) return joinView(step, view, ctx.from, shared);
   state.view = view;
   replaceLog(step, { after, entries });
   enterNormal(step);
@@ -243,9 +256,11 @@ export function onStartView(step: Step, message: Vr<"startView">): void {
  * Replaces this replica's log by that of the view `state.view`. From now on its votes stand for the log of that view.
  * Executed operations stay, since both logs have them.
  */
-function replaceLog(step: Step, { after, entries, checkpoint }: Replacement): void {
+function replaceLog(step: Step, replacement: Replacement): void {
   const { state, ctx, rules } = step;
-  const end = after + entries.length;
+  const { after, staged, entries } = replacement;
+  const count = staged?.to ?? 0;
+  const end = after + count + entries.length;
   if (end < state.commit) {
     // A committed operation must not disappear: either a disk has lost what it had synced, or this program is wrong.
     ctx.fail(
@@ -253,17 +268,28 @@ function replaceLog(step: Step, { after, entries, checkpoint }: Replacement): vo
     );
   }
   const overlap = state.commit - after;
-  const fresh = { after: state.commit, entries: entries.slice(overlap) };
-  install(step, overlap <= 0 ? { after, entries, checkpoint } : fresh);
+  const fresh = {
+    after: state.commit,
+    staged: staged && { from: overlap, to: count },
+    entries: entries.slice(Math.max(0, overlap - count)),
+  };
+  install(step, overlap <= 0 ? replacement : fresh);
   const application = applicationOf(step);
   const sessions = rules.sessionsAfterViewChange(application.sessions);
   state.application = { ...application, sessions };
 }
 
 /** Writes the log of a view. Section 5.1: goes on from its checkpoint instead of executing all operations before it. */
-function install({ state, ctx }: Step, { after, entries, checkpoint }: Replacement): void {
+function install({ state, ctx }: Step, { after, staged, entries, checkpoint }: Replacement): void {
   const copy = checkpoint && fetchedCopy(state.durable.fetched);
-  ctx.append({ kind: "normal", view: state.view, after, entries: [...entries], checkpoint });
+  ctx.append({
+    kind: "normal",
+    view: state.view,
+    after,
+    staged,
+    entries: [...entries],
+    checkpoint,
+  });
   const { op, application } = state.durable.checkpoint;
   if (op <= state.commit) return;
   state.checkpointCopy = copy;
@@ -282,8 +308,9 @@ export function onNewState(step: Step, message: Vr<"newState">): void {
   const { status } = state;
   state.transfer = undefined;
   ctx.clearTimer("resend");
-  ctx.note("vr.state_transferred", { want, after, entries: entries.length });
-  const log = { after, entries, checkpoint: hasCheckpoint ? { op: after } : undefined };
+  ctx.note("vr.state_transferred", { want, after, entries: transfer.staged + entries.length });
+  const staged = transfer.staged === 0 ? undefined : { from: 0, to: transfer.staged };
+  const log = { after, staged, entries, checkpoint: hasCheckpoint ? { op: after } : undefined };
   if (status === "normal") extend(step, log);
   else if (want === "view" && lastNormal < state.view) startView(step, log);
   else {
@@ -322,18 +349,29 @@ function acknowledge(step: Step): void {
 }
 
 /** Another replica misses the primary, and asks whether this one does too. */
-export function onPreVote(step: Step): void {
+export function onPreVote(step: Step, message: Vr<"preVote">): void {
+  noteCold(step, message);
   const { state: { status, commit, durable }, ctx } = step;
   const { granted: isMissed, silentMs } = preVoteOf(step);
   const granted = status !== "normal" || isMissed;
+  if (granted && nextViewOf(step, ctx.from) < nextViewOf(step, ctx.self)) yieldOnce(step);
   const op = opNumber(durable);
-  ctx.reply({ type: "preVoted", ...stampOf(step), granted, silentMs, op, commit });
+  ctx.reply({
+    type: "preVoted",
+    ...stampOf(step),
+    ...coldStamp(step),
+    granted,
+    silentMs,
+    op,
+    commit,
+  });
 }
 
 /** Another replica says whether it misses the primary too. */
 export function onPreVoted(step: Step, message: Vr<"preVoted">): void {
   const { state, ctx } = step;
   const { view, granted, silentMs, op, commit } = message;
+  noteCold(step, message);
   if (isActingPrimary(step)) return;
   if (granted) return takePreVote(step);
   // This replica has voted for a later view and cannot go back; the others will hear of its vote.

@@ -148,17 +148,18 @@ Deno.test("the log of a new view replaces what was not committed, and nothing be
   assertEquals([vote?.after, clients], [3, ["c9"]]);
 });
 
-Deno.test("a vote carries 200 committed operations, or only the others if one message cannot carry both", () => {
-  const voteOf = (count: number, partLength: number) => {
+Deno.test("a vote carries the end of the log with 20 committed operations, as far as that is short", () => {
+  const voteOf = (count: number, partLength: number, commit = count - 1) => {
     const agent = replica("r2", { partLength });
-    agent.deliver("r0", says.prepare(openings(count), { commit: count - 1 }));
+    agent.deliver("r0", says.prepare(openings(count), { commit }));
     agent.take();
     agent.deliver("r1", startViewChange(1));
     const vote = agent.take().sent.at(-1)?.message;
     return [vote?.after, Array.isArray(vote?.entries) && vote.entries.length];
   };
-  assertEquals(voteOf(251, 60_000), [50, 201]);
-  assertEquals(voteOf(6, 300), [5, 1]);
+  assertEquals(voteOf(251, 60_000), [230, 21]);
+  assertEquals(voteOf(6, 300), [2, 4]);
+  assertEquals(voteOf(2000, 200_000, 0), [1790, 210]);
 });
 
 Deno.test("a new primary fetches the log from the replica that has it, and from no other", () => {
@@ -228,6 +229,8 @@ Deno.test("a replica waits a random time for its primary, and longer only while 
   agent.take();
   agent.advance(200);
   assertEquals(stateOf(agent).attempts, 0);
+  assertEquals(said(agent), [], "this primary was slow before");
+  agent.advance(400);
   assertEquals(said(agent).includes("r1 preVote"), true);
 });
 
@@ -397,7 +400,9 @@ Deno.test("a request that a view change has dropped is prepared when its client 
 
 Deno.test("a primary that hears no quorum votes for the next view", () => {
   const agent = replica("r0");
-  agent.advance(180);
+  agent.advance(719);
+  assertEquals(stateOf(agent).view, 0);
+  agent.advance(361);
   assertEquals(said(agent, "view").slice(-2), ["r1 startViewChange 1", "r2 startViewChange 1"]);
 });
 

@@ -7,21 +7,19 @@
 //
 //   read       until the last box accepts a connection. A box listens once it has read its journal and rebuilt its agents.
 //   answered   until every shard has answered. The client begins when all boxes listen, and asks anew every 250 ms.
-//   elections  by how much each group's view has grown, for Paxos the round of its ballot, a second after that.
+//   elections  how many views or ballots each group has begun or tried to begin, until a second after that.
 //
 // It exits with 1 if an answer takes more than 1.5 times `read` plus a second, or a group more than three elections.
 
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { parseArgs } from "@std/cli/parse-args";
 import { join, resolve } from "@std/path";
 import { z } from "zod";
-import { ask } from "../../cli/grid/ask_status.ts";
 import { AgentClient } from "../../client/agent_client.ts";
-import type { BoxId } from "../../core/id.ts";
+import type { AgentId } from "../../core/id.ts";
 import { type Consensus, replicaPartOf } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { pause } from "../../transport/pause.ts";
-import { tcp } from "../../transport/tcp.ts";
 import { eventually, freePorts, Running, Workspace } from "../e2e/support.ts";
 
 const shards = 4;
@@ -75,21 +73,20 @@ class Boxes implements AsyncDisposable {
     });
   }
 
-  /** The highest view of each group; for Paxos the highest round. */
-  async elections(): Promise<Record<string, number>> {
-    const highest: Record<string, number> = {};
-    for (const box of this.addresses) {
-      const answer = await ask(tcp, box as BoxId, box, patienceMs);
-      assert("status" in answer, `${box} does not tell its status`);
-      for (const { agent, says: { view } } of answer.status.statuses) {
-        const group = replicaPartOf(agent)?.group;
-        if (group === undefined || typeof view !== "number") continue;
-        const count = this.consensus === "vr" ? view : Math.floor(view / this.addresses.length);
-        highest[group] = Math.max(highest[group] ?? 0, count);
+  /** How many views or ballots the replicas of each group have noted. They need `--debug` for that. */
+  elections(): number[] {
+    const tried = new Map<string, Set<string>>();
+    const note = /(\S+) (vr\.view_change\.started|paxos\.scout) (.*)/g;
+    for (const { stderr } of this.running) {
+      for (const [, agent = "", event, detail = ""] of stderr.matchAll(note)) {
+        const group = replicaPartOf(agent as AgentId)?.group ?? agent;
+        // Two members may try the same round, and those are two ballots.
+        const election = event === "paxos.scout" ? `${agent} ${detail}` : detail;
+        tried.set(group, (tried.get(group) ?? new Set<string>()).add(election));
       }
     }
-    assertEquals(Object.keys(highest).length, shards, "every group tells its view");
-    return highest;
+    assertEquals(tried.size, shards, "every group has held an election");
+    return [...tried].sort().map(([, elections]) => elections.size);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -98,7 +95,7 @@ class Boxes implements AsyncDisposable {
   }
 }
 
-/** Fills a new grid and kills it. Returns the elections so far. */
+/** Fills a new grid and kills it. */
 async function fill(folder: string, consensus: Consensus, records: number) {
   await using boxes = new Boxes(folder, consensus, "--new");
   await Promise.all(boxes.running.map((box) => box.up()));
@@ -115,7 +112,6 @@ async function fill(folder: string, consensus: Consensus, records: number) {
       }
     }
   }));
-  return await boxes.elections();
 }
 
 function copyFolder(from: string, to: string): void {
@@ -152,7 +148,6 @@ async function totalOf(client: AgentClient, shard: number): Promise<number> {
 async function restart(filled: string, consensus: Consensus, records: number, busy: number) {
   using workspace = new Workspace();
   copyFolder(filled, workspace.path);
-  const before = JSON.parse(Deno.readTextFileSync(workspace.file("elections.json")));
   await using stack = new AsyncDisposableStack();
   // A busy process also ends when this one is interrupted, which closes its input.
   const spin = `Deno.stdin.read(new Uint8Array(1)).then(() => Deno.exit()); console.log("busy");
@@ -163,7 +158,7 @@ async function restart(filled: string, consensus: Consensus, records: number, bu
   );
   await eventually("the busy processes run", () => spinning.every(({ stdout }) => stdout !== ""));
   const began = performance.now();
-  const boxes = stack.use(new Boxes(workspace.path, consensus));
+  const boxes = stack.use(new Boxes(workspace.path, consensus, "--debug"));
   try {
     for (const port of boxes.ports) {
       await eventually(`a box listens on ${port}`, () => listens(port), patienceMs);
@@ -175,8 +170,7 @@ async function restart(filled: string, consensus: Consensus, records: number, bu
     const answeredMs = Math.round(performance.now() - began);
     assertEquals(totals.reduce((sum, total) => sum + total), records, "no record is lost");
     await pause(1000);
-    const elections = Object.entries(await boxes.elections()).sort()
-      .map(([group, count]) => count - before[group]);
+    const elections = boxes.elections();
     const limitMs = Math.round(1.5 * readMs + 1000);
     const isFine = answeredMs <= limitMs && Math.max(...elections) <= electionsMax;
     console.log(
@@ -211,8 +205,7 @@ for (const consensus of only === undefined ? ["vr", "paxos"] as const : [only]) 
     // It gets its name at the end, so that an interrupted fill is never reused.
     const partial = `${filled}.${Deno.pid}`;
     Deno.mkdirSync(partial, { recursive: true });
-    const elections = await fill(partial, consensus, records);
-    Deno.writeTextFileSync(join(partial, "elections.json"), JSON.stringify(elections));
+    await fill(partial, consensus, records);
     Deno.renameSync(partial, filled);
   }
   for (let round = 0; round < rounds; round++) {

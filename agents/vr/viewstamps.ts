@@ -1,0 +1,47 @@
+// How far two logs are equal, found without sending them: section 5.3. An entry's viewstamp is its view and op-number.
+// A primary gives each op-number to one entry, so two logs are equal up to any viewstamp that both have. A view change
+// therefore need not carry or fetch entries that a replica holds and does not yet know to be committed, which after a
+// restart are all that follow its checkpoint.
+
+import type { DeepReadonly } from "../../core/data.ts";
+import type { Viewstamp } from "./protocol.ts";
+import { viewstampsMax } from "./protocol.ts";
+import { type Durable, entryAt, opNumber } from "./state.ts";
+
+type Log = DeepReadonly<Durable>;
+
+/** The op-number before the first entry of this epoch that the log holds. Views of other epochs mean nothing here. */
+const firstAfter = ({ base, epochOp }: Log): number => Math.max(base, epochOp);
+
+/** The latest op-number whose entry is of `view` or an earlier one. Views grow along the log. */
+function endOfView(durable: Log, view: number): number {
+  let low = firstAfter(durable);
+  for (let high = opNumber(durable); low < high;) {
+    const middle = Math.ceil((low + high) / 2);
+    if ((entryAt(durable, middle)?.view ?? Infinity) <= view) low = middle;
+    else high = middle - 1;
+  }
+  return low;
+}
+
+/** The viewstamp of the last entry of each of the latest views in a log, the latest first. */
+export function viewstampsOf(durable: Log): Viewstamp[] {
+  const viewstamps: Viewstamp[] = [];
+  for (let op = opNumber(durable); op > firstAfter(durable) && viewstamps.length < viewstampsMax;) {
+    const view = entryAt(durable, op)?.view ?? 0;
+    viewstamps.push({ view, op });
+    op = endOfView(durable, view - 1);
+  }
+  return viewstamps;
+}
+
+/** Up to which op-number this log is certainly equal to one of the same epoch with these viewstamps; 0 if unknown. */
+export function sharedOp(durable: Log, viewstamps: readonly Viewstamp[] = []): number {
+  if (!durable.complete) return 0;
+  for (const { view, op } of viewstamps) {
+    // The entries of a view begin at the same op-number in all logs, so the earlier end lies within both.
+    const end = Math.min(op, endOfView(durable, view));
+    if (end > firstAfter(durable) && entryAt(durable, end)?.view === view) return end;
+  }
+  return 0;
+}
