@@ -200,7 +200,7 @@ export function onGetState(step: Step, message: Vr<"getState">): void {
       Math.max(message.after, wanted.op) - durable.base,
     );
   const sent = supplyAfter(step, message, durable.checkpoint, entries);
-  const viewstamps = wanted.want === "view" ? viewstampsOf(durable) : undefined;
+  const viewstamps = wanted.want === "view" ? viewstampsOf(durable, step.lengths) : undefined;
   ctx.reply({ type: "newState", ...stampOf(step), ...wanted, ...sent, viewstamps });
 }
 

@@ -70,7 +70,11 @@ export function tailAfter(
     left -= jsonLength(log[start - 1]) + 1;
     if (left < 0) break;
   }
-  return { after: base + start, entries: log.slice(start), viewstamps: viewstampsOf(durable) };
+  return {
+    after: base + start,
+    entries: log.slice(start),
+    viewstamps: viewstampsOf(durable, step.lengths),
+  };
 }
 
 /** Drops everything that was under way in the view before. */

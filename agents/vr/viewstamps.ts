@@ -4,8 +4,8 @@
 // restart are all that follow its checkpoint.
 
 import type { DeepReadonly } from "../../core/data.ts";
-import type { Viewstamp } from "./protocol.ts";
-import { viewstampsMax } from "./protocol.ts";
+import { type Lengths, lengths } from "../../core/lengths.ts";
+import { type Viewstamp, viewstampsMax } from "./protocol.ts";
 import { type Durable, entryAt, opNumber } from "./state.ts";
 
 type Log = DeepReadonly<Durable>;
@@ -25,9 +25,11 @@ function endOfView(durable: Log, view: number): number {
 }
 
 /** The viewstamp of the last entry of each of the latest views in a log, the latest first. */
-export function viewstampsOf(durable: Log): Viewstamp[] {
+export function viewstampsOf(durable: Log, { part }: Lengths = lengths): Viewstamp[] {
+  // They must fit in what a line has to spare beside a whole part.
+  const countMax = Math.min(viewstampsMax, Math.floor(part / 1000));
   const viewstamps: Viewstamp[] = [];
-  for (let op = opNumber(durable); op > firstAfter(durable) && viewstamps.length < viewstampsMax;) {
+  for (let op = opNumber(durable); op > firstAfter(durable) && viewstamps.length < countMax;) {
     const view = entryAt(durable, op)?.view ?? 0;
     viewstamps.push({ view, op });
     op = endOfView(durable, view - 1);
