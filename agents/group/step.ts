@@ -220,7 +220,7 @@ export interface Consensus<T extends Step = Step> {
   isCurrent(step: T): boolean;
   /** Up to which position of the log everything is executed here. */
   position(step: T): number;
-  /** Whether this replica lacks a part of the log, and fetches it. */
+  /** Whether this replica lacks a part of the log and fetches it, or has much of it left to execute. */
   isBehind(step: T): boolean;
   /** Whether this replica takes messages that are only for members. */
   takesPart(step: T): boolean;

@@ -55,7 +55,7 @@ const vr: Consensus<Step> = {
   follows: (step) => step.state.status === "normal" && !isActingPrimary(step),
   isCurrent: ({ state }) => state.commit >= state.viewOp,
   position: ({ state }) => state.commit,
-  isBehind: ({ state }) => state.transfer !== undefined,
+  isBehind: ({ state }) => state.transfer !== undefined || state.toExecute > 0,
   takesPart: ({ state: { status } }) => status !== "spare" && status !== "replaced",
   mayPropose,
   awaitsLeader(step) {

@@ -24,8 +24,8 @@ function endOfView(durable: Log, view: number): number {
   return low;
 }
 
-/** The viewstamp of the last entry of each of the latest views in a log, the latest first. */
-export function viewstampsOf(durable: Log, { part }: Lengths = lengths): Viewstamp[] {
+/** The viewstamp of the last entry of each of the latest views in a log, the latest first; undefined for none. */
+export function viewstampsOf(durable: Log, { part }: Lengths = lengths): Viewstamp[] | undefined {
   // They must fit in what a line has to spare beside a whole part.
   const countMax = Math.min(viewstampsMax, Math.floor(part / 1000));
   const viewstamps: Viewstamp[] = [];
@@ -34,7 +34,7 @@ export function viewstampsOf(durable: Log, { part }: Lengths = lengths): Viewsta
     viewstamps.push({ view, op });
     op = endOfView(durable, view - 1);
   }
-  return viewstamps;
+  return viewstamps.length === 0 ? undefined : viewstamps;
 }
 
 /** Up to which op-number this log is certainly equal to one of the same epoch with these viewstamps; 0 if unknown. */

@@ -12,8 +12,9 @@ const logOf = (views, base = 0, more = {}) => ({
 });
 
 Deno.test("viewstampsOf() names the last entry of each of the latest eight views of the epoch", () => {
-  const stamps = (...given) => viewstampsOf(logOf(...given)).map(({ view, op }) => `${view}:${op}`);
-  assertEquals(stamps([]), []);
+  const stamps = (...given) =>
+    viewstampsOf(logOf(...given))?.map(({ view, op }) => `${view}:${op}`);
+  assertEquals(stamps([]), undefined);
   assertEquals(stamps([0, 0, 2, 5, 5]), ["5:5", "2:3", "0:2"]);
   assertEquals(stamps([0, 0, 2, 5, 5], 3), ["5:5"]);
   assertEquals(stamps([7, 7, 0, 1], 0, { epochOp: 2 }), ["1:4", "0:3"]);
