@@ -136,7 +136,7 @@ export interface Context<
   reply(message: DirectMessage<P>): void;
   /**
    * Sends a question to the agents behind `route`, and repeats it until enough of them have answered or time runs out.
-   * Then `onAnswer` or `onTimeout` is called. An answer is a message of the type that `asks` declares, with the
+   * Then `onAnswer`, `onTimeout` or `onFailure` is called. An answer is a message of the type that `asks` declares, with the
    * question's `id`.
    *
    * A question may arrive several times. If it must take effect only once, the receiver has to remember its sender and
@@ -362,6 +362,18 @@ export interface Agent<
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P>,
     ) => Done;
   };
+  /**
+   * Called when handlers of the asked agents have thrown for a question, so that too few are left to answer it; `why` is
+   * the last error's message, and `ctx.from` is as in `onAnswer`. Default: the question is repeated, as if it was lost.
+   */
+  readonly onFailure?: {
+    readonly [K in keyof Q & keyof P]?: (
+      state: State<D, V>,
+      question: Received<P, K>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P>,
+      why: string,
+    ) => Done;
+  };
   /** Called when a timer is due, with the `key` with which it was set. */
   readonly onTimer?: {
     readonly [K in T]: (
@@ -453,6 +465,16 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   readonly onTimeout?: Readonly<
     Record<string, (state: object, question: AnyMessage, ctx: unknown) => Done>
   >;
+  /** See {@linkcode Agent.onFailure}. */
+  readonly onFailure?: Readonly<
+    Record<string, (state: object, question: AnyMessage, ctx: unknown, why: string) => Done>
+  >;
+  /**
+   * Takes the failures of questions, which are in no protocol.
+   *
+   * @internal
+   */
+  readonly "~failed"?: (state: object, failure: unknown, ctx: unknown) => Done;
   /** See {@linkcode Agent.onTimer}. */
   readonly onTimer?: Readonly<
     Record<string, (state: object, ctx: unknown, key: string | undefined) => Done>

@@ -10,6 +10,7 @@
 // that agent keeps the number in its durable state, and asks again under the same number.
 
 import type { AgentDefinition, AnyMessage, AskOptions } from "./agent.ts";
+import type { Failure } from "./failure.ts";
 import type { AgentId } from "./id.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
@@ -27,7 +28,8 @@ const firstIdMax = 2 ** 40;
 /** A question that awaits answers. */
 interface Question {
   readonly message: Numbered;
-  readonly to: readonly AgentId[];
+  /** Without those that have failed, if the agent gives up on them. */
+  to: readonly AgentId[];
   /** Whom the agent was serving when it asked, and the number of their question, if it was one. */
   readonly from: AgentId;
   readonly asked: number | undefined;
@@ -136,7 +138,8 @@ function goOn({ from, asked }: Question, ctx: AskingContext): void {
  * no open question goes to the agent's own handler, or is ignored.
  */
 export function askingParts(definition: AgentDefinition): Partial<AgentDefinition> {
-  const { asks, onAnswer = {}, onTimeout = {}, init, on, onTimer, timers = [] } = definition;
+  const { asks, init, on, onTimer, timers = [] } = definition;
+  const { onAnswer = {}, onTimeout = {}, onFailure = {} } = definition;
   if (asks === undefined) return {};
   const takeAnswer = (state: object, message: unknown, context: unknown) => {
     const ctx = context as AskingContext;
@@ -157,6 +160,8 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     return onAnswer[question.message.type]?.(state, [...answers.values()], ctx, question.message);
   };
   return {
+    "~failed": (state, failure, ctx) =>
+      takeFailure(onFailure, state, failure as Failure, ctx as AskingContext),
     init: (attrs, self) =>
       Object.assign(init(attrs, self), { [field]: { last: undefined, open: new Map() } }),
     on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
@@ -183,6 +188,27 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
       },
     },
   };
+}
+
+/** An agent without a handler for the failure relies on an answer, and a later try may get one. */
+function takeFailure(
+  onFailure: NonNullable<AgentDefinition["onFailure"]>,
+  state: object,
+  { asked, why }: Failure,
+  ctx: AskingContext,
+): ReturnType<NonNullable<AgentDefinition["~failed"]>> {
+  const { open } = questionsOf(state);
+  const question = open.get(asked);
+  if (!question?.to.includes(ctx.from) || question.answers.has(ctx.from)) return;
+  const { message } = question;
+  note("ask.failed", message, ctx);
+  const handler = onFailure[message.type];
+  if (handler === undefined) return;
+  question.to = question.to.filter((agent) => agent !== ctx.from);
+  if (question.to.length >= question.enough) return;
+  close(open, asked, ctx);
+  goOn(question, ctx);
+  return handler(state, message, ctx, why);
 }
 
 function note(event: string, { type, id }: Numbered, ctx: AskingContext): void {

@@ -31,6 +31,9 @@ function asker(options?: AskOptions): AgentDefinition {
         ctx.reply({ type: "went", answers: answers.map(({ n }) => n) });
       },
     },
+    onFailure: {
+      square: (_state, _question, ctx, why) => ctx.reply({ type: "went", answers: [Number(why)] }),
+    },
     onTimeout: {
       square: (_state, { n }, ctx) => ctx.reply({ type: "went", answers: [-n] }),
     },
@@ -67,6 +70,19 @@ Deno.test("ctx.ask() repeats a question, ever more rarely, until it is answered"
   }
   const most = [10, 20, 40, 80, 160, 160, 160, 160];
   assert(waits.every((ms, i) => ms >= (most[i] ?? 0) && ms < 1.5 * (most[i] ?? 0)), `${waits}`);
+});
+
+Deno.test("a question fails once too few agents are left to answer it", () => {
+  const { agent, id } = begin({ answers: 2, retryMs: 10 });
+  const fail = (from: string, why: string) =>
+    agent.deliver(from, { type: "ovid.failed", asked: id, why });
+  for (const from of ["ann", "s1", "s1"]) fail(from, "1");
+  agent.take();
+  agent.advance(15);
+  assertEquals(agent.take().sent.map(({ to }) => to), ["s2", "s3"]);
+  fail("s3", "3");
+  assertEquals(agent.take().sent, [{ to: "ann", message: { type: "went", answers: [3] } }]);
+  assertEquals(agent.nextTimerMs, undefined);
 });
 
 Deno.test("a question needs as many answers as it asks for, each from another agent", () => {

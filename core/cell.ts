@@ -6,6 +6,7 @@ import { copyJson, encodeData } from "./data.ts";
 import type { AgentDefinition } from "./define.ts";
 import type { DurableImage } from "./envelope.ts";
 import { messageOf } from "./error.ts";
+import { failureSchema, failureType } from "./failure.ts";
 import type { AgentEntry } from "./grid.ts";
 import { type QuickCheck, QuickChecks } from "./quick_check.ts";
 import type { Random } from "./random.ts";
@@ -49,7 +50,7 @@ export class Cell {
   tainted = true;
   /** When its handlers last threw, newest last; later by the time that it has taken to rebuild the agent since. */
   faultsAt: readonly number[] = [];
-  /** When a handler last threw, also for a client. */
+  /** When a handler last threw, also for a sender. */
   faultedAt = 0;
   /** What its state may follow from, as in `Release.writes`. */
   writes = 0;
@@ -120,8 +121,9 @@ export class Cell {
     const known = this.#intakes.get(type);
     if (known !== undefined) return known;
     const { on, protocol } = this.definition;
-    const handler = Object.hasOwn(on, type) ? on[type] : undefined;
-    const schema = protocol[type];
+    const takeFailure = type === failureType ? this.definition["~failed"] : undefined;
+    const handler = takeFailure ?? (Object.hasOwn(on, type) ? on[type] : undefined);
+    const schema = takeFailure === undefined ? protocol[type] : failureSchema;
     if (handler === undefined || schema === undefined) return undefined;
     const intake = { handler, schema, quick: this.#quick.of(schema) };
     this.#intakes.set(type, intake);

@@ -139,12 +139,13 @@ function findDeviceFault({ devices = [], ports = {} }: AgentDefinition): string 
 /** A handler for something that the definition does not declare, or the other way round. */
 function findStray(definition: AgentDefinition): string | undefined {
   const { protocol, on, fromClients, asks = {}, timers = [], devices = [] } = definition;
-  const { onAnswer, onTimeout, onTimer, onDevice } = definition;
+  const { onAnswer, onTimeout, onFailure, onTimer, onDevice } = definition;
   const question = "a question that asks does not declare";
   const parts: readonly [string, object | undefined, readonly string[], string][] = [
     ["on", on, Object.keys(protocol), "a message that protocol does not have"],
     ["onAnswer", onAnswer, Object.keys(asks), question],
     ["onTimeout", onTimeout, Object.keys(asks), question],
+    ["onFailure", onFailure, Object.keys(asks), question],
     ["onTimer", onTimer, timers, "a timer that timers does not declare"],
     ["onDevice", onDevice, devices, "a device that devices does not declare"],
   ];

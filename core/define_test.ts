@@ -59,6 +59,7 @@ const refusals: [change: Record<string, unknown>, fault: string][] = [
   [{ asks: { add: "text" } }, "question add has no handler in onAnswer"],
   [{ onAnswer: { add() {} } }, "onAnswer.add handles a question that asks does not declare"],
   [{ onTimeout: { add() {} } }, "onTimeout.add handles a question that asks does not declare"],
+  [{ onFailure: { add() {} } }, "onFailure.add handles a question that asks does not declare"],
   [{ timers: ["a b"], onTimer: {} }, `timers names "a b", expected no white space`],
   [{ timers: ["tick", "tock"] }, "timer tock has no handler in onTimer"],
   [{ timers: undefined }, "onTimer.tick handles a timer that timers does not declare"],

@@ -64,8 +64,8 @@ export interface Fault {
    * `Host.revive` what the journal holds of the agent, once this batch's appends are in it.
    */
   readonly then: "rebuild" | "stopped";
-  /** Set if it threw for the message of a client. The client is told, and the fault never stops the agent. */
-  readonly isOfClient?: true;
+  /** Set if it threw while it served a client or another agent. That one is told, and the fault does not count. */
+  readonly isOfSender?: true;
 }
 
 /** A message that has arrived at a box. */

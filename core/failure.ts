@@ -1,22 +1,39 @@
-// What a client is told when a handler throws for its message. The message had no effect, and would fail again.
+// What a sender is told when a handler throws for its message. The message had no effect, and would most likely fail
+// again. No protocol has this type: an agent's questions take it (see ask.ts), and every other agent's host drops it.
 
 import type { AnyMessage } from "./agent.ts";
 import { messageOf } from "./error.ts";
 import type { AgentId } from "./id.ts";
+import { plainSchema, type Schema } from "./schema.ts";
 
 /** The type of such a message. */
 export const failureType = "ovid.failed";
 
-/** How much of an error's message a client gets. */
+/** How much of an error's message a sender gets. */
 const whyLengthMax = 1000;
 
-/** The failure of a message. It has no `id`, so that no client takes it for an answer. */
-export function failureOf({ id }: AnyMessage, error: unknown): AnyMessage {
+/** The failure of the message with this id. It has no `id`, so that no client takes it for an answer. */
+export function failureOf(id: unknown, error: unknown): AnyMessage {
   const why = messageOf(error).slice(0, whyLengthMax);
   return typeof id === "number"
     ? { type: failureType, asked: id, why }
     : { type: failureType, why };
 }
+
+/** The failure of a question. */
+export interface Failure {
+  readonly asked: number;
+  readonly why: string;
+}
+
+/** Accepts the failures of messages with and without an id. */
+export const failureSchema: Schema<unknown> = plainSchema(
+  (value) =>
+    typeof Object(value).why === "string"
+      ? { value }
+      : { issues: [{ message: "want a text in why" }] },
+  { type: "object" },
+);
 
 /** The sender of an agent's failures. Released programs take whatever comes from the agent itself for its answer. */
 export const failureSender = (agent: AgentId): AgentId => `${agent}/failed` as AgentId;

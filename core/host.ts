@@ -10,10 +10,10 @@ import type { AgentDefinition } from "./define.ts";
 import { Desk, type HostCounters, Router } from "./desk.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "./envelope.ts";
 import { assert, messageOf } from "./error.ts";
-import { failureOf } from "./failure.ts";
+import { failureOf, failureType } from "./failure.ts";
 import { agentsOf, type Grid } from "./grid.ts";
 import type { AgentId, BoxId } from "./id.ts";
-import { doorOn } from "./parts.ts";
+import { doorOn, roleOf } from "./parts.ts";
 import type { SnapshotContent } from "./journal_format.ts";
 import { faultOf, type Schema } from "./schema.ts";
 import { deriveSeed, type Random, seededRandom } from "./random.ts";
@@ -79,7 +79,7 @@ export interface Acting {
   end(): void;
 }
 
-/** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. Messages of clients do not count. */
+/** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. What it throws for others does not count. */
 export const faultsMax = 5;
 
 /** See {@linkcode faultsMax}. */
@@ -444,7 +444,7 @@ export class Host {
     if (sender !== undefined) context.cell.writes = Math.max(context.cell.writes, sender.writes);
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#desk.trace = trace;
-    this.#run(context, from, intake.handler, message, context, envelope);
+    this.#run(context, from, intake.handler, message, context);
     this.#desk.trace = undefined;
   }
 
@@ -457,6 +457,7 @@ export class Host {
   }
 
   #refuseType({ cell }: RecordingContext, from: AgentId, type: string): void {
+    if (type === failureType) return;
     const want = Object.keys(cell.definition.on);
     this.#refuse(cell.entry.id, "mail.refused", { from, type, want });
   }
@@ -480,7 +481,6 @@ export class Host {
     handler: Handler,
     second: unknown,
     third: unknown,
-    mail?: Envelope,
   ): void {
     const { cell } = context;
     const { acting } = this.#options;
@@ -504,29 +504,38 @@ export class Host {
       }
       this.#desk.settle(cell);
     } catch (error) {
-      this.#takeBack(cell, queued, error, mail);
+      this.#takeBack(context, queued, error);
     } finally {
       context.close();
       acting?.end();
     }
   }
 
-  /** A client's message fails alone. Otherwise any client could stop an agent by repeating it. */
-  #takeBack(cell: Cell, queued: number, error: unknown, mail: Envelope | undefined): void {
+  /**
+   * A message fails alone. Otherwise any sender could stop an agent by repeating it. The context says whom the agent
+   * served: for the answer to a question, that is whom it served when it asked.
+   */
+  #takeBack({ cell, from, asked }: RecordingContext, queued: number, error: unknown): void {
     this.#desk.rollBack();
     this.#queue.length = queued;
     const agent = cell.entry.id;
     const { now } = this.#desk;
-    const isOfClient = mail !== undefined && this.#options.isGuest?.(mail.from) === true;
-    if (isOfClient) this.#desk.mail(agent, mail.from, failureOf(mail.message, error), undefined);
-    else cell.faultsAt = [...cell.faultsAt.filter((at) => at >= now - faultWindowMs), now];
+    const isOfClient = this.#options.isGuest?.(from) === true;
+    // A replica that cannot follow its group must end, so that its operator hears of it.
+    const isPart = cell.definition.replica !== undefined || roleOf(cell.entry.type) !== undefined;
+    const isOfSender = isOfClient || (from !== agent && !isPart);
+    if (!isOfSender) {
+      cell.faultsAt = [...cell.faultsAt.filter((at) => at >= now - faultWindowMs), now];
+    } else if (isOfClient || asked !== undefined) {
+      this.#desk.mail(agent, from, failureOf(asked, error), undefined);
+    }
     this.#end(cell);
     cell.tainted = true;
     cell.faultedAt = now;
     const stopped = error instanceof AgentFailure || cell.faultsAt.length >= faultsMax;
     cell.status = stopped ? "failed" : "faulted";
     const then = stopped ? "stopped" : "rebuild";
-    this.#desk.fault({ agent, error, then, ...isOfClient && { isOfClient } });
+    this.#desk.fault({ agent, error, then, ...isOfSender && { isOfSender } });
   }
 
   #end(cell: Cell): void {

@@ -23,6 +23,9 @@ const lines: AgentLines = {
 };
 const go = (act = "") => mail("b", "a", { type: "go", act });
 
+/** A message of the agent to itself. */
+const own = mail("a", "a", { type: "go", act: "" });
+
 function boot(acts: PuppetActs, options: Parameters<typeof makeHost>[2] = {}): Host {
   const host = makeHost(lines, [puppet(acts)], options);
   host.boot(0);
@@ -118,17 +121,33 @@ Deno.test("host: an agent that throws five times within ten seconds is stopped f
     },
   });
   for (let i = 1; i < faultsMax; i++) {
-    assertEquals(host.step(i, [go()]).faults[0]?.then, "rebuild");
+    assertEquals(host.step(i, [own]).faults[0]?.then, "rebuild");
     revive(host, i, a, undefined);
   }
-  const { faults, notes } = host.step(faultsMax, [go()]);
+  const { faults, notes } = host.step(faultsMax, [own]);
   assertEquals(faults[0]?.then, "stopped");
   assertEquals(notes[0]?.event, "agent.stopped");
   assert(host.hasEnded(a));
   revive(host, faultsMax, a, image("written"));
   assert(host.hasEnded(a), "it is rebuilt for snapshots, and not started");
   assertEquals(puppetState(host, "a").durable.lines, ["written"]);
-  assertEquals(host.step(99, [go()]).notes[0]?.event, "mail.undeliverable");
+  assertEquals(host.step(99, [own]).notes[0]?.event, "mail.undeliverable");
+});
+
+Deno.test("host: another agent cannot stop one, and gets no message that it does not take", () => {
+  const host = boot({
+    go() {
+      throw new Error("oops");
+    },
+  });
+  for (let id = 1; id <= 2 * faultsMax; id++) {
+    const { faults, notes } = host.step(id, [mail("b", "a", { type: "go", act: "", id })]);
+    assertEquals([faults[0]?.then, notes.map(({ event }) => event)], ["rebuild", [
+      "agent.faulted",
+    ]]);
+    revive(host, id, a, undefined);
+  }
+  assertEquals(puppetState(host, "b").seen, []);
 });
 
 Deno.test("host: faults that lie further apart do not add up", () => {
@@ -139,7 +158,7 @@ Deno.test("host: faults that lie further apart do not add up", () => {
       },
     });
     return times.map((now) => {
-      const then = host.step(now, [go()]).faults[0]?.then;
+      const then = host.step(now, [own]).faults[0]?.then;
       revive(host, now, a, undefined);
       return then;
     }).at(-1);
@@ -170,10 +189,10 @@ Deno.test("host: an agent that always throws ends even if it takes long to rebui
     },
   });
   for (let i = 1; i < faultsMax; i++) {
-    assertEquals(host.step(i * faultWindowMs, [go()]).faults[0]?.then, "rebuild");
+    assertEquals(host.step(i * faultWindowMs, [own]).faults[0]?.then, "rebuild");
     revive(host, (i + 1) * faultWindowMs, a, undefined);
   }
-  assertEquals(host.step(faultsMax * faultWindowMs, [go()]).faults[0]?.then, "stopped");
+  assertEquals(host.step(faultsMax * faultWindowMs, [own]).faults[0]?.then, "stopped");
 });
 
 Deno.test("host: ctx.fail() stops the agent at once, and contributes nothing", () => {

@@ -81,13 +81,14 @@ function refuseStep(step: ActorStep, length: number, mail: Mail | undefined): vo
     `Cannot append ${length} characters in one step, expected at most ${stepLengthMax} for an agent on ` +
       "several boxes. Spread the records over several steps",
   );
-  const isOfClient = mail !== undefined && boxTowards(step, mail.from) === undefined;
-  if (isOfClient) {
-    const message = failureOf(mail.message, error);
+  const isOfSender = mail !== undefined && mail.from !== agent;
+  const id = mail?.message.id;
+  if (isOfSender && (typeof id === "number" || boxTowards(step, mail.from) === undefined)) {
+    const message = failureOf(id, error);
     const sends = [{ from: agent, to: mail.from, message, box: "" as BoxId }];
     state.held.push({ records: [], sends, length: 0, mail });
   }
-  takeFault(step, { agent, error, then: "rebuild", ...isOfClient && { isOfClient } });
+  takeFault(step, { agent, error, then: "rebuild", ...isOfSender && { isOfSender } });
 }
 
 /**
@@ -96,7 +97,7 @@ function refuseStep(step: ActorStep, length: number, mail: Mail | undefined): vo
  */
 function takeFault(step: ActorStep, fault: Fault): void {
   const { state, ctx } = step;
-  if (!fault.isOfClient) {
+  if (!fault.isOfSender) {
     state.faultsAt = [...state.faultsAt.filter((at) => at > ctx.now - faultWindowMs), ctx.now];
   }
   const isFinal = fault.then === "stopped" || state.faultsAt.length >= faultsMax;

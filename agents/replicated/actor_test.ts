@@ -523,18 +523,18 @@ Deno.test("an actor commits what the agent appends without an answer, and checks
   ]);
 });
 
-Deno.test("an agent that throws starts again from its records, but not five times in ten seconds", () => {
+Deno.test("an agent that throws by itself starts again from its records, but not five times in ten seconds", () => {
   const agent = actor();
   for (let fault = 1; fault <= 8; fault++) {
     act(agent);
-    mail(agent, { type: "spoil", forGood: false });
+    mail(agent, { type: "spoil", forGood: false }, "till");
     assertEquals([told(agent), agentIn(agent.state)], [[], undefined]);
     if (fault === 4) agent.advance(10_000);
   }
   const last = actor();
   for (const [failing, forGood] of [[agent, false], [last, true]] as const) {
     act(failing);
-    mail(failing, { type: "spoil", forGood });
+    mail(failing, { type: "spoil", forGood }, "till");
     assertEquals(told(failing), ["r1 stepDown {}"]);
     assertThrows(() => failing.advance(0), Error, "till has failed");
   }

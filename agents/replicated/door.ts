@@ -84,13 +84,11 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
     const { actors, by } = ctx.attrs;
     const shard = by === undefined ? 0 : rules.shardOf(message[by], actors.length, ctx.self);
     const door = state[shard];
-    if (door === undefined) return;
-    const mail = { from: ctx.from, message, number: ++door.count };
-    const { actor, heardAt, held } = door;
-    const isSure = actor !== undefined && ctx.now - heardAt < askMs && held.length === 0;
-    if (isSure) pass(door, actor, mail, ctx);
-    else hold(door, mail, ctx);
+    if (door !== undefined) admit(door, message, ctx);
   };
+  // A failure has no key, and only the shard that asked has the question.
+  const toAll = (state: Doors, failure: AnyMessage, ctx: DoorContext) =>
+    state.forEach((door) => admit(door, failure, ctx));
   const taken = Object.keys(inner.on);
   return defineAgent({
     ...parts,
@@ -98,6 +96,7 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
     doc: `Takes mail for a ${inner.type} that lives on several boxes.`,
     protocol: { ...inner.protocol, ...doorProtocol, [failureType]: z.object({}) },
     ...inner.fromClients && { fromClients: inner.fromClients },
+    ...inner.asks && { "~failed": toAll },
     init: ({ actors }: z.infer<typeof doorAttrs>): Doors =>
       actors.map(() => ({
         ...{ term: 0, actor: undefined, heardAt: 0, held: [] },
@@ -149,6 +148,14 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
       },
     },
   } as never);
+}
+
+function admit(door: Door, message: AnyMessage, ctx: DoorContext): void {
+  const mail = { from: ctx.from, message, number: ++door.count };
+  const { actor, heardAt, held } = door;
+  const isSure = actor !== undefined && ctx.now - heardAt < askMs && held.length === 0;
+  if (isSure) pass(door, actor, mail, ctx);
+  else hold(door, mail, ctx);
 }
 
 /** The part of the door for the shard that the sender is an actor of. */

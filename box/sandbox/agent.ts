@@ -50,7 +50,7 @@ const inputsMax = 256;
 
 /** Ends an agent, with the error of the agent or its sandbox. */
 class AgentFault extends Error {
-  constructor(words: string, readonly final: boolean) {
+  constructor(words: string, readonly final: boolean, readonly isOfSender = false) {
     super(words);
   }
 }
@@ -69,6 +69,9 @@ export class SandboxAgent {
   readonly #options: SandboxAgentOptions;
   #running: Promise<void>;
   readonly #faultsAt: number[] = [];
+  #hasFaulted = false;
+  /** Whether this life has had mail. Only then is its word taken that it failed for a sender: each life costs a process. */
+  #hasHadMail = false;
   #type: SandboxedType;
   #inputs: Input[] = [];
   #dropped = 0;
@@ -165,6 +168,7 @@ export class SandboxAgent {
     this.#over = false;
     this.#last = undefined;
     this.#faultsAt.length = 0;
+    this.#hasFaulted = false;
     this.#running = this.#begun(await this.#options.read());
   }
 
@@ -205,9 +209,10 @@ export class SandboxAgent {
   /** Runs one life of the agent: until it stops itself, or throws. */
   async #live(image: DurableImage | undefined): Promise<void> {
     let sandbox = this.#begin();
+    this.#hasHadMail = false;
     try {
       let batch = batchOf(await this.#start(sandbox, this.#type, image), true);
-      if (this.#faultsAt.length > 0) this.#options.revived();
+      if (this.#hasFaulted) this.#options.revived();
       for (;;) {
         this.#carryOut(batch);
         if (batch.ended) {
@@ -262,6 +267,7 @@ export class SandboxAgent {
     sandbox.check();
     // Removed from the queue before the step runs, so an input that kills the agent does so only once.
     const inputs = this.#inputs.splice(0, inputsMax);
+    this.#hasHadMail ||= inputs.some(({ kind }) => kind === "mail");
     const { untyped } = surroundings();
     const batch = batchOf(
       await sandbox.ask({ do: "step", now: now(), inputs, untyped }, limits.stepMs),
@@ -298,7 +304,9 @@ export class SandboxAgent {
       faults: [],
       endings: batch.ended ? [agent] : [],
     });
-    if (batch.fault !== undefined) throw new AgentFault(batch.fault.words, batch.fault.final);
+    if (batch.fault === undefined) return;
+    const { words, final, isOfSender } = batch.fault;
+    throw new AgentFault(words, final, isOfSender === true && this.#hasHadMail);
   }
 
   /** Resolves when there is work: an input, an errand, a due timer, or the end. */
@@ -325,7 +333,8 @@ export class SandboxAgent {
   #fault(error: unknown): boolean {
     const { entry: { id: agent }, fault, now, note } = this.#options;
     const at = now();
-    this.#faultsAt.push(at);
+    this.#hasFaulted = true;
+    if (!(error instanceof AgentFault && error.isOfSender)) this.#faultsAt.push(at);
     while ((this.#faultsAt[0] ?? at) < at - faultWindowMs) this.#faultsAt.shift();
     const stopped = (error instanceof AgentFault && error.final) ||
       this.#faultsAt.length >= faultsMax;

@@ -153,7 +153,7 @@ const batch = z.object({
   said: z.array(words).max(100),
   /** How many of the inputs it handled. */
   taken: z.int().min(0),
-  fault: z.object({ words, final: z.boolean() }).optional(),
+  fault: z.object({ words, final: z.boolean(), isOfSender: z.boolean().optional() }).optional(),
   ended: z.boolean(),
   wakeAt: z.number().optional(),
   busy: z.boolean(),

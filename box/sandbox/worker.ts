@@ -197,7 +197,12 @@ function merge(batches: readonly Batch[], taken: number): object {
     notes: batches.flatMap(({ notes }) => notes.map(({ event, detail }) => ({ event, detail }))),
     said: console,
     taken,
-    fault: fault && { words: wordsOf(fault.error), final: fault.then === "stopped" },
+    fault: fault &&
+      {
+        words: wordsOf(fault.error),
+        final: fault.then === "stopped",
+        isOfSender: fault.isOfSender,
+      },
     ended: (last?.endings.length ?? 0) > 0,
     wakeAt: last?.wakeAt,
     busy: last?.busy ?? false,

@@ -91,6 +91,19 @@ const everywhere: Rows<Deployed> = {
     assertEquals([await sumOf(grid), grid.faults()], [2, ["probe: no credit in probe"]]);
   },
 
+  async "an agent that asks is told that the handler threw"(grid) {
+    const { why } = await grid.ask({ type: "relay", key: "a", throws: "there" });
+    assertEquals(why, "no view in friend");
+  },
+
+  async "an agent that asks without `onFailure` asks again, and cannot stop the other"(grid) {
+    await grid.ask({ type: "relay", key: "a" });
+    grid.tell({ type: "insist", key: "a" });
+    await grid.until("the faults", () => grid.faults().length > 3 * faultsMax);
+    assertEquals(new Set(grid.faults()), new Set(["friend: no ledger in friend"]));
+    assertEquals(grid.stopped(), []);
+  },
+
   async "a step that no log entry can hold is refused loudly, and the agent goes on"(
     grid,
     isReplicated,
@@ -131,10 +144,19 @@ const simulated: Rows<Simulated> = {
     assertMatch(grid.faults().join(), /^probe: Cannot send "unheard"/);
   },
 
-  async "five faults in ten seconds stop the agent on its box"(grid) {
+  async "an answer whose handler throws fails the request that led to the question"(grid) {
     for (let fault = 1; fault <= faultsMax; fault++) {
       await look(grid);
-      grid.tell(add(1, { throws: "now" }));
+      grid.tell({ type: "relay", key: "a", throws: "here" });
+      await grid.until("the fault", () => grid.faults().length >= fault);
+    }
+    assertEquals(grid.stopped(), []);
+  },
+
+  async "five faults of its own in ten seconds stop the agent on its box"(grid) {
+    for (let fault = 1; fault <= faultsMax; fault++) {
+      await look(grid);
+      grid.tell(add(1, { throws: "next" }));
       await grid.until("the fault", () => grid.faults().length >= fault);
     }
     const fates = grid.world.failures.slice(0, faultsMax).map(({ fault }) => fault.then);
@@ -159,7 +181,7 @@ const real: Rows<Real> = {
       await assertRejects(() => asked, OperationError, "probe threw an error for add: no ledger");
     }
     assertEquals((await grid.ask(add(1)))["sum"], 1);
-    assertEquals(grid.logged.filter((line) => line.includes("was stopped")), []);
+    assertEquals(grid.stopped(), []);
   },
 
   async "what cannot be stored does not end the service"(grid, isReplicated) {

@@ -42,6 +42,8 @@ export interface Deployed {
   crash(): Promise<void>;
   /** What was reported of faults, each with the name of its agent. */
   faults(): string[];
+  /** The same for the faults that have stopped an agent. */
+  stopped(): string[];
 }
 
 function programOf(home: object, more = {}) {
@@ -114,6 +116,10 @@ export class Simulated implements Deployed {
   faults(): string[] {
     return this.world.failures.map(({ fault }) => `${fault.agent}: ${messageOf(fault.error)}`);
   }
+
+  stopped(): string[] {
+    return this.faults().filter((_, at) => this.world.failures[at]?.fault.then === "stopped");
+  }
 }
 
 /** On real boxes, the sender is a client. */
@@ -181,6 +187,10 @@ export class Real implements Deployed, AsyncDisposable {
         [];
       return agent === undefined ? [] : [`${agent}: ${why}`];
     });
+  }
+
+  stopped(): string[] {
+    return this.logged.filter((line) => line.includes("was stopped"));
   }
 
   /** What `ovid status` shows of agents. */

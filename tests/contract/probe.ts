@@ -14,7 +14,7 @@ export const requests = {
     padding: z.int().optional(),
     throws: z.enum(["now", "next"]).optional(),
   }),
-  look: keyed,
+  look: keyed.extend({ throws: z.enum(["there", "here"]).optional() }),
   /** Stores values that JSON lacks, or one that no snapshot can hold, and says what the state has. */
   keep: keyed.extend({
     what: z.enum(["values", "visit", "ballast", "function", "instance", "cycle"]),
@@ -22,7 +22,9 @@ export const requests = {
   /** Sets or clears a timer, which adds 100. */
   wind: keyed.extend({ ms: z.int().nullable() }),
   /** Asks the agent behind the route `friend`, and answers with its answer. */
-  relay: keyed,
+  relay: keyed.extend({ throws: z.enum(["there", "here"]).optional() }),
+  /** Asks the friend for an `add` that throws, and has no handler for the failure. */
+  insist: keyed,
   /** Sends a message that its protocol does not have. */
   stray: keyed,
   /** Only for agents. */
@@ -49,10 +51,10 @@ export const probe = defineAgent({
   type: "probe",
   attrs: z.object({ colour: z.string().default("blue") }),
   protocol: { ...requests, seen: keyed.loose() },
-  fromClients: ["add", "keep", "look", "wind", "relay", "stray"],
+  fromClients: ["add", "keep", "look", "wind", "relay", "insist", "stray"],
   routes: ["friend"],
   timers: ["ring"],
-  asks: { look: "seen" },
+  asks: { look: "seen", add: "seen" },
   record: z.object({ key: z.string(), amount: z.int(), id: z.int().optional() }).loose(),
   durable: () => ({
     sums: new Map<string, number>(),
@@ -94,9 +96,12 @@ export const probe = defineAgent({
       ctx.append({ key, amount: 10 });
       if (throws) throw new Error(`no credit in ${ctx.self}`);
     },
-    look({ durable, adds, why }, { key }, ctx) {
+    look({ durable, adds, why }, { key, throws }, ctx) {
+      if (throws === "there") throw new Error(`no view in ${ctx.self}`);
       const { self, from, attrs: { colour } } = ctx;
-      const accepts = ["look", "nothing"].map((type) => ctx.accepts("friend" as AgentId, type));
+      const accepts = ["look", "nothing"].map((type) =>
+        ctx.accepts("friend" as AgentId, type as "look")
+      );
       const world = { self, from, colour, targets: ctx.targets("friend"), accepts };
       ctx.answer({ type: "seen", key, sum: durable.sums.get(key) ?? 0, adds, why, ...world });
     },
@@ -105,10 +110,19 @@ export const probe = defineAgent({
       else ctx.setTimer("ring", ms, key);
       ctx.answer({ type: "seen", key });
     },
-    relay: (_state, { key }, ctx) => void ctx.ask("friend", { type: "look", key }),
+    relay: (_state, { key, throws }, ctx) => void ctx.ask("friend", { type: "look", key, throws }),
+    insist: (_state, { key }, ctx) =>
+      void ctx.ask("friend", { type: "add", key, amount: 1, throws: "now" }, { retryMs: 1 }),
     stray: (_state, _message, ctx) => ctx.reply({ type: "unheard" } as never),
   },
-  onAnswer: { look: (_state, [answer], ctx) => ctx.answer({ ...answer, type: "seen" } as never) },
+  onAnswer: {
+    look(_state, [answer], ctx, { throws }) {
+      if (throws === "here") throw new Error(`no relay in ${ctx.self}`);
+      ctx.answer({ ...answer, type: "seen" } as never);
+    },
+    add() {},
+  },
+  onFailure: { look: (_state, { key }, ctx, why) => ctx.answer({ type: "seen", key, why }) },
   onTimer: { ring: (_state, ctx, key = "") => ctx.append({ key, amount: 100 }) },
   status: ({ durable }) => ({ keys: durable.sums.size }),
   check({ durable }) {

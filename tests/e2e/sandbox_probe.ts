@@ -97,6 +97,8 @@ export default defineAgent({
           for (const kept: unknown[] = [];;) kept.push(new Uint8Array(1 << 20).fill(1));
         case "throw":
           throw new Error("asked to");
+        case "throw by itself":
+          return ctx.sendTo(ctx.self, { type: "do", what: "throw" });
         case "flood":
           for (let i = 0; i < 1_000_000; i++) {
             ctx.sendTo(ctx.from, { type: "outcome", text: "x".repeat(100) });

@@ -15,6 +15,7 @@ import { bundleConfined, describeConfined, type SandboxOptions } from "../../box
 import { sandboxLimits } from "../../box/sandbox/limits.ts";
 import { startSandbox } from "../../cli/grid/sandbox.ts";
 import type { AnyMessage } from "../../core/agent.ts";
+import { faultsMax } from "../../core/host.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
@@ -206,6 +207,15 @@ test("a sandboxed agent that never returns is ended, and does not block other ag
   assert(reply.since === 1 || reply.since === 2);
 });
 
+test("a client is told that a sandboxed handler threw, and cannot stop the agent", async () => {
+  await using grounds = await Grounds.open();
+  for (let id = 1; id <= faultsMax; id++) {
+    const told = await grounds.ask({ type: "do", what: "throw", id });
+    assertEquals(told, { type: "ovid.failed", asked: id, why: "asked to" });
+  }
+  assertEquals((await grounds.ask({ type: "count", step: 1 })).count, 1);
+});
+
 test("a sandboxed agent that goes on faulting is stopped", async () => {
   await using grounds = await Grounds.open();
   grounds.send("probe", { type: "count", step: 1 });
@@ -213,7 +223,7 @@ test("a sandboxed agent that goes on faulting is stopped", async () => {
   const stopped = () => grounds.logged.some((line) => line.includes("agent probe was stopped"));
   // On a machine on which five lives take longer than ten seconds the agent is never stopped.
   await eventually("its last life", () => {
-    if (!stopped()) grounds.send("probe", { type: "do", what: "throw" });
+    if (!stopped()) grounds.send("probe", { type: "do", what: "throw by itself" });
     return stopped() || lives() > 6;
   }, 120_000);
   assert(lives() >= 5, grounds.printed);
