@@ -197,7 +197,7 @@ Deno.test("txn-rw-register: each model of consistency refuses what its name says
   assertEquals(verdicts(txn([write(1, 1)], 30), txn([read(1)], [read(1, 1)])), [
     undefined,
     "A transaction has read 1 in key 1, although the transaction that wrote it has failed",
-    disorder(1),
+    "The history is not linearizable: the only call cannot get this answer",
   ]);
   const twice = [write(1, 1), write(1, 2)];
   assertEquals(verdicts(txn(twice, twice), txn([read(1)], [read(1, 1)])), [
