@@ -202,7 +202,10 @@ Deno.test("ovid sim GRID --runs: Ctrl-C ends the batch, and its summary is print
     sent = true;
   }
   assertEquals([(await child.status).code, log.replaceAll("loaded\n", "")], [130, ""]);
-  assertMatch(await printed, /^seed 1 and up\n\d+ seeds in .*\n {2}fine \d+, safety 0, liveness 0/);
+  assertMatch(
+    await printed,
+    /^seed 1 and up\n\d+ seeds? in .*\n {2}fine \d+, safety 0, liveness 0/,
+  );
 });
 
 Deno.test("ovid sim GRID: the invariant finds letters that come twice, and those that never come", async () => {

@@ -110,7 +110,7 @@ Deno.test("ovid sim --until-failure: begins no seed after one that failed", asyn
   const { code, out } = await sim(file, "1", "--runs", "4000", "--until-failure", "--jobs", "1");
   assertEquals(code, 10, out);
   assertMatch(out, /safety 1, liveness 0/);
-  assert(Number(/(\d+) seeds in/.exec(out)?.[1]) < 1000, out);
+  assert(Number(/(\d+) seeds? in/.exec(out)?.[1]) < 1000, out);
 });
 
 Deno.test("ovid sim FILE: a variant of a replica takes the place of the original", async () => {
