@@ -1,6 +1,8 @@
-// Turns a program's requests to its guest (guest.ts), and the guest's answers, into promises.
+// Turns a program's requests to its guest (guest.ts), and the guest's answers, into promises. The requests of one turn
+// reach the guest together, so that the first does not leave without the others.
 
 import type { AnyMessage } from "../core/agent.ts";
+import { copyJson } from "../core/data.ts";
 import type { Guest } from "./guest.ts";
 import { OperationError } from "./operation_error.ts";
 
@@ -10,13 +12,31 @@ interface Failed {
   readonly why: string;
 }
 
+type Request = AnyMessage & { readonly id: number };
+
+/** A request that waits for its outcome. */
+interface Waiting<Done> {
+  readonly resolve: (done: Done) => void;
+  readonly reject: (error: unknown) => void;
+  readonly signal: AbortSignal | undefined;
+}
+
 /** The requests that wait for their outcome, by the `id` of their message. */
 export class Calls<Done extends { readonly kind: string }> {
   readonly #guest: Guest;
-  readonly #waiting = new Map<number, (outcome: Done | Failed) => void>();
+  readonly #join: ((requests: readonly Request[]) => AnyMessage) | undefined;
+  readonly #waiting = new Map<number, Waiting<Done>>();
+  /** The waiting requests of each signal. Many share one, and a signal is slow with many listeners. */
+  readonly #signals = new Map<
+    AbortSignal,
+    { readonly ids: Set<number>; readonly abort: () => void }
+  >();
+  #gathered: Request[] = [];
 
-  constructor(guest: Guest) {
+  /** @param join Makes one message of several requests. */
+  constructor(guest: Guest, join?: (requests: readonly Request[]) => AnyMessage) {
     this.#guest = guest;
+    this.#join = join;
   }
 
   get ids(): number[] {
@@ -28,35 +48,69 @@ export class Calls<Done extends { readonly kind: string }> {
    *
    * @throws {OperationError} if the request has failed.
    */
-  async make(request: AnyMessage & { readonly id: number }, signal?: AbortSignal): Promise<Done> {
-    signal?.throwIfAborted();
-    const { id } = request;
-    let abort = () => {};
-    try {
-      const outcome = await new Promise<Done | Failed>((settle, fail) => {
-        abort = () => {
-          fail(signal?.reason);
-          this.#guest.tell({ type: "cancel", id });
-        };
-        signal?.addEventListener("abort", abort);
-        this.#waiting.set(id, settle);
-        this.#guest.tell(request);
-      });
-      if (!isFailed(outcome)) return outcome;
-      throw new OperationError(outcome.certain, this.#guest.explain(outcome.why));
-    } finally {
-      this.#waiting.delete(id);
-      signal?.removeEventListener("abort", abort);
-    }
+  make(request: Request, signal?: AbortSignal): Promise<Done> {
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      // The program may change what it has passed.
+      const copy = copyJson(request);
+      this.#guest.check(copy);
+      this.#waiting.set(copy.id, { resolve, reject, signal });
+      if (signal !== undefined) this.#listen(signal, copy.id);
+      if (this.#gathered.push(copy) === 1) queueMicrotask(() => this.#flush());
+    });
+  }
+
+  /** Sends the guest another message, after the requests so far. */
+  tell(message: AnyMessage): void {
+    this.#flush();
+    const copy = copyJson(message);
+    this.#guest.check(copy);
+    this.#guest.tell(copy);
   }
 
   settle(id: number, outcome: Done | Failed): void {
-    this.#waiting.get(id)?.(outcome);
+    const waiting = this.#end(id);
+    if (!isFailed(outcome)) waiting?.resolve(outcome);
+    else waiting?.reject(new OperationError(outcome.certain, this.#guest.explain(outcome.why)));
   }
 
   /** Fails requests without waiting for the guest. They may have happened. */
   fail(why: string, ids = this.ids): void {
     for (const id of ids) this.settle(id, { kind: "failed", certain: false, why });
+  }
+
+  #flush(): void {
+    const requests = this.#gathered;
+    this.#gathered = [];
+    if (requests.length > 1 && this.#join !== undefined) this.#guest.tell(this.#join(requests));
+    else for (const request of requests) this.#guest.tell(request);
+  }
+
+  #listen(signal: AbortSignal, id: number): void {
+    const known = this.#signals.get(signal);
+    if (known !== undefined) return void known.ids.add(id);
+    const ids = new Set([id]);
+    const abort = () => {
+      const aborted = [...ids];
+      for (const id of aborted) this.#end(id)?.reject(signal.reason);
+      for (const id of aborted) this.tell({ type: "cancel", id });
+    };
+    this.#signals.set(signal, { ids, abort });
+    signal.addEventListener("abort", abort);
+  }
+
+  /** Forgets a request, and returns it if it was waiting. */
+  #end(id: number): Waiting<Done> | undefined {
+    const waiting = this.#waiting.get(id);
+    this.#waiting.delete(id);
+    if (waiting?.signal === undefined) return waiting;
+    const { signal } = waiting;
+    const known = this.#signals.get(signal);
+    if (known?.ids.delete(id) && known.ids.size === 0) {
+      signal.removeEventListener("abort", known.abort);
+      this.#signals.delete(signal);
+    }
+    return waiting;
   }
 }
 

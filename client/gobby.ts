@@ -86,8 +86,8 @@ export interface GobbyClientOptions {
 }
 
 /**
- * A client of Gobby. Each operation is carried out at most once, even if servers, links or masters fail. Operations of
- * one client are carried out one at a time, those of several clients concurrently. A program that crashes loses its
+ * A client of Gobby. Each operation is carried out at most once, even if servers, links or masters fail. Concurrent calls
+ * share requests and syncs, and take effect in the order in which they were made. A program that crashes loses its
  * session, and with it its locks, after `sessionTtlMs`; one that closes its client loses it at once.
  *
  * @example

@@ -64,6 +64,8 @@ export type Operation = { readonly kind: string; readonly [field: string]: Json 
 
 type Done = Extract<AskOutcome, { kind: "done" }>;
 
+type Request = { type: "ask"; id: number; [field: string]: Json | undefined };
+
 const readAnswer = quickParse(gobbyClientProtocol.answer);
 const readSession = quickParse(gobbyClientProtocol.session);
 
@@ -99,7 +101,7 @@ export class GobbyChannel {
       silent: (why) => warn(`No server of Gobby answers yet: ${why}`),
     });
     this.id = this.#guest.id;
-    this.#calls = new Calls(this.#guest);
+    this.#calls = new Calls(this.#guest, (asks) => ({ type: "askAll", asks }));
   }
 
   /** The current session, if the client has one. */
@@ -158,7 +160,7 @@ export class GobbyChannel {
    * told a second late.
    */
   lookAtClock(): void {
-    if (this.#ended === undefined) this.#guest.tell({ type: "attend" });
+    if (this.#ended === undefined) this.#calls.tell({ type: "attend" });
   }
 
   /**
@@ -176,7 +178,7 @@ export class GobbyChannel {
     else {
       this.#watches.set(id, listener);
       try {
-        this.#guest.tell({ type: "watch", id, ...wanted });
+        this.#calls.tell({ type: "watch", id, ...wanted });
       } catch (error) {
         this.#watches.delete(id);
         throw error;
@@ -187,7 +189,7 @@ export class GobbyChannel {
 
   unwatch(id: number): void {
     if (this.#watches.delete(id) && this.#ended === undefined) {
-      this.#guest.tell({ type: "unwatch", id });
+      this.#calls.tell({ type: "unwatch", id });
     }
   }
 
@@ -203,7 +205,7 @@ export class GobbyChannel {
       const closing = this.#ask({ kind: "closeSession" }, true, { deadlineMs: 1000 });
       this.#ended = closedWhy;
       this.#calls.fail(closedWhy, others);
-      for (const id of others) this.#guest.tell({ type: "cancel", id });
+      for (const id of others) this.#calls.tell({ type: "cancel", id });
       await closing.catch(() => {});
       for (const watch of this.#watches.values()) watch.end();
     }
@@ -211,15 +213,15 @@ export class GobbyChannel {
     await this.#guest.close();
   }
 
-  async #ask(
-    operation: Operation,
-    session: boolean,
-    { signal, deadlineMs: wantedMs, maxAgeMs, untilDone }: AskOptions,
-  ): Promise<Done> {
-    if (this.#ended !== undefined) throw new OperationError(true, this.#ended);
-    const deadlineMs = wantedMs === undefined ? undefined : possibleMs(wantedMs);
-    const request = { type: "ask", id: ++this.#numbers, operation, session };
-    return await this.#calls.make({ ...request, deadlineMs, maxAgeMs, untilDone }, signal);
+  #ask(operation: Operation, session: boolean, options: AskOptions): Promise<Done> {
+    if (this.#ended !== undefined) return Promise.reject(new OperationError(true, this.#ended));
+    const { signal, deadlineMs, maxAgeMs, untilDone } = options;
+    const request: Request = { type: "ask", id: ++this.#numbers, operation, session };
+    // An object with undefined fields takes several times as long to copy.
+    if (deadlineMs !== undefined) request.deadlineMs = possibleMs(deadlineMs);
+    if (maxAgeMs !== undefined) request.maxAgeMs = maxAgeMs;
+    if (untilDone !== undefined) request.untilDone = untilDone;
+    return this.#calls.make(request, signal);
   }
 
   #receive(message: AnyMessage): void {

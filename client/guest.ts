@@ -3,12 +3,13 @@
 
 import type { AgentEntry, Grid } from "../core/grid.ts";
 import type { AnyMessage } from "../core/agent.ts";
-import { copyJson, type Json } from "../core/data.ts";
+import type { Json } from "../core/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Batch, Envelope } from "../core/envelope.ts";
 import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import { QuickChecks } from "../core/quick_check.ts";
 import { deriveSeed, seededRandom } from "../core/random.ts";
 import { faultOf } from "../core/schema.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -52,6 +53,7 @@ export class Guest {
   readonly id: AgentId;
   readonly #options: GuestOptions;
   readonly #host: Host;
+  readonly #checks = new QuickChecks();
   readonly #links = new Map<string, ClientLink>();
   /** The last messages to each address since it last sent anything. */
   readonly #unanswered = new Map<string, Envelope[]>();
@@ -107,19 +109,17 @@ export class Guest {
     this.#carryOut(this.#host.boot(performance.now()));
   }
 
-  /**
-   * Sends a message to the agent. The program may change it afterwards.
-   *
-   * @throws {TypeError} if the agent's protocol refuses it: there would never be an answer.
-   */
-  tell(message: AnyMessage): void {
-    const copy = copyJson(message) as AnyMessage;
-    const { refused } = this.#host.counters;
-    this.#step({ from: asker, to: this.id, message: copy });
-    if (this.#host.counters.refused === refused) return;
+  /** @throws {TypeError} if the agent's protocol refuses a message: there would never be an answer. */
+  check(message: AnyMessage): void {
     const schema = this.#options.definition.protocol[message.type];
-    const fault = schema && faultOf(schema, copy);
+    if (schema === undefined || this.#checks.of(schema)(message)) return;
+    const fault = faultOf(schema, message);
     if (fault !== undefined) throw new TypeError(`Cannot ${message.type}: ${fault}`);
+  }
+
+  /** Sends a message to the agent, which keeps it. */
+  tell(message: AnyMessage): void {
+    this.#step({ from: asker, to: this.id, message });
   }
 
   /** Adds to the complaint that there was no answer which peers do not answer, and why. */

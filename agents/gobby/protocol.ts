@@ -10,7 +10,7 @@ import { groupProtocol } from "../group/protocol.ts";
 import { gobbyEvent } from "./machine/event.ts";
 import { eventTarget, gobbyOperation } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
-import { clientName } from "./service_operation.ts";
+import { clientName, moreOperations, moreResults } from "./service_operation.ts";
 
 // The id is checked here, since message schemas cannot transform values.
 const agent = z.string().refine(isToken, "expected an agent id") as unknown as z.ZodType<AgentId>;
@@ -29,7 +29,12 @@ const version = count.optional();
 /** A server's answer to a request. */
 export const replyOutcome = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("opened"), seat: count }),
-  z.object({ kind: z.literal("done"), result: gobbyResult, repeated: z.boolean() }),
+  z.object({
+    kind: z.literal("done"),
+    result: gobbyResult,
+    repeated: z.boolean(),
+    more: moreResults,
+  }),
   z.object({ kind: z.literal("tooLong"), length: count }),
   z.object({ kind: z.literal("stale") }),
   z.object({ kind: z.literal("expired") }),
@@ -77,7 +82,11 @@ const clientProtocol = {
     forwards: z.boolean().optional(),
   }),
   open: z.object({ client }),
-  request: z.object({ client, seat: count, request: count, operation: gobbyOperation, version }),
+  /** A server of an earlier release ignores `more`. Its answer then says that only `operation` was carried out. */
+  request: z.object({
+    ...{ client, seat: count, request: count, version },
+    ...{ operation: gobbyOperation, more: moreOperations },
+  }),
   /** Answers `open` with request 0. */
   reply: z.object({ client, request: count, term: count, outcome: replyOutcome }),
   keepAlive: z.object({ client, session: count, number: count }),
@@ -118,21 +127,25 @@ const clientProtocol = {
   followEnded: z.object({ client, watch: count, term: count, end: watchEnd }),
 };
 
+/** With `session`, the operation gets the number of the client's session. The client opens one if necessary. */
+const ask = z.object({
+  id: count,
+  operation: json,
+  session: z.boolean().optional(),
+  /** For a read without a session: how old the answer may be. */
+  maxAgeMs: count.optional(),
+  deadlineMs: z.int().min(1).max(86_400_000).optional(),
+  /**
+   * The client retries until it is done, even after the user was told that it failed. Default for what gives
+   * something back: release, cancelWait, withdraw and closeSession. It may be carried out twice.
+   */
+  untilDone: z.boolean().optional(),
+});
+
 const userProtocol = {
-  /** With `session`, the operation gets the number of the client's session. The client opens one if necessary. */
-  ask: z.object({
-    id: count,
-    operation: json,
-    session: z.boolean().optional(),
-    /** For a read without a session: how old the answer may be. */
-    maxAgeMs: count.optional(),
-    deadlineMs: z.int().min(1).max(86_400_000).optional(),
-    /**
-     * The client retries until it is done, even after the user was told that it failed. Default for what gives
-     * something back: release, cancelWait, withdraw and closeSession. It may be carried out twice.
-     */
-    untilDone: z.boolean().optional(),
-  }),
+  ask,
+  /** The same as an `ask` for each, except that the first does not leave without the others. */
+  askAll: z.object({ asks: z.array(ask).readonly() }),
   answer: z.object({ id: count, outcome: askOutcome }),
   /** Cancels a request: one that was not sent is dropped, and an acquire is withdrawn. */
   cancel: z.object({ id: count }),

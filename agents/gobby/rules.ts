@@ -38,6 +38,11 @@ export const gobbyRules = {
     remember(clients, mark, result);
   },
 
+  /** How many operations of a request were carried out if its answer has so many results. The client sends the rest again. */
+  carriedOut(results: number): number {
+    return results;
+  },
+
   /** Whether a server may answer as master at this very moment. */
   mayAnswer(ownsLease: boolean): boolean {
     return ownsLease;

@@ -1,13 +1,11 @@
 // The machine that a group replicates for Gobby's servers: Gobby's own machine (machine.ts), the client table that
 // makes a request execute at most once, and the rule that only the master of the latest term is obeyed.
-//
-// Each answer must fit in one result of the group (core/lengths.ts), so everything that can grow is cut to that.
+// answers.ts carries out the calls of a batch.
 
-import type { Json } from "../../core/data.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../core/lengths.ts";
 import { type AnyMachine, defineMachine, type Machine } from "../machine/machine.ts";
-import { judge, open } from "../machine/sessions.ts";
-import { applyGobby, isRead } from "./machine/machine.ts";
+import { answerCalls, answerReads, type Made } from "./answers.ts";
+import { applyGobby } from "./machine/machine.ts";
 import { passTime } from "./machine/ages.ts";
 import { type Deadline, deadlinesOf } from "./machine/deadlines.ts";
 import type { GobbyEvent } from "./machine/event.ts";
@@ -15,7 +13,6 @@ import { applyFormat1, format1Limits } from "./machine/format1.ts";
 import { firstKnown, jsonLengthAtMost } from "./machine/history.ts";
 import { type GobbyLimits, gobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
 import type { GobbyOperation } from "./machine/operation.ts";
-import type { GobbyResult } from "./machine/result.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
 import {
   type Execute,
@@ -27,8 +24,6 @@ import {
 import { type GobbyRules, gobbyRules } from "./rules.ts";
 import {
   type Service,
-  type ServiceAnswer,
-  type ServiceCall,
   type ServiceOperation,
   serviceOperation,
   type ServiceOutcome,
@@ -72,15 +67,12 @@ function defineService(
   });
 }
 
-interface Made extends Required<ServiceOptions> {
-  readonly operate: Operate;
-}
-
-type Operate = (state: GobbyState, operation: GobbyOperation, limits: GobbyLimits) => GobbyResult;
-
-function executorOf(options: ServiceOptions, operate: Operate = applyGobby): Execute {
+function executorOf(
+  options: ServiceOptions,
+  { operate = applyGobby, takesMore = true }: Partial<Pick<Made, "operate" | "takesMore">> = {},
+): Execute {
   const { lengths = lengthsDefault, limits = gobbyLimitsOf(lengths), rules = gobbyRules } = options;
-  const made: Made = { lengths, limits, rules, operate };
+  const made: Made = { lengths, limits, rules, operate, takesMore };
   return (state, operation) => {
     if (!readsOnly(operation)) state.place++;
     switch (operation.kind) {
@@ -107,7 +99,10 @@ function executorOf(options: ServiceOptions, operate: Operate = applyGobby): Exe
 
 /** In format 1 an answer had at most 80,000 characters, and a batch was cut once its answers had 40,000. */
 const format1Lengths: Lengths = { ...lengthsDefault, answer: 80_000, operation: 80_000 + 39_999 };
-const executeFormat1 = executorOf({ lengths: format1Lengths, limits: format1Limits }, applyFormat1);
+const executeFormat1 = executorOf({ lengths: format1Lengths, limits: format1Limits }, {
+  operate: applyFormat1,
+  takesMore: false,
+});
 
 const executors: Executors = {
   // A store had no name, and its revisions began at 0.
@@ -116,8 +111,10 @@ const executors: Executors = {
       state,
       operation.kind === "beginTerm" ? { kind: "beginTerm", master: operation.master } : operation,
     ),
-  2: executorOf({}),
+  2: executorOf({}, { takesMore: false }),
 };
+
+const executeVersion2 = executorOf({});
 
 /**
  * The machine `gobby_service`. Version 1 is the log of a release, which may have either format. Version 2 has the rules
@@ -128,7 +125,7 @@ export const gobbyService: AnyMachine = defineService({
   apply: (state, operation, version) =>
     version === 1 && (operation.kind === "beginTerm" || operation.kind === "batch")
       ? executeUnversioned(state, operation, executors)
-      : executors[2](state, operation),
+      : executeVersion2(state, operation),
   upgrade: settleReadings,
   isComparable,
 });
@@ -179,10 +176,18 @@ function batch(
   if (!made.rules.isCurrent(term, state.gobby.term)) return deposed(state);
   if (servedMs !== undefined) passTime(state.gobby, servedMs);
   const before = state.gobby.revision;
-  const { answers, length } = answerAll(calls, made, (call) => carryOut(state, call, made));
+  const { answers, length } = answerCalls(state, calls, made);
   const { gobby: { revision: after }, place } = state;
   const events = eventsAfter(state.gobby, before, made.lengths.operation - length);
-  return { kind: "batch", answers, before, after, events, place };
+  return {
+    kind: "batch",
+    answers,
+    before,
+    after,
+    events,
+    place,
+    ...made.takesMore && { takesMore: true },
+  };
 }
 
 function reads(
@@ -190,99 +195,8 @@ function reads(
   { operations }: Service<"reads">,
   made: Made,
 ): ServiceResult {
-  // Writes are refused here: no other replica would carry them out.
-  const { answers } = answerAll(
-    operations,
-    made,
-    (operation) =>
-      measure(
-        isRead(operation) ? done(applyGobby(gobby, operation, made.limits)) : { kind: "stale" },
-      ),
-  );
+  const answers = answerReads(gobby, operations, made);
   return { kind: "reads", answers, term: gobby.term, place };
-}
-
-/** Results of a few numbers and no text. */
-export const shortResults: ReadonlySet<GobbyResult["kind"]> = new Set([
-  ...["stored", "deleted", "keyExpired", "sessionEnded", "termBegun"] as const,
-  ...["acquired", "waiting", "released", "waitCancelled", "lockDelayEnded", "compacted"] as const,
-]);
-
-/** The most characters that the answer with a short result has as JSON. */
-export const shortAnswerLength = 140;
-
-/** An answer, and how many characters it has as JSON, at most. */
-interface Measured {
-  readonly answer: ServiceAnswer;
-  readonly length: number;
-}
-
-function measure(answer: ServiceAnswer): Measured {
-  const isShort = answer.kind === "done" && shortResults.has(answer.result.kind);
-  return { answer, length: isShort ? shortAnswerLength : jsonLength(answer) };
-}
-
-/**
- * Answers the first requests, as many as there is room for; the answers have `length` characters. An answer's length is
- * known only once it is there, so each request starts only while there is room for the longest answer.
- */
-function answerAll<T>(
-  asked: readonly T[],
-  { lengths }: Made,
-  answerOf: (one: T) => Measured,
-): { answers: ServiceAnswer[]; length: number } {
-  const answers: ServiceAnswer[] = [];
-  let length = 0;
-  for (const one of asked) {
-    if (length > lengths.operation - lengths.answer) break;
-    const { answer, length: told } = answerOf(one);
-    if (told > lengths.answer) answers.push({ kind: "tooLong", length: told });
-    else {
-      answers.push(answer);
-      length += told;
-    }
-  }
-  return { answers, length };
-}
-
-function done(result: GobbyResult): ServiceAnswer {
-  return { kind: "done", result, repeated: false };
-}
-
-function carryOut(
-  state: ServiceState,
-  call: ServiceCall,
-  { limits, rules, operate }: Made,
-): Measured {
-  const { clients, gobby } = state;
-  if (call.kind === "open") {
-    // A client's name is unique to one life, so it has only one incarnation.
-    const opening = open(clients, call.client, 1, state.seats + 1, limits.clients);
-    if (opening.kind === "outlived") return measure({ kind: "expired" });
-    state.seats = Math.max(state.seats, opening.session);
-    return measure({ kind: "opened", seat: opening.session });
-  }
-  const { operation } = call;
-  const perform = () => done(operate(gobby, operation, limits));
-  // A repeated read is simply read again, so its result need not be remembered.
-  if (call.kind === "own" || isRead(operation)) return measure(perform());
-  const mark = { client: call.client, session: call.seat, request: call.request };
-  const verdict = judge(clients, mark);
-  switch (verdict.kind) {
-    case "fresh": {
-      const answer = perform();
-      // An answer is JSON, as its schema says.
-      rules.remember(clients, mark, answer as Json);
-      return measure(answer);
-    }
-    case "repeated": {
-      const answer = verdict.result as ServiceAnswer;
-      return measure(answer.kind === "done" ? { ...answer, repeated: true } : answer);
-    }
-    case "stale":
-    case "expired":
-      return measure({ kind: verdict.kind });
-  }
 }
 
 /** The events after a revision, or null if they are too long or no longer all known. */

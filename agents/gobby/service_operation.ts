@@ -14,6 +14,21 @@ export const clientNameMax = 300;
 /** The name of one life of a client. */
 export const clientName = z.string().min(1).max(clientNameMax);
 
+/** How many operations one request of a client may have. */
+export const requestOperationsMax = 256;
+
+/** The operations of a request after its first. They are carried out in order, as far as there is room for results. */
+export const moreOperations = z.array(gobbyOperation).max(requestOperationsMax - 1).optional();
+
+/** The results of the first of those. The others were not carried out, and never will be by this request. */
+export const moreResults = z.array(z.discriminatedUnion("kind", [
+  ...gobbyResult.options,
+  z.object({ kind: z.literal("tooLong"), length: count }),
+])).optional();
+
+/** See {@linkcode moreResults}. */
+export type MoreResult = NonNullable<z.infer<typeof moreResults>>[number];
+
 /** One thing to be done. */
 const serviceCall = variants("kind", {
   /** Gives a client its seat in the client table. */
@@ -25,6 +40,8 @@ const serviceCall = variants("kind", {
   request: {
     ...{ client: clientName, seat: count, request: z.int().positive() },
     operation: gobbyOperation,
+    /** Only from version 2 on. If `operation` is a read, so are these. */
+    more: moreOperations,
   },
   /** The master's own call, which is safe to repeat. */
   own: { operation: gobbyOperation },
@@ -60,7 +77,7 @@ export const serviceOperation = variants("kind", {
 export const serviceAnswer = variants("kind", {
   opened: { seat: count },
   /** `repeated`: it was carried out before, and this is the result from then. */
-  done: { result: gobbyResult, repeated: z.boolean() },
+  done: { result: gobbyResult, repeated: z.boolean(), more: moreResults },
   /** It was carried out, but its result is too long to send. */
   tooLong: { length: count },
   /** A later request of the client was carried out. */
@@ -82,6 +99,8 @@ const results = variants("kind", {
     after: count,
     /** All events of the revisions between, or null if there is no room for them. */
     events: z.array(gobbyEvent).nullable(),
+    /** Whether requests may have `more`: all replicas understand that. */
+    takesMore: z.boolean().optional(),
     place: count,
   },
   /** Answers to the first reads, and the term of the state. */

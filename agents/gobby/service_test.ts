@@ -3,18 +3,12 @@ import { z } from "zod";
 import type { Json } from "../../core/data.ts";
 import { lengths, lengthsOf } from "../../core/lengths.ts";
 import { builtInMachines } from "../machines.ts";
+import { shortAnswerLength, shortResults } from "./answers.ts";
 import type { GobbyOperation } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
 import { longest } from "../../tests/rigs/gobby_trial.ts";
 import { gobbyRules } from "./rules.ts";
-import {
-  gobbyService,
-  isForClients,
-  makeGobbyService,
-  serviceLimits,
-  shortAnswerLength,
-  shortResults,
-} from "./service.ts";
+import { gobbyService, isForClients, makeGobbyService, serviceLimits } from "./service.ts";
 import {
   type ServiceAnswer,
   serviceAnswer,
@@ -93,6 +87,7 @@ Deno.test("gobby_service tells what a batch has changed, and between which revis
     before: 1,
     after: 2,
     place: 2,
+    takesMore: true,
     events: [{
       kind: "keyStored",
       revision: 2,
@@ -351,4 +346,40 @@ Deno.test("gobby_service from a backup keeps its keys, ends all sessions, and go
   assertEquals(results, ["refused", "session", "acquired"]);
   const [got] = answersOf(apply({ kind: "batch", term: 3, calls: [own(get("a"))] }));
   assert(got?.kind === "done" && got.result.kind === "entry" && got.result.entry?.value === "1");
+});
+
+const several = (number: number, ...[operation, ...more]: GobbyOperation[]) => (
+  { ...request(number, operation), more }
+);
+
+Deno.test("gobby_service carries out the operations of a request in order, and once", () => {
+  const { batch } = begun();
+  const refused = { ...put("a", "x"), ifRevision: 99 };
+  const call = several(1, put("a", "1"), refused, get("a"), put("a", "2"));
+  const [, first, again] = answersOf(batch(openSeat("c"), call, call));
+  assertEquals(first.more.map(({ kind }) => kind), ["refused", "entry", "stored"]);
+  assertEquals([first.more[1].entry.value, first.more[2].version], ["1", 2]);
+  assertEquals(again, { ...first, repeated: true });
+  const [reads] = answersOf(batch(several(2, get("a"), get("b"), put("a", "3"), get("a"))));
+  assertEquals([reads.result.entry.version, reads.more.length], [2, 1]);
+});
+
+Deno.test("gobby_service ends a request whose results get long, and says the same when it is repeated", () => {
+  const { batch } = begun();
+  const value = "v".repeat(30_000);
+  const call = several(1, put("a", value), get("a"), get("a"), put("b", "1"));
+  const [, first] = answersOf(batch(openSeat("c"), call));
+  assertEquals(first.more.length, 2);
+  const [again, next] = answersOf(batch(call, own(get("b"))));
+  assertEquals([again, next], [{ ...first, repeated: true }, undefined]);
+  assertEquals(answersOf(batch(own(get("b"))))[0].result.entry, null);
+});
+
+Deno.test("gobby_service offers requests of several operations only once all replicas understand them", () => {
+  const takesMore = (version: number) => {
+    const state = gobbyService.initial();
+    gobbyService.apply(state, { kind: "beginTerm", master: "s1", store: "x/v2" }, version);
+    return gobbyService.apply(state, { kind: "batch", term: 1, calls: [] }, version).takesMore;
+  };
+  assertEquals([takesMore(1), takesMore(2)], [undefined, true]);
 });

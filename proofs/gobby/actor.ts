@@ -53,7 +53,11 @@ export interface Asking {
 }
 
 /** What a script does next. It gets the outcome of its request. */
-export type Move = Asking | { readonly pauseMs: number };
+export type Move =
+  | Asking
+  | { readonly pauseMs: number }
+  /** Concurrent requests. The script goes on when `outcomes` has the outcome of each. */
+  | { readonly asks: readonly Asking[]; readonly outcomes: AskOutcome[] };
 
 /** A part of a script, and what it returns. */
 export type Steps<T> = Generator<Move, T, AskOutcome | undefined>;
@@ -91,7 +95,8 @@ export interface ActorOptions {
 export class Actor {
   readonly #options: ActorOptions;
   #script: Script | undefined;
-  #awaited: { readonly id: number; readonly asked: Asking } | undefined;
+  /** The requests without an answer, by their ids, and where to put each outcome. */
+  readonly #awaited = new Map<number, (outcome: AskOutcome) => void>();
   #ids = 0;
   /** Counts the crashes, so that plans from before a crash are ignored after it. */
   #life = 0;
@@ -128,7 +133,8 @@ export class Actor {
     if (event.kind === "start" && event.box === box) this.#begin();
     else if (event.kind === "crash" && event.box === box) {
       this.#life++;
-      this.#script = this.#awaited = undefined;
+      this.#script = undefined;
+      this.#awaited.clear();
       this.#options.crashed();
     } else if (event.kind === "output" && event.output.agent === agent) {
       const { output } = event.output.output;
@@ -138,11 +144,11 @@ export class Actor {
 
   #hear(message: Told): void {
     if (message.type !== "answer") return this.#options.heard(message);
-    if (this.#awaited === undefined || message.id !== this.#awaited.id) return;
-    const { asked } = this.#awaited;
-    this.#awaited = undefined;
-    this.#options.answered?.(asked, message.outcome);
-    this.#go(message.outcome);
+    const take = this.#awaited.get(message.id);
+    if (take === undefined) return;
+    this.#awaited.delete(message.id);
+    take(message.outcome);
+    if (this.#awaited.size === 0) this.#go(message.outcome);
   }
 
   #begin(): void {
@@ -164,11 +170,22 @@ export class Actor {
     if (next === undefined) return;
     if (next.done === true) this.#script = undefined;
     else if ("pauseMs" in next.value) this.#later(next.value.pauseMs, this.#life, undefined);
+    else if ("ask" in next.value) this.#ask(next.value);
     else {
-      const { ask: operation, session, maxAgeMs, deadlineMs } = next.value;
-      const id = ++this.#ids;
-      this.#awaited = { id, asked: next.value };
-      this.say({ type: "ask", id, operation, session, maxAgeMs, deadlineMs });
+      const { asks, outcomes } = next.value;
+      for (const [index, asked] of asks.entries()) {
+        this.#ask(asked, (told) => outcomes[index] = told);
+      }
     }
+  }
+
+  #ask(asked: Asking, take?: (outcome: AskOutcome) => void): void {
+    const { ask: operation, session, maxAgeMs, deadlineMs } = asked;
+    const id = ++this.#ids;
+    this.#awaited.set(id, (outcome) => {
+      this.#options.answered?.(asked, outcome);
+      take?.(outcome);
+    });
+    this.say({ type: "ask", id, operation, session, maxAgeMs, deadlineMs });
   }
 }

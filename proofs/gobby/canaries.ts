@@ -18,6 +18,12 @@ const breaches: { readonly [name: string]: Partial<GobbyRules> } = {
     remember: (clients, mark, result) =>
       gobbyRules.remember(clients, { ...mark, request: mark.request - 1 }, result),
   },
+  "a request whose last operation is sent again": {
+    carriedOut: (results) => Math.max(1, results - 1),
+  },
+  "a request that is taken for whole when it was carried out in part": {
+    carriedOut: () => Infinity,
+  },
   "a watch that is lost with its server": { resumesFrom: () => null },
   "a watch that is resumed one late": { resumesFrom: (next) => next + 1 },
   "a watch that is resumed one early": {
@@ -52,7 +58,11 @@ function mistaking(mistake: (operation: GobbyOperation) => GobbyOperation) {
         ...operations && { operations: operations.map(mistake) },
         ...calls && {
           calls: calls.map((call) =>
-            call.operation === undefined ? call : { ...call, operation: mistake(call.operation) }
+            call.operation === undefined ? call : {
+              ...call,
+              operation: mistake(call.operation),
+              ...call.more && { more: call.more.map(mistake) },
+            }
           ),
         },
       };
@@ -64,13 +74,31 @@ function mistaking(mistake: (operation: GobbyOperation) => GobbyOperation) {
 /** The part of the servers' requests to the service that a canary needs. */
 interface Asked {
   /** Of a batch. */
-  readonly calls?: readonly { readonly operation?: GobbyOperation }[];
+  readonly calls?: readonly {
+    readonly operation?: GobbyOperation;
+    readonly more?: readonly GobbyOperation[];
+  }[];
   /** Of reads. */
   readonly operations?: readonly GobbyOperation[];
 }
 
 /** Mistakes below the rules of Gobby's agents: in what is replicated, and how. */
 const parts: { readonly [name: string]: GobbyParts } = {
+  "a request whose operations are carried out in reverse": {
+    service: (service) => ({
+      ...service,
+      apply(state, operation) {
+        const calls = (operation as Asked).calls?.map((call) => ({
+          ...call,
+          ...call.more && { more: call.more.toReversed() },
+        }));
+        return service.apply(
+          state,
+          calls === undefined ? operation : { ...Object(operation), calls },
+        );
+      },
+    }),
+  },
   "a lock that everybody shares": {
     service: mistaking((operation) =>
       operation.kind === "acquire" && operation.key === "shared"

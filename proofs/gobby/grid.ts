@@ -128,7 +128,7 @@ export function gobbyAgents(
   const machines = new Map([[machine.name, machine]]);
   return [
     makeGobbyServer(rules, lengths),
-    client(makeGobbyClient(rules)),
+    client(makeGobbyClient(rules, lengths)),
     makeVrReplica({ machines, rules: vr, lengths }),
     makePaxosMember({ machines, rules: paxos, lengths }),
     makeVrClient(group),

@@ -346,6 +346,7 @@ export function gobbyScenarioOf(parts: GobbyParts): Scenario {
       { mark: "compacted watch", share: 1 / 30 },
       "one-shot watch told",
       "locks judged",
+      "concurrent calls",
       "watch resumed at another master",
       "old read of what was told to be past",
       "user suspended",

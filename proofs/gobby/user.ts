@@ -9,6 +9,7 @@ import { type Random, randomInteger } from "../../core/random.ts";
 import { equalJson } from "../../sim/checker/model.ts";
 import type { Stage } from "../../sim/runs/scenario.ts";
 import { Actor, type Asking, type News, resultOf, type Script, type Steps } from "./actor.ts";
+import { burst } from "./burst.ts";
 import type { GobbyJudge } from "./judge.ts";
 import type { GobbyLocks, LockOperation } from "./locks.ts";
 import type { GobbyLog } from "./log.ts";
@@ -109,7 +110,7 @@ export class GobbyUser {
   }
 
   *#live(): Script {
-    const { random, think, onlyCounts, locks } = this.#options;
+    const { random, think, onlyCounts, locks, name } = this.#options;
     while (this.#turns > 0 || this.#wanted > 0) {
       yield { pauseMs: think() };
       this.#judgeClaims();
@@ -117,6 +118,7 @@ export class GobbyUser {
       if (!onlyCounts) {
         if (this.#watches === 0 || random() < 0.3) this.#watch();
         if (random() < 0.4) yield* this.#read(1);
+        if (random() < 0.2) yield* burst(this.#options, `burst.${name}.${++this.#values}`);
       }
       const turn = randomInteger(random, 0, 10);
       if (this.#turns > 0) this.#turns--;
@@ -135,7 +137,8 @@ export class GobbyUser {
   #judgeClaims(): void {
     const { judge, box, log, name, violated } = this.#options;
     const client = judge.client(box);
-    if (client === undefined || client.asks.length + client.waits.size > 0) return;
+    if (client === undefined || client.request !== undefined) return;
+    if (client.asks.length + client.waits.size > 0) return;
     const claims = log.state.sessions.get(client.session.number)?.claims;
     if (claims === undefined || claims.size === 0) return;
     violated(

@@ -3,20 +3,9 @@
 
 import type { DeepReadonly } from "../../../core/data.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
-import {
-  ask,
-  askAgain,
-  cancel,
-  failOf,
-  onDeadline,
-  onOwnWatchEnded,
-  onReply,
-  onWaitOver,
-  proceed,
-  retry,
-  takeOwnEvents,
-  transmit,
-} from "./requests.ts";
+import { type Lengths, lengths as lengthsDefault } from "../../../core/lengths.ts";
+import { ask } from "./asks.ts";
+import { cancel, failOf, onDeadline, onReply, proceed, retry, transmit } from "./requests.ts";
 import { endSession, greet, isOver, keepAlive, onKeptAlive, settle } from "./session.ts";
 import { askNextServer, askStale, onStaleDeadline, onStaleReply } from "./stale.ts";
 import {
@@ -31,6 +20,7 @@ import {
   userWatchesMax,
   waitsMax,
 } from "./state.ts";
+import { askAgain, onOwnWatchEnded, onWaitOver, takeOwnEvents } from "./waits.ts";
 import {
   closeWatch,
   findWatch,
@@ -52,11 +42,15 @@ const lifeCount = 2 ** 52;
  * Makes the type of agent that asks Gobby's servers on behalf of others.
  *
  * @param rules Default: the rules of the protocol. A test replaces one to see which checks fail.
+ * @param lengths How long messages may be: the same as the servers'.
  */
-export function makeGobbyClient(rules: GobbyRules = gobbyRules): AgentDefinition {
+export function makeGobbyClient(
+  rules: GobbyRules = gobbyRules,
+  lengths: Lengths = lengthsDefault,
+): AgentDefinition {
   /** Runs `act` on a client, with the work that is due before and after it. */
   function step(state: ClientState, ctx: ClientContext, act: (step: ClientStep) => void): void {
-    const taken: ClientStep = { state, ctx, rules };
+    const taken: ClientStep = { state, ctx, rules, lengths };
     if (isOver(taken)) lose(taken);
     act(taken);
     if (isOver(taken)) lose(taken);
@@ -94,13 +88,10 @@ export function makeGobbyClient(rules: GobbyRules = gobbyRules): AgentDefinition
       });
     },
     on: {
-      ask(state, { id, operation, session = false, maxAgeMs, deadlineMs, untilDone }, ctx) {
+      ask: (state, message, ctx) => step(state, ctx, (taken) => onAsk(taken, message)),
+      askAll(state, { asks }, ctx) {
         step(state, ctx, (taken) => {
-          if (maxAgeMs !== undefined && !session) {
-            return askStale(taken, { id, operation, deadlineMs }, maxAgeMs);
-          }
-          if (session && state.users.size < usersMax) state.users.add(ctx.from);
-          ask(taken, { user: ctx.from, id, operation, session, deadlineMs, untilDone });
+          for (const each of asks) onAsk(taken, each);
         });
       },
       cancel: (state, { id }, ctx) => step(state, ctx, (taken) => cancel(taken, ctx.from, id)),
@@ -150,6 +141,14 @@ export function makeGobbyClient(rules: GobbyRules = gobbyRules): AgentDefinition
 }
 
 export const gobbyClient: AgentDefinition = makeGobbyClient();
+
+function onAsk(step: ClientStep, message: Omit<ClientMessage<"ask">, "type">): void {
+  const { state: { users }, ctx: { from: user } } = step;
+  const { id, operation, session = false, maxAgeMs, deadlineMs, untilDone } = message;
+  if (maxAgeMs !== undefined && !session) return askStale(step, message, maxAgeMs);
+  if (session && users.size < usersMax) users.add(user);
+  ask(step, { user, id, operation, session, deadlineMs, untilDone });
+}
 
 function lose(step: ClientStep): void {
   const { number } = step.state.session;
@@ -254,7 +253,7 @@ function checkClient(state: DeepReadonly<ClientState>): void {
   }
   if (state.stale.size > asksMax) throw new Error(`${state.stale.size} old reads are asked`);
   if (state.waits.size > waitsMax) throw new Error(`${state.waits.size} locks are awaited`);
-  if (state.request !== undefined && state.asks.length === 0) {
+  if (state.request?.calls.every(({ ask }) => ask === undefined) && state.asks.length === 0) {
     throw new Error("a request is under way, but no operation waits for it");
   }
 }

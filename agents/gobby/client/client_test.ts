@@ -20,10 +20,10 @@ import {
   withSession,
 } from "../../../tests/gobby/client_rig.ts";
 
-Deno.test("gobby_client takes its seat first, and asks one thing at a time", () => {
+Deno.test("gobby_client takes its seat first, and has one request at a time", () => {
   const agent = client();
   ask(agent, 1, get);
-  ask(agent, 2, get);
+  ask(agent, 2, { kind: "delete", key: "a" });
   assertEquals(sent(agent, "open", "request").map(({ to, message }) => [to, message.type]), [
     ["s1", "open"],
   ]);

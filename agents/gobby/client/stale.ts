@@ -2,7 +2,8 @@
 // beginning with a random one. If those that answer have no state young enough, it asks the master as for any other
 // read. While no server answers at all, it keeps trying.
 
-import { answer, ask, failed, faultOfLength } from "./requests.ts";
+import { answer, ask, failed } from "./asks.ts";
+import { faultOfLength } from "./requests.ts";
 import { asksMax, type ClientStep, type StaleAsk } from "./state.ts";
 import { isRead } from "../machine/machine.ts";
 import { gobbyOperation } from "../machine/operation.ts";

@@ -110,7 +110,7 @@ Deno.test("gobby_client limits the number of old reads under way", () => {
   assertEquals(outcomes(agent), []);
   ask(agent, asksMax, get, { maxAgeMs: 1 });
   assertEquals(outcomes(agent), [
-    { kind: "failed", certain: true, why: "1024 reads are under way" },
+    { kind: "failed", certain: true, why: `${asksMax} reads are under way` },
   ]);
 });
 

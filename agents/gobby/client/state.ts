@@ -4,11 +4,13 @@ import { z } from "zod";
 import type { Context } from "../../../core/agent.ts";
 import type { DeepReadonly, Json } from "../../../core/data.ts";
 import type { AgentId } from "../../../core/id.ts";
+import type { Lengths } from "../../../core/lengths.ts";
 import { replicasAttr } from "../../group/attrs.ts";
 import { gobbyLimits } from "../machine/limits.ts";
 import type { EventTarget, Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { gobbyClientProtocol, sessionState } from "../protocol.ts";
 import type { GobbyRules, Moment } from "../rules.ts";
+import { requestOperationsMax } from "../service_operation.ts";
 
 const duration = z.int().min(1).max(3_600_000);
 
@@ -38,7 +40,7 @@ export const clientAttrs = z.strictObject({
  * How much may wait at a client: requests, and as many again that give something back; locks that it waits for; users
  * that are told about the session.
  */
-export const asksMax = 1024;
+export const asksMax = 10_000;
 export const waitsMax = 256;
 export const usersMax = 1024;
 
@@ -59,6 +61,21 @@ export interface Ask {
   readonly saysAge?: boolean;
   /** Whether the client keeps retrying after the user was told that it failed, as for a release. */
   readonly untilDone?: boolean;
+  /** Set if it was sent under an earlier seat, and may have happened then. */
+  readonly earlier?: Sent;
+}
+
+/** An operation as it was sent. */
+export interface Sent {
+  readonly operation: DeepReadonly<GobbyOperation>;
+  /** The session that it uses; 0 for none. */
+  readonly session: number;
+}
+
+/** An operation in the request that is under way. */
+export interface Call extends Sent {
+  /** Undefined once its user has been told that it failed. It stays in the request, which must never change. */
+  ask: Ask | undefined;
 }
 
 /** A read that may be old. */
@@ -81,10 +98,8 @@ export interface StaleAsk {
 export interface Request {
   /** 0 when asking for a seat in the client table. */
   readonly request: number;
-  /** Undefined with number 0, unless it was sent under an earlier seat, and will be sent again. */
-  readonly operation: DeepReadonly<GobbyOperation> | undefined;
-  /** The session that it uses; 0 for none. */
-  readonly session: number;
+  /** Empty with number 0. If the first is a read, all are. */
+  readonly calls: readonly Call[];
   /** When it was sent first. */
   readonly sentAt: Moment;
 }
@@ -135,9 +150,11 @@ export interface ClientState {
   sought: number;
   /** How many tries in a row got no answer. */
   tries: number;
-  /** Requests; the first is the one under way at the master. */
+  /** What waits for a request, in order. */
   readonly asks: Ask[];
   asked: number;
+  /** How many operations the next request may have. */
+  window: number;
   request: Request | undefined;
   /** Waits for locks, by ticket. */
   readonly waits: Map<number, Wait>;
@@ -165,6 +182,7 @@ export function newClientState(): ClientState {
     tries: 0,
     asks: [],
     asked: 0,
+    window: requestOperationsMax,
     request: undefined,
     waits: new Map(),
     stale: new Map(),
@@ -196,6 +214,7 @@ export interface ClientStep {
   readonly state: ClientState;
   readonly ctx: ClientContext;
   readonly rules: GobbyRules;
+  readonly lengths: Lengths;
 }
 
 /** After this many searches there may be a master that the client can reach only through another server. */

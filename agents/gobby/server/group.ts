@@ -122,9 +122,10 @@ function askBatch(step: ServerStep): void {
   const parts: Part[] = [];
   const calls: WantedCall[] = [];
   let length = 0;
+  let count = 0;
   for (const { part, call, cost } of wanted(state, now)) {
-    if (calls.length >= state.callsMax) break;
-    if (calls.length > 0 && length + cost > lengths.answer) break;
+    count += 1 + (call.kind === "request" ? call.more?.length ?? 0 : 0);
+    if (calls.length > 0 && (count > state.callsMax || length + cost > lengths.answer)) break;
     parts.push(part);
     calls.push(call);
     length += cost;
@@ -172,11 +173,13 @@ function* wanted(state: ServerState, now: number): Generator<Wanted> {
     }
     yield own({ kind: "timed", name }, timed.operation);
   }
-  for (const [client, { request, seat, operation, length, byLog }] of state.waiting) {
+  for (const [client, { request, seat, operation, more, length, byLog }] of state.waiting) {
     if (!byLog) continue;
     const part: Part = { kind: "client", client, request };
     const call: WantedCall = operation === undefined
       ? { kind: "open", client }
+      : more.length > 0 && state.takesMore
+      ? { kind: "request", client, seat, request, operation, more }
       : { kind: "request", client, seat, request, operation };
     yield { part, call, cost: length };
   }
@@ -312,10 +315,11 @@ function learn(step: ServerStep, before: number, events: ServiceOutcome<"events"
 function takeBatch(
   step: ServerStep,
   parts: readonly Part[],
-  { answers, before, after, events }: ServiceOutcome<"batch">,
+  { answers, before, after, events, takesMore = false }: ServiceOutcome<"batch">,
 ): void {
   const { state } = step;
   state.callsMax = batchCallsMax;
+  state.takesMore = takesMore;
   // An earlier batch that got no answer was carried out after all.
   if (before !== state.revision || events === null) state.behind = true;
   else {

@@ -24,13 +24,19 @@ import {
   type Evidence,
   evidenceMax,
   isMaster,
+  type Look,
   questionsMax,
   type ServerState,
   type ServerStep,
   staleReadsMax,
   type WaitingRequest,
 } from "./state.ts";
-import { readServiceResult, type ServiceOutcome } from "../service_operation.ts";
+import {
+  type MoreResult,
+  readServiceResult,
+  type ServiceAnswer,
+  type ServiceOutcome,
+} from "../service_operation.ts";
 import { momentOf } from "../rules.ts";
 import type { GobbyResult } from "../machine/result.ts";
 
@@ -54,16 +60,16 @@ export function look(step: ServerStep): void {
   const { replica } = ctx.attrs;
   if (replica === undefined || state.look !== undefined || state.reads.size === 0) return;
   if (!rules.mayRead(isMaster(step))) return;
-  const parts: { client: string; request: number }[] = [];
+  const parts: Look["parts"][number][] = [];
   const operations: Exclude<Operation, undefined>[] = [];
   let length = 0;
   for (const client of state.reads) {
     const waiting = state.waiting.get(client);
-    if (parts.length >= batchCallsMax || length >= lengths.answer) break;
+    if (operations.length >= batchCallsMax || length >= lengths.answer) break;
     state.reads.delete(client);
     if (waiting?.operation === undefined || waiting.byLog) continue;
-    parts.push({ client, request: waiting.request });
-    operations.push(waiting.operation);
+    parts.push({ client, request: waiting.request, count: 1 + waiting.more.length });
+    operations.push(waiting.operation, ...waiting.more);
     length += waiting.length;
   }
   if (parts.length === 0) return;
@@ -93,10 +99,11 @@ export function onLooked(step: ServerStep, { id, result }: ServerMessage<"looked
     return leaveToLog(state, asked.parts);
   }
   state.place = Math.max(state.place, found.place);
-  for (const [index, { client, request }] of asked.parts.entries()) {
+  let end = 0;
+  for (const { client, request, count } of asked.parts) {
+    const outcome = joinAnswers(found.answers.slice(end, end += count));
     const waiting = state.waiting.get(client);
     if (waiting === undefined || waiting.request !== request) continue;
-    const outcome = found.answers[index];
     // The result had no room for this answer.
     if (outcome === undefined) state.reads.add(client);
     else {
@@ -106,6 +113,17 @@ export function onLooked(step: ServerStep, { id, result }: ServerMessage<"looked
       }
     }
   }
+}
+
+/** The answers to the first reads of a request, as one. */
+function joinAnswers([first, ...others]: readonly ServiceAnswer[]): ServiceAnswer | undefined {
+  if (first?.kind !== "done" || others.length === 0) return first;
+  const more: MoreResult[] = [];
+  for (const each of others) {
+    if (each.kind !== "done" && each.kind !== "tooLong") break;
+    more.push(each.kind === "done" ? each.result : each);
+  }
+  return { ...first, more };
 }
 
 function answer(

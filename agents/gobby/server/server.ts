@@ -25,6 +25,7 @@ import {
 import { leaseRules } from "../../lease/rules.ts";
 import type { LeaseStep } from "../../lease/step.ts";
 import { gobbyLimits } from "../machine/limits.ts";
+import { isRead } from "../machine/machine.ts";
 import { type ServerMessage, serverProtocol } from "../protocol.ts";
 import { type GobbyRules, gobbyRules } from "../rules.ts";
 import { nextDue, prolong, sessionName, takeDue } from "./clock.ts";
@@ -173,7 +174,7 @@ export function makeGobbyServer(
       followEnded: taking(passBack),
       open: serving((taken, { client }) => {
         const length = jsonLength({ kind: "open", client });
-        letWait(taken, client, { seat: 0, request: 0, operation: undefined, length });
+        letWait(taken, client, { seat: 0, request: 0, operation: undefined, more: [], length });
       }),
       looked(state, message, ctx) {
         if (ctx.from !== ctx.attrs.replica) return;
@@ -279,7 +280,26 @@ function onRequest(step: ServerStep, message: ServerMessage<"request">): void {
     return refuse(`the request has ${length} characters, expected at most ${step.lengths.answer}`);
   }
   if (!isForClients(operation)) return refuse(`${operation.kind} is for the master alone`);
-  letWait(step, client, { request, seat, operation, version, length });
+  const { more, moreLength } = moreOf(message, step.lengths.answer - length);
+  letWait(step, client, { request, seat, operation, more, version, length: length + moreLength });
+}
+
+/**
+ * The first of a request's further operations that may go with it, and their characters. The client sends the others
+ * again, so one that must be refused is refused alone.
+ */
+function moreOf(
+  { operation, more: all = [] }: ServerMessage<"request">,
+  room: number,
+): { readonly more: WaitingRequest["more"]; readonly moreLength: number } {
+  const onlyReads = isRead(operation);
+  const end = all.findIndex((each) => !isForClients(each) || (onlyReads && !isRead(each)));
+  for (let count = end < 0 ? all.length : end; count > 0; count = Math.floor(count / 2)) {
+    const more = all.slice(0, count);
+    const moreLength = jsonLength({ more });
+    if (moreLength <= room) return { more, moreLength };
+  }
+  return { more: [], moreLength: 0 };
 }
 
 type Request = Omit<WaitingRequest, "from" | "byLog">;

@@ -69,6 +69,8 @@ export interface WaitingRequest {
   readonly request: number;
   readonly seat: number;
   readonly operation: DeepReadonly<GobbyOperation> | undefined;
+  /** The operations after the first. */
+  readonly more: readonly DeepReadonly<GobbyOperation>[];
   /** The client's version, if it has said one. */
   readonly version?: number | undefined;
   /** How many characters its call has as JSON. */
@@ -90,7 +92,12 @@ export interface ForwardedClient {
 /** Reads that were sent to the replica together. */
 export interface Look {
   readonly id: number;
-  readonly parts: readonly { readonly client: string; readonly request: number }[];
+  /** The requests, and how many operations each has. */
+  readonly parts: readonly {
+    readonly client: string;
+    readonly request: number;
+    readonly count: number;
+  }[];
   /** The place in the log that the replica's state must have reached. */
   readonly knownPlace: number;
 }
@@ -171,7 +178,9 @@ export interface ServerState {
   /** The number of its latest question to the group. */
   asked: number;
   underWay: (Asked & { readonly id: number; readonly sentAt: number }) | undefined;
-  /** How many calls the next batch may have: fewer than usual after the group has refused one. */
+  /** Whether the group has said that it carries out requests with several operations. */
+  takesMore: boolean;
+  /** How many operations the next batch may have: fewer than usual after the group has refused one. */
   callsMax: number;
   /** When the replica was last asked to lead; undefined for a master that has not asked yet. */
   leaderWantedAt: number | undefined;
@@ -214,6 +223,7 @@ export function newMasterState() {
   return {
     phase: "none",
     behind: false,
+    takesMore: false,
     underWay: undefined,
     leaderWantedAt: undefined,
     failures: 0,
