@@ -165,7 +165,13 @@ export class GobbyClient implements AsyncDisposable {
     options: PutOptions = {},
   ): Promise<{ revision: number; version: number }> {
     const { ephemeral = false, ttlMs } = options;
-    const operation = { kind: "put", key, value, ttlMs, ...conditionOf(options) };
+    const operation = {
+      kind: "put",
+      key,
+      value,
+      ...ttlMs !== undefined && { ttlMs },
+      ...conditionOf(options),
+    };
     const { revision, version } = ephemeral
       ? await this.#channel.askWithSession(operation, ["stored"], options)
       : await this.#channel.ask(operation, ["stored"], options);

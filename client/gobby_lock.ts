@@ -76,7 +76,13 @@ export class Locks {
     const until = performance.now() + waitMs;
     const claim = await this.#claim(key, options);
     const leftMs = Math.max(0, Math.ceil(until - performance.now()));
-    const operation = { kind: "acquire", key, mode, waitMs: leftMs, lockDelayMs };
+    const operation = {
+      kind: "acquire",
+      key,
+      mode,
+      waitMs: leftMs,
+      ...lockDelayMs !== undefined && { lockDelayMs },
+    };
     const kinds = ["acquired", "waitCancelled"] as const;
     try {
       const result = await this.#channel.askWithSession(operation, kinds, { signal });

@@ -79,7 +79,7 @@ export interface Transaction {
 /** The conditions of a write, in the format of Gobby's operations. */
 export function conditionOf({ fence, ifRevision }: WriteOptions) {
   return {
-    ifRevision,
+    ...ifRevision === undefined ? {} : { ifRevision },
     ...fence === undefined ? {} : { fence: { lock: fence.key, token: fence.token } },
   };
 }

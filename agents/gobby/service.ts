@@ -7,7 +7,7 @@ import { type AnyMachine, defineMachine, type Machine } from "../machine/machine
 import { answerCalls, answerReads, type Made } from "./answers.ts";
 import { applyGobby } from "./machine/machine.ts";
 import { passTime } from "./machine/ages.ts";
-import { type Deadline, deadlinesOf } from "./machine/deadlines.ts";
+import { type Deadline, deadlinesOf, isUntimed } from "./machine/deadlines.ts";
 import type { GobbyEvent } from "./machine/event.ts";
 import { applyFormat1, format1Limits } from "./machine/format1.ts";
 import { firstKnown, jsonLengthAtMost } from "./machine/history.ts";
@@ -170,7 +170,7 @@ function deposed({ gobby: { term, master } }: ServiceState): ServiceOutcome<"dep
 
 function batch(
   state: ServiceState,
-  { term, calls, servedMs }: Service<"batch">,
+  { term, calls, servedMs, isUnwatched = false }: Service<"batch">,
   made: Made,
 ): ServiceResult {
   if (!made.rules.isCurrent(term, state.gobby.term)) return deposed(state);
@@ -178,7 +178,7 @@ function batch(
   const before = state.gobby.revision;
   const { answers, length } = answerCalls(state, calls, made);
   const { gobby: { revision: after }, place } = state;
-  const events = eventsAfter(state.gobby, before, made.lengths.operation - length);
+  const events = eventsAfter(state.gobby, before, made.lengths.operation - length, isUnwatched);
   return {
     kind: "batch",
     answers,
@@ -199,13 +199,22 @@ function reads(
   return { kind: "reads", answers, term: gobby.term, place };
 }
 
-/** The events after a revision, or null if they are too long or no longer all known. */
-function eventsAfter(gobby: GobbyState, revision: number, lengthMax: number): GobbyEvent[] | null {
+/**
+ * The events after a revision, or null if they are too long or no longer all known. A master that has no watches and times
+ * no keys gets none, unless one of them begins or ends a deadline.
+ */
+function eventsAfter(
+  gobby: GobbyState,
+  revision: number,
+  lengthMax: number,
+  isUnwatched: boolean,
+): GobbyEvent[] | null {
   const { events } = gobby.history;
   if (firstKnown(gobby) > revision + 1) return null;
   let first = events.length;
   while ((events[first - 1]?.revision ?? 0) > revision) first--;
   const found = events.slice(first);
+  if (isUnwatched && found.every(isUntimed)) return [];
   // There are rarely so many that their exact length matters.
   return jsonLengthAtMost(found) <= lengthMax || jsonLength(found) <= lengthMax ? found : null;
 }

@@ -64,6 +64,8 @@ export const serviceOperation = variants("kind", {
     calls: z.array(serviceCall),
     /** How long the master has served in this term, in milliseconds, if there are keys with a lifetime. */
     servedMs: count.optional(),
+    /** From version 2 on: the master has no watches and times no keys, so it needs few of the events. */
+    isUnwatched: z.boolean().optional(),
   },
   /** Reads of a replica's own copy, carried out like the calls of a batch. */
   reads: { operations: z.array(gobbyOperation) },
@@ -97,7 +99,7 @@ const results = variants("kind", {
     /** The revisions before and after. */
     before: count,
     after: count,
-    /** All events of the revisions between, or null if there is no room for them. */
+    /** All events of the revisions between, or null if there is no room for them. See also `isUnwatched`. */
     events: z.array(gobbyEvent).nullable(),
     /** Whether requests may have `more`: all replicas understand that. */
     takesMore: z.boolean().optional(),

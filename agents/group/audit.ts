@@ -17,7 +17,7 @@ import { codeReport, takeCodeReport } from "./versions.ts";
 
 /** The shortest time between two audits, and how much longer it is for each unit of a digest's cost. */
 const intervalMsMin = 1000;
-const intervalMsPerCost = 1 / 1000;
+const intervalMsPerCost = 1 / 200;
 
 /** How often a leader repeats the audit when there is no news. */
 const repeatMs = 250;

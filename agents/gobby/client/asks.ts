@@ -27,7 +27,7 @@ const givingBack: ReadonlySet<unknown> = new Set<GobbyOperation["kind"]>([
 /** Queues an operation for the master. */
 export function ask(
   step: ClientStep,
-  wanted: Omit<Ask, "number" | "untilDone"> & {
+  wanted: Omit<Ask, "number" | "until" | "untilDone"> & {
     readonly deadlineMs?: number | undefined;
     readonly untilDone?: boolean | undefined;
   },
@@ -35,17 +35,33 @@ export function ask(
   const { state, ctx } = step;
   const { user, id, operation, session, saysAge = false, deadlineMs } = wanted;
   const untilDone = wanted.untilDone ?? givingBack.has(kindOf(operation));
-  const asked: Ask = { number: ++state.asked, user, id, operation, session, saysAge, untilDone };
+  // An acquire may wait `waitMs` for the lock, and then for the answer.
+  const ms = deadlineMs ?? Math.ceil(ctx.attrs.deadlineMs + waitMsOf(operation));
+  const until = user === null ? Infinity : ctx.now + ms;
+  const asked: Ask = {
+    number: ++state.asked,
+    until,
+    user,
+    id,
+    operation,
+    session,
+    saysAge,
+    untilDone,
+  };
   const count = state.asks.length + (state.request?.calls.length ?? 0);
   // A client with a full queue must still be able to give back what it has.
   if (count >= (untilDone ? 2 : 1) * asksMax) {
     return answer(step, asked, failed(true, `${count} things are waiting`));
   }
   state.asks.push(asked);
-  if (user === null) return;
-  // An acquire may wait `waitMs` for the lock, and then for the answer.
-  const ms = deadlineMs ?? Math.ceil(ctx.attrs.deadlineMs + waitMsOf(operation));
-  ctx.setTimer("deadline", ms, String(asked.number));
+  watchDeadline(step, until);
+}
+
+/** One timer serves all deadlines. It is not cleared with an answer, and so may find that nothing is late. */
+export function watchDeadline({ state, ctx }: ClientStep, until: number): void {
+  if (until >= state.lateAt) return;
+  state.lateAt = until;
+  ctx.setTimer("deadline", Math.max(0, until - ctx.now));
 }
 
 function waitMsOf(operation: Json): number {
@@ -67,7 +83,13 @@ export function askFirst(
   operation: DeepReadonly<GobbyOperation>,
   id = 0,
 ): void {
-  const own = { number: ++state.asked, user: null, id, operation: { ...operation } as Json };
+  const own = {
+    number: ++state.asked,
+    until: Infinity,
+    user: null,
+    id,
+    operation: { ...operation } as Json,
+  };
   state.asks.unshift({ ...own, session: false });
 }
 
@@ -88,8 +110,7 @@ export function withdrawFailed(
   askFirst(step, { kind: "withdraw", session, key, attempt });
 }
 
-export function answer({ ctx }: ClientStep, { user, id, number }: Ask, outcome: Outcome): void {
-  ctx.clearTimer("deadline", String(number));
+export function answer({ ctx }: ClientStep, { user, id }: Ask, outcome: Outcome): void {
   if (user !== null) ctx.sendTo(user, { type: "answer", id, outcome });
 }
 

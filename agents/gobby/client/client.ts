@@ -129,11 +129,13 @@ export function makeGobbyClient(
       refresh: (state, ctx) => step(state, ctx, refresh),
       wait: (state, ctx, key) => step(state, ctx, (taken) => onWaitOver(taken, Number(key))),
       stale: (state, ctx, key) => step(state, ctx, (taken) => askNextServer(taken, Number(key))),
+      // An old read has a timer of its own.
       deadline(state, ctx, key) {
-        step(state, ctx, (taken) => {
-          onStaleDeadline(taken, Number(key));
-          onDeadline(taken, Number(key));
-        });
+        step(
+          state,
+          ctx,
+          (taken) => key === undefined ? onDeadline(taken) : onStaleDeadline(taken, Number(key)),
+        );
       },
     },
     check: checkClient,

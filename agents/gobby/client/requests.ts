@@ -19,6 +19,7 @@ import {
   kindOf,
   type Outcome,
   overWhy,
+  watchDeadline,
   withdrawFailed,
 } from "./asks.ts";
 import { gather } from "./gather.ts";
@@ -37,12 +38,18 @@ export function proceed(step: ClientStep): void {
     if (request.request === 0 ? asks.length > 0 : request.calls.some(isAwaited)) return;
     endRequest(step);
   }
-  if (asks.length === 0) return;
-  const calls = gather(step);
-  if (calls.length === 0 && asks.length === 0) return;
+  const calls = asks.length === 0 ? [] : gather(step);
+  if (calls.length === 0 && asks.length === 0) return rest(step);
   const number = calls.length === 0 ? 0 : ++state.requests;
   state.request = { request: number, calls, sentAt: momentOf(ctx) };
   transmit(step);
+}
+
+/** A client that waits for nothing has no deadline. */
+function rest({ state, ctx }: ClientStep): void {
+  if (state.lateAt === Infinity || state.waits.size > 0) return;
+  state.lateAt = Infinity;
+  ctx.clearTimer("deadline");
 }
 
 const isAwaited = ({ ask }: Call): boolean => ask !== undefined;
@@ -206,8 +213,16 @@ function takeResult(
   failOf(step, session);
 }
 
-export function onDeadline(step: ClientStep, number: number): void {
-  giveUp(step, "there was no answer in time", (asked) => asked.number === number);
+/** Fails what is late, and waits for the next deadline. */
+export function onDeadline(step: ClientStep): void {
+  const { state, ctx } = step;
+  const { waits, request, asks, lateAt } = state;
+  state.lateAt = Infinity;
+  const sent = [...waits.values(), ...request?.calls ?? []];
+  for (const { number, until } of [...sent.flatMap(({ ask }) => ask ?? []), ...asks]) {
+    if (until > Math.max(lateAt, ctx.now)) watchDeadline(step, until);
+    else giveUp(step, "there was no answer in time", (asked) => asked.number === number);
+  }
 }
 
 export function cancel(step: ClientStep, user: AgentId, id: number): void {
@@ -232,7 +247,7 @@ function giveUp(
   const place = call === undefined ? asks.findIndex((each) => isMeant(each, each.earlier)) : -1;
   const asked = call?.ask ?? asks[place];
   if (asked === undefined) return;
-  const goesOn = asked.untilDone ? { ...asked, user: null } : undefined;
+  const goesOn = asked.untilDone ? { ...asked, user: null, until: Infinity } : undefined;
   if (call !== undefined) call.ask = goesOn;
   else asks.splice(place, 1, ...goesOn ? [goesOn] : []);
   if (goesOn !== undefined) return answer(step, asked, failed(false, why));

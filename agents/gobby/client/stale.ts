@@ -17,7 +17,14 @@ export function askStale(
 ): void {
   const { state, ctx } = step;
   const number = ++state.asked;
-  const asked = { number, user: ctx.from, id, operation, session: false };
+  const asked = {
+    number,
+    until: ctx.now + deadlineMs,
+    user: ctx.from,
+    id,
+    operation,
+    session: false,
+  };
   const parsed = gobbyOperation.safeParse(operation);
   if (!parsed.success || !isRead(parsed.data)) {
     return answer(step, asked, failed(true, "only a read can be old"));
@@ -27,7 +34,7 @@ export function askStale(
   }
   const first = Math.floor(ctx.random() * ctx.attrs.servers.length);
   const askedAt = momentOf(ctx);
-  const stale = { ask: asked, read: parsed.data, maxAgeMs, deadlineMs, askedAt, sentAt: askedAt };
+  const stale = { ask: asked, read: parsed.data, maxAgeMs, askedAt, sentAt: askedAt };
   state.stale.set(number, { ...stale, first, tries: 0, refused: false });
   ctx.setTimer("deadline", deadlineMs, String(number));
   send(step, number);
@@ -58,10 +65,10 @@ function serverOf({ ctx: { self, attrs: { servers } } }: ClientStep, { first, tr
   return servers[(first + tries) % servers.length] ?? self;
 }
 
-function askMaster(step: ClientStep, { ask: asked, askedAt, deadlineMs }: StaleAsk): void {
+function askMaster(step: ClientStep, { ask: asked }: StaleAsk): void {
   const { ctx } = step;
   endStale(step, asked.number);
-  const leftMs = Math.max(1, Math.ceil(askedAt.now + deadlineMs - ctx.now));
+  const leftMs = Math.max(1, Math.ceil(asked.until - ctx.now));
   ask(step, { ...asked, saysAge: true, deadlineMs: leftMs });
 }
 

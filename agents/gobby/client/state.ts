@@ -49,8 +49,9 @@ export const userWatchesMax = gobbyLimits.watchesOfClient - waitsMax;
 
 /** A request of a user, or of the client itself. */
 export interface Ask {
-  /** The key of its deadline timer. */
   readonly number: number;
+  /** When its user is told that it has failed; infinite if that has happened, or for the client's own. */
+  readonly until: number;
   /** Null for the client's own requests. */
   readonly user: AgentId | null;
   readonly id: number;
@@ -83,7 +84,6 @@ export interface StaleAsk {
   readonly ask: Ask;
   readonly read: DeepReadonly<GobbyOperation>;
   readonly maxAgeMs: number;
-  readonly deadlineMs: number;
   readonly askedAt: Moment;
   /** The index of the server that is asked first, and how many tries have failed. */
   readonly first: number;
@@ -153,6 +153,8 @@ export interface ClientState {
   /** What waits for a request, in order. */
   readonly asks: Ask[];
   asked: number;
+  /** When the timer of the deadlines is due: no later than the first of them, and infinite if it is not set. */
+  lateAt: number;
   /** How many operations the next request may have. */
   window: number;
   request: Request | undefined;
@@ -182,6 +184,7 @@ export function newClientState(): ClientState {
     tries: 0,
     asks: [],
     asked: 0,
+    lateAt: Infinity,
     window: requestOperationsMax,
     request: undefined,
     waits: new Map(),

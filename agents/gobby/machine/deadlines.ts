@@ -33,6 +33,13 @@ export function deadlineOf(event: GobbyEvent, term: number): Deadline | undefine
   }
 }
 
+/** Whether an event neither begins nor ends a deadline, as long as no key has a lifetime. */
+export function isUntimed(event: GobbyEvent): boolean {
+  if (event.kind === "keyStored") return event.entry.ttlMs === null;
+  if (event.kind === "lockGranted") return event.ticket === null;
+  return event.kind === "keyDeleted" || event.kind === "lockReleased";
+}
+
 /** Every deadline of a state, for a new master. */
 export function deadlinesOf(state: GobbyView): Deadline[] {
   const { sessions, entries, locks, term } = state;

@@ -121,7 +121,6 @@ export function judgeWrites(
 ): Refusal | undefined {
   let keys = state.entries.size;
   let length = state.storeLength;
-  let told = 0;
   // Most writes have one key and no session, so neither collection is created for them.
   const written = writes.length > 1 ? new Set<string>() : undefined;
   let owned: Map<number, number> | undefined;
@@ -133,7 +132,6 @@ export function judgeWrites(
     const refusal = judge(limits, "keyLength", key.length) ??
       (each.kind === "put" ? judgePut(state, each, limits) : undefined);
     if (refusal !== undefined) return refusal;
-    told += eventLengthOf(each);
     const found = state.entries.get(key);
     if (found !== undefined) {
       keys--;
@@ -147,7 +145,22 @@ export function judgeWrites(
   }
   const refusal = owned === undefined ? undefined : judgeOwned(state, owned, limits);
   return refusal ?? judge(limits, "keys", keys) ?? judge(limits, "storeLength", length) ??
-    judge(limits, "revisionLength", told);
+    judgeEvents(writes, limits);
+}
+
+function judgeEvents(writes: readonly Write[], limits: GobbyLimits): Refusal | undefined {
+  let bound = 0;
+  for (const each of writes) {
+    // Each character may have to be written as \uXXXX.
+    bound += 6 * (each.key.length + (each.kind === "put" ? each.value.length : 0)) + 4 +
+      eventOverhead;
+  }
+  if (bound <= limits.revisionLength) return undefined;
+  return judge(
+    limits,
+    "revisionLength",
+    writes.reduce((sum, each) => sum + eventLengthOf(each), 0),
+  );
 }
 
 /** How many characters the event of a write has as JSON, at most; the entry that it stores has fewer. */

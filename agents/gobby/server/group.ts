@@ -137,6 +137,11 @@ function askBatch(step: ServerStep): void {
     if (timed !== undefined) timed.askedFor = true;
   }
   const batch = { kind: "batch", term: state.term, calls } as const;
+  // Copying the events takes longer than the writes do. For a single one it is not worth the longer entry.
+  if (count > 1 && state.takesMore && state.watches.size + state.clock.keys === 0) {
+    const isUnwatched = true;
+    return ask(step, { kind: "batch", parts, isUnwatched }, { ...batch, isUnwatched });
+  }
   if (tellAt === Infinity) return ask(step, { kind: "batch", parts }, batch);
   state.toldAt = now;
   ask(step, { kind: "batch", parts }, { ...batch, servedMs: Math.floor(now - state.termAt) });
@@ -260,7 +265,7 @@ function take(step: ServerStep, asked: Asked, result: ServiceResult): void {
     if (result.kind === "refused") return readAnew(step);
   }
   if (asked.kind === "batch" && result.kind === "batch") {
-    return takeBatch(step, asked.parts, result);
+    return takeBatch(step, asked, result);
   }
   step.rest("the group is not one of gobby_service");
 }
@@ -314,14 +319,15 @@ function learn(step: ServerStep, before: number, events: ServiceOutcome<"events"
 
 function takeBatch(
   step: ServerStep,
-  parts: readonly Part[],
+  { parts, isUnwatched }: Extract<Asked, { kind: "batch" }>,
   { answers, before, after, events, takesMore = false }: ServiceOutcome<"batch">,
 ): void {
   const { state } = step;
   state.callsMax = batchCallsMax;
   state.takesMore = takesMore;
-  // An earlier batch that got no answer was carried out after all.
-  if (before !== state.revision || events === null) state.behind = true;
+  // A watch may have begun meanwhile. Or an earlier batch that got no answer was carried out after all.
+  const isMissed = isUnwatched === true && state.watches.size > 0;
+  if (isMissed || before !== state.revision || events === null) state.behind = true;
   else {
     state.revision = after;
     learn(step, before, events);

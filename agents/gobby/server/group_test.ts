@@ -273,3 +273,42 @@ Deno.test("gobby_server soon asks for another leader on its box if the group doe
   assertEquals(leads(true), []);
   assertEquals(leads(false), [300, 300, 300, 300, 300, 300]);
 });
+
+/** A master with a seated client, and a request of several operations. */
+function several(...[operation, ...more]: Json[]): Setting {
+  const setting = new Setting().serve().from("c1", openSeat).serve();
+  setting.sent();
+  return setting.from("c1", { ...request(1, operation), more });
+}
+
+Deno.test("gobby_server leaves out the further operations that it would refuse, and all after them", () => {
+  const taken = (...operations: Json[]) => calls(several(...operations))[0].more?.length;
+  const [a, get] = [put("a", "1"), { kind: "get", key: "a" }];
+  assertEquals(taken(a, get, { kind: "expireKey", key: "a", modifyRevision: 1 }, a), 1);
+  assertEquals(taken(get, get, a, get), 1);
+  assertEquals(taken(a, ...Array(4).fill(put("a", "x".repeat(60_000)))), 2);
+  assertEquals(taken(a, put("a", "x".repeat(lengths.answer))), undefined);
+});
+
+Deno.test("gobby_server tells a watch that began during a batch of the events that it had not asked for", () => {
+  const setting = several(put("a", "1"), put("b", "2"));
+  assertEquals(setting.operation["isUnwatched"], true);
+  const target = { kind: "all" };
+  setting.from("c2", {
+    type: "follow",
+    client: "d",
+    watch: 1,
+    target,
+    next: null,
+    oneShot: false,
+    again: false,
+  });
+  const told = setting.serve().sent().flatMap(({ message }) => message.events ?? []);
+  assertEquals(told.map(({ entry }) => entry.key), ["a", "b"]);
+});
+
+Deno.test("gobby_server times a key that was put among others without a watch", () => {
+  const setting = several(put("a", "1"), { ...put("b", "2"), ttlMs: 50 }).serve();
+  setting.server.advance(50);
+  assertEquals(calls(setting).map(({ operation }) => operation.kind), ["expireKey"]);
+});

@@ -149,7 +149,7 @@ export type Asked =
   | { readonly kind: "beginTerm" }
   | { readonly kind: "deadlines"; readonly skip: number }
   | { readonly kind: "events" }
-  | { readonly kind: "batch"; readonly parts: readonly Part[] };
+  | { readonly kind: "batch"; readonly parts: readonly Part[]; readonly isUnwatched?: true };
 
 export interface ServerState {
   readonly lease: LeaseState;
