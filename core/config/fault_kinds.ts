@@ -26,6 +26,8 @@ export const faultKinds = {
   lostDisk: "a box comes back with an empty disk in the place of its own",
   drift: "clocks are too fast or too slow",
   jump: "a clock goes forward at once",
+  snapshot: "the durable state of an agent is replaced by its own snapshot",
+  straggler: "mail within a group is held back, and arrives several leaders later",
 } as const;
 
 /** A kind of fault. */

@@ -158,6 +158,7 @@ export function groupExposure(
       ...sizes.aimed === 1 ? aims : [],
     ],
     chase: { at: ledAt, from: boxes },
+    groups: { boxes, elected: [ledAt] },
     // Leases assume that clocks drift only so much. They do survive that a machine is suspended.
     spares: sizes.lease > 0 ? ["jump"] : [],
     suspends: sizes.aimed === 1,
@@ -384,6 +385,7 @@ export function playGroup(
     ...play,
     done: () => over && group.done && callers.every(({ done }) => done),
     mayLose: (box) => group.mayLose(box),
+    lead: (box) => callToLead(stage.world, judge.agentOn(box) ?? ""),
     core: (random) => group.core(random),
     healed(core) {
       over = true;
@@ -423,4 +425,5 @@ export const groupMarks = [
     "pause.suspended",
     "jump",
   ),
+  { mark: "fault.straggler", share: 1 / 16 },
 ] as const;

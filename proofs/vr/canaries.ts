@@ -81,6 +81,34 @@ const retiring: AgentDefinition = {
   },
 };
 
+/** A replica that takes these messages of an earlier view for messages of its own. */
+function timeless(type: string): AgentDefinition {
+  return mishearing<ReplicaState>(
+    vrReplica,
+    [type],
+    (message, { view, durable: { replicas } }) => {
+      const sent = Number(message["view"]);
+      // Other checks notice that the primary is another.
+      const isAlike = vrRules.primaryOf(replicas, sent) === vrRules.primaryOf(replicas, view);
+      return sent < view && isAlike ? { ...message, view } : message;
+    },
+  );
+}
+
+/** A replica that takes a part of the log of an earlier view for a part of the one that it fetches. */
+const undiscerning = mishearing<ReplicaState>(vrReplica, ["newState"], (message, { transfer }) => {
+  if (transfer?.want !== "view" || Number(message["view"]) >= transfer.view) return message;
+  return { ...message, view: transfer.view, lastNormal: transfer.lastNormal };
+});
+
+/** Mistakes that only mail from several views ago shows: the fault `straggler`. */
+const lateCanaries: readonly Canary[] = Object.entries({
+  "an acknowledgement of an earlier view": timeless("prepareOk"),
+  "a vote for an earlier view": timeless("doViewChange"),
+  "the start of an earlier view": timeless("startView"),
+  "a fetched log of an earlier view": undiscerning,
+}).map(([name, replica]) => ({ name, scenario: vrScenarioOf(replica), verdict: "safety" }));
+
 export const vrCanaries: readonly Canary[] = [
   {
     // Few views change with pre-votes, and only some of these changes are wrong. Without pre-votes a group is still safe,
@@ -129,6 +157,7 @@ export const vrCanaries: readonly Canary[] = [
       ),
     ),
   },
+  ...lateCanaries,
   ...leaseCanaries(vrReplica, vrScenarioOf, {
     promises: ["prepareOk"],
     elections: ["startViewChange", "doViewChange"],

@@ -3,7 +3,8 @@
 
 import { type Random, randomInteger } from "../../core/random.ts";
 import { drawSome } from "../world/chance.ts";
-import { boxesOf, type FaultAct, type FaultStep } from "./schedule.ts";
+import { boxesOf, type FaultAct, type FaultStep, type Groups } from "./schedule.ts";
+import { Stragglers } from "./stragglers.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
@@ -29,6 +30,7 @@ interface Ambush {
 interface InjectedPlay {
   mayLose?(box: string): boolean;
   call?(box: string): void;
+  lead?(box: string): void;
 }
 
 /** How long a disk that cannot be lost yet waits for the next try. */
@@ -52,11 +54,16 @@ export class Injector {
   #chases: Ambush[] = [];
   #over = false;
   readonly #play: InjectedPlay;
+  readonly #stragglers: Stragglers | undefined;
 
   /** @param victims The boxes that may fail on their own. */
   constructor(
     world: World,
-    { victims, quorum }: { readonly victims: readonly string[]; readonly quorum?: Quorum },
+    { victims, quorum, groups }: {
+      readonly victims: readonly string[];
+      readonly quorum?: Quorum;
+      readonly groups?: Groups;
+    },
     count: Count,
     play: InjectedPlay = {},
   ) {
@@ -64,6 +71,7 @@ export class Injector {
     this.#play = play;
     this.#victims = new Set(victims);
     this.#count = count;
+    this.#stragglers = groups && new Stragglers(world, groups, count, play.lead?.bind(play));
     world.observe((event) => this.#see(event));
     if (quorum !== undefined) {
       const watch = new QuorumWatch(quorum, () => count("quorum.gone"));
@@ -134,6 +142,12 @@ export class Injector {
       case "jump":
         this.#count("fault.jump");
         return this.#world.jumpClock(act.box, act.byUs / 1000);
+      case "snapshot":
+        if (this.#world.replaceBySnapshot(act.box) > 0) this.#count("fault.snapshot");
+        return;
+      case "straggler":
+        this.#stragglers?.begin(act);
+        return this.#end(step, () => this.#stragglers?.end(act));
       case "call":
         return this.#play.call?.(act.box);
     }
@@ -264,6 +278,7 @@ export class Injector {
   heal(core: readonly string[]): void {
     this.#over = true;
     for (const step of [...this.#partings.keys()]) this.#countParting(step);
+    this.#stragglers?.heal();
     const world = this.#world;
     for (const a of core) {
       for (const b of core) {

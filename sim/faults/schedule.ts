@@ -37,11 +37,28 @@ export function faultRandom(seed: bigint, kind: FaultKind): Random {
   return seededRandom(deriveSeed(seed, `fault ${kind}`));
 }
 
+/** The share of seeds that have a kind of fault, where it is not one half. */
+const shares: { readonly [K in FaultKind]?: number } = { straggler: 1 / 4 };
+
+/** Kinds that are a special case of others. A run that leaves out one of those leaves them out too. */
+const specialCases: { readonly [K in FaultKind]?: readonly FaultKind[] } = {
+  straggler: ["delay", "reorder"],
+};
+
+/** These kinds of faults, and their special cases. */
+export function withSpecialCases(kinds: readonly FaultKind[]): FaultKind[] {
+  return faultNames.filter((kind) =>
+    [kind, ...specialCases[kind] ?? []].some((each) => kinds.includes(each))
+  );
+}
+
 export function drawWeather(seed: bigint, climate: Climate = {}): Weather {
-  const { spares = [], loss } = climate;
+  const { loss } = climate;
+  const spares = withSpecialCases(climate.spares ?? []);
   const faults = faultNames.filter((kind) => {
     if (kind === "loss" && loss !== undefined) return true;
-    return seededRandom(deriveSeed(seed, `whether ${kind}`))() < 0.5 && !spares.includes(kind);
+    const drawn = seededRandom(deriveSeed(seed, `whether ${kind}`))();
+    return drawn < (shares[kind] ?? 0.5) && !spares.includes(kind);
   });
   return weatherOf(seed, faults, climate);
 }
@@ -143,12 +160,20 @@ export type FaultAct =
     readonly intervalUs: number;
   }
   | { readonly kind: "jump"; readonly box: string; readonly byUs: number }
+  | { readonly kind: "snapshot"; readonly box: string }
+  /** Holds back this share of the mail between a box and its group, in one direction or both. */
+  | {
+    readonly kind: "straggler";
+    readonly box: string;
+    readonly way: "in" | "out" | "both";
+    readonly percent: number;
+  }
   /** Not a fault: the client on this box makes its next call now. Only scripts have it. */
   | { readonly kind: "call"; readonly box: string };
 
 /** A fault with a beginning and an end. */
 export interface FaultStep {
-  /** From 1, in the order of beginning. */
+  /** From 1, in the order of beginning; the steps of `snapshot` and `straggler` come after all others. */
   readonly id: number;
   readonly atUs: number;
   /** Infinity: until all faults end. */
@@ -172,6 +197,14 @@ export interface Chase {
   readonly from: readonly string[];
 }
 
+/** The replicated groups of a grid. */
+export interface Groups {
+  /** The boxes of their replicas. */
+  readonly boxes: readonly string[];
+  /** The notes that a replica makes when it has been elected. */
+  readonly elected: readonly string[];
+}
+
 /** Where and when faults may happen. */
 export interface FaultScene {
   readonly fromUs: number;
@@ -185,6 +218,8 @@ export interface FaultScene {
   readonly ambushes: readonly (string | Isolation)[];
   /** The leaders that some runs with ambushes cut off, one after the other; default: none. */
   readonly chase?: Chase;
+  /** The replicated groups; default: none. */
+  readonly groups?: Groups;
   /** Whether no box may be cut off from others; default false. */
   readonly isWhole?: boolean;
   /** Whether pauses suspend machines; default false. */
@@ -239,6 +274,13 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
       box,
       byUs: drawDelay(random, { minUs: 1_000, maxUs: 10_000_000, heavyTail: true }),
     })),
+  snapshot: (random, scene) => at(random, scene, (box) => ({ kind: "snapshot", box })),
+  straggler(random, { groups }) {
+    const box = groups && pick(random, groups.boxes);
+    const way = pick(random, ["in", "out", "both"] as const) ?? "both";
+    const percent = random() < 0.25 ? 100 : randomInteger(random, 10, 60);
+    return box === undefined ? undefined : { kind: "straggler", box, way, percent };
+  },
   ambush(random, { ambushes, boxes: all, isWhole = false }) {
     const at = pick(random, ambushes);
     if (at === undefined) return undefined;
@@ -249,14 +291,17 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
   },
 };
 
-/** The schedule that a seed draws for its weather, in order of time. */
+/** Kinds that have as many steps in every run as others in a stormy one. They are numbered last, to keep out of the way. */
+const frequent: readonly string[] = ["snapshot", "straggler"];
+
+/** The schedule that a seed draws for its weather, in the order of the steps' numbers. */
 export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene): FaultStep[] {
   const steps: Omit<FaultStep, "id">[] = [];
   const lengthUs = scene.untilUs - scene.fromUs;
   for (const kind of weather.faults) {
     const random = faultRandom(seed, kind);
     const draw = drawActs[kind];
-    const most = random() < 0.25 ? stormyStepsMax : stepsMax;
+    const most = random() < 0.25 || frequent.includes(kind) ? stormyStepsMax : stepsMax;
     const count = draw === undefined ? 0 : randomInteger(random, 1, most);
     for (let step = 0; step < count; step++) {
       const act = draw?.(random, scene);
@@ -274,7 +319,8 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
       steps.push({ atUs: scene.fromUs, forUs: Infinity, act: { kind, at, delayUs, chasedFrom } });
     }
   }
-  steps.sort((a, b) => a.atUs - b.atUs);
+  const rank = ({ act }: Omit<FaultStep, "id">) => Number(frequent.includes(act.kind));
+  steps.sort((a, b) => rank(a) - rank(b) || a.atUs - b.atUs);
   return steps.map((step, index) => ({ id: index + 1, ...step }));
 }
 
@@ -336,7 +382,7 @@ export function boxesOf(act: FaultAct): readonly string[] {
 }
 
 export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
-  const hasLength = forUs < Infinity && act.kind !== "jump" && act.kind !== "call";
+  const hasLength = forUs < Infinity && !["jump", "snapshot", "call"].includes(act.kind);
   return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
     hasLength ? `, for ${formatMs(forUs)} ms` : ""
   }`;
@@ -382,6 +428,12 @@ export function describeAct(act: FaultAct): string {
       return `the link ${act.from} -> ${act.to} takes ${act.intervalUs} us a message`;
     case "jump":
       return `the clock of ${act.box} jumps by ${formatMs(act.byUs)} ms`;
+    case "snapshot":
+      return `the states on ${act.box} are replaced by their snapshots`;
+    case "straggler":
+      return `${act.percent} % of the group's mail ${
+        { in: "to", out: "from", both: "to and from" }[act.way]
+      } ${act.box} is held back`;
     case "call":
       return `the client on ${act.box} makes a call`;
   }

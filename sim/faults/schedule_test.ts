@@ -34,10 +34,15 @@ const schedules = Array.from(
 Deno.test("drawSchedule(): steps have numbers in the order of time, and fall into the safety phase", () => {
   for (const steps of schedules) {
     assertEquals(steps.map(({ id }) => id), steps.map((_, index) => index + 1));
-    for (const [index, { atUs, forUs }] of steps.entries()) {
+    for (const { atUs, forUs } of steps) {
       assert(atUs >= scene.fromUs && atUs <= scene.untilUs && forUs >= 1000);
-      assert(atUs >= (steps[index - 1]?.atUs ?? 0));
     }
+    const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
+    const { early = [], last = [] } = Object.groupBy(
+      byTime,
+      ({ act }) => act.kind === "snapshot" ? "last" : "early",
+    );
+    assertEquals(steps, [...early, ...last]);
   }
 });
 
@@ -91,11 +96,12 @@ Deno.test("formatStep(): says when, what, to whom and for how long", () => {
 
 const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 
-Deno.test("drawWeather(): each kind of fault is there in about half of the seeds", () => {
+Deno.test("drawWeather(): each kind of fault is there in about half of the seeds, or a quarter", () => {
   for (const kind of faultNames) {
     const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
-    assertGreater(count, 150, kind);
-    assertLess(count, 250, kind);
+    const expected = kind === "straggler" ? 100 : 200;
+    assertGreater(count, expected - 50, kind);
+    assertLess(count, expected + 50, kind);
   }
 });
 

@@ -10,6 +10,7 @@ import type { BoxId } from "../../core/id.ts";
 import { consensusOfType, groupOf, isPartOf, replicaPartOf, roleOf } from "../../core/parts.ts";
 import type { Random } from "../../core/random.ts";
 import { drawCore, type Quorum } from "../faults/injector.ts";
+import type { Groups } from "../faults/schedule.ts";
 import { differenceOf } from "../world/difference.ts";
 import type { World } from "../world/world.ts";
 import { digestOf } from "../../core/digest.ts";
@@ -213,6 +214,13 @@ function homesIn({ agents }: Grid): Home[] {
 export function quorumIn(grid: Grid): Quorum | undefined {
   const [home, ...others] = homesIn(grid);
   return home === undefined || others.length > 0 ? undefined : quorumOf(home);
+}
+
+/** The groups of the agents that live on several boxes; undefined if none does. */
+export function groupsIn(grid: Grid): Groups | undefined {
+  const boxes = [...new Set(homesIn(grid).flatMap((home) => [...home.boxes.values()]))];
+  if (boxes.length === 0) return undefined;
+  return { boxes, elected: ["vr.view_change.completed", "paxos.leads"] };
 }
 
 /** While an agent has just got more boxes, its members may be any of them, so all must run in the end. */

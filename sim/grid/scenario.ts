@@ -12,7 +12,7 @@ import { validate } from "../../core/schema.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
-import { quorumIn, Replicated, sparableDisks } from "./replicated.ts";
+import { groupsIn, quorumIn, Replicated, sparableDisks } from "./replicated.ts";
 import {
   defineScenario,
   type Exposure,
@@ -134,6 +134,7 @@ export function exposureOf(
     agents: readonly string[],
   ) => [...new Set(agents.flatMap((id) => homesOf(id, grid)))];
   const spare = sparableDisks(grid, definitions);
+  const groups = groupsIn(grid);
   const needed = quorum === undefined
     ? quorumIn(grid)
     : { boxes: boxesOf(quorum.agents), size: quorum.size };
@@ -143,6 +144,7 @@ export function exposureOf(
       ? { boxes: spare, max: spare.length }
       : { boxes: boxesOf(disks.agents), max: disks.max },
     ...needed === undefined ? {} : { quorum: needed },
+    ...groups === undefined ? {} : { groups },
   };
 }
 

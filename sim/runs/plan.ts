@@ -12,6 +12,7 @@ import {
   type FaultStep,
   type Weather,
   withoutFaults,
+  withSpecialCases,
 } from "../faults/schedule.ts";
 import { drawRollout, type UpgradeStep } from "../faults/rollout.ts";
 import { formatScript, type ScriptStep } from "../faults/script.ts";
@@ -64,7 +65,8 @@ export function makePlan(scenario: Scenario, seed: bigint, changes: Changes = {}
   const climate = climateOf(scenario, drawn);
   const weather = drawWeather(seed, climate);
   const { calmMs = calmMsDefault, safetyMs: [least, most] = safetyMsDefault } = scenario;
-  const { without = [], steps, script = [] } = changes;
+  const { steps, script = [] } = changes;
+  const without = withSpecialCases(changes.without ?? []);
   const isCalm = isAll(without);
   const drawnMs = randomInteger(seededRandom(deriveSeed(seed, "safety phase")), least, most);
   // The user of `ovid play` gets as much time as there can be.
@@ -129,7 +131,7 @@ export function requireScript(
 /** The flags of `ovid sim` for these changes. */
 export function formatChanges({ sizes = {}, without = [], steps, script = [] }: Changes): string[] {
   const set = Object.entries(sizes).map(([name, value]) => `${name}=${value}`);
-  const omitted = isAll(without) ? "all" : without.join(",");
+  const omitted = faultNames.every((kind) => without.includes(kind)) ? "all" : without.join(",");
   return [
     ...set.length === 0 ? [] : [`--set=${set.join(",")}`],
     ...omitted === "" ? [] : [`--without=${omitted}`],
@@ -145,16 +147,20 @@ export function repeatCommand(name: string, seed: string, changes: Changes, from
 }
 
 function isAll(without: readonly FaultKind[]): boolean {
-  return faultNames.every((kind) => without.includes(kind));
+  // A state that survives its snapshot is not disturbed by it.
+  const all = withSpecialCases([...without, "snapshot"]);
+  return all.length === faultNames.length;
 }
 
 /** The weather that a grid of these sizes may have. */
 export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
+  const { spares = [], groups } = scenario.exposure?.(sizes) ?? {};
   return {
     ...scenario,
     spares: [
       ...scenario.spares ?? [],
-      ...scenario.exposure?.(sizes).spares ?? [],
+      ...spares,
+      ...groups === undefined ? ["straggler"] as const : [],
       ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
     ],
   };

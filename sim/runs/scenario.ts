@@ -9,7 +9,7 @@ import type { Random } from "../../core/random.ts";
 import type { History } from "../checker/history.ts";
 import type { Model } from "../checker/model.ts";
 import type { Count, Quorum } from "../faults/injector.ts";
-import type { Chase, Climate, Isolation } from "../faults/schedule.ts";
+import type { Chase, Climate, Groups, Isolation } from "../faults/schedule.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { OldCode } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
@@ -32,6 +32,8 @@ export interface Exposure {
   readonly ambushes?: readonly (string | Isolation)[];
   /** The leaders that some runs cut off, one after the other; default: none. */
   readonly chase?: Chase;
+  /** The replicated groups, for the faults that only they have; default: none. */
+  readonly groups?: Groups;
   /**
    * Whether each pause suspends a machine, so that its monotonic clock stands still and its wall clock goes on; default
    * false.
@@ -77,6 +79,8 @@ export interface Play {
   mayLose?(box: string): boolean;
   /** Makes the client on this box ask something now, unless it is down or awaits an answer. */
   call?(box: string): void;
+  /** Asks the replica on this box to lead its group. The fault `straggler` does so often. */
+  lead?(box: string): void;
   /** Which boxes to heal; default: any that hold a quorum. */
   core?(random: Random): readonly string[];
   /**

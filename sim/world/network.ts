@@ -59,6 +59,12 @@ export interface NetworkCounters {
 /** How many messages may wait at a clogged link; further ones are dropped. */
 export const cloggedMax = 1000;
 
+/**
+ * Sees each message that is about to travel. If it returns true, the message travels only once `release` is called,
+ * even if its sender has crashed since.
+ */
+export type Interceptor = (mail: Mail, release: () => void) => boolean;
+
 /** A box, as the network sees it. */
 export interface Addressee {
   readonly up: boolean;
@@ -72,7 +78,7 @@ export interface Addressee {
 /** What a network needs of its world. */
 export interface NetworkSurroundings {
   readonly addressee: (box: BoxId) => Addressee;
-  readonly timeline: { schedule(atUs: number, packet: Packet): void };
+  readonly timeline: { readonly nowUs: number; schedule(atUs: number, packet: Packet): void };
   readonly transcript: { record(event: Mail | LinkEvent): void };
 }
 
@@ -122,6 +128,7 @@ export class Network {
     duplicated: 0,
     reordered: 0,
   };
+  interceptor: Interceptor | undefined;
   readonly #options: Required<NetworkOptions>;
   #seed: bigint;
   readonly #addressee: NetworkSurroundings["addressee"];
@@ -259,7 +266,13 @@ export class Network {
     if (link.cut) return this.#meet(nowUs, packet, "cut");
     const clogged = (link.takenUntilUs - nowUs) > cloggedMax * link.intervalUs;
     if (lost || (clogged && link.intervalUs > 0)) return this.#meet(nowUs, packet, "lost");
+    if (this.interceptor?.(packet, () => this.#release(packet))) return;
     packet.atUs = this.#arrival(nowUs, link);
+    this.#timeline.schedule(packet.atUs, packet);
+  }
+
+  #release(packet: Packet): void {
+    packet.atUs = this.#timeline.nowUs;
     this.#timeline.schedule(packet.atUs, packet);
   }
 

@@ -13,6 +13,7 @@ import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
 import { drive, type Happening } from "./driver.ts";
 import { Inbox } from "./inbox.ts";
 import type { Network } from "./network.ts";
+import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import type { Timeline } from "./timeline.ts";
 import type { WorldEvent } from "./event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
@@ -56,6 +57,9 @@ interface Life {
   /** While it stops: the agents that have not ended. */
   awaited?: Set<AgentId>;
 }
+
+/** How many places a note names at which a snapshot differs from its state. */
+const placesMax = 3;
 
 /** How a box goes down. */
 export type CrashReason =
@@ -240,6 +244,20 @@ export class SimulatedBox {
     if (this.up) throw new Error(`Cannot lose the disk of box "${this.id}": it is up`);
     this.disk.lose();
     this.#tell({ kind: "disk", bytesMax: "lost" });
+  }
+
+  /** See `World.replaceBySnapshot`. */
+  replaceBySnapshot(): number {
+    // A state is in one capture at a time.
+    if (this.#life === undefined || this.#life.commit.isCompacting) return 0;
+    const states = durableStatesIn(this.#life.host);
+    for (const [agent, durable] of states) {
+      const changed = replaceBySnapshot(agent, durable);
+      if (changed.length === 0) continue;
+      const note = { agent, event: "snapshot.differs", detail: changed.slice(0, placesMax) };
+      this.#tell({ kind: "note", note });
+    }
+    return states.length;
   }
 
   /** Moves the clock forward, and sets its drift, for this life and all later ones. */

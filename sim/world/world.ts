@@ -16,7 +16,7 @@ import { type Clock, driftPpmMax } from "./clock.ts";
 import { definitionsOf, typesIn } from "./definitions.ts";
 import { Devices, Processes } from "./devices.ts";
 import type { DiskCounters } from "./disk.ts";
-import { Network, type NetworkCounters, type Packet } from "./network.ts";
+import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
 import type { WorldOptions } from "./options.ts";
 import { type BoxAlarm, SimulatedBox } from "./simulated_box.ts";
 import { type StackOf, thrownWords } from "./thrown.ts";
@@ -337,6 +337,23 @@ export class World {
     for (const [from, to] of this.#boxes.links("calm", a, b, { oneWay: true })) {
       this.#network.calm(from, to);
     }
+  }
+
+  /**
+   * Lets `interceptor` hold back mail between boxes from now on; undefined for nobody.
+   *
+   * @internal
+   */
+  intercept(interceptor: Interceptor | undefined): void {
+    this.#network.interceptor = interceptor;
+  }
+
+  /**
+   * Replaces the durable state of each agent that runs on a box by what a snapshot gives back of it. The agents go on
+   * without a restart. Returns how many there were.
+   */
+  replaceBySnapshot(box: string): number {
+    return this.#boxes.get("take a snapshot of", box).replaceBySnapshot();
   }
 
   /** From now on the network delays and loses mail as another seed says. */

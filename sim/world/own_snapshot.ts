@@ -1,0 +1,126 @@
+// Replaces the durable state of a running agent by what its snapshot gives back.
+//
+// The agent does not restart, and its volatile state may rightly point into the durable one. So the state that was read
+// takes over the objects of the old one wherever they correspond. A state that survives its snapshot is not touched.
+
+import { agentIn } from "../../agents/replicated/actor_state.ts";
+import { Capture, finish } from "../../core/capture.ts";
+import { isPlainObject } from "../../core/data.ts";
+import { readPieces } from "../../core/data_reader.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import type { Host } from "../../core/host.ts";
+import type { AgentId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
+
+/** In a few pieces, even if the state is small. */
+const slicing = { entriesMin: 1, length: 256 };
+
+/** The durable states of the running agents of a host, and of those that its actors run. Replicas are left out. */
+export function durableStatesIn(host: Host): [AgentId, object][] {
+  return host.agents.flatMap((id): [AgentId, object][] => {
+    const own = host.inspect(id);
+    if (own?.status !== "running" || own.definition.replica !== undefined) return [];
+    const agent = roleOf(own.definition.type) === "actor" ? agentIn(own.state) : { id, ...own };
+    const durable: unknown = agent && Reflect.get(agent.state, "durable");
+    return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];
+  });
+}
+
+/**
+ * Writes a state as a box does, reads it again, and makes it equal to what was read. Returns the places that changed.
+ *
+ * @throws {OvidError} `sim.safety` if the state cannot be written or read.
+ */
+export function replaceBySnapshot(agent: AgentId, durable: object): string[] {
+  try {
+    return graft(durable, finish(readPieces([...new Capture(durable, slicing)])));
+  } catch (error) {
+    const what = `The state of agent "${agent}" does not survive a snapshot: ${messageOf(error)}`;
+    throw new OvidError("sim.safety", what, { cause: error });
+  }
+}
+
+/** Makes `state` equal to `read`, also in which objects are shared. Returns the places that changed. */
+export function graft(state: object, read: unknown): string[] {
+  const changed: string[] = [];
+  /** For each object that was read, the one that stands for it from now on. */
+  const heirs = new Map<object, object>();
+  const taken = new Set<object>();
+  const open: [heir: object, read: object, place: string][] = [];
+
+  function heirOf(old: unknown, value: unknown, place: string): unknown {
+    if (!isObject(value)) return value;
+    return heirs.getOrInsertComputed(value, () => {
+      const heir = isObject(old) && !taken.has(old) && isAlike(old, value) ? old : value;
+      taken.add(heir);
+      open.push([heir, value, place]);
+      return heir;
+    });
+  }
+
+  if (heirOf(state, read, "durable") !== state) {
+    throw new TypeError("it comes back as another kind");
+  }
+  for (const [heir, value, place] of open) {
+    if (isPlainObject(heir) && Object.getPrototypeOf(heir) !== Object.getPrototypeOf(value)) {
+      Reflect.setPrototypeOf(heir, Object.getPrototypeOf(value));
+      changed.push(place);
+    }
+    const before = partsOf(heir);
+    const after = partsOf(value).map(([key, part], index): Part => {
+      const [oldKey, oldPart] = before[index] ?? [];
+      const name = `${place}.${isObject(key) ? index : String(key)}`;
+      const now: Part = [heirOf(oldKey, key, name), heirOf(oldPart, part, name)];
+      if (heir !== value && !isSame(now, before[index])) changed.push(name);
+      return now;
+    });
+    if (after.length < before.length) changed.push(place);
+    const isEqual = after.length === before.length &&
+      after.every((part, index) => isSame(part, before[index]));
+    if (!isEqual) refill(heir, after);
+  }
+  return changed;
+}
+
+type Part = readonly [key: unknown, value: unknown];
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+const isSame = (a: Part, b: Part | undefined): boolean =>
+  b !== undefined && Object.is(a[0], b[0]) && Object.is(a[1], b[1]);
+
+/** Whether one object can stand for another, once it has the same parts. */
+function isAlike(old: object, read: object): boolean {
+  if (old instanceof Date && read instanceof Date) return Object.is(old.getTime(), read.getTime());
+  if (old instanceof Uint8Array && read instanceof Uint8Array) {
+    return old.length === read.length && old.every((byte, index) => byte === read[index]);
+  }
+  // A capture gives a Map a prototype of its own for a while.
+  if (old instanceof Map && read instanceof Map) return true;
+  if (isPlainObject(old) && isPlainObject(read)) return true;
+  return Object.getPrototypeOf(old) === Object.getPrototypeOf(read);
+}
+
+function partsOf(value: object): Part[] {
+  if (value instanceof Map) return [...value];
+  if (value instanceof Set) return Array.from(value, (element, index) => [index, element]);
+  return value instanceof Uint8Array ? [] : Object.entries(value);
+}
+
+function refill(object: object, parts: readonly Part[]): void {
+  if (object instanceof Map) {
+    object.clear();
+    for (const [key, value] of parts) object.set(key, value);
+  } else if (object instanceof Set) {
+    object.clear();
+    for (const [, element] of parts) object.add(element);
+  } else {
+    if (Array.isArray(object)) object.length = 0;
+    for (const key of Object.keys(object)) Reflect.deleteProperty(object, key);
+    // Not by assignment, which takes the key `__proto__` for the prototype.
+    const open = { writable: true, enumerable: true, configurable: true };
+    for (const [key, value] of parts) {
+      Reflect.defineProperty(object, String(key), { value, ...open });
+    }
+  }
+}
