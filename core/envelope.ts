@@ -66,6 +66,12 @@ export interface Fault {
   readonly then: "rebuild" | "stopped";
   /** Set if it threw while it served a client or another agent. That one is told, and the fault does not count. */
   readonly isOfSender?: true;
+  /**
+   * That sender, if it is a client and the host makes checks, as in a simulation.
+   *
+   * @internal
+   */
+  readonly client?: AgentId;
 }
 
 /** A message that has arrived at a box. */

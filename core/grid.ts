@@ -26,6 +26,12 @@ export interface AgentEntry {
   readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
   /** Whether the plugin with its type runs in a sandbox; default false. */
   readonly sandbox?: boolean;
+  /**
+   * Set for an agent that stands for a client in a simulation: if a handler throws for its message, only that fails.
+   *
+   * @internal
+   */
+  readonly isClient?: true;
 }
 
 /**

@@ -520,7 +520,8 @@ export class Host {
     this.#queue.length = queued;
     const agent = cell.entry.id;
     const { now } = this.#desk;
-    const isOfClient = this.#options.isGuest?.(from) === true;
+    const { isGuest, grid, checks } = this.#options;
+    const isOfClient = isGuest?.(from) === true || grid.agents.get(from)?.isClient === true;
     // A replica that cannot follow its group must end, so that its operator hears of it.
     const isPart = cell.definition.replica !== undefined || roleOf(cell.entry.type) !== undefined;
     const isOfSender = isOfClient || (from !== agent && !isPart);
@@ -535,7 +536,13 @@ export class Host {
     const stopped = error instanceof AgentFailure || cell.faultsAt.length >= faultsMax;
     cell.status = stopped ? "failed" : "faulted";
     const then = stopped ? "stopped" : "rebuild";
-    this.#desk.fault({ agent, error, then, ...isOfSender && { isOfSender } });
+    this.#desk.fault({
+      agent,
+      error,
+      then,
+      ...isOfSender && { isOfSender },
+      ...isOfClient && checks && { client: from },
+    });
   }
 
   #end(cell: Cell): void {

@@ -1,6 +1,7 @@
 // Checks the "simulation" of a grid file with its schema, and against the agents of the grid. It does not check the
 // modules named there; that happens when they are loaded.
 
+import { failureType } from "../../core/failure.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import type { Draft } from "../../core/config/draft.ts";
 import { readBy } from "../../core/config/issues.ts";
@@ -122,6 +123,7 @@ function checkAnswers({ messages }: MailSettings, { draft, lookUp, report }: Che
       ? answers.map((type, step) => [type, step, undefined])
       : Object.entries(answers).map(([type, result]) => [type, type, result]);
     for (const [type, step, result] of named) {
+      if (type === failureType) continue;
       const path = ["workload", "messages", index, "answers", step];
       const schemas = protocols.flatMap((each) =>
         Object.hasOwn(each, type) ? each[type] ?? [] : []

@@ -18,6 +18,7 @@ import { type Asked, type Client, playOf, type Workload } from "./workload.ts";
 import { type Answers, answersOf, drawHoles, fill, fixedHoles, type Holes } from "./template.ts";
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { failureType } from "../../core/failure.ts";
 import { agentId } from "../../core/id.ts";
 
 type MailSizes = "clients" | "requests" | "keys";
@@ -142,7 +143,12 @@ function messageOf({ message }: Request, holes: Holes): AnyMessage {
 
 /** Whether every answer says which request it belongs to. */
 function haveIds(all: readonly Request[]): boolean {
-  return all.every(({ idField }) => idField !== undefined);
+  return all.every(({ idField }) => idField !== undefined) && !mayFail(all);
+}
+
+/** Whether a handler may throw for any of these requests. If not, the run ends as soon as one does. */
+function mayFail(all: readonly Request[]): boolean {
+  return all.some(({ answers }) => answers.has(failureType));
 }
 
 /**
@@ -208,10 +214,11 @@ function askersOf(
   all: readonly Request[],
 ): Record<string, PlainAgent> {
   const agents: Record<string, PlainAgent> = {};
+  const asker = { type: askerType, ...mayFail(all) && { isClient: true as const } };
   const each = haveIds(all) ? 1 : requests + extraRequests;
   for (let client = 1; client <= clients; client++) {
     for (let request = 1; request <= each; request++) {
-      agents[askerOf(client, request)] = { type: askerType, box: `client${client}` };
+      agents[askerOf(client, request)] = { ...asker, box: `client${client}` };
     }
   }
   return agents;
@@ -349,12 +356,28 @@ class MailClient implements Client {
    * leave the upgrade without traffic, and many open calls make a history too hard to judge.
    */
   #withdraw(sent: Sent): void {
-    const { world, history } = this.#stage;
-    const isOnly = this.#settings.retryMs === undefined &&
-      world.mail.duplicated === sent.duplicated;
-    if (!isOnly || !this.#mayGiveUp(extraRequests / 2)) return;
+    if (!this.#isOnlyCopy(sent) || !this.#mayGiveUp(extraRequests / 2)) return;
     this.#sent = undefined;
-    history.fail(sent.call);
+    this.#stage.history.fail(sent.call);
+    this.#plan();
+  }
+
+  #isOnlyCopy({ duplicated }: Sent): boolean {
+    return this.#settings.retryMs === undefined && this.#stage.world.mail.duplicated === duplicated;
+  }
+
+  /** A handler has thrown for the request, which had no effect. Another copy of it may have one. */
+  #takeFailure(sent: Sent, { why }: AnyMessage): void {
+    const { violated, history, count } = this.#stage;
+    if (!sent.request.answers.has(failureType)) {
+      violated(`A handler threw for ${JSON.stringify(sent.message)}: ${why}`);
+    }
+    if (this.#isOnlyCopy(sent)) history.fail(sent.call);
+    else this.#lives++;
+    this.#sent = undefined;
+    this.committed++;
+    this.#owed = false;
+    count(sent.request.mark);
     this.#plan();
   }
 
@@ -367,6 +390,7 @@ class MailClient implements Client {
   }
 
   #take(sent: Sent, reply: AnyMessage): void {
+    if (reply.type === failureType) return this.#takeFailure(sent, reply);
     const result = resultIn(sent, reply);
     if (result === undefined) return;
     this.#sent = undefined;

@@ -1,6 +1,7 @@
 // Checks that the built-in model knows the operations and results that a simulation declares, and that agents accept its
 // messages. A mistake there would otherwise look like a mistake of the agents.
 
+import { failureType } from "../../core/failure.ts";
 import { builtInMachines } from "../../agents/machines.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import type { Problem } from "../../core/config/problem.ts";
@@ -56,6 +57,7 @@ function resultFaults(machine: AnyMachine, steps: Path, answers: unknown): Workl
     return [{ steps, found, wanted: `an object with ${wanted} for each answer` }];
   }
   return Object.entries(answers).flatMap(([answer, result]) => {
+    if (answer === failureType) return [];
     const verdict = validate(machine.result, fill(result, sample));
     // What an answer will fill in is not known yet.
     const issues = verdict.ok ? [] : verdict.issues.filter((issue) => {

@@ -26,6 +26,8 @@ export interface PlainAgent {
   readonly attrs?: { readonly [name: string]: Json };
   /** The agents behind each destination that it sends to; default: none. */
   readonly routes?: PlainRoutes;
+  /** Whether it stands for a client: if a handler throws for its message, it is told so, and the run goes on. */
+  readonly isClient?: true;
 }
 
 /**
@@ -45,9 +47,10 @@ export interface PlainAgent {
  */
 export function plainGrid(agents: { readonly [id: string]: PlainAgent }): Grid {
   const entries = new Map<AgentId, AgentEntry>();
-  for (const [name, { type, box, attrs = {}, routes = {} }] of Object.entries(agents)) {
+  for (const [name, { type, box, attrs = {}, routes = {}, isClient }] of Object.entries(agents)) {
     const id = agentId(name);
-    entries.set(id, { id, type, box: boxId(box), attrs, routes: routingTable(routes) });
+    const entry = { id, type, box: boxId(box), attrs, routes: routingTable(routes) };
+    entries.set(id, { ...entry, ...isClient && { isClient } });
   }
   for (const { id, routes } of entries.values()) {
     for (const [destination, targets] of routes) {

@@ -23,7 +23,7 @@ import { type StackOf, thrownWords } from "./thrown.ts";
 import { Timeline, toUs } from "./timeline.ts";
 import { type Observer, Transcript } from "./transcript.ts";
 import { formatMs, type Mail } from "./event.ts";
-import type { Fault } from "../../core/envelope.ts";
+import { endWords, type Failure, isForClient } from "./failure.ts";
 import { requireProbability } from "./chance.ts";
 import type { OldCode } from "./upgrade.ts";
 
@@ -340,7 +340,7 @@ export class World {
   }
 
   /**
-   * Lets `interceptor` hold back mail between boxes from now on; undefined for nobody.
+   * Lets `interceptor` hold back mail between boxes from now on; undefined ends that.
    *
    * @internal
    */
@@ -527,17 +527,21 @@ export class World {
 
   #requireNoFailure(): void {
     if (this.failures.length === this.#failuresSeen) return;
-    const failure = this.failures[this.#failuresSeen];
-    if (failure === undefined) return;
+    const failure = this.failures.slice(this.#failuresSeen)
+      .find(({ fault }) => !isForClient(fault, this.grid));
     this.#failuresSeen = this.failures.length;
-    if (this.#allowFaults) return;
+    if (failure === undefined || this.#allowFaults) return;
     const { agent, error } = failure.fault;
     const old = this.oldBoxes.includes(failure.box) ? this.#old : undefined;
     const type = typeOf(agent, (old ?? this).grid) ?? "";
     const words = thrownWords(error, (old?.stackOf ?? this.#stackOf)(type, error));
     const which = this.#old === undefined ? "" : ` with the ${old ? "old" : "new"} code`;
     const code = error instanceof AmbientError ? "sim.determinism" : "sim.safety";
-    throw this.#error(code, `Agent "${agent}" faulted${which}: ${words}`, error);
+    throw this.#error(
+      code,
+      `Agent "${agent}" faulted${which}${endWords(failure.fault)}: ${words}`,
+      error,
+    );
   }
 
   #error(
@@ -565,17 +569,7 @@ interface Action {
 /** What the timeline of a world holds. */
 export type Due = Packet | BoxAlarm | DeviceInput | Action;
 
-export type { WorldOptions };
-
-/** An agent that faulted. */
-export interface Failure {
-  /** When it happened, in virtual milliseconds. */
-  readonly atMs: number;
-  /** The box that ran the agent. */
-  readonly box: BoxId;
-  /** The agent, what it threw, and what followed. */
-  readonly fault: Fault;
-}
+export type { Failure, WorldOptions };
 
 /** How long `World.runUntil` waits, and for what. */
 export interface RunUntilOptions {

@@ -1,0 +1,29 @@
+// Agents that threw in a simulated world. That ends a run, unless a client is there to judge it.
+
+import type { Fault } from "../../core/envelope.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import { AmbientError } from "./ambient.ts";
+
+/** An agent that faulted. */
+export interface Failure {
+  /** When it happened, in virtual milliseconds. */
+  readonly atMs: number;
+  /** The box that ran the agent. */
+  readonly box: BoxId;
+  /** The agent, what it threw, and what followed. */
+  readonly fault: Fault;
+}
+
+/** Whether only a message has failed, of an agent that stands for a client and hears of that. */
+export function isForClient({ client, then, error }: Fault, { agents }: Grid): boolean {
+  if (client === undefined || then === "stopped" || error instanceof AmbientError) return false;
+  return agents.get(client)?.isClient === true;
+}
+
+/** What to add to "faulted" if a client's message has ended the agent. */
+export function endWords({ client, then }: Fault): string {
+  return client !== undefined && then === "stopped"
+    ? ", and was stopped for a client's message"
+    : "";
+}
