@@ -28,6 +28,7 @@ export const faultKinds = {
   jump: "a clock goes forward at once",
   snapshot: "the durable state of an agent is replaced by its own snapshot",
   straggler: "mail within a group is held back, and arrives several leaders later",
+  coldStart: "all boxes of a group restart at once, with logs that take long to execute and send",
 } as const;
 
 /** A kind of fault. */

@@ -158,7 +158,7 @@ export function groupExposure(
       ...sizes.aimed === 1 ? aims : [],
     ],
     chase: { at: ledAt, from: boxes },
-    groups: { boxes, elected: [ledAt] },
+    groups: { replicas: [replicasOf(sizes).all], boxes, elected: [ledAt] },
     // Leases assume that clocks drift only so much. They do survive that a machine is suspended.
     spares: sizes.lease > 0 ? ["jump"] : [],
     suspends: sizes.aimed === 1,
@@ -425,5 +425,6 @@ export const groupMarks = [
     "pause.suspended",
     "jump",
   ),
+  "fault.coldStart",
   { mark: "fault.straggler", share: 1 / 16 },
 ] as const;

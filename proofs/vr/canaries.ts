@@ -1,12 +1,15 @@
 // Viewstamped Replication with one broken rule at a time: the mistakes of a well-known implementation, those that the
 // paper warns of, and those that are easy to make. Each must be caught.
 
+import { replicaAttrs } from "../../agents/group/attrs.ts";
 import { makeVrClient, vrClient, vrClientRules } from "../../agents/group/client.ts";
+import { builtInMachines } from "../../agents/machines.ts";
 import { makeVrReplica, vrReplica } from "../../agents/vr/replica.ts";
 import { type VrRules, vrRules } from "../../agents/vr/rules.ts";
 import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
 import type { ReplicaContext } from "../../agents/vr/status.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { lengths } from "../../core/lengths.ts";
 import { leaseCanaries, mishearing } from "../group/lease_canaries.ts";
 import { longLines } from "../group/line_watch.ts";
 import { withLargeCheckpoints } from "../group/scenario.ts";
@@ -109,6 +112,18 @@ const lateCanaries: readonly Canary[] = Object.entries({
   "a fetched log of an earlier view": undiscerning,
 }).map(([name, replica]) => ({ name, scenario: vrScenarioOf(replica), verdict: "safety" }));
 
+/** A replica that executes its whole log in one step, fills its votes with it, and learns nothing from delays. */
+const unbounded: AgentDefinition = {
+  ...vrReplica,
+  attrs: replicaAttrs(builtInMachines)
+    .transform((attrs) => ({ ...attrs, partLength: lengths.part })),
+  init: (attrs, self) =>
+    Object.defineProperty(vrReplica.init(attrs, self), "delay", {
+      get: () => ({ ms: 0, at: 0 }),
+      set() {},
+    }),
+};
+
 export const vrCanaries: readonly Canary[] = [
   {
     // Few views change with pre-votes, and only some of these changes are wrong. Without pre-votes a group is still safe,
@@ -158,6 +173,11 @@ export const vrCanaries: readonly Canary[] = [
     ),
   },
   ...lateCanaries,
+  {
+    name: "votes and steps that grow with the log",
+    scenario: vrScenarioOf(unbounded),
+    verdict: "liveness",
+  },
   ...leaseCanaries(vrReplica, vrScenarioOf, {
     promises: ["prepareOk"],
     elections: ["startViewChange", "doViewChange"],

@@ -38,11 +38,12 @@ export function faultRandom(seed: bigint, kind: FaultKind): Random {
 }
 
 /** The share of seeds that have a kind of fault, where it is not one half. */
-const shares: { readonly [K in FaultKind]?: number } = { straggler: 1 / 4 };
+const shares: { readonly [K in FaultKind]?: number } = { straggler: 1 / 4, coldStart: 1 / 4 };
 
 /** Kinds that are a special case of others. A run that leaves out one of those leaves them out too. */
 const specialCases: { readonly [K in FaultKind]?: readonly FaultKind[] } = {
   straggler: ["delay", "reorder"],
+  coldStart: ["kill", "slow"],
 };
 
 /** These kinds of faults, and their special cases. */
@@ -199,7 +200,9 @@ export interface Chase {
 
 /** The replicated groups of a grid. */
 export interface Groups {
-  /** The boxes of their replicas. */
+  /** The replicas of each group. */
+  readonly replicas: readonly (readonly string[])[];
+  /** The boxes of all replicas. */
   readonly boxes: readonly string[];
   /** The notes that a replica makes when it has been elected. */
   readonly elected: readonly string[];

@@ -26,7 +26,7 @@ const teller = defineAgent({
 function holding(text: string) {
   const grid = plainGrid({ a: { type: "teller", box: "a" }, b: { type: "teller", box: "b" } });
   const world = new World({ grid, definitions: [teller], seed: 1n });
-  const groups = { boxes: ["a", "b"], elected: ["elected"] };
+  const groups = { replicas: [["a", "b"]], boxes: ["a", "b"], elected: ["elected"] };
   const stragglers = new Stragglers(world, groups, () => {}, undefined);
   const type = (...lines: string[]) => {
     for (const line of lines) world.line("a", line);

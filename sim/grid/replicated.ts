@@ -218,9 +218,12 @@ export function quorumIn(grid: Grid): Quorum | undefined {
 
 /** The groups of the agents that live on several boxes; undefined if none does. */
 export function groupsIn(grid: Grid): Groups | undefined {
-  const boxes = [...new Set(homesIn(grid).flatMap((home) => [...home.boxes.values()]))];
-  if (boxes.length === 0) return undefined;
-  return { boxes, elected: ["vr.view_change.completed", "paxos.leads"] };
+  const homes = homesIn(grid);
+  return homes.length === 0 ? undefined : {
+    replicas: homes.map(({ boxes }) => [...boxes.keys()]),
+    boxes: [...new Set(homes.flatMap(({ boxes }) => [...boxes.values()]))],
+    elected: ["vr.view_change.completed", "paxos.leads"],
+  };
 }
 
 /** While an agent has just got more boxes, its members may be any of them, so all must run in the end. */

@@ -160,7 +160,7 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
     spares: [
       ...scenario.spares ?? [],
       ...spares,
-      ...groups === undefined ? ["straggler"] as const : [],
+      ...groups === undefined ? ["straggler", "coldStart"] as const : [],
       ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
     ],
   };

@@ -10,6 +10,7 @@ import { AmbientError } from "../world/ambient.ts";
 import { causesOf } from "./causes.ts";
 import { strokeAt } from "../diagram/layout.ts";
 import { type Call, History } from "../checker/history.ts";
+import { ColdStart } from "../faults/cold_start.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
 import { Rollout } from "../faults/rollout.ts";
 import { linksText, shorten } from "../diagram/mermaid.ts";
@@ -21,7 +22,7 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import type { Play, Scenario } from "./scenario.ts";
+import type { Exposure, Play, Scenario } from "./scenario.ts";
 import { thrownWords } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
 import { sameVersionAdvice } from "../world/upgrade.ts";
@@ -282,6 +283,7 @@ class Run {
     }
     if (!this.#plan.isCalm) this.#cutLink(play);
     this.#awaitAnswers(play);
+    if (upgrades.length === 0) this.#startCold(play, exposure, core, injector);
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
     play.conclude?.();
     if (play.model !== undefined) this.#explain(play.model);
@@ -298,6 +300,23 @@ class Run {
     if (a === undefined || b === undefined) return;
     this.world.cut(a, b);
     this.#count("broken link");
+  }
+
+  /** Restarts the groups once their logs are as long as they get, and nothing else can explain an election. */
+  #startCold(play: Play, exposure: Exposure, core: readonly string[], injector: Injector): void {
+    const { groups, victims = core } = exposure;
+    if (groups === undefined || !this.#plan.weather.faults.includes("coldStart")) return;
+    if (!groups.boxes.every((box) => victims.includes(box))) return;
+    // A link may have been cut for good.
+    injector.heal(core);
+    const start = new ColdStart(this.world, groups, core, this.#count);
+    for (const box of core) play.call?.(box);
+    this.world.runUntil(() => play.done() && start.isOver, {
+      withinMs: this.#scenario.livenessMs ?? livenessMsDefault,
+      what: "all groups to serve again after their boxes restarted at once",
+    });
+    start.end();
+    this.#awaitAnswers(play);
   }
 
   #explain(model: Model<unknown>): void {

@@ -41,6 +41,11 @@ export class Inbox {
     this.#busyUntilUs = this.#time.nowUs + this.stepUs * (1 + Math.floor(length / stepLength));
   }
 
+  /** The step that has just begun takes this much longer. */
+  prolong(us: number): void {
+    if (us > 0) this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#time.nowUs) + us;
+  }
+
   pause(): void {
     this.#isPaused = true;
   }

@@ -7,6 +7,7 @@ import type { BoxId } from "../../core/id.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { type Delay, drawDelay, requireDelay, requireProbability } from "./chance.ts";
 import type { Fate, LinkEvent, Mail } from "./event.ts";
+import type { Load } from "./load.ts";
 
 /** How a simulated network behaves. */
 export interface NetworkOptions {
@@ -129,6 +130,7 @@ export class Network {
     reordered: 0,
   };
   interceptor: Interceptor | undefined;
+  load: Load | undefined;
   readonly #options: Required<NetworkOptions>;
   #seed: bigint;
   readonly #addressee: NetworkSurroundings["addressee"];
@@ -267,7 +269,9 @@ export class Network {
     const clogged = (link.takenUntilUs - nowUs) > cloggedMax * link.intervalUs;
     if (lost || (clogged && link.intervalUs > 0)) return this.#meet(nowUs, packet, "lost");
     if (this.interceptor?.(packet, () => this.#release(packet))) return;
-    packet.atUs = this.#arrival(nowUs, link);
+    const leftUs = this.load === undefined ? nowUs : transmit(nowUs, link, envelope, this.load);
+    if (leftUs === undefined) return this.#meet(nowUs, packet, "lost");
+    packet.atUs = this.#arrival(leftUs, link);
     this.#timeline.schedule(packet.atUs, packet);
   }
 
@@ -311,6 +315,13 @@ export class Network {
     this.counters[fate]++;
     this.#transcript.record(packet);
   }
+}
+
+/** When a message has left a link under load, behind the earlier ones; undefined if the queue has no room for it. */
+function transmit(nowUs: number, link: Link, envelope: Envelope, load: Load): number | undefined {
+  const leftUs = Math.max(link.takenUntilUs, nowUs) + load.transmitUs(envelope);
+  if (leftUs - nowUs > load.queueUsMax) return undefined;
+  return link.takenUntilUs = leftUs;
 }
 
 /** Whether this message is one that `drop` drops; if so, one less is left to drop. */

@@ -3,7 +3,7 @@
 import { type AgentStatus, stopMsMax } from "../../core/agent.ts";
 import type { CommitPath } from "../../core/commit.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
-import type { Batch, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
+import type { Batch, Envelope, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import { Host, type HostOptions } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -12,6 +12,7 @@ import { Clock, standstillPpm } from "./clock.ts";
 import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
 import { drive, type Happening } from "./driver.ts";
 import { Inbox } from "./inbox.ts";
+import type { Load } from "./load.ts";
 import type { Network } from "./network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import type { Timeline } from "./timeline.ts";
@@ -73,6 +74,7 @@ export type CrashReason =
 export class SimulatedBox {
   readonly id: BoxId;
   readonly disk: Disk;
+  load: Load | undefined;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
   readonly #inbox: Inbox;
@@ -146,7 +148,8 @@ export class SimulatedBox {
       requireSameStates(box, images, old, this.#options);
     }
     const { definitions, ...grids } = this.#old ?? this.#options;
-    const grid = this.#starts === 0 ? grids.grid : grids.laterGrid;
+    const plain = this.#starts === 0 ? grids.grid : grids.laterGrid;
+    const grid = this.load?.scale(plain) ?? plain;
     // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
     // numbers, which the seeds in tests/sim/seeds.txt rely on.
     const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
@@ -276,7 +279,7 @@ export class SimulatedBox {
   }
 
   takeMail(mail: MailInput): void {
-    if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail));
+    if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail), mail.envelope);
   }
 
   takeInput(agent: AgentId, event: DeviceEvent): void {
@@ -302,8 +305,9 @@ export class SimulatedBox {
     return this.#clock.now(this.#time.nowUs);
   }
 
-  #carryOut(batch: Batch): void {
+  #carryOut(batch: Batch, taken?: Envelope): void {
     this.#inbox.beginStep(batch.appends);
+    if (this.load !== undefined) this.#inbox.prolong(this.load.stepUs(this.id, taken, batch));
     this.#life?.commit.take(batch);
   }
 

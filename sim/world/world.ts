@@ -16,6 +16,7 @@ import { type Clock, driftPpmMax } from "./clock.ts";
 import { definitionsOf, typesIn } from "./definitions.ts";
 import { Devices, Processes } from "./devices.ts";
 import type { DiskCounters } from "./disk.ts";
+import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
 import type { WorldOptions } from "./options.ts";
 import { type BoxAlarm, SimulatedBox } from "./simulated_box.ts";
@@ -346,6 +347,16 @@ export class World {
    */
   intercept(interceptor: Interceptor | undefined): void {
     this.#network.interceptor = interceptor;
+  }
+
+  /**
+   * From now on steps and messages take time as `load` says; undefined for none.
+   *
+   * @internal
+   */
+  burden(load: Load | undefined): void {
+    this.#network.load = load;
+    for (const box of this.#boxes.all()) box.load = load;
   }
 
   /**

@@ -15,6 +15,10 @@ const seeds = 200;
 const rare: ReadonlyMap<string, number> = new Map([
   ["gobby: a reconfiguration without state transfer", 25],
   ["paxos: what was accepted in any ballot taken for decided", 41],
+  ["vr: a fetched log of an earlier view", 30],
+  ["vr: a vote for an earlier view", 30],
+  ["vr: an acknowledgement of an earlier view", 30],
+  ["vr: the start of an earlier view", 30],
   ["vr: a log chosen by its length alone", 125],
   ["vr: a recovered view that forgets the own vote", 45],
 ]);

@@ -1,0 +1,197 @@
+// All boxes of the groups restart at once with long logs. A run has only some dozen entries, and real data would make it
+// slow. So the costs are scaled instead: each entry from before the restart stands for as much as one message carries,
+// and takes that long to execute, write, send and receive.
+
+import { replicaAttrs } from "../../agents/group/attrs.ts";
+import type { Entry } from "../../agents/group/protocol.ts";
+import { builtInMachines } from "../../agents/machines.ts";
+import type { PaxosState } from "../../agents/paxos/state.ts";
+import type { ReplicaState } from "../../agents/vr/state.ts";
+import type { Batch, Envelope } from "../../core/envelope.ts";
+import { OvidError } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
+import { agentId } from "../../core/id.ts";
+import { randomInteger } from "../../core/random.ts";
+import type { WorldEvent } from "../world/event.ts";
+import type { Load } from "../world/load.ts";
+import type { World } from "../world/world.ts";
+import { faultRandom, type Groups } from "./schedule.ts";
+
+/** How many elections a group may need until it serves again. */
+const electionsMax = 3;
+
+/** How many full messages the queue of a real link holds. */
+const queuedMax = 60;
+
+/** The least `partLength`, with which a message carries one entry. */
+const partLength = 100;
+
+/** How many times longer it takes to execute an entry than to write, send or receive it. */
+const executionFactor = 4;
+
+/** How long the longest log takes to execute, at most. */
+const logUsMax = 4_000_000;
+
+/** How far apart the boxes start, at most. */
+const spreadMs = 50;
+
+type State = ReplicaState | PaxosState;
+
+interface Group {
+  /** The furthest that one of its replicas had executed. */
+  readonly position: number;
+  elections: number;
+}
+
+interface Replica {
+  readonly agent: string;
+  readonly box: string;
+  readonly group: Group;
+  /** How far it had executed before the restart. */
+  readonly end: number;
+  /** How far it has executed now; undefined until it runs again. */
+  position: number | undefined;
+}
+
+/** A restart of all groups, from the crash until {@linkcode end}. */
+export class ColdStart implements Load {
+  readonly queueUsMax: number;
+  readonly #world: World;
+  readonly #replicas: Replica[] = [];
+  /** The entries from before the restart. */
+  readonly #heavy = new Set<string>();
+  /** How long it takes to write, send or receive one of them. */
+  readonly #entryUs: number;
+  #isJudged = true;
+
+  /** Restarts those boxes of the groups that are in `core`, and lets time pass until they run. */
+  constructor(
+    world: World,
+    groups: Groups,
+    core: readonly string[],
+    count: (mark: string) => void,
+  ) {
+    this.#world = world;
+    let longest = 1;
+    for (const agents of groups.replicas) {
+      const present = agents.filter((agent) => core.includes(world.boxOf(agent)));
+      const states = present.flatMap((agent) => this.#stateOf(agent) ?? []);
+      const group = { position: Math.max(0, ...states.map(positionOf)), elections: 0 };
+      for (const agent of present) {
+        const state = this.#stateOf(agent);
+        const end = state === undefined ? 0 : positionOf(state);
+        this.#replicas.push({ agent, box: world.boxOf(agent), group, end, position: undefined });
+      }
+      for (const entries of states.map(entriesOf)) {
+        for (const entry of entries) this.#heavy.add(nameOf(entry));
+        longest = Math.max(longest, entries.length);
+      }
+    }
+    const random = faultRandom(world.seed, "coldStart");
+    // As in a real box, one message is soon dealt with, compared with the wait for a silent leader.
+    const mostUs = Math.min(1000 * this.#patienceMs() / 2, logUsMax / longest) / executionFactor;
+    this.#entryUs = Math.ceil(mostUs * randomInteger(random, 25, 100) / 100);
+    this.queueUsMax = queuedMax * this.#entryUs;
+    count("fault.coldStart");
+    const boxes = groups.boxes.filter((box) => core.includes(box));
+    for (const box of boxes) if (world.isUp(box)) world.crash(box, "written");
+    world.burden(this);
+    world.observe((event) => this.#see(event, groups.elected));
+    for (const box of boxes) {
+      world.at(world.now + randomInteger(random, 0, spreadMs), () => world.start(box));
+    }
+    world.runFor(spreadMs + 1);
+  }
+
+  /** Whether each group has executed its log again. */
+  get isOver(): boolean {
+    return this.#replicas.every(({ group }) =>
+      this.#replicas.some((each) => each.group === group && (each.position ?? -1) >= group.position)
+    );
+  }
+
+  /** Work takes no time any more. */
+  end(): void {
+    this.#isJudged = false;
+    this.#world.burden(undefined);
+  }
+
+  stepUs(box: string, taken: Envelope | undefined, { appends, sends }: Batch): number {
+    let entries = this.#entriesIn(taken?.message);
+    for (const { message } of sends) entries += this.#entriesIn(message);
+    for (const { record } of appends) entries += this.#entriesIn(JSON.parse(record));
+    for (const replica of this.#replicas) {
+      if (replica.box === box) entries += executionFactor * this.#advance(replica);
+    }
+    return entries * this.#entryUs;
+  }
+
+  transmitUs({ message }: Envelope): number {
+    // The longest message fits in an empty queue.
+    return Math.min(this.#entriesIn(message), queuedMax) * this.#entryUs;
+  }
+
+  scale(grid: Grid): Grid {
+    const agents = new Map(grid.agents);
+    for (const [id, entry] of agents) {
+      if (!this.#replicas.some(({ agent }) => agent === id)) continue;
+      agents.set(id, { ...entry, attrs: { ...entry.attrs, partLength } });
+    }
+    return { ...grid, agents };
+  }
+
+  #stateOf(agent: string): State | undefined {
+    return this.#world.stateOf(agent) as State | undefined;
+  }
+
+  /** The shortest wait of a replica for a silent leader. */
+  #patienceMs(): number {
+    const { agents } = this.#world.grid;
+    const { viewChangeMs } = replicaAttrs(builtInMachines).shape;
+    return Math.min(
+      ...this.#replicas.map(({ agent }) =>
+        viewChangeMs.parse(agents.get(agentId(agent))?.attrs["viewChangeMs"])
+      ),
+    );
+  }
+
+  /** How many entries from before the restart a replica has executed since the last call. */
+  #advance(replica: Replica): number {
+    const state = this.#stateOf(replica.agent);
+    if (state === undefined) return 0;
+    const before = replica.position ?? positionOf(state);
+    replica.position = positionOf(state);
+    return Math.max(0, Math.min(replica.position, replica.end) - before);
+  }
+
+  #entriesIn(value: unknown): number {
+    if (typeof value !== "object" || value === null) return 0;
+    if ("command" in value) return Number(this.#heavy.has(nameOf(value as Entry)));
+    return Object.values(value).reduce((sum: number, part) => sum + this.#entriesIn(part), 0);
+  }
+
+  #see(event: WorldEvent, elected: readonly string[]): void {
+    if (!this.#isJudged) return;
+    if (event.kind === "start") {
+      for (const replica of this.#replicas) if (replica.box === event.box) this.#advance(replica);
+    }
+    if (event.kind !== "note" || !elected.includes(event.note.event)) return;
+    const { agent, group } = this.#replicas.find(({ agent }) => agent === event.note.agent) ?? {};
+    if (group === undefined || ++group.elections <= electionsMax) return;
+    throw new OvidError(
+      "sim.liveness",
+      `The group of ${agent} has had ${group.elections} elections since its boxes restarted at ` +
+        `once, expected it to serve after at most ${electionsMax}`,
+    );
+  }
+}
+
+const positionOf = (state: State): number => "commit" in state ? state.commit : state.executed;
+
+/** The entries of a replica's log. A slot of Paxos fits in a message, so its first entry stands for all of it. */
+function entriesOf(state: State): readonly Entry[] {
+  if ("commit" in state) return state.durable.log as readonly Entry[];
+  return state.durable.log.flatMap((value) => value.slice(0, 1)) as readonly Entry[];
+}
+
+const nameOf = ({ client, session, request }: Entry): string => `${client} ${session} ${request}`;
