@@ -167,8 +167,10 @@ export class VrWatch {
     if (this.#told === undefined) return;
     const { agent, epoch } = this.#told;
     this.#told = undefined;
-    const own = this.group.member(agent)?.durable.epoch ?? epoch;
-    if (own < epoch) {
+    const state = this.group.member(agent);
+    const own = state?.durable.epoch ?? epoch;
+    // The entry that ends its epoch may wait for a later step.
+    if (own < epoch && state?.toExecute === 0) {
       this.#violated(`${agent} is told of epoch ${epoch}, and stays in epoch ${own}`);
     }
   }
