@@ -49,7 +49,7 @@ export { gridScenario, type GridSimulation } from "./grid/scenario.ts";
 export { type CheckedSimulation, checkSimulation } from "./grid/check.ts";
 export type { MailSettings, Simulation, TerminalSettings } from "../core/config/simulation.ts";
 export type { FaultKind } from "../core/config/fault_kinds.ts";
-export type { Chase, Climate, Isolation } from "./faults/schedule.ts";
+export type { Chase, Climate, Groups, Isolation } from "./faults/schedule.ts";
 export type { Count, Quorum } from "./faults/injector.ts";
 export { type Call, History, historyLines, parseHistory } from "./checker/history.ts";
 export {
