@@ -11,7 +11,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
 import { World } from "../../sim/world/world.ts";
 
-/** Keeps all numbers in the order in which they came. Throws at a negative one. */
+/** Keeps all numbers in the order in which they came. Throws at -1, and gives up at -2. */
 const list = defineAgent({
   type: "list",
   protocol: { put: z.object({ value: z.int() }), all: z.object({ values: z.array(z.int()) }) },
@@ -20,6 +20,7 @@ const list = defineAgent({
   apply: ({ values }, { value }) => void values.push(value),
   on: {
     put(state, { value }, ctx) {
+      if (value === -2) ctx.fail("beyond repair");
       if (value < 0) throw new Error("spoilt");
       ctx.append({ value });
       ctx.reply({ type: "all", values: [...state.durable.values] });
@@ -79,11 +80,9 @@ Deno.test("an agent on three boxes gets messages in order though it throws", () 
 Deno.test("an agent that has failed for good on one box runs on another one, though no mail comes", () => {
   const { world, put } = listing(1n);
   const running = () => boxes.map((_, at) => agentIn(world.stateOf(`list/${at + 1}`) ?? {})?.term);
-  for (let fault = 1; fault <= 5; fault++) {
-    put(-1, "bob");
-    world.runFor(1000);
-  }
-  assertEquals(running(), [undefined, 6, undefined]);
+  put(-2, "bob");
+  world.runFor(1000);
+  assertEquals(running(), [undefined, 2, undefined]);
 });
 
 Deno.test("a request from before an agent moved does not follow later ones of the same client", () => {
@@ -103,10 +102,8 @@ Deno.test("a request from before an agent moved does not follow later ones of th
 
 Deno.test("an agent does not stay with a replica whose actor has failed, when that leads again", () => {
   const { world, put } = listing(1n);
-  for (let fault = 1; fault <= 5; fault++) {
-    put(-1, "bob");
-    world.runFor(1000);
-  }
+  put(-2, "bob");
+  world.runFor(1000);
   // Whichever box stops gracefully hands over to the next in turn, so the first one gets the lead again.
   for (const box of [boxes[1], boxes[2]]) {
     world.stop(box);
