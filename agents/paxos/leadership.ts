@@ -59,19 +59,19 @@ export function newPoll(step: Step): Poll {
     asked: new Set(),
     answered: new Set(),
     askedAt: step.ctx.now,
-    repeats: 0,
   };
 }
 
 /**
- * Counts a repetition of a poll's question, if one is due. The wait doubles from the third on: questions or answers carry
- * whole batches, and their copies would fill a slow link.
+ * Counts a repetition of a poll's question, if one is due. The wait doubles from the fifth on: questions or answers carry
+ * whole batches, and their copies would fill a slow link. The first ones may only be waiting for a lease to end.
  */
 export function takeRepeat({ ctx }: Step, poll: Poll): boolean {
-  const waitMs = ctx.attrs.resendMs * 2 ** Math.min(Math.max(0, poll.repeats - 1), doublingsMax);
+  const { repeats = 0 } = poll;
+  const waitMs = ctx.attrs.resendMs * 2 ** Math.min(Math.max(0, repeats - 3), doublingsMax);
   if (ctx.now < poll.askedAt + waitMs) return false;
   poll.askedAt = ctx.now;
-  poll.repeats++;
+  poll.repeats = repeats + 1;
   return true;
 }
 

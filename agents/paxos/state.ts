@@ -125,7 +125,7 @@ export interface Poll {
   readonly answered: Set<AgentId>;
   /** When the question was last sent, and how often it was repeated. */
   askedAt: number;
-  repeats: number;
+  repeats?: number;
 }
 
 /** A scout (section 2.4) has a quorum promise a ballot, and collects what was accepted in earlier ones. */
