@@ -16,6 +16,10 @@ export const timerMsMax = 365 * 24 * 3_600_000;
 export interface HostingContext {
   /** Whether the box runs the checks of `HostOptions.checks`. */
   readonly checks: boolean;
+  /** Whether the next thing that the box delivers in this step is mail for the same agent. */
+  readonly hasMoreMail: boolean;
+  /** See {@linkcode passTo}. */
+  passTo(agent: AgentId, message: AnyMessage): void;
   /** Passes on a note of that host, under the name that it has there. */
   passOn(note: Note): void;
   /** Reports a fault of that agent as the box reports those of its own. */
@@ -25,6 +29,14 @@ export interface HostingContext {
 /** The part of a handler's context that the types of handlers leave out. */
 export const internalsOf = (ctx: { readonly self: AgentId }): HostingContext =>
   ctx as RecordingContext;
+
+/**
+ * Like `ctx.sendTo`, without the copy. The message must be JSON as `copyJson` returns it, such as mail that has arrived,
+ * and the sender must keep no part of it.
+ */
+export function passTo(ctx: { readonly self: AgentId }, agent: AgentId, message: object): void {
+  internalsOf(ctx).passTo(agent, message as AnyMessage);
+}
 
 /** Each agent has one, which is open only while a handler runs. */
 export class RecordingContext implements HostingContext {
@@ -176,6 +188,16 @@ export class RecordingContext implements HostingContext {
   /** See {@linkcode HostingContext}. */
   get checks(): boolean {
     return this.#desk.checks;
+  }
+
+  get hasMoreMail(): boolean {
+    return this.#desk.nextReceiver() === this.self;
+  }
+
+  passTo(agent: AgentId, message: AnyMessage): void {
+    this.#requireOpen();
+    if (this.#desk.checks) this.cell.requireOwn(message);
+    this.#desk.mail(this.self, agent, message, this.#early, undefined, true);
   }
 
   passOn({ agent, event, detail }: Note): void {

@@ -60,6 +60,8 @@ export interface DeskOptions {
   readonly wallNow: (() => number) | undefined;
   /** Queues mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
+  /** The receiver of the first mail in that queue. */
+  readonly nextReceiver: () => AgentId | undefined;
 }
 
 /** Shared by all empty parts of batches, since most batches have few kinds of entries. */
@@ -212,6 +214,10 @@ export class Desk {
     this.#endings.push(agent);
   }
 
+  nextReceiver(): AgentId | undefined {
+    return this.#options.nextReceiver();
+  }
+
   targets(agent: AgentId, route: string): readonly Target[] {
     return this.#options.router.resolve(agent, route);
   }
@@ -229,6 +235,7 @@ export class Desk {
   /**
    * @param early The sender's types of messages that need not wait for its appends.
    * @param port The port for text that was sent along a route.
+   * @param isCopy Whether the sender has given the message away, so that it needs no copy.
    */
   mail(
     from: AgentId,
@@ -236,6 +243,7 @@ export class Desk {
     message: AnyMessage,
     early: readonly string[] | undefined,
     port?: number,
+    isCopy = false,
   ): void {
     // Another box would close the link, and with it that of all agents.
     if (typeof message.type !== "string") {
@@ -246,7 +254,11 @@ export class Desk {
     const box = guest ? here : router.boxOf(to);
     if (box === undefined) return this.#drop("unknown", from, to, message.type);
     // Copied at once, so that later changes to the sender's state cannot reach the receiver.
-    const copy = message.type === "text" ? trimmed(message, port) : copyJson(message);
+    const copy = message.type === "text"
+      ? trimmed(message, port)
+      : isCopy
+      ? message
+      : copyJson(message);
     counters.sent++;
     if (loss > 0 && this.#random() < loss) return this.#drop("lost", from, to, message.type);
     const sender = box === here ? router.nameOf(from) : from;

@@ -17,8 +17,15 @@ function hasBackslashKey(value: unknown): boolean {
   for (const rest = [value]; rest.length > 0;) {
     const part = rest.pop();
     if (typeof part !== "object" || part === null) continue;
-    if (!Array.isArray(part) && Object.keys(part).some((key) => key.includes("\\"))) return true;
-    for (const inner of Object.values(part)) rest.push(inner);
+    if (Array.isArray(part)) {
+      for (const inner of part) if (typeof inner === "object") rest.push(inner);
+      continue;
+    }
+    for (const key in part) {
+      if (key.includes("\\")) return true;
+      const inner = (part as Record<string, unknown>)[key];
+      if (typeof inner === "object") rest.push(inner);
+    }
   }
   return false;
 }

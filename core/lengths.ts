@@ -41,6 +41,14 @@ export function jsonLength(value: unknown): number {
   return JSON.stringify(value).length;
 }
 
+/** The length of a text of JSON as a string within JSON. Such a text needs escapes only for quotes and backslashes. */
+export function quotedLength(json: string): number {
+  let length = json.length + 2;
+  for (let at = json.indexOf('"'); at >= 0; at = json.indexOf('"', at + 1)) length++;
+  for (let at = json.indexOf("\\"); at >= 0; at = json.indexOf("\\", at + 1)) length++;
+  return length;
+}
+
 /** Why an operation, or the message that carries it, is refused; undefined if it is neither too long nor nested too deep. */
 export function sizeFault(
   operation: unknown,

@@ -2,14 +2,14 @@
 // A step that appends nothing asks the group whether this actor still runs the agent. So whatever leaves follows from
 // committed records alone, and another actor can go on from them at any time, as after a `kill -9`.
 
-import { internalsOf } from "../../core/context.ts";
-import type { Batch, Fault, Input, Outgoing } from "../../core/envelope.ts";
+import { internalsOf, passTo } from "../../core/context.ts";
+import type { Batch, Fault, Outgoing } from "../../core/envelope.ts";
 import { failureOf } from "../../core/failure.ts";
 import { isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { doorOn } from "../../core/parts.ts";
-import { lengths } from "../../core/lengths.ts";
+import { lengths, quotedLength } from "../../core/lengths.ts";
 import {
   type ActorContext,
   type ActorStep,
@@ -33,13 +33,20 @@ export function takeMail(step: ActorStep, mail: Mail): void {
   const { state, ctx } = step;
   if (state.status !== "acting") return sendBack(mail, ctx);
   const { door, from } = mail;
-  if (boxTowards(step, from) === undefined) {
-    state.doors.delete(from);
-    state.doors.set(from, door);
-    const [oldest] = state.doors.keys();
-    if (state.doors.size > doorsMax && oldest !== undefined) state.doors.delete(oldest);
-  }
+  if (state.way?.agent !== from || state.way.door !== door) learnWay(step, from, door);
   stepAgent(step, mail);
+}
+
+/** A client gets its mail through the door that it has used last. */
+function learnWay(step: ActorStep, from: AgentId, door: AgentId): void {
+  const { state } = step;
+  if (boxTowards(step, from) !== undefined) return;
+  state.way = { agent: from, door };
+  state.doors.delete(from);
+  state.doors.set(from, door);
+  if (state.doors.size <= doorsMax) return;
+  const [oldest] = state.doors.keys();
+  if (oldest !== undefined) state.doors.delete(oldest);
 }
 
 /** Lets the agent take a message, and fires its timers. */
@@ -47,11 +54,12 @@ export function stepAgent(step: ActorStep, mail?: Mail): void {
   const { state, ctx } = step;
   if (state.status !== "acting" || state.host === undefined) return;
   const to = ctx.attrs.name;
-  const inputs: Input[] = mail === undefined
-    ? []
-    : [{ kind: "mail", envelope: { from: mail.from, to, message: mail.message } }];
+  const envelope = mail && { from: mail.from, to, message: mail.message };
   state.wallNow = ctx.wallNow;
-  holdUntilCommitted(step, state.host.step(ctx.now, inputs), mail);
+  const batch = envelope === undefined
+    ? state.host.step(ctx.now, [])
+    : state.host.deliver(ctx.now, { kind: "mail", envelope });
+  holdUntilCommitted(step, batch, mail);
 }
 
 /** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
@@ -59,7 +67,8 @@ export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): 
   const { state, ctx, rules } = step;
   const { appends, sends, faults: [fault], wakeAt, busy } = batch;
   const records = appends.map(({ record }) => record);
-  const length = records.reduce((sum, record) => sum + JSON.stringify(record).length + 1, 0);
+  let length = 0;
+  for (const record of records) length += quotedLength(record) + 1;
   if (length > stepLengthMax) return refuseStep(step, length, mail);
   for (const note of batch.notes) internalsOf(ctx).passOn(note);
   if (appends.length > 0 || sends.length > 0) {
@@ -70,7 +79,16 @@ export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): 
   if (fault !== undefined) return takeFault(step, fault);
   if (busy) ctx.setTimer("wake", 0);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
-  commitHeld(step);
+  if (mail === undefined || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
+  // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a door.
+  if (!state.gathers) ctx.setTimer("commit", 0);
+  state.gathers = true;
+}
+
+/** The mail that the held steps have waited for has not come. */
+export function onGatheringEnd(step: ActorStep): void {
+  step.state.gathers = false;
+  if (step.state.status === "acting") commitHeld(step);
 }
 
 /** No operation could hold the records of a step. That counts as if its handler had thrown. */
@@ -109,14 +127,17 @@ function takeFault(step: ActorStep, fault: Fault): void {
 
 /** Asks the group to commit all steps that wait, as far as one operation can hold them. */
 function commitHeld(step: ActorStep): void {
-  const { state } = step;
+  const { state, ctx } = step;
+  if (state.gathers) ctx.clearTimer("commit");
+  state.gathers = false;
   if (state.committing !== undefined) return;
   if (state.held.length === 0) return state.status === "acting" ? undefined : resign(step);
   let length = 0;
   const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
   const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
   const { term } = state;
-  const records = steps.flatMap((held) => held.records);
+  const records: string[] = [];
+  for (const held of steps) for (const record of held.records) records.push(record);
   const append = { kind: "append", term, records, ...versionField(step) };
   submitToGroup(step, records.length === 0 ? { kind: "confirm" } : append);
   state.committing = { request: state.request, term, steps };
@@ -129,7 +150,7 @@ export function onCommitResult(step: ActorStep, latest: number | undefined): voi
   state.committing = undefined;
   const isCommitted = rules.isLatest(term, latest);
   // Without an answer the records may be committed or not. With that of a later term they are not.
-  if (isCommitted) release(step, term, steps.flatMap((held) => held.sends));
+  if (isCommitted) steps.forEach(({ sends }) => release(step, term, sends));
   else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
   const { status } = state;
   if (status !== "acting" && status !== "faulted" && status !== "failing") giveBack(step);
@@ -139,10 +160,10 @@ export function onCommitResult(step: ActorStep, latest: number | undefined): voi
 
 /** Sends what followed from committed records, through the doors of its receivers' boxes. */
 function release(step: ActorStep, term: number, sends: readonly Outgoing[]): void {
+  const { state, ctx } = step;
   for (const { to, message } of sends) {
-    const door = doorTowards(step, to);
-    if (door === undefined) continue;
-    step.ctx.sendTo(door, { type: "ovid.hand", term, to, message: message as never });
+    const door = state.way?.agent === to ? state.way.door : doorTowards(step, to);
+    if (door !== undefined) passTo(ctx, door, { type: "ovid.hand", term, to, message });
   }
 }
 
@@ -183,6 +204,6 @@ export function giveBack({ state, ctx }: ActorStep): void {
   for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
 }
 
-function sendBack({ door, ...mail }: Mail, ctx: ActorContext): void {
-  ctx.sendTo(door, { type: "ovid.back", ...mail });
+function sendBack({ door, from, message, number, term }: Mail, ctx: ActorContext): void {
+  ctx.sendTo(door, { type: "ovid.back", from, message, number, term });
 }

@@ -7,7 +7,7 @@ import type { Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { doorOn, isPartOf, partType } from "../../core/parts.ts";
 import type { GroupMessage } from "../group/protocol.ts";
-import { onCommitResult, resign, stepAgent, takeMail } from "./acting.ts";
+import { onCommitResult, onGatheringEnd, resign, stepAgent, takeMail } from "./acting.ts";
 import {
   type Actor,
   type ActorContext,
@@ -16,7 +16,7 @@ import {
   parts,
   submitToGroup,
 } from "./actor_state.ts";
-import { journalResult } from "./protocol.ts";
+import { parseResult } from "./protocol.ts";
 import { type ActorRules, actorRules } from "./rules.ts";
 import {
   continueTakeover,
@@ -60,7 +60,7 @@ export function actorOf(
       "ovid.acting": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, 0),
       "ovid.who": (state, { door, term }, ctx) => onWho(stepOf(state, ctx), door, term),
       "ovid.lead": (state, { door }, ctx) => onLead(stepOf(state, ctx), door),
-      "ovid.mail"(state, { type: _, ...mail }, ctx) {
+      "ovid.mail"(state, mail, ctx) {
         const { name } = ctx.attrs;
         if (ctx.from === name || isPartOf(ctx.from, name)) {
           takeMail(stepOf(state, ctx), mail);
@@ -73,6 +73,7 @@ export function actorOf(
         if (!continueTakeover(stepOf(state, ctx))) followReplica(stepOf(state, ctx));
       },
       wake: (state: Actor, ctx) => stepAgent(stepOf(state, ctx)),
+      commit: (state: Actor, ctx) => onGatheringEnd(stepOf(state, ctx)),
     },
     status: (state, ctx) => statusOfAgent(state, ctx.now),
   });
@@ -80,7 +81,7 @@ export function actorOf(
 
 function onResult(step: ActorStep, { id, outcome }: GroupMessage<"result">): void {
   const { state } = step;
-  const term = outcome.kind === "applied" ? journalResult.parse(outcome.result).term : undefined;
+  const term = outcome.kind === "applied" ? parseResult(outcome.result).term : undefined;
   if (id === state.committing?.request) onCommitResult(step, term);
   else if (id === state.request) onTakeoverResult(step, term);
 }

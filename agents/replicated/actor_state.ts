@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
+import { passTo } from "../../core/context.ts";
 import type { Json } from "../../core/data.ts";
 import type { Copy } from "../../core/data_copy.ts";
 import type { AgentDefinition } from "../../core/define.ts";
@@ -79,6 +80,8 @@ export interface Actor {
   waitsUntil: number;
   host: Host | undefined;
   held: Held[];
+  /** Whether the held steps wait for more mail, which the box is about to deliver. */
+  gathers: boolean;
   /** The steps that the group is asked to commit, and by which request. This actor may have resigned meanwhile. */
   committing:
     | { readonly request: number; readonly term: number; readonly steps: Held[] }
@@ -87,6 +90,8 @@ export interface Actor {
   request: number;
   /** Through which door each client's mail came. */
   readonly doors: Map<AgentId, AgentId>;
+  /** The latest entry of `doors`, which is quicker to find: mail comes in runs. */
+  way: { readonly agent: AgentId; readonly door: AgentId } | undefined;
   faultsAt: number[];
   /** The time of day in the current step. */
   wallNow: number;
@@ -102,7 +107,7 @@ export const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
 
 const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol };
 
-export const parts = { attrs, protocol, timers: ["look", "wake"] } as const;
+export const parts = { attrs, protocol, timers: ["look", "wake", "commit"] } as const;
 
 export type ActorContext = ContextOf<typeof parts>;
 
@@ -131,9 +136,11 @@ export function newActor(): Actor {
     waitsUntil: 0,
     host: undefined,
     held: [],
+    gathers: false,
     committing: undefined,
     request: 0,
     doors: new Map(),
+    way: undefined,
     faultsAt: [],
     wallNow: 0,
     reads: 0,
@@ -145,7 +152,9 @@ export function newActor(): Actor {
 /** Asks the group to execute an operation of the journal. */
 export function submitToGroup({ state, ctx }: ActorStep, operation: Json): void {
   const command = { kind: "apply", operation } as const;
-  ctx.sendTo(ctx.attrs.client, { type: "invoke", id: ++state.request, command, urgent: true });
+  // Before a term, the client may not know the leader, so it asks all replicas. The answer to `take` names the leader.
+  const urgent = state.status === "idle" || state.status === "taking";
+  passTo(ctx, ctx.attrs.client, { type: "invoke", id: ++state.request, command, urgent });
 }
 
 /** The field by which an operation names the version of the code that wrote it. */

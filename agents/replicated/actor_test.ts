@@ -130,7 +130,7 @@ const hand = (port: number, to: string, total: number, term = 4) =>
 const back = (port: number, from: string, message: Json) =>
   `at/${port} back ${JSON.stringify({ from, message })}`;
 const append = (id: number, ...amounts: number[]) =>
-  `c1 #${id} ${
+  `c1 ${id} ${
     JSON.stringify({
       ...{ kind: "append", term: 4 },
       records: amounts.map((amount) => JSON.stringify({ amount })),
@@ -311,7 +311,7 @@ Deno.test("an actor hands out what the agent sends once the group has committed 
   assertEquals([term, state, isCommitted], [4, { durable: { total: 16 } }, true]);
   // Another actor may run the agent by now, so that even an answer without records has to wait.
   mail(agent, get);
-  assertEquals(told(agent), [`c1 #${id + 3} {"kind":"confirm"}`]);
+  assertEquals(told(agent), [`c1 ${id + 3} {"kind":"confirm"}`]);
   answer(agent, id + 3, 4);
   assertEquals(told(agent), [hand(4, "ann", 16)]);
 });
@@ -404,7 +404,7 @@ Deno.test("a deposed actor returns the mail of which nothing was committed", () 
     const next = act(agent, 6);
     mail(agent, get);
     answer(agent, id + 1, 6);
-    assertEquals(told(agent), [`c1 #${next + 1} {"kind":"confirm"}`]);
+    assertEquals(told(agent), [`c1 ${next + 1} {"kind":"confirm"}`]);
   }
 });
 
@@ -448,7 +448,7 @@ Deno.test("an actor commits again in a later term though an answer of the group 
   agent.deliver(door(4), { type: "ovid.who", door: door(4), term: 5 });
   const id = act(agent, 6);
   mail(agent, get);
-  assertEquals(told(agent), [`c1 #${id + 1} {"kind":"confirm"}`]);
+  assertEquals(told(agent), [`c1 ${id + 1} {"kind":"confirm"}`]);
 });
 
 Deno.test("an idle actor has its replica lead if a door on another box reaches no other", () => {
@@ -489,7 +489,7 @@ Deno.test("an agent on several boxes has its timers, and the time of day", () =>
   assertEquals(told(agent), []);
   agent.advance(1);
   assertEquals(agent.notes.map(({ event }) => event), ["rings"]);
-  assertEquals(told(agent), [`c1 #${id + 1} {"kind":"confirm"}`]);
+  assertEquals(told(agent), [`c1 ${id + 1} {"kind":"confirm"}`]);
   answer(agent, id + 1, 4);
   assertEquals(told(agent), [hand(4, "ann", agent.now + 500)]);
 });
@@ -549,7 +549,7 @@ Deno.test("the first actor on new boxes fetches the data that the agent has on i
   const deliver = (fields: Json, from = "till/old") =>
     agent.deliver(from, { type: "ovid.oldPart", ...Object(fields) });
   const adopt = (id: number, fields: Json) =>
-    `c1 #${id} ${JSON.stringify({ kind: "adopt", term: 4, ...Object(fields) })}`;
+    `c1 ${id} ${JSON.stringify({ kind: "adopt", term: 4, ...Object(fields) })}`;
   const id = act(agent);
   agent.advance(999);
   assertEquals(told(agent), []);

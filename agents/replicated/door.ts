@@ -5,16 +5,23 @@
 import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { passTo } from "../../core/context.ts";
 import type { Json } from "../../core/data.ts";
+import type { KnownActor } from "../../core/doors.ts";
 import { failureType } from "../../core/failure.ts";
 import type { AgentId } from "../../core/id.ts";
+import { jsonLength } from "../../core/lengths.ts";
 import { partType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { agentIdAttr } from "../ids.ts";
 import { doorProtocol } from "./protocol.ts";
 
 /** How many messages wait until it is known who runs the agent. */
-const heldMax = 1000;
+const heldMax = 20_000;
+
+/** So many may be of any length. All further ones together have at most that many characters. */
+const heldMin = 1000;
+const extraLengthMax = 16 << 20;
 
 /** How long a door relies on what it has heard of an actor, and how often it asks while messages wait. */
 const askMs = 50;
@@ -34,12 +41,13 @@ export const doorAttrs = z.strictObject({
 });
 
 /** What a door knows of one shard. */
-interface Door {
+interface Door extends KnownActor {
   term: number;
-  actor: AgentId | undefined;
   /** When that actor was last heard. */
   heardAt: number;
   held: Mail[];
+  /** The length of the messages that came after the first `heldMin`. */
+  extraLength: number;
   /** When to ask another actor to run the agent, if messages still wait then. */
   moveAt: number;
   /** How many actors were asked since one was heard. */
@@ -52,6 +60,9 @@ interface Door {
   readonly heard: Map<AgentId, number>;
   /** The same for all that are not in `heard`; at least the latest of theirs. */
   heardByOthers: number;
+  /** The newest entries of `passed` and `heard`. Mail comes in runs, and moving an entry to the end is slow. */
+  lastSender: AgentId | undefined;
+  lastReceiver: AgentId | undefined;
 }
 
 /** A message for the agent. */
@@ -99,9 +110,10 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
     ...inner.asks && { "~failed": toAll },
     init: ({ actors }: z.infer<typeof doorAttrs>): Doors =>
       actors.map(() => ({
-        ...{ term: 0, actor: undefined, heardAt: 0, held: [] },
+        ...{ term: 0, actor: undefined, heardAt: 0, held: [], extraLength: 0 },
         ...{ moveAt: 0, moves: 0, count: 0 },
         ...{ passed: new Map(), heard: new Map(), heardByOthers: 0 },
+        ...{ lastSender: undefined, lastReceiver: undefined },
       })),
     on: {
       ...Object.fromEntries(taken.map((type) => [type, forward])),
@@ -131,7 +143,7 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
         const door = doorTo(state, ctx);
         if (door === undefined) return;
         learn(door, term, ctx);
-        if (isInOrder(door, to, term)) ctx.sendTo(to, message as never);
+        if (isInOrder(door, to, term)) passTo(ctx, to, message);
       },
     },
     onTimer: {
@@ -166,7 +178,11 @@ function doorTo(state: Doors, { attrs: { actors }, from }: DoorContext): Door | 
 /** Passes mail on to the sender from now on, unless the door knows a later actor. */
 function learn(door: Door, term: number, ctx: DoorContext): void {
   if (term < door.term) return;
-  Object.assign(door, { term, actor: ctx.from, heardAt: ctx.now, moves: 0 });
+  door.term = term;
+  door.actor = ctx.from;
+  door.heardAt = ctx.now;
+  door.moves = 0;
+  if (door.held.length === 0) return;
   for (const mail of door.held.splice(0)) pass(door, ctx.from, mail, ctx);
 }
 
@@ -182,7 +198,10 @@ function isOvertaken({ passed }: Door, { from, number }: Mail, term = Infinity):
  */
 function isInOrder(door: Door, to: AgentId, term: number): boolean {
   const { heard } = door;
-  if (term < (heard.get(to) ?? door.heardByOthers)) return false;
+  const latest = heard.get(to);
+  if (term === latest && to === door.lastReceiver) return true;
+  if (term < (latest ?? door.heardByOthers)) return false;
+  door.lastReceiver = to;
   door.heardByOthers = Math.max(door.heardByOthers, remember(heard, to, term) ?? 0);
   return true;
 }
@@ -191,8 +210,8 @@ function isInOrder(door: Door, to: AgentId, term: number): boolean {
 function remember<T>(known: Map<AgentId, T>, agent: AgentId, value: T): T | undefined {
   known.delete(agent);
   known.set(agent, value);
-  const [oldest] = known;
-  if (known.size <= knownMax || oldest === undefined) return undefined;
+  const [oldest] = known.size > knownMax ? known : [];
+  if (oldest === undefined) return undefined;
   known.delete(oldest[0]);
   return oldest[1];
 }
@@ -202,8 +221,10 @@ function hold(door: Door, mail: Mail, ctx: DoorContext): void {
   if (door.held.length === 0) {
     ctx.setTimer("ask", 0);
     door.moveAt = ctx.now + patienceMs(door);
+    door.extraLength = 0;
   }
-  if (door.held.length >= heldMax) return;
+  if (door.held.length >= heldMin) door.extraLength += jsonLength(mail.message);
+  if (door.held.length >= heldMax || door.extraLength > extraLengthMax) return;
   const place = door.held.findLastIndex(({ number }) => number < mail.number) + 1;
   door.held.splice(place, 0, mail);
 }
@@ -221,8 +242,9 @@ function move(door: Door, actors: readonly AgentId[], ctx: DoorContext): void {
 
 const patienceMs = ({ moves }: Door) => patienceMsMin * 2 ** Math.min(moves, 10);
 
-function pass(door: Door, actor: AgentId, mail: Mail, ctx: DoorContext): void {
+function pass(door: Door, actor: AgentId, { from, message, number }: Mail, ctx: DoorContext): void {
   const { passed, term } = door;
-  remember(passed, mail.from, { number: mail.number, term });
-  ctx.sendTo(actor, { type: "ovid.mail", door: ctx.self, ...mail, term });
+  if (from === door.lastSender) passed.set(from, { number, term });
+  else remember(passed, door.lastSender = from, { number, term });
+  passTo(ctx, actor, { type: "ovid.mail", door: ctx.self, from, message, number, term });
 }

@@ -171,13 +171,17 @@ Deno.test("a door asks no other box to run an agent that has a single one", () =
   assertEquals(new Set(told(agent)), new Set(["1 who 1"]));
 });
 
-Deno.test("a door keeps 1000 messages", () => {
-  const agent = door();
-  for (let amount = 1; amount <= 1001; amount++) add(agent, amount);
-  agent.take();
-  acting(agent, "1", 1);
-  const passed = told(agent);
-  assertEquals([passed.length, passed.at(-1)], [1000, "1 1000"]);
+Deno.test("a door keeps 20,000 messages, and fewer if they are long", () => {
+  for (const [padding, kept] of [["", 20_000], ["x".repeat(1 << 16), 1255]] as const) {
+    const agent = door();
+    for (let amount = 1; amount <= kept + 1; amount++) {
+      agent.deliver("ann", { type: "add", amount, padding });
+    }
+    agent.take();
+    acting(agent, "1", 1);
+    const passed = told(agent);
+    assertEquals([passed.length, passed.at(-1)], [kept, `1 ${kept}`]);
+  }
 });
 
 Deno.test("a door passes each message to the shard that it belongs to", () => {

@@ -6,6 +6,7 @@ import { z } from "zod";
 import type { Json } from "../../core/data.ts";
 import type { CopyStep } from "../../core/data_copy.ts";
 import { lengths } from "../../core/lengths.ts";
+import { quickParse } from "../../core/quick_check.ts";
 import { agentSchema } from "../group/protocol.ts";
 
 const json = z.unknown() as unknown as z.ZodType<Json>;
@@ -100,3 +101,6 @@ export const journalResult = z.object({
   adopted: z.boolean().optional(),
   agreed: count.optional(),
 });
+
+/** Reads the result of an operation. */
+export const parseResult = quickParse(journalResult);

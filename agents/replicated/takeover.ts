@@ -19,7 +19,7 @@ import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
 import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
 import { newInnerHost } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
-import { type formerProtocol, journalResult } from "./protocol.ts";
+import { type formerProtocol, parseResult } from "./protocol.ts";
 import { beginText, nextPart } from "./state_text.ts";
 
 /** How often an actor reminds the replica on its box, which may have restarted, to say when it leads. */
@@ -114,7 +114,7 @@ function readSlice({ state, ctx }: ActorStep): void {
 export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">): void {
   const { state, ctx, inner } = step;
   if (id !== state.request || state.status !== "reading") return;
-  const { term, slice, adopted, agreed = 1 } = journalResult.parse(result);
+  const { term, slice, adopted, agreed = 1 } = parseResult(result);
   if (term > state.term || ++state.reads > readsMax) return resign(step);
   // The replica on this box has not executed the beginning of the term yet.
   if (term < state.term) return ctx.setTimer("look", readMs);
