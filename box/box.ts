@@ -27,6 +27,7 @@ import type { BoxEnd, BoxLog, BoxOptions, Guest, Replacement } from "./box_optio
 import { BoxWords, silent } from "./box_words.ts";
 import { Devices, standardOutput } from "./devices/devices.ts";
 import { Driver } from "./driver.ts";
+import { follower } from "./followers.ts";
 import { Garbage } from "./garbage.ts";
 import { Guests } from "./guests.ts";
 import { Founders, wordsOnRival } from "./journal/founders.ts";
@@ -400,7 +401,11 @@ export class Box {
   /** Lets a client in that has linked to this box, and answers it if its hello asks for the status. */
   #admit(to: AgentId, caller: GuestCaller): string | undefined {
     const isLimited = faultOfRight(caller, "control") !== undefined;
+    const { box, grid } = this.#options;
+    const tell = (message: AnyMessage) => this.#tell(to, message);
+    const guide = follower(caller.hello, { box, grid, host: this.host, now, tell });
     const taken = this.#guests.enter(to, (from, message) => {
+      guide?.();
       this.#mesh.sendToGuest(to, { from, to, message });
     }, isLimited);
     if (taken !== undefined) return taken;

@@ -1,14 +1,18 @@
 // A client of any agent, for programs. It asks as `ctx.ask` does within a grid: each question has an `id`, and is
-// repeated until its answer arrives.
+// repeated until its answer arrives. lane.ts decides when, and through which box.
 
 import type { AnyMessage, Numbered, Protocol, Received } from "../core/agent.ts";
-import { copyJson } from "../core/data.ts";
+import { copyJson, type Json } from "../core/data.ts";
+import { type Whereabouts, whereaboutsType } from "../core/doors.ts";
 import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { lengths, sizeFault } from "../core/lengths.ts";
+import { shardOf } from "../core/shard.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
+import { mailHead } from "../transport/wire.ts";
 import { possibleMs } from "./gobby_channel.ts";
+import { type Asked, Lane } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
 import { ClientLink } from "./link.ts";
 
@@ -34,6 +38,8 @@ export interface AgentClientOptions {
    * 16 times as long. `Infinity` asks only once.
    */
   readonly retryMs?: number;
+  /** How many questions may be open at once; default 100,000. A further one fails at once. */
+  readonly questionsMax?: number;
   /** How connections are made; default TCP, on Deno and on Node alike. */
   readonly transport?: Transport;
 }
@@ -47,18 +53,25 @@ export interface QuestionOptions {
 }
 
 /** A question without an answer so far. */
-interface Question {
+interface Question extends Asked {
   readonly message: AnyMessage;
+  /** As it goes to a box. */
+  readonly line: string;
+  /** When it fails. */
+  readonly endsAt: number;
+  shard: number;
   readonly answer: (message: AnyMessage) => void;
   readonly fail: (why: unknown) => void;
-  /** Asks again; undefined while it waits for a link. */
-  timer?: ReturnType<typeof setTimeout> | undefined;
-  /** How often it has been sent. */
-  sent: number;
+  /** Stops listening to its signal. */
+  unlisten: (() => void) | undefined;
 }
+
+/** Each look goes through all open questions, so there is at most one look a millisecond for so many. */
+const questionsPerMs = 1000;
 
 /**
  * A client of one agent of a grid, which may have a `box` or several `boxes`. Questions are asked concurrently.
+ * They reach the agent in the order in which they were asked, unless one is lost and has to be repeated.
  *
  * A question and its answer need a number `id` in the agent's protocol. The client fills it in, and repeats the question
  * until an answer with this `id` arrives. So the agent may receive a question several times: if it must take effect only
@@ -81,21 +94,40 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
   readonly id: AgentId = agentId(`client-${crypto.randomUUID()}`);
   readonly #options: AgentClientOptions;
   readonly #links: readonly ClientLink[];
+  /** How each line to the agent begins. */
+  readonly #head: string;
   /** Why each box without a link has none, by its place in `boxes`. */
   readonly #faults = new Map<number, string>();
+  /** The places of the boxes, by the names that they have in the grid. */
+  readonly #places = new Map<Json | undefined, number>();
   readonly #questions = new Map<number, Question>();
-  /** The place of the box that was asked last. */
-  #box = 0;
+  /** One for each shard, and the field that divides them, once a box has told. */
+  #lanes: Lane<Question>[];
+  #by: string | undefined;
+  /** One timer for all questions, and when it goes off. It is not stopped when they are answered. */
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #timerAt = Infinity;
   #asked = 0;
   #closed = false;
 
   /** Connects to the boxes at once. */
   constructor(options: AgentClientOptions) {
-    const { agent, boxes, transport = nativeTcp } = this.#options = options;
+    const { agent, boxes, retryMs = 250, transport = nativeTcp } = this.#options = options;
     if (boxes.length === 0) {
       throw new RangeError("Cannot ask an agent without boxes, expected at least one address");
     }
     const self = agentId(agent);
+    this.#head = mailHead(this.id, self);
+    this.#lanes = [
+      new Lane({
+        retryMs: retryMs === Infinity ? retryMs : possibleMs(retryMs),
+        linkedFrom: (first) =>
+          boxes.map((_, step) => (first + step) % boxes.length)
+            .find((place) => !this.#faults.has(place)),
+        send: (place, { line }) => this.#links[place]?.sendLine(line) === true,
+        wake: (at) => this.#wake(at),
+      }),
+    ];
     this.#links = boxes.map((address, place) => {
       this.#faults.set(place, `${address} does not answer`);
       return new ClientLink({
@@ -103,19 +135,23 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
         address,
         boxes,
         client: this.id,
+        hello: { follows: self },
         random: Math.random,
         receive: ({ from, message }) => {
-          if (from === self) this.#takeAnswer(message);
-          else if (from === failureSender(self)) this.#takeFailure(message);
-        },
-        up: () => {
-          this.#faults.delete(place);
-          for (const question of this.#questions.values()) {
-            if (question.timer === undefined) this.#send(question);
+          if (from === self) this.#takeAnswer(message, place);
+          else if (from === failureSender(self)) this.#takeFailure(message, place);
+          else if (message.type === whereaboutsType && this.#places.get(from) === place) {
+            this.#follow(message as AnyMessage & Whereabouts, place);
           }
+        },
+        up: (box) => {
+          this.#places.set(box, place);
+          this.#faults.delete(place);
+          this.#linksChanged();
         },
         down: (reason) => {
           this.#faults.set(place, reason.includes(address) ? reason : `${address}: ${reason}`);
+          this.#linksChanged();
         },
       });
     });
@@ -126,40 +162,23 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
    *
    * @throws {OperationError} if no answer came in time, or the handler threw; `certain` says whether the question certainly had no effect.
    */
-  async ask<K extends string extends keyof P ? string : Numbered<P>>(
+  ask<K extends string extends keyof P ? string : Numbered<P>>(
     question: AgentQuestion<P, K> & { readonly type: K },
-    { signal, deadlineMs = this.#options.deadlineMs ?? 10_000 }: QuestionOptions = {},
+    options?: QuestionOptions,
   ): Promise<AgentAnswer<P, K>> {
-    if (this.#closed) throw new OperationError(true, "The client is closed");
-    signal?.throwIfAborted();
-    const id = ++this.#asked;
-    const message = { ...copyJson(question), id } as AnyMessage;
-    const fault = sizeFault(message, lengths.part);
-    if (fault !== undefined) throw new OperationError(true, fault);
-    let abort = () => {};
-    let deadline: ReturnType<typeof setTimeout> | undefined;
-    try {
-      return await new Promise<AnyMessage>((answer, fail) => {
-        const open: Question = { message, answer, fail, sent: 0 };
-        abort = () => fail(signal?.reason);
-        signal?.addEventListener("abort", abort);
-        deadline = setTimeout(() => fail(this.#late(open)), possibleMs(deadlineMs));
-        this.#questions.set(id, open);
-        this.#send(open);
-      }) as AgentAnswer<P, K>;
-    } finally {
-      clearTimeout(this.#questions.get(id)?.timer);
-      this.#questions.delete(id);
-      clearTimeout(deadline);
-      signal?.removeEventListener("abort", abort);
-    }
+    return new Promise<AnyMessage>((answer, fail) => {
+      this.#open(question as AnyMessage, options, answer, fail);
+    }) as Promise<AgentAnswer<P, K>>;
   }
 
   /** Ends the client; unanswered questions fail. */
   async close(): Promise<void> {
     this.#closed = true;
-    for (const { sent, fail } of this.#questions.values()) {
-      fail(new OperationError(sent === 0, "The client was closed"));
+    clearTimeout(this.#timer);
+    // Without lanes, the end of one question cannot release the next.
+    this.#lanes = [];
+    for (const question of this.#questions.values()) {
+      this.#fail(question, new OperationError(question.sent === 0, "The client was closed"));
     }
     await Promise.all(this.#links.map((link) => link.close()));
   }
@@ -169,32 +188,128 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
     await this.close();
   }
 
-  // Stays with a box for as long as it answers.
-  #send(question: Question): void {
-    const { agent, retryMs = 250 } = this.#options;
-    const places = this.#links.map((_, step) => (this.#box + step) % this.#links.length);
-    const place = places.find((each) => !this.#faults.has(each));
-    question.timer = undefined;
-    if (place === undefined) return;
-    this.#box = place;
-    this.#links[place]?.send({ from: this.id, to: agentId(agent), message: question.message });
-    const waitMs = retryMs * Math.min(2 ** question.sent++, 16);
-    question.timer = setTimeout(() => {
-      if (retryMs === Infinity) return;
-      this.#box = (place + 1) % this.#links.length;
-      this.#send(question);
-    }, possibleMs(waitMs));
+  #open(
+    given: AnyMessage,
+    options: QuestionOptions | undefined,
+    answer: Question["answer"],
+    fail: Question["fail"],
+  ): void {
+    const { deadlineMs = 10_000, questionsMax = 100_000 } = this.#options;
+    const signal = options?.signal;
+    if (this.#closed) throw new OperationError(true, "The client is closed");
+    signal?.throwIfAborted();
+    if (this.#questions.size >= questionsMax) {
+      const why = `${questionsMax} questions are open: wait for answers, or raise questionsMax`;
+      throw new OperationError(true, why);
+    }
+    const message: { type: string; id?: Json } = copyJson(given);
+    const id = message.id = ++this.#asked;
+    const json = JSON.stringify(message);
+    const fault = sizeFault(message, lengths.part, json.length);
+    if (fault !== undefined) throw new OperationError(true, fault);
+    const now = performance.now();
+    const question: Question = {
+      id,
+      isOpen: true,
+      sent: 0,
+      dueAt: Infinity,
+      message,
+      line: this.#head + json,
+      endsAt: now + (possibleMs(options?.deadlineMs ?? deadlineMs) || 1),
+      shard: this.#shardOf(message, this.#lanes.length),
+      answer,
+      fail,
+      unlisten: undefined,
+    };
+    if (signal !== undefined) this.#listen(question, signal);
+    this.#questions.set(id, question);
+    this.#wake(question.endsAt);
+    this.#lanes[question.shard]?.add(question, now);
   }
 
-  #takeAnswer(message: AnyMessage): void {
-    if (typeof message["id"] === "number") this.#questions.get(message["id"])?.answer(message);
+  #listen(question: Question, signal: AbortSignal): void {
+    const abort = () => this.#fail(question, signal.reason);
+    signal.addEventListener("abort", abort);
+    question.unlisten = () => signal.removeEventListener("abort", abort);
   }
 
-  #takeFailure({ asked, why }: AnyMessage): void {
-    const question = typeof asked === "number" ? this.#questions.get(asked) : undefined;
+  #shardOf(message: AnyMessage, into: number): number {
+    return this.#by === undefined ? 0 : shardOf(message[this.#by], into);
+  }
+
+  #end(question: Question, now: number): void {
+    this.#questions.delete(question.id);
+    question.unlisten?.();
+    this.#lanes[question.shard]?.end(question, now);
+  }
+
+  #fail(question: Question, why: unknown): void {
+    this.#end(question, performance.now());
+    question.fail(why);
+  }
+
+  /** Ends the question with this id, if it is open, since an answer has come through a box. */
+  #answered(id: unknown, place: number): Question | undefined {
+    const question = this.#questions.get(id as number);
+    if (question === undefined) return undefined;
+    const now = performance.now();
+    this.#lanes[question.shard]?.answered(question, place, now);
+    this.#end(question, now);
+    return question;
+  }
+
+  #takeAnswer(message: AnyMessage, place: number): void {
+    this.#answered(message.id, place)?.answer(message);
+  }
+
+  #takeFailure({ asked, why }: AnyMessage, place: number): void {
+    const question = this.#answered(asked, place);
     const text = `${this.#options.agent} threw an error for ${question?.message.type}: ${why}`;
     // Another copy of the question may have had an effect.
     question?.fail(new OperationError(question.sent === 1, text));
+  }
+
+  /** A box says where the agent runs. It knows best about the shards that it passes this client's questions to. */
+  #follow({ boxes, by }: Whereabouts, teller: number): void {
+    const now = performance.now();
+    const [whole] = this.#lanes;
+    if (whole !== undefined && this.#by === undefined && by !== undefined) {
+      this.#by = by;
+      const assign = (each: Question) => each.shard = this.#shardOf(each.message, boxes.length);
+      this.#lanes = whole.split(boxes.length, assign);
+    }
+    for (const [shard, lane] of this.#lanes.entries()) {
+      const place = this.#places.get(boxes[shard] ?? null);
+      if (place !== undefined && lane.place === teller) lane.follow(place, now);
+    }
+  }
+
+  #linksChanged(): void {
+    for (const lane of this.#lanes) lane.linksChanged(performance.now());
+  }
+
+  #wake(at: number): void {
+    if (at >= this.#timerAt) return;
+    clearTimeout(this.#timer);
+    this.#timerAt = at;
+    this.#timer = setTimeout(() => this.#look(), possibleMs(at - performance.now()));
+  }
+
+  /** Fails the questions whose time is over, and lets the lanes repeat those that are late. */
+  #look(): void {
+    const now = performance.now();
+    let endsAt = Infinity;
+    this.#timerAt = Infinity;
+    for (const question of this.#questions.values()) {
+      if (question.endsAt <= now) this.#fail(question, this.#late(question));
+      else endsAt = Math.min(endsAt, question.endsAt);
+    }
+    this.#wake(endsAt);
+    for (const lane of this.#lanes) lane.look(now);
+    const earliestAt = now + this.#questions.size / questionsPerMs;
+    if (this.#timerAt >= earliestAt) return;
+    this.#timerAt = Infinity;
+    this.#wake(earliestAt);
   }
 
   #late({ message, sent }: Question): OperationError {

@@ -73,3 +73,25 @@ Deno.test("AgentClient.ask() fails when its signal aborts, when the client close
   await rejected;
   await assertRejects(() => client.ask(question), OperationError, "The client is closed");
 });
+
+Deno.test("AgentClient.ask() fails at once while too many questions are open, and only that one", async () => {
+  const { client, start } = setUp({ questionsMax: 2 });
+  await using _client = client;
+  const ask = () => client.ask({ type: "add", amount: 1 });
+  const open = [ask(), ask()];
+  assertEquals((await assertRejects(ask, OperationError, "2 questions are open")).certain, true);
+  await using _box = await start();
+  assertEquals((await Promise.all(open)).map(({ total }) => total), [1, 2]);
+  assertEquals((await ask()).total, 3);
+});
+
+Deno.test("AgentClient.ask() gives each question its own deadline", async () => {
+  const { client, start } = setUp({ deadlineMs: 60_000 });
+  await using _client = client;
+  const patient = client.ask({ type: "add", amount: 1 });
+  const hasty = () => client.ask({ type: "add", amount: 5 }, { deadlineMs: 1 });
+  await assertRejects(hasty, OperationError, "no answer in time");
+  await using _box = await start();
+  assertEquals((await patient).total, 1);
+  assertEquals((await client.ask({ type: "add", amount: 1 })).total, 2);
+});

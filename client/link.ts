@@ -14,7 +14,7 @@ import { Link } from "../transport/link.ts";
 import { pause } from "../transport/pause.ts";
 import { startTimer, stopTimer, type Timer } from "../transport/timer.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
-import { formatFrame, parseFrame, wireVersion } from "../transport/wire.ts";
+import { formatFrame, FrameReader, wireVersion } from "../transport/wire.ts";
 
 const limits = { lineBytesMax, queueCharactersMax: 16 << 20 };
 
@@ -45,8 +45,8 @@ export interface ClientLinkOptions {
   readonly hello?: { readonly [key: string]: Json };
   readonly random: Random;
   readonly receive: (envelope: Envelope) => void;
-  /** The link is up, and the box has greeted. */
-  readonly up: () => void;
+  /** The link is up, and the box has greeted with this name. */
+  readonly up: (box: Json | undefined) => void;
   /** The link is down, or dialling failed, for this reason. */
   readonly down: (reason: string) => void;
 }
@@ -85,6 +85,11 @@ export class ClientLink {
     this.#link?.send(formatFrame({ kind: "mail", envelope }, "grid"));
   }
 
+  /** Sends a line of mail. Returns whether there is a link, and room in its queue. */
+  sendLine(line: string): boolean {
+    return this.#link !== undefined && this.#link.send(line) === undefined;
+  }
+
   async close(): Promise<void> {
     this.#end.abort();
     this.#link?.close("the client closes");
@@ -95,6 +100,7 @@ export class ClientLink {
     const { client, hello, random, receive, up, down } = this.#options;
     if (this.#end.signal.aborted) return connection.close();
     const ping = formatFrame({ kind: "ping", box: client }, "grid");
+    const frames = new FrameReader("grid");
     let wasGreeted = false;
     let isRefused = false;
     let unanswered = 0;
@@ -111,13 +117,13 @@ export class ClientLink {
       lines: (lines) => {
         unanswered = 0;
         for (const line of lines) {
-          const frame = parseFrame(line, "grid");
+          const frame = frames.read(line);
           if (frame.kind === "hello") {
             const { refused } = frame.hello;
             isRefused = typeof refused === "string";
             if (typeof refused === "string") return link.close(refused);
             wasGreeted = true;
-            up();
+            up(frame.hello["box"]);
           } else if (frame.kind === "ping") this.#answersPings = true;
           else if (frame.kind === "mail") receive(frame.envelope);
           else if (frame.kind !== "unknown") {

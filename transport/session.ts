@@ -11,8 +11,8 @@ import {
   type Dialect,
   formatFrame,
   type Frame,
+  FrameReader,
   type NoFrame,
-  parseFrame,
   versionFault,
 } from "./wire.ts";
 
@@ -81,6 +81,7 @@ export class Session {
   readonly link: Link;
   readonly #connection: Connection;
   readonly #dialect: Dialect;
+  readonly #frames: FrameReader;
   readonly #limits: SessionLimits;
   readonly #owner: SessionOwner;
   readonly #pingFrom: number;
@@ -108,6 +109,7 @@ export class Session {
     this.box = box;
     this.#connection = connection;
     this.#dialect = dialect;
+    this.#frames = new FrameReader(dialect);
     this.#limits = limits;
     this.#owner = owner;
     const held = box !== undefined && dialect === "grid";
@@ -172,7 +174,7 @@ export class Session {
     if (lines === this.#heartbeat) return;
     for (const line of lines) {
       if (this.link.closed || this.#isRefused) return;
-      this.#take(parseFrame(line, this.#dialect));
+      this.#take(this.#frames.read(line));
     }
     if (this.box !== undefined && this.up && lines.length === 1 && lines[0]?.startsWith("ping ")) {
       this.#heartbeat = lines;

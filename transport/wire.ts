@@ -104,6 +104,36 @@ export function parseFrame(line: string, dialect: Dialect): Frame | NoFrame {
   }
 }
 
+/** Parses the lines of one link, as {@linkcode parseFrame} does. Faster, since most mail has the names of the mail before. */
+export class FrameReader {
+  readonly #dialect: Dialect;
+  /** The last line of mail up to its message, and the names in it. */
+  #last: { readonly head: string; readonly from: AgentId; readonly to: AgentId } | undefined;
+
+  constructor(dialect: Dialect) {
+    this.#dialect = dialect;
+  }
+
+  read(line: string): Frame | NoFrame {
+    const last = this.#last;
+    if (last !== undefined && line.slice(0, last.head.length) === last.head) {
+      const message = parseMessage(line.slice(last.head.length));
+      if (message) return { kind: "mail", envelope: { from: last.from, to: last.to, message } };
+    }
+    const frame = parseFrame(line, this.#dialect);
+    if (frame.kind === "mail") {
+      const { from, to } = frame.envelope;
+      this.#last = { head: mailHead(from, to), from, to };
+    }
+    return frame;
+  }
+}
+
+/** A line of mail is this, followed by its message as JSON. */
+export function mailHead(from: AgentId, to: AgentId): string {
+  return `mail ${from} ${to} `;
+}
+
 /**
  * Formats `frame` as a line, without a line feed. Line feeds inside a text become blanks.
  *
@@ -131,7 +161,7 @@ export function formatFrame(frame: Frame, dialect: Dialect): string {
   // From an agent named "chatroom", a `msg` would be read as a broadcast.
   return isText(message) && from !== messageWord
     ? `msg ${from} ${to} ${message.port} ${flat(message.text)}`
-    : `mail ${from} ${to} ${JSON.stringify(message)}`;
+    : mailHead(from, to) + JSON.stringify(message);
 }
 
 /**
@@ -215,16 +245,21 @@ function parseMail(line: string, rest: string): Frame | NoFrame {
   const first = rest.indexOf(" ");
   const second = rest.indexOf(" ", first + 1);
   if (first < 0 || second < 0) return malformed(line, "has less than four words");
-  const message = parseObject(rest.slice(second + 1));
-  if (message === undefined || typeof message.type !== "string") {
+  const message = parseMessage(rest.slice(second + 1));
+  if (message === undefined) {
     return malformed(line, "carries no message, expected a JSON object with a type");
   }
   return mailFrame(
     line,
     rest.slice(0, first),
     rest.slice(first + 1, second),
-    message as AnyMessage,
+    message,
   );
+}
+
+function parseMessage(text: string): AnyMessage | undefined {
+  const message = parseObject(text);
+  return typeof message?.type === "string" ? message as AnyMessage : undefined;
 }
 
 function mailFrame(line: string, from: string, to: string, message: AnyMessage): Frame | NoFrame {

@@ -7,6 +7,7 @@ import {
   foreignFault,
   formatFrame,
   type Frame,
+  FrameReader,
   isWebRequest,
   parseFrame,
   versionFault,
@@ -221,4 +222,21 @@ Deno.test("wire: a span is named as traceparent does it, and a box that takes on
     assertEquals(parseFrame(`trace ${wrong}`, "grid").kind, "malformed");
   }
   assertEquals(typeof foreignFault(frame, "grid"), "string");
+});
+
+Deno.test("FrameReader.read() reads every line as parseFrame() does, whatever came before", () => {
+  const lines = [
+    ...['{"type":"x"}', '{"type":"y","n":-0}', '{"type":1}', "[]", "{", ""]
+      .flatMap((rest) => ["mail a b", "mail a bc", "mail b a"].map((head) => `${head} ${rest}`)),
+    ...["msg a b 1 hi", "ping a", "mail a b"],
+  ];
+  for (const dialect of ["grid", "numeric"] as const) {
+    for (const before of lines) {
+      for (const line of lines) {
+        const frames = new FrameReader(dialect);
+        frames.read(before);
+        assertEquals(frames.read(line), parseFrame(line, dialect));
+      }
+    }
+  }
 });

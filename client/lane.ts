@@ -1,0 +1,214 @@
+// The open questions of an `AgentClient` for one agent, or for one of its shards. They go through one box, in the order in
+// which they were asked. This file decides what is sent when and where; it has neither links nor timers.
+//
+//   a question is late, others are answered   It is repeated alone, through the same box, once a later one is answered.
+//   nothing is answered                       The oldest questions are repeated through the next box, twice as many
+//                                             each time. The lane moves only if an answer then comes from there.
+//   the link breaks                           All questions are repeated through the next box, at once.
+//
+// Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
+
+/** How many questions are repeated at first when nothing is answered. */
+export const probesMin = 64;
+
+/** Waits between repetitions double, up to this many times the first one. */
+const backoffMax = 16;
+
+/** How long a lane that moves waits for the next answer at most, before it repeats the open questions. */
+const settleMsMax = 50;
+
+/** When to try again if a link's queue is full. */
+const fullMs = 5;
+
+/** For how long a lane ignores where the agent runs, after it has left a silent box. */
+const distrustMs = 2000;
+
+/** What a lane needs to know of a question. */
+export interface Asked {
+  /** Later questions have larger ones. */
+  readonly id: number;
+  isOpen: boolean;
+  /** How often it has been sent. */
+  sent: number;
+  /** When it is late, if it has been sent. */
+  dueAt: number;
+}
+
+/** The links of a client, by the place of their box in its list. */
+export interface Ways<Q> {
+  /** The wait before the first repetition; infinite if nothing is ever repeated. */
+  readonly retryMs: number;
+  /** The first place from this one on, round the list, that has a link. */
+  linkedFrom(place: number): number | undefined;
+  /** Returns whether the link has taken the question. */
+  send(place: number, question: Q): boolean;
+  /** Asks for a call of {@linkcode Lane.look} at that time or earlier. */
+  wake(at: number): void;
+}
+
+/** See the top of this file. */
+export class Lane<Q extends Asked> {
+  readonly #ways: Ways<Q>;
+  /** The box that questions go through; undefined while there is no link. */
+  #place: number | undefined;
+  /** Oldest first. Some have ended; those before `#next` have been sent through the box. */
+  #questions: Q[] = [];
+  #next = 0;
+  #open = 0;
+  /** How many of the open ones are before `#next`, and the id of the last question there. */
+  #underWay = 0;
+  #lastSent = 0;
+  /** When the last answer came, and the latest question that has one. */
+  #heardAt = -Infinity;
+  #lastAnswered = 0;
+  /** The repetitions since the last answer: how many rounds, when and where the last one was, and if it left any out. */
+  #probing: { rounds: number; at: number; place: number; isPartial: boolean } | undefined;
+  /** The box that the lane is about to move to, and since when. */
+  #moving: { readonly place: number; readonly since: number } | undefined;
+  #distrustsUntil = -Infinity;
+
+  constructor(ways: Ways<Q>, place?: number) {
+    this.#ways = ways;
+    this.#place = place;
+  }
+
+  get place(): number | undefined {
+    return this.#place;
+  }
+
+  add(question: Q, now: number): void {
+    this.#questions.push(question);
+    this.#open++;
+    this.#sendNew(now);
+  }
+
+  /** Divides the lane into one for each shard. */
+  split(into: number, shardOf: (question: Q) => number): Lane<Q>[] {
+    const lanes = Array.from({ length: into }, () => new Lane(this.#ways, this.#place));
+    for (const [index, question] of this.#questions.entries()) {
+      const lane = question.isOpen ? lanes[shardOf(question)] : undefined;
+      if (lane === undefined) continue;
+      lane.#questions.push(question);
+      lane.#open++;
+      if (index < this.#next) lane.#pass(question);
+    }
+    return lanes;
+  }
+
+  /** An answer has come through a box. Call this before {@linkcode end}. */
+  answered({ id }: Q, place: number, now: number): void {
+    this.#heardAt = now;
+    if (id > this.#lastAnswered) this.#lastAnswered = id;
+    if (this.#probing === undefined) return;
+    const { isPartial } = this.#probing;
+    this.#probing = undefined;
+    if (place !== this.#place) this.#distrustsUntil = now + distrustMs;
+    if (place !== this.#place || isPartial) this.#beginMove(place, now);
+  }
+
+  /** A question has been answered, or has failed. */
+  end(question: Q, now: number): void {
+    question.isOpen = false;
+    if (question.id <= this.#lastSent) this.#underWay--;
+    if (--this.#open === 0) this.#probing = undefined;
+    if (this.#open === 0 || this.#questions.length > 2 * this.#open + 1024) this.#dropEnded();
+    if (this.#moving !== undefined && this.#underWay === 0) this.#moveTo(this.#moving.place, now);
+  }
+
+  /** The agent runs on the box at this place. */
+  follow(place: number, now: number): void {
+    if (place === this.#place || this.#moving !== undefined || now < this.#distrustsUntil) return;
+    if (this.#ways.linkedFrom(place) === place) this.#beginMove(place, now);
+  }
+
+  /** A link has come up, or gone down. */
+  linksChanged(now: number): void {
+    const place = this.#ways.linkedFrom(this.#place ?? 0);
+    if (place !== this.#place) this.#moveTo(place, now);
+  }
+
+  /** Does what is due, and asks to be woken for the rest. */
+  look(now: number): void {
+    const { retryMs, wake } = this.#ways;
+    if (this.#moving !== undefined) {
+      const endsAt = Math.max(this.#moving.since, this.#heardAt) + Math.min(retryMs, settleMsMax);
+      if (now < endsAt) return wake(endsAt);
+      this.#moveTo(this.#moving.place, now);
+    }
+    this.#sendNew(now);
+    const place = this.#place;
+    if (place === undefined) return;
+    const underWay = this.#questions.slice(0, this.#next).filter(({ isOpen }) => isOpen);
+    const late = underWay.filter(({ dueAt }) => dueAt <= now);
+    // After an answer or a round of repetitions, the agent gets some time.
+    const silentAt = Math.max(this.#heardAt, this.#probing?.at ?? -Infinity) + retryMs;
+    if (now >= silentAt && late.length > 0) this.#probe(underWay, place, now);
+    else {
+      for (const question of late) {
+        const isOvertaken = this.#probing === undefined && question.id < this.#lastAnswered;
+        if (!isOvertaken || !this.#send(question, place, now)) question.dueAt = silentAt;
+      }
+    }
+    wake(underWay.reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity));
+  }
+
+  #probe(underWay: readonly Q[], own: number, now: number): void {
+    const { rounds = 0, place: before = own } = this.#probing ?? {};
+    const place = this.#ways.linkedFrom(before + 1) ?? own;
+    const count = probesMin * 2 ** rounds;
+    this.#probing = { rounds: rounds + 1, at: now, place, isPartial: underWay.length > count };
+    for (const [index, question] of underWay.entries()) {
+      if (index < count && this.#send(question, place, now)) continue;
+      question.dueAt = Math.max(question.dueAt, now + this.#waitMs(rounds + 1));
+    }
+  }
+
+  #waitMs(repetitions: number): number {
+    return this.#ways.retryMs * (repetitions === 0 ? 1 : Math.min(2 ** repetitions, backoffMax));
+  }
+
+  #send(question: Q, place: number, now: number): boolean {
+    if (!this.#ways.send(place, question)) return false;
+    question.dueAt = now + this.#waitMs(question.sent++);
+    return true;
+  }
+
+  /** Sends the questions that have not gone through the lane's box yet. */
+  #sendNew(now: number): void {
+    const place = this.#place;
+    if (place === undefined || this.#moving !== undefined) return;
+    const { retryMs, wake } = this.#ways;
+    for (let next; (next = this.#questions[this.#next]) !== undefined;) {
+      const isWanted = next.isOpen && (next.sent === 0 || retryMs < Infinity);
+      if (isWanted && !this.#send(next, place, now)) return wake(now + fullMs);
+      if (isWanted) wake(next.dueAt);
+      this.#pass(next);
+    }
+  }
+
+  #pass({ id, isOpen }: Q): void {
+    this.#next++;
+    this.#lastSent = id;
+    if (isOpen) this.#underWay++;
+  }
+
+  #beginMove(place: number, now: number): void {
+    if (this.#underWay === 0) return this.#moveTo(place, now);
+    this.#moving = { place, since: now };
+    this.#ways.wake(now + Math.min(this.#ways.retryMs, settleMsMax));
+  }
+
+  /** Sends all open questions through another box, or the next one that has a link. */
+  #moveTo(place: number | undefined, now: number): void {
+    this.#place = place === undefined ? undefined : this.#ways.linkedFrom(place);
+    this.#moving = this.#probing = undefined;
+    this.#next = this.#underWay = this.#lastSent = 0;
+    this.#sendNew(now);
+  }
+
+  #dropEnded(): void {
+    if (this.#open === 0) this.#questions = [];
+    else this.#questions = this.#questions.filter(({ isOpen }) => isOpen);
+    this.#next = this.#underWay;
+  }
+}
