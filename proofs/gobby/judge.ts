@@ -7,6 +7,7 @@ import { sessionName } from "../../agents/gobby/server/clock.ts";
 import type { ServerState } from "../../agents/gobby/server/state.ts";
 import type { Stage } from "../../sim/runs/scenario.ts";
 import type { WorldEvent } from "../../sim/world/event.ts";
+import type { World } from "../../sim/world/world.ts";
 import type { GobbyView } from "../../agents/gobby/machine/state.ts";
 import { LeaseWatch } from "../lease/judge.ts";
 import type { GobbyLog, Happened } from "./log.ts";
@@ -31,6 +32,13 @@ interface Hold {
   readonly session: number;
 }
 
+/** A server, and how often it has answered as the master since its box started. */
+interface Speaker {
+  readonly server: string;
+  readonly probe: ReturnType<World["probe"]>;
+  answers: number;
+}
+
 /** A server that has spoken as the master of a term. */
 interface Spoken {
   readonly server: string;
@@ -52,8 +60,10 @@ interface FencedStore {
 
 export class GobbyJudge {
   readonly #options: GobbyJudgeOptions;
-  /** How often each server has answered as the master since its box started, and which was the latest to do so. */
-  readonly #answers = new Map<string, number>();
+  readonly #speakers: readonly Speaker[];
+  /** The state of the client on each box. */
+  readonly #clients: ReadonlyMap<string, ReturnType<World["probe"]>>;
+  /** The latest server to answer as the master. */
   #latest: Spoken | undefined;
   readonly #masters = new Map<number, string>();
   /** By session, until when its client has counted on it, in true microseconds. */
@@ -77,7 +87,10 @@ export class GobbyJudge {
   constructor(options: GobbyJudgeOptions) {
     this.#options = options;
     this.#order = new GobbyOrder(options.violated);
+    const { world, clients } = options;
     const servers = [...options.servers];
+    this.#speakers = servers.map((server) => ({ server, probe: world.probe(server), answers: 0 }));
+    this.#clients = new Map([...clients].map(([box, client]) => [box, world.probe(client)]));
     // Some servers may know of one server less than the others.
     this.#leases = new LeaseWatch(options, {
       nodes: servers,
@@ -85,13 +98,12 @@ export class GobbyJudge {
       clockDriftPpm: options.driftPpm,
       least: Math.ceil(servers.length / 2),
     });
-    options.world.observe((event) => this.#see(event));
+    world.observe((event) => this.#see(event));
   }
 
   /** The client on a box; undefined while it is down. */
   client(box: string): ClientState | undefined {
-    const { world, clients } = this.#options;
-    return world.stateOf(clients.get(box) ?? "") as ClientState | undefined;
+    return this.#clients.get(box)?.state as ClientState | undefined;
   }
 
   granted(box: string, lock: string, token: number): void {
@@ -257,11 +269,12 @@ export class GobbyJudge {
     const { revision, clock } = state;
     for (const [box, client] of clients) {
       const session = this.client(box)?.session;
-      const { number } = session ?? { number: 0 };
+      const number = session?.number ?? 0;
       if (session === undefined || !sessions.has(number) || number > revision) continue;
       const untilUs = this.#endOf(box, session);
+      if (untilUs <= nowUs) continue;
       const endUs = world.clock(masterBox).reaches(clock.timed.get(sessionName(number))?.at ?? 0);
-      if (untilUs <= Math.max(nowUs, endUs)) continue;
+      if (untilUs <= endUs) continue;
       violated(
         `${client} counts on session ${number} for another ${untilUs - nowUs} us, and ${master} ` +
           `ends it ${untilUs - endUs} us earlier`,
@@ -287,7 +300,7 @@ export class GobbyJudge {
   }
 
   #see(event: WorldEvent): void {
-    for (const server of this.#options.servers) this.#listen(server);
+    for (const speaker of this.#speakers) this.#listen(speaker);
     if (event.kind === "note") {
       const { event: name, agent, detail } = event.note;
       if (agent !== undefined) this.#requireLease(agent, name, event.atUs);
@@ -358,17 +371,14 @@ export class GobbyJudge {
    * Checks who speaks as the master, by the servers' own counts of their answers: their mail leaves later, when their
    * box has synced what came before.
    */
-  #listen(server: string): void {
-    const { world, violated } = this.#options;
-    const state = world.stateOf(server) as ServerState | undefined;
-    if (state === undefined) {
-      this.#answers.delete(server);
-      return;
-    }
-    const { answers, term } = state;
-    const before = this.#answers.get(server) ?? 0;
-    this.#answers.set(server, answers);
-    if (answers <= before) return;
+  #listen(speaker: Speaker): void {
+    const state = speaker.probe.state as ServerState | undefined;
+    const before = speaker.answers;
+    speaker.answers = state?.answers ?? 0;
+    if (state === undefined || speaker.answers <= before) return;
+    const { violated } = this.#options;
+    const { server } = speaker;
+    const { term } = state;
     const latest = this.#latest;
     if (latest !== undefined && term < latest.term) {
       violated(

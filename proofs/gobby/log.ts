@@ -21,6 +21,10 @@ export interface GobbyLogOptions extends Stage<never> {
   readonly happened: (happened: Happened) => void;
 }
 
+interface Replica {
+  readonly application?: { readonly state: ServiceState };
+}
+
 export class GobbyLog {
   readonly #options: GobbyLogOptions;
   readonly #events: GobbyEvent[] = [];
@@ -28,9 +32,11 @@ export class GobbyLog {
   /** The state of the first replica that has reached this revision. */
   #state: GobbyView = initialState();
   #lookedUs = 0;
+  readonly #replicas: readonly { readonly state: Replica | undefined }[];
 
   constructor(options: GobbyLogOptions) {
     this.#options = options;
+    this.#replicas = options.replicas.map((replica) => options.world.probe(replica));
     // A step tells its notes first. Those who judge them need to know what it has done.
     options.world.observe(({ kind, atUs }) => {
       if (kind === "note") this.#lookAtAll(atUs);
@@ -56,10 +62,8 @@ export class GobbyLog {
 
   /** The state of a replica after the log so far; undefined while it is down or has none. */
   service(replica: string): ServiceState | undefined {
-    const { application }: { application?: { readonly state: ServiceState } } = Object(
-      this.#options.world.stateOf(replica),
-    );
-    return application?.state;
+    const state: Replica | undefined = this.#options.world.stateOf(replica);
+    return state?.application?.state;
   }
 
   /** The events of a target from a revision on, up to but not including another. */
@@ -82,13 +86,14 @@ export class GobbyLog {
   }
 
   #lookAtAll(atUs: number): void {
-    for (const replica of this.#options.replicas) this.#look(replica, atUs);
+    for (const { state } of this.#replicas) {
+      const gobby = state?.application?.state.gobby;
+      if (gobby !== undefined && gobby.revision > this.#revision) this.#catchUp(gobby, atUs);
+    }
     this.#lookedUs = atUs;
   }
 
-  #look(replica: string, atUs: number): void {
-    const gobby = this.service(replica)?.gobby;
-    if (gobby === undefined || gobby.revision <= this.#revision) return;
+  #catchUp(gobby: ServiceState["gobby"], atUs: number): void {
     const { events, oldest } = gobby.history;
     if (oldest > this.#revision + 1) {
       this.#options.violated(`events before ${oldest} were forgotten before anybody saw them`);

@@ -30,6 +30,10 @@ interface Promised {
   readonly untilUs: number;
 }
 
+function endOfGrant({ until, wallUntil }: Grant, clock: ReturnType<World["clock"]>): number {
+  return Math.min(clock.reaches(until), clock.wallReaches(wallUntil));
+}
+
 export class LeaseWatch<S extends GroupState> {
   readonly #leadership: Leadership<S>;
   readonly #world: World;
@@ -105,7 +109,7 @@ export class LeaseWatch<S extends GroupState> {
         agent === helper && incarnation === other?.durable.incarnation
       );
       if (other === undefined || !isHelper || this.#leadership.hasLeft(other, state)) continue;
-      const endUs = this.#grantEnd(agent, grant);
+      const endUs = endOfGrant(grant, this.#clock(agent));
       const untilUs = Math.max(nowUs, this.#votesAt(helper, other, nowUs));
       if (endUs <= untilUs) continue;
       this.#violated(
@@ -149,14 +153,16 @@ export class LeaseWatch<S extends GroupState> {
     if (state.grants.size === 0) return 0;
     const configuration = this.#leadership.leads(state, agent);
     if (configuration === undefined) return 0;
-    const ends = Array.from(state.grants.values(), (grant) => this.#grantEnd(agent, grant))
-      .sort((a, b) => b - a);
-    return ends[groupRules.quorum(configuration.members.length) - 2] ?? 0;
-  }
-
-  #grantEnd(agent: string, { until, wallUntil }: Grant): number {
+    // The latest first. Sorted by insertion, since `sort` takes longer to start than that.
+    const ends: number[] = [];
     const clock = this.#clock(agent);
-    return Math.min(clock.reaches(until), clock.wallReaches(wallUntil));
+    for (const grant of state.grants.values()) {
+      const end = endOfGrant(grant, clock);
+      let index = ends.length;
+      for (; index > 0 && (ends[index - 1] ?? 0) < end; index--) ends[index] = ends[index - 1] ?? 0;
+      ends[index] = end;
+    }
+    return ends[groupRules.quorum(configuration.members.length) - 2] ?? 0;
   }
 
   #judge(leader: string, endUs: number, what: string): void {

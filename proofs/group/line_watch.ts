@@ -23,10 +23,11 @@ export function watchLines({ world, sizes, violated }: Stage<"line">): void {
   world.observe((event) => {
     if (event.kind !== "mail") return;
     const { from, to, message } = event.envelope;
-    const text = Reflect.get(Object(message["part"]), "text") ?? "";
+    const { part } = message;
+    const text = part === undefined ? "" : Reflect.get(Object(part), "text") ?? "";
     // The text of a snapshot is escaped once more, but those characters take one byte each.
-    const length = `mail ${from} ${to} `.length + jsonLength(message) - jsonLength(text) +
-      text.length;
+    const length = "mail   ".length + from.length + to.length + jsonLength(message) -
+      (text === "" ? '""'.length : jsonLength(text) - text.length);
     if (3 * length > shortLineBytes) {
       violated(
         `a ${message.type} from ${from} to ${to} has ${length} characters: ${

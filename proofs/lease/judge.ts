@@ -36,6 +36,13 @@ interface Words {
   readonly accepted: Word[];
 }
 
+/** The messages that ask for a vote with a time, or give one. */
+const votingTypes: ReadonlySet<string> = new Set([
+  "prepareResponse",
+  "proposeRequest",
+  "proposeResponse",
+]);
+
 /** How wrong the clock of any node is, at most. */
 const driftMax = 0.1;
 
@@ -61,7 +68,8 @@ export class LeaseWatch {
   readonly #beliefs = new Map<string, Belief>();
   readonly #starts = new Map<string, number[]>();
   readonly #cut = new Set<string>();
-  readonly #words = new Map<string, Words>();
+  /** By acceptor and life. */
+  readonly #words = new Map<string, Words[]>();
   /** By ballot, until when its owner may count on it at the latest, by its own clock. */
   readonly #limits = new Map<string, number>();
   /** The acceptor that is hearing of something that must not end the lease it holds. */
@@ -144,12 +152,11 @@ export class LeaseWatch {
   /** At most one owner at any true time; and section 3: a majority is one of acceptors, not of answers. */
   #look(box: string, agent: string, nowUs: number): void {
     const { owned, attempt } = this.lease(agent)?.proposer ?? {};
-    for (const answered of [attempt?.open ?? [], attempt?.accepted ?? []]) {
-      if (new Set(answered).size < answered.length) {
-        this.#violated(`${agent} counts an acceptor twice: ${answered.join(", ")}`);
-      }
+    if (attempt !== undefined) {
+      this.#judgeCount(agent, attempt.open);
+      this.#judgeCount(agent, attempt.accepted);
     }
-    const endUs = this.endOf(agent);
+    const endUs = owned === undefined ? 0 : this.endOf(agent);
     if (owned === undefined || endUs <= nowUs) {
       this.#beliefs.delete(box);
       return;
@@ -165,6 +172,11 @@ export class LeaseWatch {
           `${agent} for another ${(endUs - nowUs) / 1000} ms`,
       );
     }
+  }
+
+  #judgeCount(agent: string, answered: readonly string[]): void {
+    if (answered.every((acceptor, index) => answered.indexOf(acceptor) === index)) return;
+    this.#violated(`${agent} counts an acceptor twice: ${answered.join(", ")}`);
   }
 
   /**
@@ -219,6 +231,7 @@ export class LeaseWatch {
       this.#expectKept(to, message.ballot as Ballot, message.type === "released", atUs);
     }
     if (fate === "unsent" || this.agents.get(box) !== from) return;
+    if (!votingTypes.has(message.type)) return;
     const { ballot, answer, accepted, leaseMs } = message;
     if (message.type === "proposeRequest") {
       return this.#limit(box, ballot as Ballot, Number(leaseMs), atUs);
@@ -227,13 +240,11 @@ export class LeaseWatch {
     if (!isOpen && accepted !== true) return;
     // A lease_node sent this message, so its schema has checked it.
     const word: Word = { ballot: ballot as Ballot, atUs: sentAtUs };
-    const starts = this.#startsOf(box).filter((startUs) => startUs <= sentAtUs);
-    this.#judgeSilence(from, sentAtUs - (starts.at(-1) ?? 0));
-    const life = starts.length;
-    const words = this.#words.getOrInsertComputed(
-      `${from} ${life}`,
-      () => ({ open: [], accepted: [] }),
-    );
+    const starts = this.#startsOf(box);
+    const life = starts.findLastIndex((startUs) => startUs <= sentAtUs) + 1;
+    this.#judgeSilence(from, sentAtUs - (starts[life - 1] ?? 0));
+    const lives = this.#words.getOrInsertComputed(from, () => []);
+    const words = lives[life] ??= { open: [], accepted: [] };
     if (isOpen) this.#hearPromise(from, words, word);
     else this.#hearAcceptance(from, words, word);
   }

@@ -10,10 +10,26 @@ export interface OneWay {
   readonly oneWay?: boolean;
 }
 
+/** Reads the state of one agent without looking for its box. Judges do that many times for each event. */
+export class Probe {
+  readonly box: SimulatedBox;
+  readonly #agent: AgentId;
+
+  constructor(box: SimulatedBox, agent: AgentId) {
+    this.box = box;
+    this.#agent = agent;
+  }
+
+  /** Undefined if the agent has ended, or its box is down. */
+  get state(): object | undefined {
+    return this.box.agents?.stateOf(this.#agent);
+  }
+}
+
 export class Boxes {
   readonly #grid: Grid;
   readonly #boxes = new Map<string, SimulatedBox>();
-  readonly #homes = new Map<string, SimulatedBox>();
+  readonly #probes = new Map<string, Probe>();
 
   constructor(grid: Grid, make: (box: BoxId) => SimulatedBox) {
     this.#grid = grid;
@@ -60,13 +76,20 @@ export class Boxes {
   }
 
   /**
-   * The box of an agent. Judges ask this many times for each event.
+   * The box of an agent.
    *
    * @throws {RangeError} if the grid has no such agent.
    */
   of(agent: string): SimulatedBox {
-    const known = this.#homes.get(agent);
-    return known ?? this.#homes.getOrInsert(agent, this.get("find", this.entry(agent).box));
+    return this.probe(agent).box;
+  }
+
+  /** @throws {RangeError} if the grid has no such agent. */
+  probe(agent: string): Probe {
+    const known = this.#probes.get(agent);
+    if (known !== undefined) return known;
+    const { id, box } = this.entry(agent);
+    return this.#probes.getOrInsert(agent, new Probe(this.get("find", box), id));
   }
 
   /** @throws {RangeError} if the grid has no such agent. */

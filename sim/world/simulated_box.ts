@@ -16,7 +16,7 @@ import type { Load } from "./load.ts";
 import type { Network } from "./network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import type { Timeline } from "./timeline.ts";
-import type { WorldEvent } from "./event.ts";
+import type { BoxEvent, WorldEvent } from "./event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
 
 /** An event that a box has scheduled for itself. */
@@ -343,6 +343,10 @@ export class SimulatedBox {
   }
 
   #tell(event: Happening): void {
-    this.#options.transcript.record({ ...event, atUs: this.#time.nowUs, box: this.id });
+    // Completed in place: a spread of objects with so many shapes is slow.
+    const told: Happening & { atUs?: number; box?: BoxId } = event;
+    told.atUs = this.#time.nowUs;
+    told.box = this.id;
+    this.#options.transcript.record(told as BoxEvent);
   }
 }

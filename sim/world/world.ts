@@ -399,7 +399,12 @@ export class World {
 
   /** The state of an agent that is running, read-only; undefined if it has ended, or its box is down. */
   stateOf(agent: string): object | undefined {
-    return this.#boxes.of(agent).agents?.stateOf(agent as AgentId);
+    return this.#boxes.probe(agent).state;
+  }
+
+  /** As {@linkcode stateOf}, for checks that read the state after every event. */
+  probe(agent: string): { readonly state: object | undefined } {
+    return this.#boxes.probe(agent);
   }
 
   /** What `ovid status` would show of an agent; undefined if it says nothing, or its box is down. */
