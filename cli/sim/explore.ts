@@ -28,6 +28,9 @@ const violationCode = 10;
 
 const countMax = 1_000_000_000;
 
+/** To read the clock takes as long as to explore a state. */
+const statesBetweenLooks = 16;
+
 const subjectList = [...subjects.values()].map(({ name, doc, bounds }) =>
   `  ${name.padEnd(6)} ${doc}: ${describeFaults(bounds)}`
 );
@@ -121,12 +124,13 @@ async function search(
   using _listening = interruption.listen();
   using _silence = muteAgents();
   const steps = exploring(subject, bounds);
-  for (;;) {
+  for (let count = 0;; count++) {
     const { done, value } = steps.next(interruption.signal.aborted);
     if (done === true) {
       progress.end();
       return value;
     }
+    if (count % statesBetweenLooks !== 0) continue;
     progress.show(() =>
       `${formatCount(value.states)} states, depth ${value.depth}; Ctrl-C shows how far it got`
     );

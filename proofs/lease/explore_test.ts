@@ -2,7 +2,8 @@ import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import { leaseNode, makeLeaseNode } from "../../agents/lease/node.ts";
 import { type LeaseRules, leaseRules } from "../../agents/lease/rules.ts";
 import { explore } from "../../sim/explore/explore.ts";
-import { type BoxState, choicesOf } from "../../sim/explore/state.ts";
+import type { BoxState } from "../../sim/explore/state.ts";
+import { choicesOf } from "../../sim/explore/whole.ts";
 import { leaseSubjectOf } from "./explore.ts";
 import { boxId } from "../../sim/world/plain_grid.ts";
 
@@ -56,8 +57,8 @@ Deno.test("choicesOf(): in a time of all boxes only those timers may fire that a
   const timers = (us: number, ...dues: (number | undefined)[]) => {
     const boxes = dues.map(box);
     const seen = { id: 0, value: 0 };
-    const whole = { ...{ path: undefined, us, boxes, links: [], seen }, losses: 0, crashes: 0 };
-    return [...choicesOf({ ...whole, timers: 1, draws: 0 }, [])].map((choice) =>
+    const whole = { ...{ us, boxes, links: [], seen }, losses: 0, crashes: 0 };
+    return choicesOf({ ...whole, timers: 1, draws: 0 }, []).map((choice) =>
       "box" in choice ? choice.box : -1
     );
   };

@@ -2,29 +2,25 @@
 // boxes crash and restart. The search is breadth first, so it finds the shortest story.
 
 import { encodeData } from "../../core/data.ts";
-import type { Envelope } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
+import { RowSet } from "./row_set.ts";
+import { at, type BoxState, type BoxStep, ExploredBox, type Luck, lucks } from "./state.ts";
+import { Telling } from "./telling.ts";
 import {
-  at,
-  type BoxState,
-  type BoxStep,
+  budgets,
   type Choice,
   choicesOf,
-  effectsOf,
-  ExploredBox,
-  keyOf,
   type Letter,
-  type Luck,
-  type Path,
   type Seen,
-  type Whole,
-} from "./state.ts";
+  Whole,
+  type WholeView,
+} from "./whole.ts";
 import { definitionsOf } from "../world/definitions.ts";
 import type { WorldOptions } from "../world/world.ts";
-import { formatEvent, type WorldEvent } from "../world/event.ts";
+import type { WorldEvent } from "../world/event.ts";
 
 /** How far to explore. */
 export interface Bounds {
@@ -125,21 +121,27 @@ export interface Story {
   readonly events: readonly WorldEvent[];
 }
 
-/** A story while it is told. */
-interface Telling {
-  readonly story: string[];
-  readonly events: WorldEvent[];
-  atUs: number;
-  /** When each message was sent that is on its way, by link. */
-  readonly sentAtUs: Map<number, number[]>;
-}
-
-/** An event at a moment that is still to be set. */
-type Untimed<E = WorldEvent> = E extends WorldEvent ? Omit<E, "atUs"> : never;
-
 class Violation extends Error {}
 
-const lucks: readonly Luck[] = ["usual", "low", "high"];
+/** What may happen next, or what somebody may do. */
+type Move = Choice | { readonly kind: "act"; readonly act: Act<unknown> };
+
+/** What follows from a step of a box, in whichever state of the grid it is taken. */
+interface Effects {
+  readonly sends: readonly { readonly link: number; readonly letter: Letter }[];
+  /** What the judge remembers after it, by what it has looked at. */
+  readonly judged: Map<number | string, Seen>;
+}
+
+/** Where the search is. */
+interface Way {
+  state: number;
+  /** The step from there that is being taken: its move times the number of lucks, plus its luck. */
+  turn: number | undefined;
+}
+
+/** The most that a budget can hold: no path is so long. */
+const budgetMax = 2 ** 31 - 1;
 
 /**
  * Explores everything that can happen to `subject`. Messages from one box to another arrive in order, as on a
@@ -164,37 +166,47 @@ export function exploring(
   subject: Subject,
   changes: Partial<Bounds> = {},
 ): Generator<Progress, Exploration, boolean> {
-  return new Explorer(subject).run({ ...subject.bounds, ...changes });
+  return new Explorer(subject, { ...subject.bounds, ...changes }).run();
 }
 
 class Explorer {
   readonly #subject: Subject;
+  readonly #bounds: Bounds;
   readonly #ids: readonly BoxId[];
   readonly #boxes: readonly ExploredBox[];
-  readonly #letters = new Map<string, Letter>();
-  readonly #seen = new Map<string, Seen>();
-  readonly #judged = new Map<string, Seen>();
+  readonly #whole: Whole;
+  /** A number for each message and each typed line. */
+  readonly #inputs = new Map<string, number>();
+  readonly #letters: Letter[] = [];
+  /** By box and step. */
+  readonly #effects: readonly Effects[][];
+  /** For each state but the first, the state before it, and the move and the luck that lead from there. */
+  readonly #befores = [0];
+  readonly #turns = [0];
   #telling: Telling | undefined;
-  #once = false;
   /** Whether agents have drawn random numbers at all, and since this was last unset. */
   #hasEverDrawn = false;
   #hasDrawn = false;
 
-  constructor(subject: Subject) {
+  constructor(subject: Subject, bounds: Bounds) {
     const { grid, laterGrid = grid, clocks } = subject;
     const definitions = definitionsOf(subject);
     this.#subject = subject;
+    this.#bounds = bounds;
     this.#ids = grid.boxes;
     this.#boxes = grid.boxes.map((box) =>
       new ExploredBox(box, { grid, laterGrid, definitions, clock: clocks?.get(box) })
     );
+    this.#effects = grid.boxes.map(() => []);
+    this.#whole = new Whole(this.#boxes);
   }
 
-  *run(bounds: Bounds): Generator<Progress, Exploration, boolean> {
-    this.#once = bounds.once ?? false;
-    const known = new Set<string>();
+  *run(): Generator<Progress, Exploration, boolean> {
+    const { row } = this.#whole;
+    // States are numbered as they are met, so their numbers are the queue of the search.
+    const known = new RowSet(row.length);
+    const way: Way = { state: 0, turn: undefined };
     let depth = 0;
-    let way: Path | undefined;
     const report = (complete: boolean): Exploration => ({
       states: known.size,
       depth,
@@ -203,240 +215,208 @@ class Explorer {
       hasDrawn: this.#hasEverDrawn,
     });
     try {
-      let frontier = [this.#begin(bounds)];
-      for (const state of frontier) known.add(keyOf(state));
-      while (frontier.length > 0) {
-        const next: Whole[] = [];
-        for (const state of frontier) {
-          if (yield { states: known.size, depth }) return report(false);
-          way = state.path;
-          this.#requireEnd(state, bounds);
-          for (const usual of this.#choices(state, bounds)) {
-            for (const luck of lucks) {
-              if (luck !== "usual" && (state.draws === 0 || !this.#hasDrawn)) break;
-              if (depth >= bounds.depth || known.size >= bounds.states) return report(false);
-              const choice = { ...usual, luck };
-              way = { before: state.path, choice };
-              this.#hasDrawn = false;
-              const after = this.#after(state, choice, way);
-              const key = keyOf(after);
-              if (known.has(key)) continue;
-              known.add(key);
-              next.push(after);
-            }
-          }
+      this.#begin();
+      known.add(row);
+      for (let deeper = 1; way.state < known.size; way.state++) {
+        if (way.state === deeper) {
+          depth++;
+          deeper = known.size;
         }
-        if (next.length > 0) depth++;
-        frontier = next;
+        if (yield { states: known.size, depth }) return report(false);
+        if (!this.#expand(known, way, depth)) return report(false);
       }
       return report(true);
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
-      return { ...report(false), violation: { what: error.message, ...this.#tell(bounds, way) } };
+      return { ...report(false), violation: { what: error.message, ...this.#tell(way) } };
     }
   }
 
-  /** The state after all boxes have started and all lines were typed. */
-  #begin({ losses, timers, crashes, draws = 0 }: Bounds): Whole {
-    const { lines, seen, clocks, typedAtMs = 0 } = this.#subject;
-    let state: Whole = {
-      path: undefined,
-      us: clocks === undefined ? undefined : 0,
-      boxes: this.#boxes.map(({ initial }) => initial),
-      links: Array.from({ length: this.#boxes.length ** 2 }, () => []),
-      ...{ losses, timers, crashes, draws },
-      seen: this.#remember(seen),
-    };
-    for (const box of this.#boxes.keys()) state = this.#after(state, { kind: "start", box });
-    if (clocks !== undefined) state = { ...state, us: 1000 * typedAtMs };
-    for (const line of lines) state = this.#type(state, line);
-    return state;
+  /** Adds the states that follow from that of `way`. Returns false if a bound has stopped it. */
+  #expand(known: RowSet, way: Way, depth: number): boolean {
+    const { row } = this.#whole;
+    const bounds = this.#bounds;
+    way.turn = undefined;
+    known.read(way.state, row);
+    const view = this.#whole.view();
+    const moves = this.#moves(view);
+    this.#requireEnd(view, moves);
+    for (let move = 0; move < moves.length; move++) {
+      for (let luck = 0; luck < lucks.length; luck++) {
+        if (luck > 0 && (view.draws === 0 || !this.#hasDrawn)) break;
+        if (depth >= bounds.depth || known.size >= bounds.states) return false;
+        way.turn = move * lucks.length + luck;
+        this.#hasDrawn = false;
+        known.read(way.state, row);
+        this.#make(at(moves, move), at(lucks, luck));
+        if (!known.add(row)) continue;
+        this.#befores.push(way.state);
+        this.#turns.push(way.turn);
+      }
+    }
+    return true;
   }
 
-  #type(
-    state: Whole,
-    [name, text]: readonly [agent: string, text: string],
-    luck?: Luck,
-  ): Whole {
+  /** Goes to the state after all boxes have started and all lines were typed. */
+  #begin(): void {
+    const { lines, seen, clocks, typedAtMs = 0 } = this.#subject;
+    const whole = this.#whole;
+    whole.row.fill(0);
+    for (const name of ["losses", "timers", "crashes", "draws"] as const) {
+      whole.row[budgets[name]] = Math.min(this.#bounds[name] ?? 0, budgetMax);
+    }
+    whole.seen = this.#remember(seen);
+    if (clocks !== undefined) whole.us = 0;
+    for (const box of this.#boxes.keys()) this.#make({ kind: "start", box }, "usual");
+    if (clocks !== undefined) whole.us = 1000 * typedAtMs;
+    for (const [agent, text] of lines) this.#type(agent, text, "usual");
+  }
+
+  #type(name: string, text: string, luck: Luck): void {
     const { grid } = this.#subject;
+    const whole = this.#whole;
     const agent = agentId(name);
     const box = grid.boxes.findIndex((id) => id === grid.agents.get(agent)?.box);
     const event = { device: "terminal", event: { type: "line", text } } as const;
     const input = { kind: "device", agent, event } as const;
-    this.#say(`${agent} <  ${text}`, { kind: "input", box: at(this.#ids, box), agent, event });
-    const step = this.#box(box).take(
-      at(state.boxes, box),
-      input,
-      `${agent} ${text}`,
-      state.us,
-      luck,
-    );
-    return this.#with(state, box, step);
+    this.#telling?.say(`${agent} <  ${text}`, {
+      kind: "input",
+      box: at(this.#ids, box),
+      agent,
+      event,
+    });
+    const id = this.#inputs.getOrInsert(`line ${agent} ${text}`, this.#inputs.size);
+    this.#apply(box, at(this.#boxes, box).take(whole.box(box), input, id, whole.us, luck));
   }
 
-  *#choices(state: Whole, { reorder }: Bounds): Generator<Choice> {
-    for (const act of this.#acts(state).keys()) yield { kind: "act", act };
-    yield* choicesOf(state, this.#subject.victims, reorder);
+  #moves(view: WholeView): readonly Move[] {
+    const choices = choicesOf(view, this.#subject.victims, this.#bounds.reorder);
+    const acts = this.#subject.acts?.(view.seen.value, view.boxes) ?? [];
+    if (acts.length === 0) return choices;
+    return [...acts.map((act) => ({ kind: "act", act } as const)), ...choices];
   }
 
   /** Throws if something must still happen, and nothing can. */
-  #requireEnd(state: Whole, { losses, crashes }: Bounds): void {
+  #requireEnd(view: WholeView, moves: readonly Move[]): void {
+    const { once, losses, crashes } = this.#bounds;
     // A request that is never repeated may rightly get no answer.
-    if (this.#once || state.losses < losses || state.crashes < crashes) return;
-    if (state.boxes.some(({ up, wakeAt }) => !up || wakeAt !== undefined)) return;
-    if (state.links.some(({ length }) => length > 0) || this.#acts(state).length > 0) return;
-    const missing = this.#subject.missing?.(state.seen.value);
+    if (once || view.losses < Math.min(losses, budgetMax)) return;
+    if (view.crashes < Math.min(crashes, budgetMax)) return;
+    if (view.boxes.some(({ wakeAt }) => wakeAt !== undefined)) return;
+    if (moves.some(({ kind }) => kind !== "crash")) return;
+    const missing = this.#subject.missing?.(view.seen.value);
     if (missing !== undefined) throw new Violation(missing);
   }
 
-  #acts({ seen, boxes }: Whole): readonly Act<unknown>[] {
-    return this.#subject.acts?.(seen.value, boxes) ?? [];
-  }
-
-  #after(before: Whole, choice: Choice, path?: Path): Whole {
-    const { luck } = choice;
-    const isUsual = luck === undefined || luck === "usual";
-    const state = { ...before, path, draws: before.draws - (isUsual ? 0 : 1) };
-    if ("link" in choice) return this.#pass(state, choice);
-    if ("act" in choice) {
-      const { agent, lines, again = [], seen } = at(this.#acts(state), choice.act);
-      return [...lines, ...this.#once ? [] : again].reduce(
-        (whole: Whole, line) => this.#type(whole, [agent, line], luck),
-        { ...state, seen: this.#remember(seen) },
-      );
+  /** Goes to the state after a move. */
+  #make(move: Move, luck: Luck): void {
+    const whole = this.#whole;
+    if (luck !== "usual") whole.spend(budgets.draws);
+    if ("link" in move) return this.#pass(move, luck);
+    if (move.kind === "act") {
+      const { agent, lines, again = [], seen } = move.act;
+      whole.seen = this.#remember(seen);
+      for (const line of this.#bounds.once ? lines : [...lines, ...again]) {
+        this.#type(agent, line, luck);
+      }
+      return;
     }
-    const explored = this.#box(choice.box);
-    const from = at(state.boxes, choice.box);
-    switch (choice.kind) {
+    const explored = at(this.#boxes, move.box);
+    const from = whole.box(move.box);
+    switch (move.kind) {
       case "start":
-        this.#say(`${from.box} starts`, {
+        this.#telling?.say(`${from.box} starts`, {
           ...{ kind: "start", box: from.box, tornBytes: 0 },
           records: Array.from(from.images.values(), ({ records }) => records.length)
             .reduce((sum, count) => sum + count, 0),
         });
-        return this.#with(state, choice.box, explored.start(from, state.us, luck));
+        return this.#apply(move.box, explored.start(from, whole.us, luck));
       case "crash":
-        this.#say(`${from.box} crashes`, { kind: "crash", box: from.box, why: "killed" });
-        return {
-          ...this.#with(state, choice.box, explored.crash(from)),
-          crashes: state.crashes - 1,
-        };
-      case "timer": {
-        this.#say(`${from.box} wakes, its clock at ${from.wakeAt} ms`, {
+        this.#telling?.say(`${from.box} crashes`, { kind: "crash", box: from.box, why: "killed" });
+        whole.spend(budgets.crashes);
+        return this.#apply(move.box, explored.crash(from));
+      case "timer":
+        this.#telling?.say(`${from.box} wakes, its clock at ${from.wakeAt} ms`, {
           ...{ kind: "wake", box: from.box },
         });
-        const us = state.us === undefined ? undefined : Math.max(state.us, from.dueUs ?? 0);
-        const step = explored.take(from, { kind: "timer" }, "timer", us, luck);
-        return { ...this.#with({ ...state, us }, choice.box, step), timers: state.timers - 1 };
-      }
+        if (whole.us !== undefined) whole.us = Math.max(whole.us, from.dueUs ?? 0);
+        whole.spend(budgets.timers);
+        return this.#apply(move.box, explored.wake(from, whole.us, luck));
     }
   }
 
   /** A message arrives or is lost. */
-  #pass(
-    state: Whole,
-    { kind, link, index, luck }: Extract<Choice, { readonly link: number }>,
-  ): Whole {
-    const letters = at(state.links, link);
-    const { envelope, id } = at(letters, index);
+  #pass({ kind, link, index }: Extract<Choice, { readonly link: number }>, luck: Luck): void {
+    const whole = this.#whole;
+    const { envelope, id } = whole.take(link, index);
     const box = link % this.#ids.length;
-    const { type, ...body } = envelope.message;
-    const from = at(state.boxes, box);
+    const from = whole.box(box);
     const fate = kind === "lose" ? "lost" : from.up ? "delivered" : "down";
-    const [arrow, end] = fate === "delivered" ? ["->", ""] : ["x ", ` (${fate})`];
-    const [sentAtUs = 0] = this.#telling?.sentAtUs.get(link)?.splice(index, 1) ?? [];
-    this.#say(`${envelope.from} ${arrow} ${envelope.to}  ${type} ${JSON.stringify(body)}${end}`, {
-      ...{ kind: "mail", envelope, fate, sentAtUs },
+    this.#telling?.pass(link, index, {
+      ...{ envelope, fate },
       ...{ from: at(this.#ids, Math.floor(link / this.#ids.length)), to: from.box },
     });
-    const links = state.links.with(link, letters.toSpliced(index, 1));
-    if (kind === "lose") return { ...state, links, losses: state.losses - 1 };
-    if (!from.up) return { ...state, links };
-    const step = this.#box(box).take(
-      from,
-      { kind: "mail", envelope },
-      `mail ${id}`,
-      state.us,
-      luck,
-    );
-    return this.#with({ ...state, links }, box, step);
+    if (fate === "lost") whole.spend(budgets.losses);
+    if (fate !== "delivered") return;
+    const step = at(this.#boxes, box).take(from, { kind: "mail", envelope }, id, whole.us, luck);
+    this.#apply(box, step);
   }
 
   /** Applies a step of a box to the state of the whole grid. */
-  #with(state: Whole, box: number, step: BoxStep): Whole {
+  #apply(box: number, step: BoxStep): void {
+    const whole = this.#whole;
     this.#hasDrawn ||= step.hasDrawn;
     this.#hasEverDrawn ||= step.hasDrawn;
-    for (const event of this.#telling === undefined ? [] : effectsOf(step)) {
-      // Time means nothing here: it stands still until a timer fires.
-      this.#say(`    ${formatEvent(event).replace(/^ *[\d.]+ */, "")}`, event);
-    }
-    let { links } = state;
-    for (const outgoing of step.sends) {
-      const link = box * this.#ids.length + this.#ids.indexOf(outgoing.box);
-      this.#telling?.sentAtUs.getOrInsertComputed(link, () => []).push(this.#telling.atUs);
-      links = links.with(link, [...at(links, link), this.#letter(outgoing)]);
-    }
-    const boxes = state.boxes.with(box, step.to);
-    const seen = this.#judge(state.seen, box, step, boxes);
-    return { ...state, boxes, links, seen };
+    const { sends, judged } = at(this.#effects, box)[step.id] ??= this.#effectsOf(box, step);
+    this.#telling?.step(step, sends.map(({ link }) => link));
+    for (const { link, letter } of sends) whole.post(link, letter);
+    whole.setBox(box, step.to);
+    const { seen } = whole;
+    const key = this.#subject.looksAtAll
+      ? `${seen.id} ${whole.boxes().map(({ id }) => id)}`
+      : seen.id;
+    whole.seen = judged.get(key) ?? judged.getOrInsert(key, this.#judge(seen, step));
   }
 
-  #judge(seen: Seen, box: number, step: BoxStep, boxes: readonly BoxState[]): Seen {
-    const others = this.#subject.looksAtAll ? boxes.map(({ id }) => id) : [];
-    const key = `${seen.id} ${box} ${step.id} ${others}`;
-    const known = this.#judged.get(key);
-    if (known !== undefined) return known;
+  #effectsOf(box: number, step: BoxStep): Effects {
+    const sends = step.sends.map((envelope) => {
+      const id = this.#inputs.getOrInsert(JSON.stringify(envelope), this.#inputs.size);
+      const link = box * this.#ids.length + this.#ids.indexOf(envelope.box);
+      return { link, letter: this.#letters[id] ??= { id, envelope } };
+    });
+    return { sends, judged: new Map() };
+  }
+
+  #judge(seen: Seen, step: BoxStep): Seen {
     const violated = (what: string): never => {
       throw new Violation(what);
     };
     const [fault] = step.faults;
     if (fault !== undefined) violated(`${fault.agent} faults: ${messageOf(fault.error)}`);
-    const next = this.#remember(this.#subject.judge(seen.value, step, violated, boxes));
-    this.#judged.set(key, next);
-    return next;
+    return this.#remember(this.#subject.judge(seen.value, step, violated, this.#whole.boxes()));
   }
 
   #remember(value: unknown): Seen {
-    const id = this.#seen.size;
-    return this.#seen.getOrInsertComputed(encodeData(value), () => ({ id, value }));
-  }
-
-  #letter(envelope: Envelope): Letter {
-    const id = this.#letters.size;
-    return this.#letters.getOrInsertComputed(JSON.stringify(envelope), () => ({ id, envelope }));
-  }
-
-  #box(index: number): ExploredBox {
-    return at(this.#boxes, index);
+    return this.#whole.memories.intern(encodeData(value), (id) => ({ id, value }));
   }
 
   /** Replays a path, and describes what happens on it. */
-  #tell(bounds: Bounds, way: Path | undefined): Story {
-    const choices: Choice[] = [];
-    for (let path = way; path !== undefined; path = path.before) choices.unshift(path.choice);
-    const telling: Telling = { story: [], events: [], atUs: 0, sentAtUs: new Map() };
-    this.#telling = telling;
+  #tell(way: Way): Story {
+    const turns = way.turn === undefined ? [] : [way.turn];
+    for (let state = way.state; state > 0; state = at(this.#befores, state)) {
+      turns.unshift(at(this.#turns, state));
+    }
+    const telling = this.#telling = new Telling();
     try {
-      let state = this.#begin(bounds);
-      for (const [index, choice] of choices.entries()) {
-        telling.atUs = 1000 * (index + 1);
-        const { luck = "usual" } = choice;
-        const drawn = luck === "usual" ? "" : `, in which random numbers are ${luck}`;
-        telling.story.push(`step ${index + 1}${drawn}`);
-        state = this.#after(state, choice);
+      this.#begin();
+      for (const turn of turns) {
+        const luck = at(lucks, turn % lucks.length);
+        telling.begin(luck);
+        this.#make(at(this.#moves(this.#whole.view()), Math.floor(turn / lucks.length)), luck);
       }
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
-    } finally {
-      this.#telling = undefined;
     }
-    return { steps: choices.length, story: telling.story, events: telling.events };
-  }
-
-  #say(line: string, event: Untimed): void {
-    if (this.#telling === undefined) return;
-    const { story, events, atUs } = this.#telling;
-    story.push(line);
-    events.push({ ...event, atUs } as WorldEvent);
+    return { steps: turns.length, story: telling.story, events: telling.events };
   }
 }

@@ -1,4 +1,4 @@
-// The states of an exploration: of the whole grid, and of each box, with the result of each input. A box depends
+// The states of each box in an exploration, with the result of each input. A box depends
 // only on its own state, so each of its steps runs once, in however many states of the grid it occurs. A host
 // cannot be copied, so the life of the box is replayed. For equal states to behave equally, everything that
 // decides what happens next must be part of the state. So each life of a box draws the same number again and again, unless
@@ -10,7 +10,6 @@ import type {
   Append,
   Batch,
   DurableImage,
-  Envelope,
   Fault,
   Input,
   Note,
@@ -22,10 +21,9 @@ import type { Grid } from "../../core/grid.ts";
 import { Host } from "../../core/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
-import type { BoxEvent } from "../world/event.ts";
 
 /** What may happen to a running box. `timer`: its clock advances until the next timer is due. */
-export type BoxInput = Input | { readonly kind: "timer" };
+type BoxInput = Input | { readonly kind: "timer" };
 
 export interface AgentCopy {
   readonly status: string;
@@ -81,6 +79,14 @@ interface Origin {
   readonly text: string;
 }
 
+/** A state, how the box has reached it, and the steps from it so far. */
+interface Known {
+  readonly state: BoxState;
+  /** Undefined while the box is down. */
+  readonly origin: Origin | undefined;
+  readonly steps: Map<number, BoxStep>;
+}
+
 /** The start of a box, and what its clock showed. */
 interface Life {
   readonly down: BoxState;
@@ -98,54 +104,19 @@ export interface BoxOptions {
   readonly clock: Clock | undefined;
 }
 
-/** Something that may happen next. */
-export type Choice =
-  & { readonly luck?: Luck }
-  & (
-    | { readonly kind: "deliver" | "lose"; readonly link: number; readonly index: number }
-    | { readonly kind: "timer" | "crash" | "start"; readonly box: number }
-    | { readonly kind: "act"; readonly act: number }
-  );
-
-/** The path to a state, last step first. */
-export interface Path {
-  readonly before: Path | undefined;
-  readonly choice: Choice;
-}
-
-/** A message between boxes. Equal messages are the same object. */
-export interface Letter {
-  readonly id: number;
-  readonly envelope: Envelope;
-}
-
-/** What a judge remembers. Equal memories are the same object. */
-export interface Seen {
-  readonly id: number;
-  readonly value: unknown;
-}
-
-/** A state of the whole grid. */
-export interface Whole {
-  readonly path: Path | undefined;
-  /** The time of all boxes; undefined if each has its own. */
-  readonly us: number | undefined;
-  readonly boxes: readonly BoxState[];
-  /** The messages in flight from each box to each, oldest first: link `from * boxes + to`. */
-  readonly links: readonly (readonly Letter[])[];
-  /** How many more messages may be lost, timers fire, boxes crash and steps draw unusual numbers. */
-  readonly losses: number;
-  readonly timers: number;
-  readonly crashes: number;
-  readonly draws: number;
-  readonly seen: Seen;
-}
-
 /** How many steps in a row a box may take before it must be idle. */
 const stepsMax = 1000;
 
 /** How often a step may draw the same number. Then it gets others, since it may draw until it likes one. */
 const sameDrawsMax = 100;
+
+/** More different inputs than a Map can hold. */
+const inputsMax = 2 ** 25;
+
+/** The numbers of inputs. Those of callers follow. */
+const [crashKey, startKey, timerKey, firstKey] = [0, 1, 2, 3];
+
+export const lucks: readonly Luck[] = ["usual", "low", "high"];
 
 const noWake = { wakeAt: undefined, dueUs: undefined };
 
@@ -159,8 +130,11 @@ export class ExploredBox {
   readonly initial: BoxState;
   readonly #options: BoxOptions;
   readonly #states = new Map<string, BoxState>();
-  readonly #origins: (Origin | undefined)[] = [];
-  readonly #steps = new Map<string, BoxStep>();
+  /** By the ids of states. */
+  readonly #known: Known[] = [];
+  /** A number from 1 for each shared time at which the box has taken a step. */
+  readonly #times = new Map<number, number>();
+  #steps = 0;
 
   constructor(box: BoxId, options: BoxOptions) {
     this.#options = options;
@@ -173,47 +147,67 @@ export class ExploredBox {
     return this.#states.size;
   }
 
+  /** The state with this id. That of {@linkcode initial} is 0. */
+  state(id: number): BoxState {
+    return at(this.#known, id).state;
+  }
+
   /** Crashes the box. Its disk has everything that it ever appended; its memory is lost. */
   crash(from: BoxState): BoxStep {
-    return this.#once(`${from.id} crash`, () => ({ ...nothing, to: this.#down(from) }));
+    const { steps } = at(this.#known, from.id);
+    return steps.get(crashKey) ?? this.#keep(steps, crashKey, nothing, this.#down(from));
   }
 
   /** @param us The time that all boxes share, if they do. */
-  start(down: BoxState, us?: number, luck: Luck = "usual"): BoxStep {
+  start(down: BoxState, us: number | undefined, luck: Luck): BoxStep {
     assert(!down.up, "only a box that is down can start");
-    return this.#once(`${down.id} start ${us} ${luck}`, () => {
-      const life = { down, now: this.#nowAt(us) ?? down.now, luck };
-      const run = new Run(life, this.#options);
-      return { ...run.boot, to: this.#state(run, life, []) };
-    });
+    const { steps } = at(this.#known, down.id);
+    const key = this.#keyOf(startKey, us, luck);
+    const known = steps.get(key);
+    if (known !== undefined) return known;
+    const life = { down, now: this.#nowAt(us) ?? down.now, luck };
+    const run = new Run(life, this.#options);
+    return this.#keep(steps, key, run.boot, this.#state(run, life, []));
   }
 
-  /**
-   * @param key Distinguishes this input from all others that this box may get.
-   * @param us The time that all boxes share, if they do.
-   */
-  take(from: BoxState, input: BoxInput, key: string, us?: number, luck: Luck = "usual"): BoxStep {
-    return this.#once(`${from.id} ${key} ${us} ${luck}`, () => {
-      const origin = this.#origins[from.id];
-      assert(origin !== undefined, "only a box that is up takes inputs");
-      const { life } = origin;
-      const run = new Run(life, this.#options);
-      for (const earlier of origin.inputs) run.take(earlier);
-      if (run.text() !== origin.text) {
-        throw new Error(`Cannot explore ${from.box}: the same inputs have given two states`);
-      }
-      const timed = { input, now: this.#nowAt(us), luck };
-      const done = run.take(timed);
-      return { ...done, to: this.#state(run, life, [...origin.inputs, timed]) };
-    });
+  /** Lets the clock advance until the next timer is due. */
+  wake(from: BoxState, us: number | undefined, luck: Luck): BoxStep {
+    return this.#take(from, { kind: "timer" }, timerKey, us, luck);
+  }
+
+  /** @param id Distinguishes this input from all others that this box may get: a whole number from 0. */
+  take(from: BoxState, input: Input, id: number, us: number | undefined, luck: Luck): BoxStep {
+    return this.#take(from, input, firstKey + id, us, luck);
+  }
+
+  #take(from: BoxState, input: BoxInput, id: number, us: number | undefined, luck: Luck): BoxStep {
+    const { origin, steps } = at(this.#known, from.id);
+    const key = this.#keyOf(id, us, luck);
+    const known = steps.get(key);
+    if (known !== undefined) return known;
+    assert(origin !== undefined, "only a box that is up takes inputs");
+    const { life } = origin;
+    const run = new Run(life, this.#options);
+    for (const earlier of origin.inputs) run.take(earlier);
+    if (run.text() !== origin.text) {
+      throw new Error(`Cannot explore ${from.box}: the same inputs have given two states`);
+    }
+    const timed = { input, now: this.#nowAt(us), luck };
+    const done = run.take(timed);
+    return this.#keep(steps, key, done, this.#state(run, life, [...origin.inputs, timed]));
+  }
+
+  #keyOf(input: number, us: number | undefined, luck: Luck): number {
+    const time = us === undefined ? 0 : this.#times.getOrInsert(us, this.#times.size + 1);
+    return (time * lucks.length + lucks.indexOf(luck)) * inputsMax + input;
   }
 
   #nowAt(us: number | undefined): number | undefined {
     return us === undefined ? undefined : this.#options.clock?.now(us);
   }
 
-  #once(key: string, take: () => Omit<BoxStep, "id">): BoxStep {
-    return this.#steps.getOrInsertComputed(key, () => ({ ...take(), id: this.#steps.size }));
+  #keep(steps: Known["steps"], key: number, done: Omit<BoxStep, "id" | "to">, to: BoxState) {
+    return steps.getOrInsert(key, { ...done, to, id: this.#steps++ });
   }
 
   #down(from: Pick<BoxState, "box" | "life" | "now" | "images" | "durable">): BoxState {
@@ -240,8 +234,9 @@ export class ExploredBox {
 
   #intern(text: string, state: Omit<BoxState, "id">, origin?: Origin): BoxState {
     return this.#states.getOrInsertComputed(text, () => {
-      this.#origins.push(origin);
-      return { ...state, id: this.#states.size };
+      const known = { state: { ...state, id: this.#states.size }, origin, steps: new Map() };
+      this.#known.push(known);
+      return known.state;
     });
   }
 }
@@ -333,56 +328,10 @@ class Run {
   }
 }
 
-/** Everything that may happen next, if the boxes `victims` may crash. */
-export function* choicesOf(
-  state: Whole,
-  victims: readonly string[],
-  reorder = false,
-): Generator<Choice> {
-  for (const [link, letters] of state.links.entries()) {
-    for (let index = 0; index < (reorder ? letters.length : Math.min(1, letters.length)); index++) {
-      yield { kind: "deliver", link, index };
-      if (state.losses > 0) yield { kind: "lose", link, index };
-    }
-  }
-  // If boxes share one time, no timer fires before an earlier one of another box.
-  const nextUs = Math.min(...state.boxes.map(({ dueUs = Infinity }) => dueUs));
-  for (const [box, { up, wakeAt, dueUs = nextUs, box: id }] of state.boxes.entries()) {
-    if (!up) yield { kind: "start", box };
-    const isNext = Math.max(dueUs, state.us ?? 0) <= Math.max(nextUs, state.us ?? 0);
-    if (wakeAt !== undefined && isNext && state.timers > 0) yield { kind: "timer", box };
-    if (up && state.crashes > 0 && victims.includes(id)) {
-      yield { kind: "crash", box };
-    }
-  }
-}
-
 /** The item of a list that must be there. */
 export function at<T>(list: readonly T[], index: number): T {
   const item = list[index];
-  assert(item !== undefined, `there is an item ${index}`);
+  // Checked first, since building the message takes longer than most steps.
+  if (item === undefined) assert(false, `there is an item ${index}`);
   return item;
-}
-
-/** Equal for equal states and for no others: it contains the whole state. */
-export function keyOf(
-  { boxes, links, losses, timers, crashes, draws, seen, us }: Whole,
-): string {
-  let key = `${us} ${losses} ${timers} ${crashes} ${draws} ${seen.id}`;
-  for (const { id } of boxes) key += ` ${id}`;
-  for (const letters of links) {
-    key += "/";
-    for (const { id } of letters) key += `${id} `;
-  }
-  return key;
-}
-
-export function effectsOf({ to: { box }, appends, notes, outputs, faults }: BoxStep): BoxEvent[] {
-  const atUs = 0;
-  return [
-    ...notes.map((note) => ({ kind: "note", atUs, box, note } as const)),
-    ...appends.map((append) => ({ kind: "append", atUs, box, append } as const)),
-    ...outputs.map((output) => ({ kind: "output", atUs, box, output } as const)),
-    ...faults.map((fault) => ({ kind: "fault", atUs, box, fault } as const)),
-  ];
 }

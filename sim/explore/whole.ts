@@ -1,0 +1,188 @@
+// The state of a whole grid as a row of numbers. Each state of a box, each content of a link and each memory of the
+// judge exists once, and has a number. So rows are equal for equal states and for no others, and a step changes a few
+// numbers in place.
+
+import type { Envelope } from "../../core/envelope.ts";
+import { at, type BoxState, type ExploredBox } from "./state.ts";
+
+/** A message between boxes. Equal messages are the same object. */
+export interface Letter {
+  readonly id: number;
+  readonly envelope: Envelope;
+}
+
+/** What a judge remembers. Equal memories are the same object. */
+export interface Seen {
+  readonly id: number;
+  readonly value: unknown;
+}
+
+/** Makes one item for each key, and numbers the items from 0. */
+export class Numbered<K, T> {
+  readonly #byKey = new Map<K, T>();
+  readonly #items: T[] = [];
+
+  intern(key: K, make: (id: number) => T): T {
+    const known = this.#byKey.get(key);
+    if (known !== undefined) return known;
+    const item = make(this.#items.length);
+    this.#items.push(item);
+    this.#byKey.set(key, item);
+    return item;
+  }
+
+  get(id: number | undefined): T {
+    return at(this.#items, id ?? -1);
+  }
+}
+
+/** The messages in flight on a link, oldest first, and the queues that a step has made of it so far. */
+interface Queue {
+  readonly id: number;
+  readonly letters: readonly Letter[];
+  readonly with: Map<Letter, Queue>;
+  /** By the index of the letter that is gone. */
+  readonly without: Queue[];
+}
+
+/** How many more messages may be lost, timers fire, boxes crash and steps draw unusual numbers. */
+export const budgets = { losses: 0, timers: 1, crashes: 2, draws: 3 } as const;
+
+const [seenPlace, timePlace, boxesPlace] = [4, 5, 6];
+
+/** What decides the choices in a state. */
+export interface WholeView {
+  /** The time of all boxes; undefined if each has its own. */
+  readonly us: number | undefined;
+  readonly boxes: readonly BoxState[];
+  /** The messages in flight from each box to each, oldest first: link `from * boxes + to`. */
+  readonly links: readonly (readonly Letter[])[];
+  readonly losses: number;
+  readonly timers: number;
+  readonly crashes: number;
+  readonly draws: number;
+  readonly seen: Seen;
+}
+
+/** The state that an exploration is in. To go to another one, copy its row to `row`. */
+export class Whole {
+  readonly row: Int32Array;
+  readonly memories = new Numbered<string, Seen>();
+  readonly #boxes: readonly ExploredBox[];
+  readonly #queues = new Numbered<string, Queue>();
+  readonly #times = new Numbered<number | undefined, { id: number; us: number | undefined }>();
+  readonly #linksPlace: number;
+
+  /** A row of zeros has boxes that have never started, empty links, and no shared time. */
+  constructor(boxes: readonly ExploredBox[]) {
+    this.#boxes = boxes;
+    this.#linksPlace = boxesPlace + boxes.length;
+    this.row = new Int32Array(this.#linksPlace + boxes.length ** 2);
+    this.#queueOf([]);
+    this.us = undefined;
+  }
+
+  view(): WholeView {
+    const links: (readonly Letter[])[] = [];
+    for (let link = 0; link < this.#boxes.length ** 2; link++) links.push(this.letters(link));
+    return {
+      us: this.us,
+      boxes: this.boxes(),
+      links,
+      losses: this.row[budgets.losses] ?? 0,
+      timers: this.row[budgets.timers] ?? 0,
+      crashes: this.row[budgets.crashes] ?? 0,
+      draws: this.row[budgets.draws] ?? 0,
+      seen: this.seen,
+    };
+  }
+
+  /** Uses one of what `budgets` has at this place. */
+  spend(place: number): void {
+    this.row[place] = (this.row[place] ?? 0) - 1;
+  }
+
+  get seen(): Seen {
+    return this.memories.get(this.row[seenPlace]);
+  }
+
+  set seen({ id }: Seen) {
+    this.row[seenPlace] = id;
+  }
+
+  get us(): number | undefined {
+    return this.#times.get(this.row[timePlace]).us;
+  }
+
+  set us(us: number | undefined) {
+    this.row[timePlace] = this.#times.intern(us, (id) => ({ id, us })).id;
+  }
+
+  box(index: number): BoxState {
+    return at(this.#boxes, index).state(this.row[boxesPlace + index] ?? 0);
+  }
+
+  boxes(): BoxState[] {
+    return this.#boxes.map((_, index) => this.box(index));
+  }
+
+  setBox(index: number, { id }: BoxState): void {
+    this.row[boxesPlace + index] = id;
+  }
+
+  letters(link: number): readonly Letter[] {
+    return this.#queue(link).letters;
+  }
+
+  post(link: number, letter: Letter): void {
+    const queue = this.#queue(link);
+    const longer = queue.with.get(letter) ??
+      queue.with.getOrInsert(letter, this.#queueOf([...queue.letters, letter]));
+    this.row[this.#linksPlace + link] = longer.id;
+  }
+
+  /** Takes a message off its link. */
+  take(link: number, index: number): Letter {
+    const { letters, without } = this.#queue(link);
+    const shorter = without[index] ??= this.#queueOf(letters.toSpliced(index, 1));
+    this.row[this.#linksPlace + link] = shorter.id;
+    return at(letters, index);
+  }
+
+  #queue(link: number): Queue {
+    return this.#queues.get(this.row[this.#linksPlace + link]);
+  }
+
+  #queueOf(letters: readonly Letter[]): Queue {
+    const key = letters.map(({ id }) => id).join();
+    return this.#queues.intern(key, (id) => ({ id, letters, with: new Map(), without: [] }));
+  }
+}
+
+/** Something that may happen next. */
+export type Choice =
+  | { readonly kind: "deliver" | "lose"; readonly link: number; readonly index: number }
+  | { readonly kind: "timer" | "crash" | "start"; readonly box: number };
+
+/** Everything that may happen next, if the boxes `victims` may crash. */
+export function choicesOf(state: WholeView, victims: readonly string[], reorder = false): Choice[] {
+  const { links, boxes, us = 0 } = state;
+  const choices: Choice[] = [];
+  for (let link = 0; link < links.length; link++) {
+    const { length } = at(links, link);
+    for (let index = 0; index < (reorder ? length : Math.min(1, length)); index++) {
+      choices.push({ kind: "deliver", link, index });
+      if (state.losses > 0) choices.push({ kind: "lose", link, index });
+    }
+  }
+  // If boxes share one time, no timer fires before an earlier one of another box.
+  const nextUs = boxes.reduce((least, { dueUs = Infinity }) => Math.min(least, dueUs), Infinity);
+  for (let box = 0; box < boxes.length; box++) {
+    const { up, wakeAt, dueUs = nextUs, box: id } = at(boxes, box);
+    if (!up) choices.push({ kind: "start", box });
+    const isNext = Math.max(dueUs, us) <= Math.max(nextUs, us);
+    if (wakeAt !== undefined && isNext && state.timers > 0) choices.push({ kind: "timer", box });
+    if (up && state.crashes > 0 && victims.includes(id)) choices.push({ kind: "crash", box });
+  }
+  return choices;
+}
