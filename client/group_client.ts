@@ -62,8 +62,8 @@ export interface GroupMembers {
 type Done = Exclude<CallOutcome, { kind: "failed" }>;
 
 /**
- * A client of a replicated group. Operations are carried out one at a time, each at most once, even if replicas, links
- * or primaries fail. Use several clients for concurrent operations.
+ * A client of a replicated group. Each operation is carried out at most once, even if replicas, links or primaries fail.
+ * Concurrent operations share requests, and take effect in the order in which they were made.
  *
  * @example
  * ```ts ignore
@@ -104,7 +104,7 @@ export class GroupClient implements AsyncDisposable {
       silent: (why) => warn(`No replica answers: ${why}`),
     });
     this.id = this.#guest.id;
-    this.#calls = new Calls(this.#guest);
+    this.#calls = new Calls(this.#guest, (calls) => ({ type: "invokeAll", calls }));
   }
 
   /**
@@ -161,9 +161,9 @@ export class GroupClient implements AsyncDisposable {
     await this.close();
   }
 
-  async #call(command: Json, { signal }: InvokeOptions): Promise<Done> {
-    if (this.#closed) throw new OperationError(true, "The client is closed");
-    return await this.#calls.make({ type: "invoke", id: ++this.#numbers, command }, signal);
+  #call(command: Json, { signal }: InvokeOptions): Promise<Done> {
+    if (this.#closed) return Promise.reject(new OperationError(true, "The client is closed"));
+    return this.#calls.make({ type: "invoke", id: ++this.#numbers, command }, signal);
   }
 
   #end(why: string): void {

@@ -138,3 +138,17 @@ Deno.test("GroupClient warns when no replica answers, and says why of each", asy
   giveUp.abort();
   await assertRejects(() => invoking);
 });
+
+Deno.test("GroupClient.invoke() carries out concurrent calls in order, beside one that is refused", async () => {
+  await using group = await new Group().start(...names);
+  await using client = group.client();
+  const store = new KvClient(client);
+  await store.put("a", "0");
+  const swap = (from) => store.compareAndSwap("a", String(from), String(from + 1));
+  const first = Array.from({ length: 500 }, (_, from) => swap(from));
+  const refused = assertRejects(() => client.invoke({ kind: "sing" }), OperationError);
+  const read = store.get("a");
+  const second = Array.from({ length: 500 }, (_, from) => swap(500 + from));
+  assertEquals(new Set(await Promise.all([...first, ...second])), new Set([true]));
+  assertEquals([(await refused).certain, await read], [true, "500"]);
+});

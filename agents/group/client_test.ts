@@ -13,7 +13,8 @@ import {
   requests,
   results,
 } from "../../tests/rigs/group_client.ts";
-import { callsMax, vrClient } from "./client.ts";
+import { vrClient } from "./client.ts";
+import { callsMax } from "./client_state.ts";
 
 Deno.test("vr_client asks all replicas at once for what is urgent", () => {
   const agent = client();

@@ -19,7 +19,7 @@ export type Reconfiguration = DeepReadonly<Extract<Command, { kind: "reconfigure
 /** Where a command is executed. */
 interface Place {
   readonly machine: AnyMachine;
-  readonly rules: Pick<GroupRules, "judge" | "remember">;
+  readonly rules: Pick<GroupRules, "judge" | "remember" | "applyAll">;
   readonly epoch: number;
   /** The command's place in the order of the group. */
   readonly number: number;
@@ -122,15 +122,21 @@ export function executeOnce(
   { machine, rules, epoch, number, reconfigure }: Place,
 ): Outcome | undefined {
   const { sessions } = application;
-  const { client, request, command } = entry;
-  if (command.kind === "upgrade") return void upgrade(machine, application, command.version);
-  if (command.kind === "open") return open(sessions, client, request, number);
+  const { client, request, command, shared } = entry;
+  if (command?.kind === "upgrade") return void upgrade(machine, application, command.version);
+  if (command?.kind === "open") return open(sessions, client, request, number);
   const verdict = rules.judge(sessions, entry);
   if (verdict.kind === "repeated") return verdict.result as Outcome;
   if (verdict.kind === "expired") return { kind: "expired" };
   if (verdict.kind === "stale") return undefined;
   let outcome: Outcome;
-  if (command.kind === "apply") {
+  if (command === null) {
+    assert(shared !== undefined, "an entry without a command is shared");
+    application.hasShared = true;
+    const each = (operation: Json) => apply(machine, application, operation);
+    const results = rules.applyAll(shared.operations, shared.resultsLength, each);
+    outcome = { kind: "appliedAll", results };
+  } else if (command.kind === "apply") {
     outcome = { kind: "applied", result: apply(machine, application, command.operation) };
   } else if (command.kind === "checkEpoch") outcome = { kind: "epoch", epoch };
   else if (command.epoch === epoch) outcome = reconfigure(command);

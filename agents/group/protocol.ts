@@ -65,8 +65,16 @@ export const mark = {
   request: count,
 };
 
-/** A command of a client, with the numbers that identify it. */
-export const entrySchema = z.object({ ...mark, command: commandSchema });
+/** What an entry of a log executes. */
+export const content = {
+  /** Null in a shared entry. Earlier releases then stop with an error; they would skip a command of an unknown kind. */
+  command: commandSchema.nullable(),
+  /** Several operations of one request. They are executed until their results have more than `resultsLength` characters. */
+  shared: z.object({ operations: z.array(json).readonly(), resultsLength: count }).optional(),
+};
+
+/** A request of a client in a log, with the numbers that identify it. */
+export const entrySchema = z.object({ ...mark, ...content });
 
 /** See {@linkcode entrySchema}. */
 export type Entry = z.infer<typeof entrySchema>;
@@ -75,6 +83,8 @@ export type Entry = z.infer<typeof entrySchema>;
 export const outcomeSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("opened"), session: count }),
   z.object({ kind: z.literal("applied"), result: json }),
+  /** The results of a request's first operations. The others were not executed, and this request never will execute them. */
+  z.object({ kind: z.literal("appliedAll"), results: z.array(json).readonly() }),
   z.object({ kind: z.literal("epoch"), epoch: count }),
   /** The command was certainly not executed, and a retry would not help. */
   z.object({ kind: z.literal("refused"), why: z.string() }),
@@ -171,21 +181,40 @@ export const memberReport = z.object({
 /** See {@linkcode memberReport}. */
 export type Report = z.infer<typeof memberReport>;
 
+const invoke = z.object({ id: count, command: callSchema, urgent: z.boolean().optional() });
+
 /** The messages between a group, its clients, and those who call the clients. */
 export const groupProtocol = {
-  /** With `forward`, a replica that does not lead passes the request on to the leader, and the reply back. */
-  request: z.object({ ...mark, command: commandSchema, forward: z.boolean().optional() }),
+  /**
+   * With `forward`, a replica that does not lead passes the request on to the leader, and the reply back. `more` has
+   * operations to follow that of the command. `applied` and `refused` say that none of them was executed, so a replica
+   * may ignore them.
+   */
+  request: z.object({
+    ...mark,
+    command: commandSchema,
+    more: z.array(json).readonly().optional(),
+    forward: z.boolean().optional(),
+  }),
   reply: z.object({ ...mark, ...stamp, outcome: outcomeSchema }),
   /** Sections 4.1 and 7.4: asks for `group`, which is also a replica's answer to a request if it is not the primary. */
-  locate: z.object({}),
-  /** The group as the sender knows it, and the sender's incarnation. */
-  group: z.object({ ...stamp, primary: agentSchema, replicas: members, incarnation: count }),
+  locate: z.object({ asksShares: z.boolean().optional() }),
+  /** The group as the sender knows it, and the sender's incarnation. If asked, it says that it `shares`: it knows shared entries. */
+  group: z.object({
+    ...stamp,
+    primary: agentSchema,
+    replicas: members,
+    incarnation: count,
+    shares: z.boolean().optional(),
+  }),
 
   /**
    * A call from a program or terminal to a `vr_client`, and its result. The caller chooses `id`. An `urgent` call goes
    * to all replicas at once, since the last known primary may be dead.
    */
-  invoke: z.object({ id: count, command: callSchema, urgent: z.boolean().optional() }),
+  invoke,
+  /** The same as an `invoke` for each, except that the first does not leave without the others. */
+  invokeAll: z.object({ calls: z.array(invoke).readonly() }),
   result: z.object({ id: count, outcome: callOutcomeSchema }),
   /** The caller no longer waits: the call is dropped, unless it was sent already. */
   cancel: z.object({ id: count }),

@@ -22,6 +22,7 @@ import { patienceOf } from "./leader.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
+import { takeShares } from "./shared_entry.ts";
 import {
   type Consensus,
   type GroupApplication,
@@ -150,7 +151,10 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     onClient: {
       request: open(onRequest),
       reply: open(passBack),
-      locate: open((step: Step<S, C, R>) => redirect(step, step.ctx.from)),
+      locate: open<GroupMessage<"locate">>((step, { asksShares }) =>
+        redirect(step, step.ctx.from, asksShares)
+      ),
+      group: open(takeShares),
       look: open<GroupMessage<"look">>(onLook),
       lead: open((step: Step<S, C, R>) => {
         // With other code than the group's, it would only hand over again. In a slow group, the agent that asks has

@@ -7,6 +7,7 @@ import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { applyTo, reply } from "./execute.ts";
 import { mayRead } from "./lease.ts";
 import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./protocol.ts";
+import { readAll, share } from "./shared_entry.ts";
 import { applicationOf, isMember, type Step } from "./step.ts";
 import { partLengthOf } from "./transfer.ts";
 
@@ -47,13 +48,16 @@ export function passBack(step: Step, message: GroupMessage<"reply">): void {
 
 function take(step: Step, from: AgentId, message: GroupMessage<"request">): void {
   const { state, ctx, rules, machine, consensus } = step;
-  const { client, session, request, command } = message;
+  const { client, session, request, command, more } = message;
   const length = JSON.stringify(command).length;
   const fault = findFault(step, command, length);
   if (fault !== undefined) return reply(step, from, message, { kind: "refused", why: fault });
   if (command.kind === "apply" && mayRead(step, command.operation)) {
-    const result = applyTo(applicationOf(step), machine, command.operation);
     ctx.note(`${consensus.name}.lease_read`);
+    if (more !== undefined) {
+      return reply(step, from, message, readAll(step, command.operation, more));
+    }
+    const result = applyTo(applicationOf(step), machine, command.operation);
     return reply(step, from, message, { kind: "applied", result });
   }
   const answer = findAnswer(step, message);
@@ -68,7 +72,16 @@ function take(step: Step, from: AgentId, message: GroupMessage<"request">): void
   // A reply need not take the way of a forwarded copy if the request came directly too.
   const key = rules.replyKey(message);
   if (from === client || !state.waiting.has(key)) state.waiting.set(key, from);
-  if (pending === undefined) enqueue(step, { client, session, request, command }, length);
+  if (pending !== undefined) return;
+  const shared = more && command.kind === "apply"
+    ? share(step, command.operation, more)
+    : undefined;
+  if (shared === undefined) enqueue(step, { client, session, request, command }, length);
+  else {enqueue(
+      step,
+      { client, session, request, command: null, shared: shared.content },
+      shared.length,
+    );}
 }
 
 /** Why no replica would ever execute a command. Faults that depend on the state show when the entry is executed. */
@@ -120,10 +133,12 @@ export function takeBatch(step: Step): DeepReadonly<Entry>[] {
   const { state, ctx } = step;
   const lengthMax = partLengthOf(step);
   let count = 0;
+  let operations = 0;
   let length = 0;
   for (const queued of state.queue) {
+    operations += queued.entry.shared?.operations.length ?? 1;
     length += queued.length;
-    if (count === ctx.attrs.batch.operations || (count > 0 && length > lengthMax)) break;
+    if (count > 0 && (operations > ctx.attrs.batch.operations || length > lengthMax)) break;
     count++;
   }
   return state.queue.splice(0, count).map(({ entry }) => entry);
@@ -138,7 +153,7 @@ export function dropRequests({ state }: Step): void {
 }
 
 /** Tells a client who leads, and who belongs to the group. */
-export function redirect(step: Step, client: AgentId): void {
+export function redirect(step: Step, client: AgentId, tellsShares = false): void {
   const { state, ctx, consensus } = step;
   ctx.sendTo(client, {
     type: "group",
@@ -146,6 +161,7 @@ export function redirect(step: Step, client: AgentId): void {
     primary: consensus.leader(step),
     replicas: consensus.members(step),
     incarnation: state.durable.incarnation,
+    ...tellsShares && { shares: true },
   });
 }
 

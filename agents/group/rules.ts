@@ -1,6 +1,8 @@
 // The rules of every replicated group that depend only on their arguments. A replica is made with a set of rules, so
 // that a test can break a single one and check that the error is noticed. Each protocol adds its own.
 
+import { copyData, type Json } from "../../core/data.ts";
+import { jsonLength } from "../../core/lengths.ts";
 import { judge, type Mark, remember } from "../machine/sessions.ts";
 import { isEncoding, type Supply } from "./transfer.ts";
 
@@ -26,6 +28,24 @@ export const groupRules = {
 
   /** Keeps the result of a request that was executed, in case its client asks again. */
   remember,
+
+  /** Executes operations in order, until their results have more than `resultsLength` characters. */
+  applyAll(
+    operations: readonly Json[],
+    resultsLength: number,
+    apply: (operation: Json) => Json,
+  ): Json[] {
+    const results: Json[] = [];
+    let length = 0;
+    for (const operation of operations) {
+      // A result may be a part of the state, which the next operation changes.
+      const result = copyData(apply(operation) ?? null);
+      results.push(result);
+      length += jsonLength(result) + 1;
+      if (length > resultsLength) break;
+    }
+    return results;
+  },
 
   /** The key under which the leader remembers who waits for a reply. A client awaits one answer at a time. */
   replyKey({ client }: Mark): string {

@@ -22,6 +22,8 @@ export interface GroupApplication {
   readonly sessions: Sessions;
   /** The version of the machine's rules that the log has reached; left out for 1. */
   version?: number;
+  /** Whether the log has had an entry with several operations; left out until then. */
+  hasShared?: true;
 }
 
 /** What a replica knows of the members' code: see versions.ts. */
@@ -126,6 +128,11 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly supply: Supply;
   readonly versions: Versions;
   readonly audit: Audit;
+  /** Only at a leader: when to ask the members again whether they know shared entries, and their answers. */
+  readonly sharing: {
+    asksAt: number;
+    readonly answers: Map<AgentId, { readonly shares: boolean; readonly at: number }>;
+  };
 }
 
 /** What every replica knows. */
@@ -173,6 +180,7 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
       isNoted: false,
       hasNoActor: false,
     },
+    sharing: { asksAt: 0, answers: new Map() },
     audit: {
       round: undefined,
       own: undefined,

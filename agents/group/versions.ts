@@ -79,8 +79,8 @@ export function requireReadable(
 ): void {
   let version = heldVersion(machine, checkpoint);
   for (const { command } of log) {
-    if (command.kind === "upgrade") version = Math.max(version, command.version);
-    else if (command.kind === "apply") {
+    if (command?.kind === "upgrade") version = Math.max(version, command.version);
+    else if (command?.kind === "apply") {
       version = Math.max(version, machine.journal?.writer(command.operation) ?? 1);
     }
   }

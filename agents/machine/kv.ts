@@ -43,7 +43,8 @@ export function readKvResult(result: unknown): KvResult {
   return lenient.parse(result) as KvResult;
 }
 
-const lenient = z.union(kvResult.options.map(({ shape }) => z.object(shape)));
+const lenientOptions: z.ZodObject[] = kvResult.options.map(({ shape }) => z.object(shape));
+const lenient = z.discriminatedUnion("kind", lenientOptions as [z.ZodObject]);
 
 /** An operation of the key-value machine. */
 export type KvOperation = z.infer<typeof kvOperation>;

@@ -72,9 +72,13 @@ function installSnapshot(step: Step): void {
 function answer(step: Step, entry: DeepReadonly<Entry>, outcome: Outcome | undefined): void {
   const waiting = takeWaiting(step, entry);
   if (waiting === undefined || outcome === undefined) return;
-  if (entry.command.kind === "reconfigure" && outcome.kind === "epoch") {
+  const { command } = entry;
+  if (command?.kind === "reconfigure" && outcome.kind === "epoch") {
     // A reconfiguration is answered once it has taken effect.
-    step.state.held.set(entry.client, { from: waiting, message: { type: "request", ...entry } });
+    step.state.held.set(entry.client, {
+      from: waiting,
+      message: { type: "request", ...entry, command },
+    });
   } else reply(step, waiting, entry, outcome);
 }
 

@@ -22,8 +22,8 @@ function sendPrepares(step: Step): void {
   state.batches = state.batches.filter((end) => end > state.commit);
   // Section 6.2: while enough PREPAREs are under way, requests wait and share a larger one.
   while (state.queue.length > 0 && state.batches.length < ctx.attrs.batch.prepares) {
-    const entries = takeBatch(step).map(({ client, session, request, command }) => (
-      { client, session, request, view: state.view, command }
+    const entries = takeBatch(step).map(({ client, session, request, command, shared }) => (
+      { client, session, request, view: state.view, command, ...shared && { shared } }
     ));
     const after = opNumber(state.durable);
     ctx.append({ kind: "log", entries });

@@ -10,7 +10,7 @@ import {
   auditCall,
   checkpointPartSchema,
   cold,
-  commandSchema,
+  content,
   groupProtocol,
   leaseClock,
   mark,
@@ -26,7 +26,7 @@ export const entrySchema = z.object({
   ...mark,
   /** The view in which a primary gave it its op-number; together they are its viewstamp. */
   view: count,
-  command: commandSchema,
+  ...content,
 });
 
 export type Entry = z.infer<typeof entrySchema>;

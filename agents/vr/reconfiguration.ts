@@ -14,7 +14,7 @@ export function enterEpoch(step: Step): void {
   const { state, ctx } = step;
   const op = state.commit;
   const entry = entryAt(state.durable, op);
-  assert(entry?.command.kind === "reconfigure", "a RECONFIGURATION ends an epoch");
+  assert(entry?.command?.kind === "reconfigure", "a RECONFIGURATION ends an epoch");
   const { view, command: { epoch, replicas } } = entry;
   const old = [...state.durable.replicas];
   ctx.append({

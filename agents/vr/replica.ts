@@ -190,7 +190,7 @@ function mayPropose(step: Step): boolean {
   const top = opNumber(state.durable);
   const latest = state.queue.at(-1)?.entry ??
     (top > state.commit ? entryAt(state.durable, top) : undefined);
-  return latest?.command.kind !== "reconfigure";
+  return latest?.command?.kind !== "reconfigure";
 }
 
 /** Section 4.2, step 1: the primary has been silent for too long, or a view change has failed. */

@@ -3,10 +3,13 @@
 import { z } from "zod";
 import { agentIdAttr } from "../../agents/ids.ts";
 import { callSchema, groupProtocol } from "../../agents/group/protocol.ts";
+import type { Json } from "../../core/data.ts";
 import { defineAgent } from "../../core/define.ts";
 
 const lineSchema = z.union([
   callSchema,
+  /** Several calls at once. Their outcomes are printed together. */
+  z.object({ kind: z.literal("all"), calls: z.array(callSchema) }),
   /** Makes a replica lead the group, as any agent on its box may. */
   z.object({ kind: z.literal("lead"), replica: agentIdAttr }),
 ]);
@@ -18,11 +21,14 @@ export const vrAsker = defineAgent({
   attrs: z.strictObject({ client: agentIdAttr }),
   protocol: groupProtocol,
   devices: ["terminal"],
-  init: () => ({ id: 0 }),
+  init: () => ({ id: 0, outcomes: undefined as Map<number, Json | undefined> | undefined }),
   on: {
     result(state, { id, outcome }, ctx) {
-      if (id !== state.id) return;
-      ctx.output("terminal", { type: "print", text: JSON.stringify(outcome) });
+      if (state.outcomes?.has(id)) state.outcomes.set(id, outcome as Json);
+      else if (id !== state.id) return;
+      const all = state.outcomes && [...state.outcomes.values()];
+      if (all?.includes(undefined)) return;
+      ctx.output("terminal", { type: "print", text: JSON.stringify(all ?? outcome) });
     },
   },
   onDevice: {
@@ -30,6 +36,12 @@ export const vrAsker = defineAgent({
       if (event.type !== "line") return;
       const command = lineSchema.parse(JSON.parse(event.text));
       if (command.kind === "lead") return ctx.sendTo(command.replica, { type: "lead" });
+      if (command.kind === "all") {
+        const calls = command.calls.map((command) => ({ id: ++state.id, command }));
+        state.outcomes = new Map(calls.map(({ id }) => [id, undefined]));
+        return ctx.sendTo(ctx.attrs.client, { type: "invokeAll", calls });
+      }
+      state.outcomes = undefined;
       ctx.sendTo(ctx.attrs.client, { type: "invoke", id: ++state.id, command });
     },
   },

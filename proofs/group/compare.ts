@@ -20,6 +20,7 @@ export interface Steps {
 
 const sizes = {
   ...groupSizes,
+  burst: [0, 0],
   replicas: [3, 5],
   spares: [0, 0],
   clients: [2, 10],

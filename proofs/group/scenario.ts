@@ -10,7 +10,8 @@ import type { Json } from "../../core/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { drawSome } from "../../sim/world/chance.ts";
 import { drawCore, type Quorum } from "../../sim/faults/injector.ts";
-import { lineSizes, watchLines } from "./line_watch.ts";
+import { burstAgent, burstCaller } from "./burst.ts";
+import { lengthsOfSize, lineSizes, watchLines } from "./line_watch.ts";
 import { modelOf } from "../../sim/checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import type { Exposure, Play, Scenario, Sizes, Stage } from "../../sim/runs/scenario.ts";
@@ -24,6 +25,8 @@ export const groupSizes = {
   spares: [0, 2],
   clients: [1, 10],
   requests: [1, 60],
+  /** Whether the first client also gets several calls at once. */
+  burst: [0, 1],
   keys: [1, 3],
   reconfigurations: [0, 3],
   /** 0 for the key-value machine, 1 for the counter. */
@@ -54,6 +57,7 @@ export const shownGroup = {
   spares: 0,
   clients: 2,
   requests: 60,
+  burst: 0,
   keys: 2,
   reconfigurations: 0,
   machine: 0,
@@ -121,12 +125,16 @@ export function groupGrid(sizes: GroupSizes, isFirst: boolean, engine: Engine) {
   }
   const addClient = (name: string, deadlineMs: number) => {
     const box = boxOf(name);
-    const attrs = { replicas: all, deadlineMs, retryMs: sizes.retry };
+    const short = sizes.line === 1 ? { requestLength: lengthsOfSize(1).answer } : {};
+    const attrs = { replicas: all, deadlineMs, retryMs: sizes.retry, ...short };
     agents[`${name}_client`] = { type: "vr_client", box, attrs };
     agents[name] = { type: "vr_asker", box, attrs: { client: `${name}_client` } };
   };
   for (const name of namesOf("c", sizes.clients)) addClient(name, sizes.deadline);
   addClient("admin", 20_000);
+  if (sizes.burst === 1) {
+    agents[burstAgent] = { type: "vr_asker", box: boxOf("c1"), attrs: { client: "c1_client" } };
+  }
   return plainGrid(agents);
 }
 
@@ -374,6 +382,7 @@ export function playGroup(
   const safetyMs = afterwards ? stage.safetyMs : Math.ceil(stage.safetyMs / 3);
   const callers = namesOf("c", sizes.clients)
     .map((name) => callerOf(name, { ...stage, safetyMs }));
+  if (sizes.burst === 1) callers.push(burstCaller({ ...stage, safetyMs }, boxOf("c1")));
   const play = playOf(callers);
   const boxes = replicaBoxes(sizes);
   const founders = foundersOf(sizes);
@@ -410,6 +419,7 @@ export function playGroup(
 /** What every protocol must reach, see `Scenario.sometimes`. */
 export const groupMarks = [
   "tenth part of a checkpoint",
+  "concurrent calls",
   "broken link",
   "quorum.gone",
   "calls of unknown outcome",

@@ -8,6 +8,7 @@ import { paxosScenario, paxosScenarioOf } from "./scenario.ts";
 import { leaseCanaries } from "../group/lease_canaries.ts";
 import { longLines } from "../group/line_watch.ts";
 import { withLargeCheckpoints } from "../group/scenario.ts";
+import { sharedCanaries } from "../group/shared_canaries.ts";
 import type { Canary } from "../proof.ts";
 
 const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
@@ -49,6 +50,7 @@ export const paxosCanaries: readonly Canary[] = [
     name: "a checkpoint that changes while it is encoded",
     scenario: withLargeCheckpoints(breaking({ mayCheckpoint: () => true })),
   },
+  ...sharedCanaries(breaking),
   ...leaseCanaries(paxosMember, paxosScenarioOf, {
     promises: ["p2b", "pong"],
     elections: ["p1a"],

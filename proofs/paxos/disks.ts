@@ -72,7 +72,7 @@ export class PaxosDisks {
     // What a group of one decides in memory is not on its disk yet.
     if (chosen === undefined && slot > 0) return;
     const value = valueSchema.parse(JSON.parse(chosen ?? "[]"));
-    if (value.some(({ command }) => command.kind === "reconfigure")) return;
+    if (value.some(({ command }) => command?.kind === "reconfigure")) return;
     this.#violated(`A configuration begins with slot ${start}, and was not decided in ${slot}`);
   }
 

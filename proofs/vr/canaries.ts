@@ -13,6 +13,7 @@ import { lengths } from "../../core/lengths.ts";
 import { leaseCanaries, mishearing } from "../group/lease_canaries.ts";
 import { longLines } from "../group/line_watch.ts";
 import { withLargeCheckpoints } from "../group/scenario.ts";
+import { sharedCanaries } from "../group/shared_canaries.ts";
 import type { Canary } from "../proof.ts";
 import { vrScenario, vrScenarioOf } from "./scenario.ts";
 
@@ -178,6 +179,7 @@ export const vrCanaries: readonly Canary[] = [
     scenario: vrScenarioOf(unbounded),
     verdict: "liveness",
   },
+  ...sharedCanaries((breach) => vrScenarioOf(makeVrReplica({ rules: { ...vrRules, ...breach } }))),
   ...leaseCanaries(vrReplica, vrScenarioOf, {
     promises: ["prepareOk"],
     elections: ["startViewChange", "doViewChange"],

@@ -221,7 +221,8 @@ function suffixWords(
   return `[${list.length > most ? "..; " : ""}${words.slice(-most).join("; ")}]`;
 }
 
-function entryWords({ client, command }: DeepReadonly<Entry>): string {
+function entryWords({ client, command, shared }: DeepReadonly<Entry>): string {
+  if (command === null) return shared?.operations.map(operationWords).join(", ") ?? "";
   return command.kind === "open" ? `open ${client}` : commandWords(command);
 }
 
@@ -229,10 +230,8 @@ function commandWords(command: DeepReadonly<Command>): string {
   switch (command.kind) {
     case "open":
       return "open";
-    case "apply": {
-      const { kind, ...fields } = Object(command.operation);
-      return [kind, ...Object.values(fields)].join(" ");
-    }
+    case "apply":
+      return operationWords(command.operation);
     case "reconfigure":
       return `reconfigure epoch=${command.epoch} ${memberWords(command.replicas)}`;
     case "upgrade":
@@ -240,6 +239,11 @@ function commandWords(command: DeepReadonly<Command>): string {
     case "checkEpoch":
       return "checkEpoch";
   }
+}
+
+function operationWords(operation: DeepReadonly<Json>): string {
+  const { kind, ...fields } = Object(operation);
+  return [kind, ...Object.values(fields)].join(" ");
 }
 
 function outcomeWords(outcome: DeepReadonly<Outcome> | z.infer<typeof callOutcomeSchema>): string {

@@ -478,7 +478,9 @@ export function findExecutedTwice(
   state: Application["state"],
   machine: AnyMachine,
 ): string | undefined {
-  const twice = excessIn(log.filter(({ command }) => command.kind === "apply").map(nameOf));
+  const twice = excessIn(
+    log.filter(({ command }) => command === null || command.kind === "apply").map(nameOf),
+  );
   if (twice === undefined) return undefined;
   const once: Application = { state: machine.initial(), sessions: new Map(), epoch: 0 };
   log.forEach((entry, index) => execute(once, entry, index + 1, machine, vrRules));

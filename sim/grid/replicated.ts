@@ -172,7 +172,7 @@ export const vrGroup: GroupProtocol<ReplicaState> = {
   executed: ({ commit }) => commit,
   isWhole: ({ durable }) => durable.complete,
   isChanging: ({ durable }, epoch) =>
-    durable.log.some(({ command }) => command.kind === "reconfigure" && command.epoch >= epoch),
+    durable.log.some(({ command }) => command?.kind === "reconfigure" && command.epoch >= epoch),
 };
 
 /** What a judge asks the state of a `paxos_member`. */
@@ -185,7 +185,7 @@ export const paxosGroup: GroupProtocol<PaxosState> = {
   executed: ({ executed }) => executed,
   isWhole: () => true,
   isChanging({ application, queue, durable }) {
-    const isChange = ({ command }: Entry) => command.kind === "reconfigure";
+    const isChange = ({ command }: Entry) => command?.kind === "reconfigure";
     return application?.next !== null || queue.some(({ entry }) => isChange(entry)) ||
       [...durable.accepted.values()].some(({ value }) => value.some(isChange));
   },

@@ -35,6 +35,9 @@ const accepted: Record<string, readonly RegExp[]> = {
   ],
 };
 
+/** It answers only requests with `more`, which no release sends. */
+const onlyForMore = /^vr_client reply\.outcome: <appliedAll>$/;
+
 /** What a release would refuse, and why its clients work all the same. */
 const handled: Record<string, readonly RegExp[]> = {
   "dc2de9db": [
@@ -45,7 +48,9 @@ const handled: Record<string, readonly RegExp[]> = {
     /\.limit: "clients"$/,
     // Its client asks again until the store has reached that revision, so the watch waits, as it did in that release.
     /followEnded\.end: <future>$/,
+    onlyForMore,
   ],
+  "3777d019": [onlyForMore],
 };
 
 const except = (lines: string[], patterns: readonly RegExp[] = []) =>
