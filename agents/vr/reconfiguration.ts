@@ -3,7 +3,7 @@
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { isMember, isOneOf, quorumOf } from "../group/step.ts";
-import { commitTo } from "./normal.ts";
+import { commitTo, onExecute } from "./normal.ts";
 import type { Vr } from "./protocol.ts";
 import { entryAt, type Status } from "./state.ts";
 import { fetchEpoch } from "./state_transfer.ts";
@@ -99,7 +99,10 @@ function learnEpoch(step: Step, message: Vr<"startEpoch">): void {
   if (next && rules.isComplete(durable, message)) {
     // The log holds the entry that ended the epoch, so everything up to it is committed. Executing that entry begins
     // the next epoch.
-    return commitTo(step, op);
+    commitTo(step, op);
+    // Without pauses: a view that this replica has missed may lack these entries, and its log must not replace them.
+    while (state.toExecute > 0) onExecute(step);
+    return;
   }
   ctx.append({
     kind: "epoch",

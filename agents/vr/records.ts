@@ -86,8 +86,9 @@ function becomeNormal(
     durable.log = [];
   }
   assert((staged?.to ?? 0) <= (durable.staged?.length ?? 0), "staged entries are on disk first");
-  const first = staged && durable.staged?.slice(staged.from, staged.to);
-  durable.log = durable.log.concat(first ?? [], entries);
+  durable.log = durable.log.concat(
+    entries ?? durable.staged?.slice(staged?.from, staged?.to) ?? [],
+  );
   delete durable.staged;
 }
 

@@ -99,9 +99,9 @@ export const recordSchema = z.discriminatedUnion("kind", [
     kind: z.literal("normal"),
     view: count,
     after: count,
-    /** Which of the staged entries come before `entries`. */
+    /** Which of the staged entries it has. Then `entries` is left out, so that a release stops at this record. */
     staged: z.object({ from: count, to: count }).optional(),
-    entries,
+    entries: entries.optional(),
     checkpoint: z.object({ op: count, text: z.string().optional() }).optional(),
   }),
   /** Entries of a log that is being fetched. They follow the first `offset` of those staged before. */

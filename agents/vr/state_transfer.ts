@@ -252,7 +252,10 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
     // A replica that joins a view and gets its log has no reason to replace its primary: section 4.2.
     state.heardAt = ctx.now;
   }
-  if (transferEnd(transfer) >= transfer.until) return transfer;
+  if (transferEnd(transfer) >= transfer.until) {
+    if (transfer.staged > 0) stageEntries(step, transfer);
+    return transfer;
+  }
   if (transfer.messages >= messagesMax) {
     // A log of the current view is of use at once, and the rest is fetched anew.
     if (state.status === "normal") return transfer;

@@ -39,7 +39,7 @@ const overlapOperations = 20;
 /** A log that replaces this replica's log after op-number `after`. */
 interface Replacement {
   readonly after: number;
-  /** Which of the entries that are staged on disk come first. */
+  /** In place of `entries`: which of those that are staged on disk. */
   readonly staged?: { readonly from: number; readonly to: number } | undefined;
   readonly entries: readonly DeepReadonly<Entry>[];
   /** The checkpoint that precedes them, if it was fetched. */
@@ -271,9 +271,9 @@ function replaceLog(step: Step, replacement: Replacement): void {
   const fresh = {
     after: state.commit,
     staged: staged && { from: overlap, to: count },
-    entries: entries.slice(Math.max(0, overlap - count)),
+    entries: entries.slice(overlap),
   };
-  install(step, overlap <= 0 ? replacement : fresh);
+  install(step, overlap < 0 ? replacement : fresh);
   const application = applicationOf(step);
   const sessions = rules.sessionsAfterViewChange(application.sessions);
   state.application = { ...application, sessions };
@@ -282,14 +282,8 @@ function replaceLog(step: Step, replacement: Replacement): void {
 /** Writes the log of a view. Section 5.1: goes on from its checkpoint instead of executing all operations before it. */
 function install({ state, ctx }: Step, { after, staged, entries, checkpoint }: Replacement): void {
   const copy = checkpoint && fetchedCopy(state.durable.fetched);
-  ctx.append({
-    kind: "normal",
-    view: state.view,
-    after,
-    staged,
-    entries: [...entries],
-    checkpoint,
-  });
+  const log = staged === undefined ? { entries: [...entries] } : { staged };
+  ctx.append({ kind: "normal", view: state.view, after, ...log, checkpoint });
   const { op, application } = state.durable.checkpoint;
   if (op <= state.commit) return;
   state.checkpointCopy = copy;
