@@ -63,6 +63,8 @@ interface Claim {
 export class Locks {
   readonly #channel: GobbyChannel;
   readonly #claims = new Map<string, Claim>();
+  /** The end of the session that got the latest lock. */
+  #ended: AbortSignal | undefined;
 
   constructor(channel: GobbyChannel) {
     this.#channel = channel;
@@ -74,7 +76,8 @@ export class Locks {
     const waitMs = Math.min(options.waitMs ?? Infinity, gobbyLimits.waitMs);
     signal?.throwIfAborted();
     const until = performance.now() + waitMs;
-    const claim = await this.#claim(key, options);
+    // No `await` unless it must wait, so that later calls of the program do not overtake it.
+    const claim = this.#claims.has(key) ? await this.#claimInTurn(key, options) : this.#claim(key);
     const leftMs = Math.max(0, Math.ceil(until - performance.now()));
     const operation = {
       kind: "acquire",
@@ -95,7 +98,7 @@ export class Locks {
     }
   }
 
-  async #claim(key: string, { inTurn = false, signal, waitMs }: TurnOptions): Promise<Claim> {
+  async #claimInTurn(key: string, { inTurn = false, signal, waitMs }: TurnOptions): Promise<Claim> {
     let late: AbortSignal | undefined;
     for (let other = this.#claims.get(key); other !== undefined; other = this.#claims.get(key)) {
       if (other.session?.over) break;
@@ -114,6 +117,10 @@ export class Locks {
         throw late?.aborted && error === late.reason ? new NotFreeError(key, waitMs ?? 0) : error;
       }
     }
+    return this.#claim(key);
+  }
+
+  #claim(key: string): Claim {
     let end = () => {};
     const over = new Promise<void>((resolve) => end = resolve);
     const claim: Claim = { over, end };
@@ -127,12 +134,23 @@ export class Locks {
     claim.end();
   }
 
+  /** Calls that wait for a lock in turn must not wait for a job that goes on without it. */
+  #dropAtEnd(ended: AbortSignal): void {
+    const drop = () => {
+      for (const [key, claim] of this.#claims) {
+        if (claim.session?.ended === ended) this.#drop(key, claim);
+      }
+    };
+    if (ended.aborted) drop();
+    else if (ended !== this.#ended) ended.addEventListener("abort", drop);
+    this.#ended = ended;
+  }
+
   #hold(key: string, token: number, claim: Claim): GobbyLock {
     const { session } = this.#channel;
     if (session === undefined) throw new OperationError(false, "The session is over");
     claim.session = session;
-    // Calls that wait for this lock in turn must not wait for a job that goes on without it.
-    unlessAborted(claim.over, session.ended).catch(() => this.#drop(key, claim));
+    this.#dropAtEnd(session.ended);
     const release = () =>
       claim.released ??= this.#channel.giveBack({ kind: "release", key, token }, session)
         .finally(() => this.#drop(key, claim));

@@ -23,8 +23,6 @@ export interface Made {
     operation: GobbyOperation,
     limits: GobbyLimits,
   ) => GobbyResult;
-  /** Whether the master is told that requests may have several operations. */
-  readonly takesMore: boolean;
 }
 
 /** Results of a few numbers and no text. */
@@ -128,7 +126,7 @@ function carryOut(state: ServiceState, call: ServiceCall, used: number, made: Ma
       return measured;
     }
     case "repeated":
-      return repeat(verdict.result as ServiceAnswer, lengths);
+      return repeat(verdict.result as ServiceAnswer, call.more !== undefined, lengths);
     case "stale":
     case "expired":
       return measure({ kind: verdict.kind }, lengths);
@@ -161,10 +159,12 @@ function perform(
   return { answer, measured: { answer, length } };
 }
 
-function repeat(known: ServiceAnswer, lengths: Lengths): Measured {
+function repeat(known: ServiceAnswer, takesMore: boolean, lengths: Lengths): Measured {
   if (known.kind !== "done") return measure(known, lengths);
   const { result, more } = known;
   if (more === undefined) return measure({ ...known, repeated: true }, lengths);
+  // A master of a release knows only first results. With those alone, the client would send the rest a second time.
+  if (!takesMore) return measure(stale, lengths);
   // Counted as the first time, so that it is no longer than it was then.
   const { length } = measure(done(result), lengths);
   const total = more.reduce((sum, each) => sum + lengthOf(each), length);

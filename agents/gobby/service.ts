@@ -46,9 +46,9 @@ export interface ServiceOptions {
   readonly rules?: GobbyRules;
 }
 
-/** Makes the machine with custom limits. It knows the present rules only. */
+/** Makes the machine with custom limits. It executes by the present rules under both versions. */
 export function makeGobbyService(options: ServiceOptions = {}): AnyMachine {
-  return defineService({ apply: executorOf(options) });
+  return defineService({ version: 2, apply: executorOf(options) });
 }
 
 type ServiceMachine = Machine<ServiceState, ServiceOperation, ServiceResult>;
@@ -67,12 +67,9 @@ function defineService(
   });
 }
 
-function executorOf(
-  options: ServiceOptions,
-  { operate = applyGobby, takesMore = true }: Partial<Pick<Made, "operate" | "takesMore">> = {},
-): Execute {
+function executorOf(options: ServiceOptions, operate: Made["operate"] = applyGobby): Execute {
   const { lengths = lengthsDefault, limits = gobbyLimitsOf(lengths), rules = gobbyRules } = options;
-  const made: Made = { lengths, limits, rules, operate, takesMore };
+  const made: Made = { lengths, limits, rules, operate };
   return (state, operation) => {
     if (!readsOnly(operation)) state.place++;
     switch (operation.kind) {
@@ -99,10 +96,7 @@ function executorOf(
 
 /** In format 1 an answer had at most 80,000 characters, and a batch was cut once its answers had 40,000. */
 const format1Lengths: Lengths = { ...lengthsDefault, answer: 80_000, operation: 80_000 + 39_999 };
-const executeFormat1 = executorOf({ lengths: format1Lengths, limits: format1Limits }, {
-  operate: applyFormat1,
-  takesMore: false,
-});
+const executeFormat1 = executorOf({ lengths: format1Lengths, limits: format1Limits }, applyFormat1);
 
 const executors: Executors = {
   // A store had no name, and its revisions began at 0.
@@ -111,10 +105,8 @@ const executors: Executors = {
       state,
       operation.kind === "beginTerm" ? { kind: "beginTerm", master: operation.master } : operation,
     ),
-  2: executorOf({}, { takesMore: false }),
+  2: executorOf({}),
 };
-
-const executeVersion2 = executorOf({});
 
 /**
  * The machine `gobby_service`. Version 1 is the log of a release, which may have either format. Version 2 has the rules
@@ -125,7 +117,7 @@ export const gobbyService: AnyMachine = defineService({
   apply: (state, operation, version) =>
     version === 1 && (operation.kind === "beginTerm" || operation.kind === "batch")
       ? executeUnversioned(state, operation, executors)
-      : executeVersion2(state, operation),
+      : executors[2](state, operation),
   upgrade: settleReadings,
   isComparable,
 });
@@ -179,15 +171,7 @@ function batch(
   const { answers, length } = answerCalls(state, calls, made);
   const { gobby: { revision: after }, place } = state;
   const events = eventsAfter(state.gobby, before, made.lengths.operation - length, isUnwatched);
-  return {
-    kind: "batch",
-    answers,
-    before,
-    after,
-    events,
-    place,
-    ...made.takesMore && { takesMore: true },
-  };
+  return { kind: "batch", answers, before, after, events, place };
 }
 
 function reads(
@@ -242,10 +226,4 @@ function deadlines(
     revision,
     place,
   };
-}
-
-/** Whether clients may ask for an operation themselves; the others are for the master alone. */
-export function isForClients({ kind }: Pick<GobbyOperation, "kind">): boolean {
-  return kind !== "beginTerm" && kind !== "expireSession" && kind !== "expireKey" &&
-    kind !== "endLockDelay";
 }

@@ -101,8 +101,6 @@ const results = variants("kind", {
     after: count,
     /** All events of the revisions between, or null if there is no room for them. See also `isUnwatched`. */
     events: z.array(gobbyEvent).nullable(),
-    /** Whether requests may have `more`: all replicas understand that. */
-    takesMore: z.boolean().optional(),
     place: count,
   },
   /** Answers to the first reads, and the term of the state. */

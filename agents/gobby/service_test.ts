@@ -4,11 +4,11 @@ import type { Json } from "../../core/data.ts";
 import { lengths, lengthsOf } from "../../core/lengths.ts";
 import { builtInMachines } from "../machines.ts";
 import { shortAnswerLength, shortResults } from "./answers.ts";
-import type { GobbyOperation } from "./machine/operation.ts";
+import { type GobbyOperation, isForClients } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
 import { longest } from "../../tests/rigs/gobby_trial.ts";
 import { gobbyRules } from "./rules.ts";
-import { gobbyService, isForClients, makeGobbyService, serviceLimits } from "./service.ts";
+import { gobbyService, makeGobbyService, serviceLimits } from "./service.ts";
 import {
   type ServiceAnswer,
   serviceAnswer,
@@ -87,7 +87,6 @@ Deno.test("gobby_service tells what a batch has changed, and between which revis
     before: 1,
     after: 2,
     place: 2,
-    takesMore: true,
     events: [{
       kind: "keyStored",
       revision: 2,
@@ -375,11 +374,8 @@ Deno.test("gobby_service ends a request whose results get long, and says the sam
   assertEquals(answersOf(batch(own(get("b"))))[0].result.entry, null);
 });
 
-Deno.test("gobby_service offers requests of several operations only once all replicas understand them", () => {
-  const takesMore = (version: number) => {
-    const state = gobbyService.initial();
-    gobbyService.apply(state, { kind: "beginTerm", master: "s1", store: "x/v2" }, version);
-    return gobbyService.apply(state, { kind: "batch", term: 1, calls: [] }, version).takesMore;
-  };
-  assertEquals([takesMore(1), takesMore(2)], [undefined, true]);
+Deno.test("gobby_service gives a master of a release no results that it cannot read, nor a part of them", () => {
+  const { batch } = begun();
+  batch(openSeat("c"), several(1, put("a", "1"), put("a", "2")));
+  assertEquals(answersOf(batch(request(1, put("a", "1")))), [{ kind: "stale" }]);
 });

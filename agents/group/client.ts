@@ -83,6 +83,7 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
         if (learnView(state.group, message)) ctx.reply({ type: "locate" });
         if (state.request !== undefined && rules.isAnswer(message, state.request)) {
           state.through = ctx.from === primaryOfView(state.group) ? undefined : ctx.from;
+          state.version = message.version;
           takeOutcome(state, message.outcome, ctx);
         }
       },

@@ -184,5 +184,5 @@ function end(
   ctx: ClientContext,
 ): void {
   if (call?.isInquiry === true) endInquiry(state, outcome, ctx);
-  else if (call !== undefined) answer(call, outcome, ctx);
+  else if (call !== undefined) answer(call, outcome, ctx, state.version);
 }

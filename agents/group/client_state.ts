@@ -95,6 +95,8 @@ export const parts = {
     /** The session, 0 for none, and when it was opened, or opened again. */
     session: 0,
     openedAt: 0,
+    /** The version of the machine's rules, by the latest reply; undefined for 1. */
+    version: undefined as number | undefined,
     /** The number of the latest request. */
     requests: 0,
     retryMs: attrs.retryMs,
@@ -112,8 +114,19 @@ export const parts = {
 export type Client = StateOf<typeof parts>;
 export type ClientContext = ContextOf<typeof parts>;
 
-export function answer({ from, id }: Caller, outcome: CallOutcome, ctx: ClientContext): void {
-  if (from !== ctx.self) ctx.sendTo(from, { type: "result", id, outcome });
+export function answer(
+  { from, id }: Caller,
+  outcome: CallOutcome,
+  ctx: ClientContext,
+  version?: number,
+): void {
+  if (from === ctx.self) return;
+  ctx.sendTo(
+    from,
+    version === undefined
+      ? { type: "result", id, outcome }
+      : { type: "result", id, outcome, version },
+  );
 }
 
 /** The outcome of a call whose time is over. */

@@ -169,7 +169,9 @@ export function reply(
   outcome: Outcome,
 ): void {
   const stamp = step.consensus.stamp(step);
-  step.ctx.sendTo(to, { type: "reply", client, session, request, ...stamp, outcome });
+  const message = { type: "reply", client, session, request, ...stamp, outcome } as const;
+  const version = step.state.application?.version;
+  step.ctx.sendTo(to, version === undefined ? message : { ...message, version });
 }
 
 /**

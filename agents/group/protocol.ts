@@ -196,7 +196,8 @@ export const groupProtocol = {
     more: z.array(json).readonly().optional(),
     forward: z.boolean().optional(),
   }),
-  reply: z.object({ ...mark, ...stamp, outcome: outcomeSchema }),
+  /** `version` is that of the machine's rules, which all members have; left out for 1. */
+  reply: z.object({ ...mark, ...stamp, outcome: outcomeSchema, version: count.optional() }),
   /** Sections 4.1 and 7.4: asks for `group`, which is also a replica's answer to a request if it is not the primary. */
   locate: z.object({ asksShares: z.boolean().optional() }),
   /** The group as the sender knows it, and the sender's incarnation. If asked, it says that it `shares`: it knows shared entries. */
@@ -215,7 +216,7 @@ export const groupProtocol = {
   invoke,
   /** The same as an `invoke` for each, except that the first does not leave without the others. */
   invokeAll: z.object({ calls: z.array(invoke).readonly() }),
-  result: z.object({ id: count, outcome: callOutcomeSchema }),
+  result: z.object({ id: count, outcome: callOutcomeSchema, version: count.optional() }),
   /** The caller no longer waits: the call is dropped, unless it was sent already. */
   cancel: z.object({ id: count }),
 

@@ -16,6 +16,7 @@ export type Fields = { readonly [name: string]: Json | undefined };
 export class Setting {
   readonly server: Rig;
   readonly state = gobbyService.initial();
+  version = 2;
   #asked: Fields | undefined;
   #sent: { to: string; message: AnyMessage }[] = [];
 
@@ -68,7 +69,7 @@ export class Setting {
   tell(outcome: Json): void {
     const id = this.asked?.["id"];
     this.#asked = undefined;
-    this.server.deliver("group", { type: "result", id, outcome });
+    this.server.deliver("group", { type: "result", id, outcome, version: this.version });
   }
 
   from(client: string, message: AnyMessage): this {

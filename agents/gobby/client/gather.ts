@@ -4,7 +4,7 @@ import type { Json } from "../../../core/data.ts";
 import { jsonLength } from "../../../core/lengths.ts";
 import { quickCheck } from "../../../core/quick_check.ts";
 import { isRead } from "../machine/machine.ts";
-import { type GobbyOperation, gobbyOperation } from "../machine/operation.ts";
+import { type GobbyOperation, gobbyOperation, isForClients } from "../machine/operation.ts";
 import { answer, askFirst, failed, kindOf } from "./asks.ts";
 import type { Ask, Call, ClientStep } from "./state.ts";
 
@@ -51,6 +51,8 @@ export function gather(step: ClientStep): Call[] {
     state.asks.shift();
     calls.push(call);
     if (call.operation.kind === "acquire") locks.add(call.operation.key);
+    // A master refuses a request as a whole if its first operation is too long, and those of dc2de9db take half as much.
+    if (calls.length === 1 && length > step.lengths.answer / 2) break;
     // What follows the end of a session needs another one.
     if (calls.length >= state.window || call.operation.kind === "closeSession") break;
   }
@@ -89,10 +91,11 @@ function mayFollow(
 }
 
 function faultOf(operation: Json): string | undefined {
-  const [issue] = isOperation(operation)
-    ? []
-    : gobbyOperation.safeParse(operation).error?.issues ?? [];
-  return issue && `it is no operation: ${issue.path.join(".")} ${issue.message}`;
+  const error = isOperation(operation) ? undefined : gobbyOperation.safeParse(operation).error;
+  const [issue] = error?.issues ?? [];
+  if (issue !== undefined) return `it is no operation: ${issue.path.join(".")} ${issue.message}`;
+  const { kind } = operation as GobbyOperation;
+  return isForClients({ kind }) ? undefined : `${kind} is for the master alone`;
 }
 
 /** Whether a request of the client's own is no longer needed. */

@@ -42,6 +42,11 @@ Deno.test("concurrent asks share a request, and each has its own result", () => 
   assertEquals(said(agent), ["0 stored", "2 refused", "3 failed false", "4 stored", "#2 5 6"]);
 });
 
+Deno.test("an operation that no master takes from a client fails alone", () => {
+  const agent = asking([{ kind: "expireKey", key: "a", modifyRevision: 1 }, put(1), put(2)]);
+  assertEquals(said(agent), ["0 failed true", "#1 1 2"]);
+});
+
 Deno.test("no write follows a first read in a request, which the group would not remember", () => {
   const agent = asking([get, get, put(2), get]);
   assertEquals(said(agent), ["#1 get get"]);
@@ -73,7 +78,7 @@ Deno.test("a request has at most 256 operations, and as many characters as a mas
     1 + (sent(asking(operations), "request")[0].message.more?.length ?? 0);
   assertEquals(countOf(Array(300).fill(get)), 256);
   assertEquals(countOf(Array(9).fill(put("x".repeat(50_000)))), 3);
-  assertEquals(countOf([put("x".repeat(500_000)), get]), 1);
+  assertEquals(countOf([put("x".repeat(90_000)), get]), 1);
   assertEquals(countOf([put(0), put("x".repeat(500_000))]), 1);
 });
 

@@ -128,6 +128,7 @@ export function onReply(
     case "tooLong":
       return takeResults(step, request, [outcome]);
     case "refused":
+      // No single operation is at fault: gather() has seen to that.
       return failAll(step, request, failed(true, outcome.why));
     case "stale":
       return failAll(step, request, failed(false, "a later request was carried out"));

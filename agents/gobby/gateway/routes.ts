@@ -11,7 +11,7 @@ import {
   type GobbyOperation,
   gobbyOperation,
 } from "../machine/operation.ts";
-import { isForClients } from "../service.ts";
+import { isForClients } from "../machine/operation.ts";
 import { clientNameMax } from "../service_operation.ts";
 
 /** What a request asks for. */

@@ -130,6 +130,12 @@ export type GobbyOperation = z.infer<typeof gobbyOperation>;
 /** An operation of Gobby, by its kind. */
 export type Gobby<Kind extends GobbyOperation["kind"]> = Extract<GobbyOperation, { kind: Kind }>;
 
+/** Whether clients may ask for an operation themselves; the others are for the master alone. */
+export function isForClients({ kind }: Pick<GobbyOperation, "kind">): boolean {
+  return kind !== "beginTerm" && kind !== "expireSession" && kind !== "expireKey" &&
+    kind !== "endLockDelay";
+}
+
 /** How a lock is held. */
 export type LockMode = "exclusive" | "shared";
 

@@ -191,7 +191,10 @@ function* wanted(state: ServerState, now: number): Generator<Wanted> {
   for (const { part, operation } of fetches(state)) yield own(part, operation);
 }
 
-export function onResult(step: ServerStep, { id, outcome }: ServerMessage<"result">): void {
+export function onResult(
+  step: ServerStep,
+  { id, outcome, version = 1 }: ServerMessage<"result">,
+): void {
   const { state, ctx } = step;
   const { underWay } = state;
   if (underWay === undefined || underWay.id !== id) return;
@@ -208,6 +211,7 @@ export function onResult(step: ServerStep, { id, outcome }: ServerMessage<"resul
     return;
   }
   state.failures = 0;
+  state.takesMore = version >= 2;
   const result = readServiceResult(outcome.result);
   if (result === undefined) return step.rest("the group is not one of gobby_service");
   take(step, underWay, result);
@@ -320,11 +324,10 @@ function learn(step: ServerStep, before: number, events: ServiceOutcome<"events"
 function takeBatch(
   step: ServerStep,
   { parts, isUnwatched }: Extract<Asked, { kind: "batch" }>,
-  { answers, before, after, events, takesMore = false }: ServiceOutcome<"batch">,
+  { answers, before, after, events }: ServiceOutcome<"batch">,
 ): void {
   const { state } = step;
   state.callsMax = batchCallsMax;
-  state.takesMore = takesMore;
   // A watch may have begun meanwhile. Or an earlier batch that got no answer was carried out after all.
   const isMissed = isUnwatched === true && state.watches.size > 0;
   if (isMissed || before !== state.revision || events === null) state.behind = true;

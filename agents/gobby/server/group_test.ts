@@ -312,3 +312,10 @@ Deno.test("gobby_server times a key that was put among others without a watch", 
   setting.server.advance(50);
   assertEquals(calls(setting).map(({ operation }) => operation.kind), ["expireKey"]);
 });
+
+Deno.test("gobby_server logs one operation of a request while a replica may be of a release", () => {
+  const setting = Object.assign(new Setting(), { version: 1 }).serve().from("c1", openSeat).serve();
+  setting.from("c1", { ...request(1, put("a", "1")), more: [put("b", "2")] });
+  assertEquals(Object.keys(setting.operation), ["kind", "term", "calls"]);
+  assertEquals(calls(setting)[0].more, undefined);
+});

@@ -26,6 +26,7 @@ import { leaseRules } from "../../lease/rules.ts";
 import type { LeaseStep } from "../../lease/step.ts";
 import { gobbyLimits } from "../machine/limits.ts";
 import { isRead } from "../machine/machine.ts";
+import { isForClients } from "../machine/operation.ts";
 import { type ServerMessage, serverProtocol } from "../protocol.ts";
 import { type GobbyRules, gobbyRules } from "../rules.ts";
 import { nextDue, prolong, sessionName, takeDue } from "./clock.ts";
@@ -68,7 +69,6 @@ import {
   type WaitingRequest,
 } from "./state.ts";
 import { onFollow, onUnfollow, sweep } from "./watches.ts";
-import { isForClients } from "../service.ts";
 
 // Numbers start at random below this, which leaves room for all questions of a life within JSON's exact integers.
 const askedMax = 2 ** 40;

@@ -178,7 +178,7 @@ export interface ServerState {
   /** The number of its latest question to the group. */
   asked: number;
   underWay: (Asked & { readonly id: number; readonly sentAt: number }) | undefined;
-  /** Whether the group has said that it carries out requests with several operations. */
+  /** Whether the group has reached version 2, so that all replicas understand requests with several operations. */
   takesMore: boolean;
   /** How many operations the next batch may have: fewer than usual after the group has refused one. */
   callsMax: number;
