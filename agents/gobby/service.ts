@@ -12,7 +12,6 @@ import type { GobbyEvent } from "./machine/event.ts";
 import { applyFormat1, format1Limits } from "./machine/format1.ts";
 import { firstKnown, jsonLengthAtMost } from "./machine/history.ts";
 import { type GobbyLimits, gobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
-import type { GobbyOperation } from "./machine/operation.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
 import {
   type Execute,
