@@ -30,7 +30,7 @@ export function replicaAttrs(machines: Machines) {
         "How long to wait for a silent leader before replacing it; up to half as much is added at random",
       ),
     heartbeatMs: z.int().min(1).max(60_000).default(25)
-      .describe("How often an idle leader shows that it is alive"),
+      .describe("How often a leader shows that it is alive; an idle one does so half as often"),
     resendMs: z.int().min(1).max(60_000).default(40)
       .describe("How long to wait for an answer before sending again"),
     batch: z.strictObject({

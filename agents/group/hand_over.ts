@@ -5,6 +5,7 @@
 // its lease by taking part in that election.
 
 import type { AgentId } from "../../core/id.ts";
+import { answerMs, isIdle } from "./heartbeat.ts";
 import { beginPatience } from "./leader.ts";
 import { redirect } from "./requests.ts";
 import { isMember, type Step } from "./step.ts";
@@ -36,8 +37,10 @@ function successorOf(step: Step): AgentId | undefined {
   const { state: { heard }, ctx, consensus } = step;
   const agents = consensus.members(step).map(({ agent }) => agent);
   const own = agents.indexOf(ctx.self);
+  // The members of an idle group answer rarely, but all at the same heartbeat.
+  const askedAt = isIdle(step) ? Math.max(ctx.now - answerMs(step), ...heard.values()) : ctx.now;
   return [...agents.slice(own + 1), ...agents.slice(0, own)].find((agent) =>
-    ctx.now - (heard.get(agent) ?? -Infinity) < ctx.attrs.viewChangeMs
+    askedAt - (heard.get(agent) ?? -Infinity) < ctx.attrs.viewChangeMs
   );
 }
 

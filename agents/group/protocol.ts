@@ -142,6 +142,9 @@ export const stamp = { epoch: count, view: count };
 /** In a pre-vote and its answer: the sender has restarted, and heard no leader since. */
 export const cold = { cold: z.boolean().optional() };
 
+/** Only in a heartbeat of an idle leader: whether it can do without an answer. */
+export const quiet = { quiet: z.boolean().optional() };
+
 /** When the message was sent, by the sender's monotonic clock and its wall clock, and in which life of the sender. */
 export const leaseClock = z.object({
   start: count,

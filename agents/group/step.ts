@@ -115,6 +115,10 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly grants: Map<AgentId, Grant>;
   /** Until when this replica itself must help no other leader. */
   promisedUntil: number;
+  /** Only at a leader: when it last had a read that its lease could answer. */
+  readAt: number;
+  /** Only at a leader: since when its heartbeats have found it at this position, with nothing to do. */
+  still: { readonly position: number; readonly view: number; readonly since: number } | undefined;
 
   /** The agent that is told whether this replica leads, and what it was told last. */
   follower: { readonly agent: AgentId; readonly told: boolean | "waits" | undefined } | undefined;
@@ -169,6 +173,8 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     heard: new Map(),
     grants: new Map(),
     promisedUntil: 0,
+    readAt: -Infinity,
+    still: undefined,
     follower: undefined,
     toRedirect: undefined,
     epochStarted: new Set(),

@@ -1,8 +1,9 @@
 // The failure detector (section 3). A leader sends pings, and a member that hears none for long enough tries to lead,
 // once a quorum misses the leader: agents/group/leader.ts.
 
-import { auditStamp, reportStamp, takeAudit, takeReport } from "../group/audit.ts";
+import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import { coldStamp, noteCold } from "../group/delay.ts";
+import { endsPatienceSoon, isAnswered, isIdle, sendHeartbeats } from "../group/heartbeat.ts";
 import {
   beginPatience,
   hearThroughOther,
@@ -10,7 +11,7 @@ import {
   preVoteOf,
   takePreVote,
 } from "../group/leader.ts";
-import { leaseStamp, takeGrant } from "../group/lease.ts";
+import { takeGrant } from "../group/lease.ts";
 import { isMember } from "../group/step.ts";
 import { release } from "../group/transfer.ts";
 import { grant } from "./acceptor.ts";
@@ -25,7 +26,6 @@ import {
   hearLeader,
   isAcceptor,
   isLeading,
-  sendToOthers,
   stampOf,
   type Step,
 } from "./leadership.ts";
@@ -41,17 +41,14 @@ export function onHeartbeat(step: Step): void {
   const { epoch } = configurationOf(step);
   const { ballot } = leader;
   const decided = announce(step, leader);
-  sendToOthers(step, {
-    type: "ping",
-    epoch,
-    ballot,
-    decided,
-    ...leaseStamp(step),
-    ...auditStamp(step),
-  });
+  const restMs = sendHeartbeats(
+    step,
+    (to, stamp) => ctx.sendTo(to, { type: "ping", epoch, ballot, decided, ...stamp }),
+  );
   leader.announced = state.decided;
   writeDecisions(step);
-  ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
+  ctx.setTimer("heartbeat", restMs);
+  if (isIdle(step) && endsPatienceSoon(step)) onPatience(step);
 }
 
 /** A leader is alive. Members that are not acceptors take note too, but do not answer. */
@@ -62,13 +59,18 @@ export function onPing(step: Step, message: Paxos<"ping">): void {
   hearLeader(step, ballot);
   learnUpTo(step, ctx.from, ballot, decided);
   if (!isAcceptor(step)) return;
-  if (isSameBallot(ballot, state.ballot)) takeAudit(step, message.audit);
+  const isLatest = isSameBallot(ballot, state.ballot);
+  if (isLatest) takeAudit(step, message.audit);
+  if (isLatest && message.quiet !== undefined && endsPatienceSoon(step)) onPatience(step);
+  const report = reportStamp(step);
+  // A leader that was pre-empted must hear so.
+  if (isLatest && !isAnswered(message, report)) return;
   ctx.reply({
     type: "pong",
     ...stampOf(step),
     decided: state.decided,
     ...grant(step, ballot, message),
-    ...reportStamp(step),
+    ...report,
   });
 }
 

@@ -14,6 +14,7 @@ import {
   entrySchema,
   leaseClock,
   memberReport,
+  quiet,
   replicaProtocol,
 } from "../group/protocol.ts";
 import { ballotSchema } from "./ballot.ts";
@@ -69,7 +70,7 @@ export const paxosProtocol = {
   p2b: z.object({ ...stamp, ...asked, ...lease, slot: count }),
 
   /** Section 3: a leader shows that it is alive. Every ping repeats `decided`, since messages can be lost. */
-  ping: z.object({ ...stamp, ...decided, ...lease, audit: auditCall.optional() }),
+  ping: z.object({ ...stamp, ...decided, ...lease, ...quiet, audit: auditCall.optional() }),
   pong: z.object({ ...stamp, ...decided, ...lease, report: memberReport.optional() }),
 
   /** Asks whether others miss the leader too: `granted` if so. They last heard it `silentMs` ago. */

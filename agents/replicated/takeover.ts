@@ -6,6 +6,7 @@
 //   building    It builds the agent from the copy.
 //   upgrading   Only with newer code than the group's: it gives the group the upgraded state.
 
+import { untilTick } from "../group/heartbeat.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import type { Json } from "../../core/data.ts";
 import { type Copy, endCopy, takeStep } from "../../core/data_copy.ts";
@@ -44,7 +45,7 @@ const pausesAtOnce = 4;
 /** Asks the replica on this box to say when it leads. */
 export function followReplica({ ctx }: ActorStep): void {
   ctx.sendTo(ctx.attrs.replica, { type: "follow" });
-  ctx.setTimer("look", followMs);
+  ctx.setTimer("look", untilTick(ctx.now, followMs));
 }
 
 /** The replica on this box says whether it leads. */

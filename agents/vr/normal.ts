@@ -2,13 +2,15 @@
 
 import { assert } from "../../core/error.ts";
 import { jsonLength } from "../../core/lengths.ts";
-import { auditStamp, reportStamp, takeAudit, takeReport } from "../group/audit.ts";
+import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import { noteBeat } from "../group/delay.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
+import { endsPatienceSoon, isAnswered, isIdle, sendHeartbeats } from "../group/heartbeat.ts";
+import { onPatienceEnd } from "../group/leader.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
-import { countEntry, entriesToKeep } from "../group/transfer.ts";
+import { countEntry, entriesToKeep, release } from "../group/transfer.ts";
 import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
 import { entryAt, opNumber } from "./state.ts";
@@ -46,7 +48,7 @@ export function onPrepare(step: Step, message: Vr<"prepare">): void {
   const fresh = rules.fitting(opNumber(state.durable), message);
   if (fresh === undefined) fetchMissing(step, ctx.from);
   else if (fresh.length > 0) ctx.append({ kind: "log", entries: [...fresh] });
-  acknowledge(step, message);
+  acknowledge(step, message, reportStamp(step));
   commitTo(step, message.commit);
 }
 
@@ -57,18 +59,24 @@ export function onCommit(step: Step, message: Vr<"commit">): void {
   // The paper's primary sends PREPARE again; ours says where its log ends, and the backup asks for what it lacks.
   if (message.op > opNumber(state.durable)) fetchMissing(step, ctx.from);
   takeAudit(step, message.audit);
-  acknowledge(step, message);
+  const report = reportStamp(step);
+  if (isAnswered(message, report)) acknowledge(step, message, report);
+  if (message.quiet !== undefined && endsPatienceSoon(step)) onPatience(step);
   commitTo(step, message.commit);
 }
 
-function acknowledge(step: Step, message: Vr<"prepare" | "commit">): void {
+function acknowledge(
+  step: Step,
+  message: Vr<"prepare" | "commit">,
+  report: ReturnType<typeof reportStamp>,
+): void {
   const { state, ctx } = step;
   ctx.reply({
     type: "prepareOk",
     ...stampOf(step),
     op: opNumber(state.durable),
     ...ctx.now < state.promisesAgainAt ? {} : promise(step, message),
-    ...reportStamp(step),
+    ...report,
   });
 }
 
@@ -147,15 +155,21 @@ export function onPauseEnd(step: Step): void {
 export function onHeartbeat(step: Step): void {
   const { state, ctx } = step;
   if (!isActingPrimary(step)) return;
-  sendToOthers(step, {
-    type: "commit",
-    ...stampOf(step),
-    op: opNumber(state.durable),
-    commit: state.commit,
-    ...leaseStamp(step),
-    ...auditStamp(step),
-  });
-  ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
+  const own = { ...stampOf(step), op: opNumber(state.durable), commit: state.commit };
+  ctx.setTimer(
+    "heartbeat",
+    sendHeartbeats(step, (to, stamp) => ctx.sendTo(to, { type: "commit", ...own, ...stamp })),
+  );
+  if (isIdle(step) && endsPatienceSoon(step)) onPatience(step);
+}
+
+/** Section 4.2, step 1: checks whether the primary has been silent for too long, or a view change has failed. */
+export function onPatience(step: Step): void {
+  const { state: { status, supply }, ctx } = step;
+  release(supply, ctx.now);
+  if (status === "normal" || status === "viewChange" || status === "recovering") {
+    onPatienceEnd(step);
+  }
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   mark,
   memberReport,
   members,
+  quiet,
   stamp,
 } from "../group/protocol.ts";
 
@@ -55,7 +56,14 @@ export const vrProtocol = {
   /** Section 4.1. With leases, `lease` is the time and the life of the primary; the acknowledgement returns it. */
   prepare: z.object({ ...stamp, ...suffix, commit: count, ...lease }),
   prepareOk: z.object({ ...stamp, op: count, ...lease, report: memberReport.optional() }),
-  commit: z.object({ ...stamp, op: count, commit: count, ...lease, audit: auditCall.optional() }),
+  commit: z.object({
+    ...stamp,
+    op: count,
+    commit: count,
+    ...lease,
+    ...quiet,
+    audit: auditCall.optional(),
+  }),
 
   /** Asks whether others miss the primary of the view too: `granted` if so. They last heard it `silentMs` ago. */
   preVote: z.object({ ...stamp, ...cold }),

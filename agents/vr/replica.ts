@@ -5,11 +5,10 @@ import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
-import { drawPatience, onPatienceEnd } from "../group/leader.ts";
+import { drawPatience } from "../group/leader.ts";
 import { makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import type { Consensus } from "../group/step.ts";
-import { release } from "../group/transfer.ts";
 import { builtInMachines } from "../machines.ts";
 import {
   advance,
@@ -17,6 +16,7 @@ import {
   onCommit,
   onExecute,
   onHeartbeat,
+  onPatience,
   onPauseEnd,
   onPrepare,
   onPrepareOk,
@@ -191,15 +191,6 @@ function mayPropose(step: Step): boolean {
   const latest = state.queue.at(-1)?.entry ??
     (top > state.commit ? entryAt(state.durable, top) : undefined);
   return latest?.command?.kind !== "reconfigure";
-}
-
-/** Section 4.2, step 1: the primary has been silent for too long, or a view change has failed. */
-function onPatience(step: Step): void {
-  const { state: { status, supply }, ctx } = step;
-  release(supply, ctx.now);
-  if (status === "normal" || status === "viewChange" || status === "recovering") {
-    onPatienceEnd(step);
-  }
 }
 
 /** Resends messages that were not answered. */
