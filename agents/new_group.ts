@@ -17,14 +17,21 @@ export const standingBy: ReadonlyMap<string, string> = new Map(
   ]),
 );
 
-/** Lets the replicas of a grid begin with empty disks, except `lost`. Only for the first start of a group. */
+/**
+ * Lets the replicas of a grid begin with empty disks, except `lost`, and tells Gobby's servers beside them that they are
+ * new. Only for the first start of a group.
+ */
 export function asNew(
   grid: Grid,
   definitions: Definitions,
   lost: ReadonlySet<AgentId> = new Set(),
 ): Grid {
   const agents = new Map(Array.from(grid.agents, ([id, entry]) => {
-    if (lost.has(id) || definitions.get(entry.type)?.replica === undefined) return [id, entry];
+    const isServer = entry.type === "gobby_server";
+    const replica = isServer ? grid.agents.get(entry.attrs.replica as AgentId) : entry;
+    const begins = replica !== undefined && !lost.has(replica.id) &&
+      definitions.get(replica.type)?.replica !== undefined;
+    if (!begins) return [id, entry];
     return [id, { ...entry, attrs: { ...entry.attrs, bootstrap: true } }];
   }));
   return { ...grid, agents };

@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import type { AgentDefinition } from "../core/define.ts";
 import { defineAgent } from "../core/define.ts";
+import { agentId } from "../core/id.ts";
 import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
 import { asNew, strangersIn } from "./new_group.ts";
 import { makePaxosMember } from "./paxos/member.ts";
@@ -32,6 +33,19 @@ const agents = Object.fromEntries(
     { type, box: `b${index}`, attrs: {} },
   ]),
 );
+
+Deno.test("asNew() tells a server of Gobby that it is new only if its replica is", () => {
+  const grid = plainGrid({
+    r1: { type: "./vr.ts", box: "b1" },
+    r2: { type: "./vr.ts", box: "b2" },
+    s1: { type: "gobby_server", box: "b1", attrs: { replica: "r1" } },
+    s2: { type: "gobby_server", box: "b2", attrs: { replica: "r2" } },
+    s3: { type: "gobby_server", box: "b3" },
+  });
+  const { agents } = asNew(grid, definitions, new Set([agentId("r2")]));
+  const told = [...agents.values()].filter(({ attrs }) => attrs.bootstrap).map(({ id }) => `${id}`);
+  assertEquals(told, ["r1", "s1"]);
+});
 
 Deno.test("asNew() and strangersIn() know replicas by what they are, not by their names", () => {
   const grid = plainGrid(agents);

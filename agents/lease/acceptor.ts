@@ -22,9 +22,10 @@ export function onPrepareRequest(
   from: AgentId,
   request: Lease<"prepareRequest">,
 ): void {
-  if (!takesPart(step, from, request)) return;
   const { ballot } = request;
-  const { proposer } = step.state;
+  const { proposer, rollCall } = step.state;
+  if (rollCall !== undefined && ballot.node === from) rollCall.request = request;
+  if (!takesPart(step, from, request)) return;
   // Even if this acceptor does not promise the ballot, the asker's own has: this node's next ballot must be higher.
   proposer.number = Math.max(proposer.number, ballot.number);
   step.ctx.sendTo(from, { type: "prepareResponse", ballot, answer: answerTo(step, request) });

@@ -20,6 +20,7 @@ import {
   startProposer,
 } from "./proposer.ts";
 import type { LeaseProtocol } from "./protocol.ts";
+import { beginRollCall, onPresent, onRollCall } from "./roll_call.ts";
 import type { LeaseStep } from "./step.ts";
 
 export { acquire, hasLeft, leave, release } from "./proposer.ts";
@@ -29,6 +30,7 @@ export { advance, ownedLease };
 export function startLease(step: LeaseStep): void {
   startAcceptor(step);
   startProposer(step);
+  if (step.options.bootstrap) beginRollCall(step);
 }
 
 /** Handles a message of the lease from the agent `from`. */
@@ -49,6 +51,10 @@ export function takeMessage(
     case "released":
       onReleased(step, from, message);
       return onRivalReleased(step, from);
+    case "rollCall":
+      return onRollCall(step, from, message);
+    case "present":
+      return onPresent(step, from, message);
   }
 }
 

@@ -40,6 +40,10 @@ export const leaseAttrs = {
     .describe(
       "The longest lease of any node; a node that has just started grants none for that long",
     ),
+  bootstrap: z.boolean().default(false)
+    .describe(
+      "Whether this is its first start; if all nodes say so, they grant a lease at once. `ovid box --new` sets it for Gobby",
+    ),
   renewMs: duration.optional()
     .describe("How often the owner renews; by default, three times per lease"),
   roundMs: duration.default(200)
@@ -120,6 +124,8 @@ export function makeLeaseNode(rules: LeaseRules = leaseRules): AgentDefinition {
       proposeRequest: onMessage,
       proposeResponse: onMessage,
       released: onMessage,
+      rollCall: onMessage,
+      present: onMessage,
       acquire: (state, _message, ctx) => step(state, ctx, acquire),
       release: (state, _message, ctx) => step(state, ctx, release),
       locate(state, _message, ctx) {

@@ -5,6 +5,7 @@ import type { DirectMessage } from "../../core/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import { acceptedLease } from "./acceptor.ts";
 import type { Ballot, Lease, LeaseProtocol } from "./protocol.ts";
+import { advanceRollCall } from "./roll_call.ts";
 import {
   type AcceptedLease,
   type Attempt,
@@ -82,6 +83,8 @@ export function hasLeft(step: LeaseStep): boolean {
 /** Does what is due by now. */
 export function advance(step: LeaseStep): void {
   const { state: { acceptor, proposer }, ctx, options } = step;
+  if (advanceRollCall(step)) proposer.nextAt = ctx.now + turnMs(step, undefined);
+  if (step.state.rollCall !== undefined) return;
   const { owned, attempt } = proposer;
   if (owned !== undefined && ownedLease(step.state, ctx) === undefined) {
     proposer.owned = undefined;
@@ -117,11 +120,12 @@ function heldByAnother(step: LeaseStep): AcceptedLease | undefined {
 }
 
 /** When {@linkcode advance} has something to do again; undefined if never. */
-export function nextMoment({ proposer }: LeaseState): number | undefined {
+export function nextMoment({ proposer, rollCall }: LeaseState): number | undefined {
   const { owned, attempt, wants, nextAt, leavesAt } = proposer;
   const moments: number[] = leavesAt === undefined ? [] : [leavesAt];
   if (owned !== undefined) moments.push(owned.until);
-  if (attempt !== undefined) moments.push(attempt.endsAt);
+  if (rollCall !== undefined) moments.push(rollCall.callsAt);
+  else if (attempt !== undefined) moments.push(attempt.endsAt);
   else if (wants) moments.push(nextAt);
   return moments.length === 0 ? undefined : Math.min(...moments);
 }
@@ -134,6 +138,7 @@ function prepare(step: LeaseStep): void {
   const heard = Math.max(proposer.number, acceptor.promised?.number ?? 0);
   proposer.number = heard + (proposer.won ? nodes.length : 1);
   const ballot: Ballot = { number: proposer.number, node: ctx.self, life: proposer.life };
+  proposer.isNew = false;
   proposer.attempt = {
     ballot,
     askedAt: ctx.now,

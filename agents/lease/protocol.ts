@@ -53,6 +53,9 @@ export const leaseProtocol = {
   proposeResponse: z.object({ ballot: ballotSchema, accepted: z.boolean(), number: count }),
   /** Section 7: the sender gives up what it has by this ballot and all lower ones of the same life. */
   released: z.object({ ballot: ballotSchema }),
+  /** Asks whether a node is new, and says that it is: see roll_call.ts. `life` is the caller's in both. */
+  rollCall: z.object({ life: count }),
+  present: z.object({ life: count }),
 };
 
 /** The messages of {@linkcode leaseProtocol}. */

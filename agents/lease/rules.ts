@@ -51,8 +51,8 @@ export const leaseRules = {
 
   /**
    * Section 3: an acceptor that has started does not know what it had promised and accepted, so it takes no part for
-   * one maximum lease. No node asks for a longer one, so by then every lease that it may have forgotten is over. It
-   * waits at its first start too, since it has no disk to tell it that this is the first.
+   * one maximum lease. No node asks for a longer one, so by then every lease that it may have forgotten is over. Only
+   * a roll call ends the silence sooner: see roll_call.ts.
    *
    * This is long enough in spite of drift. The owner counts a lease that was accepted before the crash for less than
    * leaseMs / (1 + d) of true time after its acceptance. This acceptor is silent for at least maxLeaseMs / (1 + d),

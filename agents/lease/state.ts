@@ -2,7 +2,7 @@
 // it is ever written to disk.
 
 import type { AgentId } from "../../core/id.ts";
-import type { Ballot } from "./protocol.ts";
+import type { Ballot, Lease } from "./protocol.ts";
 
 /** A lease that an acceptor has accepted; it ends at `until`, by the acceptor's clock. */
 export interface AcceptedLease {
@@ -57,6 +57,8 @@ export interface OwnedLease {
 /** Section 3: the state of the proposer, which tries to get the lease. */
 export interface Proposer {
   wants: boolean;
+  /** Whether this is the first start of the node, and it has not asked for the lease yet. */
+  isNew: boolean;
   /** Tells this start of the node from all others. */
   life: number;
   /** The highest number of a ballot that it has used or heard of. */
@@ -74,10 +76,20 @@ export interface Proposer {
   owned: OwnedLease | undefined;
 }
 
+/** A roll call that is under way: see roll_call.ts. */
+export interface RollCall {
+  /** The nodes that have not answered, and when they are called again. */
+  readonly missing: Set<AgentId>;
+  callsAt: number;
+  /** The latest request of a node whose own roll call has ended first. */
+  request: Lease<"prepareRequest"> | undefined;
+}
+
 /** All that a node knows of the lease. */
 export interface LeaseState {
   readonly acceptor: Acceptor;
   readonly proposer: Proposer;
+  rollCall: RollCall | undefined;
 }
 
 /** The state before the node has started. */
@@ -86,6 +98,7 @@ export function newLeaseState(): LeaseState {
     acceptor: { votesAt: Infinity, promised: undefined, rivalAt: undefined, accepted: undefined },
     proposer: {
       wants: false,
+      isNew: false,
       life: 0,
       number: 0,
       nextAt: 0,
@@ -95,6 +108,7 @@ export function newLeaseState(): LeaseState {
       leavesAt: undefined,
       owned: undefined,
     },
+    rollCall: undefined,
   };
 }
 

@@ -15,6 +15,8 @@ export interface LeaseOptions {
   readonly leaseMs: number;
   /** The longest lease that any node asks for. An acceptor is silent for this long after a start. */
   readonly maxLeaseMs: number;
+  /** Whether this is the first start of the node. If it is that of all nodes, none of them is silent. */
+  readonly bootstrap?: boolean;
   /** How long after its last request the owner renews the lease. */
   readonly renewMs: number;
   /** How long an attempt may take. */

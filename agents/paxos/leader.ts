@@ -80,6 +80,8 @@ function askForPromise(step: Step, scout: Scout, acceptor: AgentId): void {
 /** Asks silent acceptors again. */
 export function resendP1a(step: Step, scout: Scout): void {
   if (!takeRepeat(step, scout)) return;
+  // The first scout of a group waits for boxes to start, and their answers are short.
+  if (step.state.ballot.round === 1 && scout.after === 0) scout.repeats = 0;
   for (const acceptor of scout.acceptors) {
     if (!scout.answered.has(acceptor)) askForPromise(step, scout, acceptor);
   }

@@ -51,6 +51,8 @@ export interface LeaseWatchOptions {
   readonly nodes: readonly string[];
   readonly maxLeaseMs: number;
   readonly clockDriftPpm: number;
+  /** Whether a roll call may end the silence of an acceptor early. Every owner needs its majority all the same. */
+  readonly bootstrap?: boolean;
   /** How many acceptors must back an owner, so that the others cannot elect one; default: a majority. */
   readonly least?: number;
 }
@@ -80,9 +82,9 @@ export class LeaseWatch {
 
   constructor(
     { world, count, violated }: Stage<never>,
-    { nodes, maxLeaseMs, clockDriftPpm, least }: LeaseWatchOptions,
+    { nodes, maxLeaseMs, clockDriftPpm, least, bootstrap }: LeaseWatchOptions,
   ) {
-    this.#maxLeaseMs = maxLeaseMs;
+    this.#maxLeaseMs = bootstrap ? 0 : maxLeaseMs;
     this.#drift = clockDriftPpm / 1_000_000;
     this.#world = world;
     this.#count = count;

@@ -57,12 +57,16 @@ function timesOf({ lease, spare, round, retry, drift }: LeaseSizes) {
   };
 }
 
+/** In a quarter of all runs the nodes say at every start that it is their first, which must do no harm. */
+const claimsNew = ({ spare }: LeaseSizes): boolean => spare % 4 === 3;
+
 function leaseGrid(sizes: LeaseSizes) {
   const nodes = namesOf("n", sizes.nodes);
   const agents: Record<string, PlainAgent> = {};
   const renewMs = Math.ceil(sizes.lease * sizes.renew / 100);
   for (const [index, id] of nodes.entries()) {
-    const attrs = { nodes, ...timesOf(sizes), renewMs, wants: index < sizes.contenders };
+    const wants = index < sizes.contenders;
+    const attrs = { nodes, ...timesOf(sizes), renewMs, wants, bootstrap: claimsNew(sizes) };
     agents[id] = { type: "lease_node", box: boxOf(id), attrs };
   }
   return plainGrid(agents);
@@ -176,7 +180,11 @@ export function leaseScenarioOf(node: AgentDefinition): Scenario {
     play(stage) {
       const { world, sizes } = stage;
       const times = timesOf(sizes);
-      const watch = new LeaseWatch(stage, { ...times, nodes: namesOf("n", sizes.nodes) });
+      const watch = new LeaseWatch(stage, {
+        ...times,
+        nodes: namesOf("n", sizes.nodes),
+        bootstrap: claimsNew(sizes),
+      });
       const { agents } = watch;
       let isTold = () => false;
       drift(stage, times.clockDriftPpm);

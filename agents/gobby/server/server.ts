@@ -158,6 +158,8 @@ export function makeGobbyServer(
       proposeRequest: onLease,
       proposeResponse: onLease,
       released: onLease,
+      rollCall: onLease,
+      present: onLease,
       result(state, message, ctx) {
         if (ctx.from === ctx.attrs.group) step(state, ctx, (taken) => onResult(taken, message));
       },
