@@ -31,6 +31,10 @@ export function replicaAttrs(machines: Machines) {
       ),
     heartbeatMs: z.int().min(1).max(60_000).default(25)
       .describe("How often a leader shows that it is alive; an idle one does so half as often"),
+    idleMs: z.int().min(0).max(600_000).optional()
+      .describe(
+        "Lets an idle leader wait this long between heartbeats, at most ten times heartbeatMs; it is then missed only after twice that",
+      ),
     resendMs: z.int().min(1).max(60_000).default(40)
       .describe("How long to wait for an answer before sending again"),
     batch: z.strictObject({

@@ -1,18 +1,21 @@
 // When a leader sends heartbeats, and which of them are answered. Waking a process costs more than any message, so an
 // idle group avoids that:
 //
-//   - Heartbeats leave at multiples of their interval. All leaders of a box then share one step, and one write to each
-//     other box.
-//   - An idle leader sends half as many. Members wait no longer for it than for a busy one, so failover is no slower.
+//   - Its heartbeats leave at multiples of their interval. All leaders of a box then share one step, and one write to
+//     each other box.
+//   - Its leader sends half as many. Members wait no longer for it than for a busy one, so failover is no slower.
 //   - Members answer only as often as the leader must hear a quorum, unless it needs its lease for reads.
+//   - With `idleMs`, the leader rests: it sends fewer still, and tells the members to wait longer. It does so only once
+//     each of them has said that it would.
 //
 // Each group keeps its own heartbeat, so a replica that is stuck in a live box is missed like any other. Members of
-// earlier releases ignore `quiet`, and answer every heartbeat.
+// earlier releases ignore all this: they answer every heartbeat, and never let a leader rest.
 
+import type { z } from "zod";
 import type { AgentId } from "../../core/id.ts";
 import { auditStamp } from "./audit.ts";
 import { leaseStamp } from "./lease.ts";
-import type { Report } from "./protocol.ts";
+import type { idleBeat, Report } from "./protocol.ts";
 import { othersOf, type Step } from "./step.ts";
 import { isFitToLead } from "./versions.ts";
 
@@ -22,8 +25,11 @@ const idleAfter = 2;
 /** How long an idle leader keeps its lease after a read. The first read after that goes through the log. */
 const leaseKeptMs = 2000;
 
+/** What a heartbeat of an idle leader says. */
+type Idle = Readonly<z.infer<z.ZodObject<typeof idleBeat>>>;
+
 /** What a heartbeat carries, whatever the protocol. */
-type Stamp = ReturnType<typeof leaseStamp> & ReturnType<typeof auditStamp> & { quiet?: boolean };
+type Stamp = ReturnType<typeof leaseStamp> & ReturnType<typeof auditStamp> & Idle;
 
 /** Milliseconds until the next multiple of `everyMs`. Timers of a box that are set like this go off together. */
 export function untilTick(now: number, everyMs: number): number {
@@ -36,17 +42,67 @@ export function sendHeartbeats(step: Step, send: (to: AgentId, stamp: Stamp) => 
   const { state, ctx: { now, attrs } } = step;
   const audit = auditStamp(step);
   noteChange(step);
-  const idle = isIdle(step);
-  const needsLease = !idle || now < state.readAt + leaseKeptMs;
-  // One heartbeat may be lost, and still no member misses the leader and its lease goes on.
-  const longestMs = Math.min(attrs.viewChangeMs, needsLease && attrs.leaseMs || Infinity) / 2;
-  const everyMs = (idle && 2 * attrs.heartbeatMs <= longestMs ? 2 : 1) * attrs.heartbeatMs;
-  const answersAt = now + untilTick(now, answerMs(step)) - answerMs(step);
-  for (const agent of othersOf(step)) {
-    const quiet = !needsLease && (state.heard.get(agent) ?? 0) > answersAt;
-    send(agent, { ...needsLease && leaseStamp(step), ...audit, ...idle && { quiet } });
+  const others = othersOf(step);
+  state.rests = false;
+  if (!isIdle(step)) {
+    for (const agent of others) send(agent, { ...leaseStamp(step), ...audit });
+    return attrs.heartbeatMs;
   }
-  return untilTick(now, everyMs);
+  const needsLease = now < state.readAt + leaseKeptMs;
+  const shortMs = idleIntervalMs(step, needsLease);
+  const restMs = Math.min(attrs.idleMs ?? 0, answerMs(step));
+  state.rests = restMs > shortMs && !needsLease && others.every((each) => state.patient.has(each));
+  const answersAt = now + untilTick(now, answerMs(step)) - answerMs(step);
+  const stamp = { ...needsLease && leaseStamp(step), ...audit, ...state.rests && { restMs } };
+  for (const agent of others) {
+    send(agent, { ...stamp, quiet: !needsLease && (state.heard.get(agent) ?? 0) > answersAt });
+  }
+  return untilTick(now, state.rests ? restMs : shortMs);
+}
+
+/** One heartbeat may be lost, and still no member misses the leader, and its lease goes on. */
+function idleIntervalMs({ ctx: { attrs } }: Step, needsLease: boolean): number {
+  const { heartbeatMs, viewChangeMs, leaseMs } = attrs;
+  const waitMs = needsLease ? Math.min(viewChangeMs, leaseMs) : viewChangeMs;
+  return 4 * heartbeatMs <= waitMs ? 2 * heartbeatMs : heartbeatMs;
+}
+
+/** The leader has work again, so its members wait no longer than usual for the next heartbeat. */
+export function endRest({ state, ctx }: Step): void {
+  state.still = undefined;
+  if (!state.rests) return;
+  state.rests = false;
+  ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
+}
+
+/**
+ * A member has taken a heartbeat of its leader. Returns whether to check its patience now, as
+ * {@linkcode endsPatienceWithin} says.
+ */
+export function takeIdleBeat(step: Step, { quiet, restMs }: Idle): boolean {
+  const { state, ctx: { now, from, attrs } } = step;
+  if (quiet === undefined) return false;
+  if (restMs !== undefined) {
+    // Here too one heartbeat may be lost.
+    state.heardAt = now + 2 * restMs - attrs.viewChangeMs / 2;
+    const last = state.beats.get(from);
+    if (last !== undefined) last.at = now + restMs;
+  }
+  return endsPatienceWithin(step, restMs ?? 2 * attrs.heartbeatMs);
+}
+
+/** What a member adds to its answer to a heartbeat. */
+export function patientStamp({ quiet }: Idle): { readonly patient?: true } {
+  return quiet === undefined ? {} : { patient: true };
+}
+
+/** The leader notes whether a member would wait for it while it rests. */
+export function takePatient(
+  { state, ctx }: Step,
+  { patient }: { readonly patient?: boolean | undefined },
+): void {
+  if (patient) state.patient.add(ctx.from);
+  else state.patient.delete(ctx.from);
 }
 
 /** How often an idle leader asks for an answer. It asks again until one has come. */
@@ -76,7 +132,7 @@ function noteChange(step: Step): void {
 
 /** Whether a member answers a heartbeat of its leader, if it has this to report. */
 export function isAnswered(
-  { quiet }: { readonly quiet?: boolean | undefined },
+  { quiet }: Idle,
   { report }: { readonly report?: Report },
 ): boolean {
   return !quiet || report?.digest !== undefined || report?.restarted === true ||
@@ -84,10 +140,10 @@ export function isAnswered(
 }
 
 /**
- * Whether the wait for a silent leader, or for a leader's quorum, would end before the next heartbeat of an idle group.
+ * Whether the wait for a silent leader, or for a leader's quorum, would end before the next heartbeat, in `ms`.
  * The replica then checks it in this step, and its box need not wake for that.
  */
-export function endsPatienceSoon({ state, ctx }: Step): boolean {
+export function endsPatienceWithin({ state, ctx }: Step, ms: number): boolean {
   return state.toRedirect === undefined &&
-    state.patienceEndsAt < ctx.now + 2.5 * ctx.attrs.heartbeatMs;
+    state.patienceEndsAt < ctx.now + ms + ctx.attrs.heartbeatMs / 2;
 }

@@ -34,6 +34,33 @@ for (const [name, { make, put, get, beat, answer, leader }] of Object.entries(pr
     assertEquals(group[leader](), first);
   });
 
+  const resting = { attrs: { idleMs: 250 } };
+
+  Deno.test(`${name}: with idleMs it sends 4, one may be lost, and work ends its rest at once`, () => {
+    const group = idleGroup(resting);
+    const mail = vr.countMail(group);
+    for (const box of ["br1", "br2"]) group.world.drop("br0", box, beat);
+    group.runFor(5000);
+    assertEquals(Object.fromEntries(mail), { [beat]: 2 * 19, [answer]: 2 * 19 });
+    mail.clear();
+    group.ask(put("a", "2"));
+    group.runFor(100);
+    assert(mail.get(beat) >= 2 * 4);
+    group.runFor(3000);
+    group.world.crash("br0");
+    group.runUntil(() => ![undefined, "r0"].includes(group[leader]()), 660, "a new leader");
+  });
+
+  Deno.test(`${name}: a leader does not rest while a member has not said that it would wait`, () => {
+    const group = make(resting);
+    group.ask(put("a", "1"));
+    group.world.cut("br2", "br0", { oneWay: true });
+    group.runFor(3000);
+    const mail = vr.countMail(group);
+    group.runFor(1000);
+    assertEquals(mail.get(beat), 2 * 20);
+  });
+
   Deno.test(`${name}: a read brings the lease of an idle leader back, for the next reads`, () => {
     const group = idleGroup();
     for (let reads = 0; reads < 5; reads++) {

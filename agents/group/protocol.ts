@@ -142,8 +142,14 @@ export const stamp = { epoch: count, view: count };
 /** In a pre-vote and its answer: the sender has restarted, and heard no leader since. */
 export const cold = { cold: z.boolean().optional() };
 
-/** Only in a heartbeat of an idle leader: whether it can do without an answer. */
-export const quiet = { quiet: z.boolean().optional() };
+/** Only in a heartbeat of an idle leader: whether it can do without an answer, and for how long it rests, if it does. */
+export const idleBeat = {
+  quiet: z.boolean().optional(),
+  restMs: z.number().positive().max(600_000).optional(),
+};
+
+/** In the answer to such a heartbeat: the member understands `restMs`. */
+export const patient = { patient: z.boolean().optional() };
 
 /** When the message was sent, by the sender's monotonic clock and its wall clock, and in which life of the sender. */
 export const leaseClock = z.object({

@@ -5,6 +5,7 @@ import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { type Lengths, sizeFault } from "../../core/lengths.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { applyTo, reply } from "./execute.ts";
+import { endRest } from "./heartbeat.ts";
 import { mayRead } from "./lease.ts";
 import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./protocol.ts";
 import { readAll, share } from "./shared_entry.ts";
@@ -121,7 +122,9 @@ function findAnswer(step: Step, message: GroupMessage<"request">): Outcome | "st
  * Queues a command of `length` characters for a batch. The caller must be the leader, with no other command of this
  * client.
  */
-export function enqueue({ state }: Step, entry: DeepReadonly<Entry>, length: number): void {
+export function enqueue(step: Step, entry: DeepReadonly<Entry>, length: number): void {
+  const { state } = step;
+  endRest(step);
   const { client, session, request } = entry;
   state.pending.set(client, { session, request });
   // 100 characters are enough for the other fields. The message's schema has checked them.

@@ -115,6 +115,9 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly grants: Map<AgentId, Grant>;
   /** Until when this replica itself must help no other leader. */
   promisedUntil: number;
+  /** Only at a leader: whether its next heartbeat comes after `idleMs`, and the members that would wait for that. */
+  rests: boolean;
+  readonly patient: Set<AgentId>;
   /** Only at a leader: when it last had a read that its lease could answer. */
   readAt: number;
   /** Only at a leader: since when its heartbeats have found it at this position, with nothing to do. */
@@ -173,6 +176,8 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     heard: new Map(),
     grants: new Map(),
     promisedUntil: 0,
+    rests: false,
+    patient: new Set(),
     readAt: -Infinity,
     still: undefined,
     follower: undefined,
@@ -199,7 +204,14 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
 
 /** The context of a replica's handlers. Structural, so that agents that do more than a replica can pass theirs. */
 export type GroupContext = Pick<AnyContext, keyof AnyContext>;
-type AnyContext = Context<ReplicaAttrs, ReplicaProtocol, never, "patience", never, never>;
+type AnyContext = Context<
+  ReplicaAttrs,
+  ReplicaProtocol,
+  never,
+  "patience" | "heartbeat",
+  never,
+  never
+>;
 
 /** One step of a replica: what each of its functions works with. */
 export interface Step<

@@ -3,7 +3,15 @@
 
 import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import { coldStamp, noteCold } from "../group/delay.ts";
-import { endsPatienceSoon, isAnswered, isIdle, sendHeartbeats } from "../group/heartbeat.ts";
+import {
+  endsPatienceWithin,
+  isAnswered,
+  isIdle,
+  patientStamp,
+  sendHeartbeats,
+  takeIdleBeat,
+  takePatient,
+} from "../group/heartbeat.ts";
 import {
   beginPatience,
   hearThroughOther,
@@ -48,7 +56,7 @@ export function onHeartbeat(step: Step): void {
   leader.announced = state.decided;
   writeDecisions(step);
   ctx.setTimer("heartbeat", restMs);
-  if (isIdle(step) && endsPatienceSoon(step)) onPatience(step);
+  if (isIdle(step) && endsPatienceWithin(step, restMs)) onPatience(step);
 }
 
 /** A leader is alive. Members that are not acceptors take note too, but do not answer. */
@@ -61,7 +69,7 @@ export function onPing(step: Step, message: Paxos<"ping">): void {
   if (!isAcceptor(step)) return;
   const isLatest = isSameBallot(ballot, state.ballot);
   if (isLatest) takeAudit(step, message.audit);
-  if (isLatest && message.quiet !== undefined && endsPatienceSoon(step)) onPatience(step);
+  if (isLatest && takeIdleBeat(step, message)) onPatience(step);
   const report = reportStamp(step);
   // A leader that was pre-empted must hear so.
   if (isLatest && !isAnswered(message, report)) return;
@@ -71,6 +79,7 @@ export function onPing(step: Step, message: Paxos<"ping">): void {
     decided: state.decided,
     ...grant(step, ballot, message),
     ...report,
+    ...patientStamp(message),
   });
 }
 
@@ -83,6 +92,7 @@ export function onPong(step: Step, message: Paxos<"pong">): void {
   // The acceptor is alive even if it has not promised this ballot.
   state.heard.set(ctx.from, ctx.now);
   if (isSameBallot(leader.ballot, message.ballot)) takeGrant(step, message);
+  takePatient(step, message);
   takeReport(step, message.report);
 }
 

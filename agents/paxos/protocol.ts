@@ -12,9 +12,10 @@ import {
   auditCall,
   cold,
   entrySchema,
+  idleBeat,
   leaseClock,
   memberReport,
-  quiet,
+  patient,
   replicaProtocol,
 } from "../group/protocol.ts";
 import { ballotSchema } from "./ballot.ts";
@@ -70,8 +71,8 @@ export const paxosProtocol = {
   p2b: z.object({ ...stamp, ...asked, ...lease, slot: count }),
 
   /** Section 3: a leader shows that it is alive. Every ping repeats `decided`, since messages can be lost. */
-  ping: z.object({ ...stamp, ...decided, ...lease, ...quiet, audit: auditCall.optional() }),
-  pong: z.object({ ...stamp, ...decided, ...lease, report: memberReport.optional() }),
+  ping: z.object({ ...stamp, ...decided, ...lease, ...idleBeat, audit: auditCall.optional() }),
+  pong: z.object({ ...stamp, ...decided, ...lease, ...patient, report: memberReport.optional() }),
 
   /** Asks whether others miss the leader too: `granted` if so. They last heard it `silentMs` ago. */
   preVote: z.object({ ...stamp, ...cold }),

@@ -5,7 +5,15 @@ import { jsonLength } from "../../core/lengths.ts";
 import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import { noteBeat } from "../group/delay.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
-import { endsPatienceSoon, isAnswered, isIdle, sendHeartbeats } from "../group/heartbeat.ts";
+import {
+  endsPatienceWithin,
+  isAnswered,
+  isIdle,
+  patientStamp,
+  sendHeartbeats,
+  takeIdleBeat,
+  takePatient,
+} from "../group/heartbeat.ts";
 import { onPatienceEnd } from "../group/leader.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
@@ -60,15 +68,17 @@ export function onCommit(step: Step, message: Vr<"commit">): void {
   if (message.op > opNumber(state.durable)) fetchMissing(step, ctx.from);
   takeAudit(step, message.audit);
   const report = reportStamp(step);
-  if (isAnswered(message, report)) acknowledge(step, message, report);
-  if (message.quiet !== undefined && endsPatienceSoon(step)) onPatience(step);
+  if (isAnswered(message, report)) {
+    acknowledge(step, message, { ...report, ...patientStamp(message) });
+  }
+  if (takeIdleBeat(step, message)) onPatience(step);
   commitTo(step, message.commit);
 }
 
 function acknowledge(
   step: Step,
   message: Vr<"prepare" | "commit">,
-  report: ReturnType<typeof reportStamp>,
+  stamp: Pick<Vr<"prepareOk">, "report" | "patient">,
 ): void {
   const { state, ctx } = step;
   ctx.reply({
@@ -76,7 +86,7 @@ function acknowledge(
     ...stampOf(step),
     op: opNumber(state.durable),
     ...ctx.now < state.promisesAgainAt ? {} : promise(step, message),
-    ...report,
+    ...stamp,
   });
 }
 
@@ -116,6 +126,7 @@ export function onPrepareOk(step: Step, message: Vr<"prepareOk">): void {
   const before = state.acknowledged.get(ctx.from) ?? 0;
   if (op > before) state.acknowledged.set(ctx.from, op);
   takeGrant(step, message);
+  takePatient(step, message);
   takeReport(step, message.report);
 }
 
@@ -156,11 +167,12 @@ export function onHeartbeat(step: Step): void {
   const { state, ctx } = step;
   if (!isActingPrimary(step)) return;
   const own = { ...stampOf(step), op: opNumber(state.durable), commit: state.commit };
-  ctx.setTimer(
-    "heartbeat",
-    sendHeartbeats(step, (to, stamp) => ctx.sendTo(to, { type: "commit", ...own, ...stamp })),
+  const restMs = sendHeartbeats(
+    step,
+    (to, stamp) => ctx.sendTo(to, { type: "commit", ...own, ...stamp }),
   );
-  if (isIdle(step) && endsPatienceSoon(step)) onPatience(step);
+  ctx.setTimer("heartbeat", restMs);
+  if (isIdle(step) && endsPatienceWithin(step, restMs)) onPatience(step);
 }
 
 /** Section 4.2, step 1: checks whether the primary has been silent for too long, or a view change has failed. */

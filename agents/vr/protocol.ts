@@ -12,11 +12,12 @@ import {
   cold,
   content,
   groupProtocol,
+  idleBeat,
   leaseClock,
   mark,
   memberReport,
   members,
-  quiet,
+  patient,
   stamp,
 } from "../group/protocol.ts";
 
@@ -55,13 +56,19 @@ export const vrProtocol = {
 
   /** Section 4.1. With leases, `lease` is the time and the life of the primary; the acknowledgement returns it. */
   prepare: z.object({ ...stamp, ...suffix, commit: count, ...lease }),
-  prepareOk: z.object({ ...stamp, op: count, ...lease, report: memberReport.optional() }),
+  prepareOk: z.object({
+    ...stamp,
+    op: count,
+    ...lease,
+    ...patient,
+    report: memberReport.optional(),
+  }),
   commit: z.object({
     ...stamp,
     op: count,
     commit: count,
     ...lease,
-    ...quiet,
+    ...idleBeat,
     audit: auditCall.optional(),
   }),
 

@@ -112,8 +112,6 @@ Deno.test("state transfer ends under load, with one checkpoint and the primary t
 
 Deno.test("state transfer goes on after a crash of the replica that fetches, and of the one that sends", () => {
   const group = groupUnderLoad({ clients: 0 });
-  const isCovered = (id) => group.replica(id)?.durable.checkpoint.op === group.opNumber(id);
-  group.runUntil(() => isCovered("r1") && isCovered("r2"), 30_000, "the checkpoints of an audit");
   const parts = partsTo(group, "r0");
   group.world.start("br0");
   group.runUntil(() => parts.length >= 5, 1000, "some parts");

@@ -120,8 +120,6 @@ function tellOfStaleLog(rules: Partial<VrRules>): SimulatedGroup {
     for (const other of ["br1", "br2"]) group.world.cut(box, other);
   }
   for (const box of ["br1", "br2", "badmin"]) group.world.cut("br0", box);
-  // r2 does not hear that the operation is committed.
-  group.world.drop("br1", "br2", "commit", 100);
   assertEquals(group.ask(put("a", "2")), stored);
   const stale = group.opNumber("r0");
   assert(

@@ -158,7 +158,8 @@ const gobby: Service = defineService({
         [`g${number}`, { type: "vr_client", box, attrs: { replicas, replica } }],
         [`r${number}`, {
           ...{ type: "paxos_member", box },
-          attrs: { replicas: founders, machine: "gobby_service" },
+          // A leader on the master's box is still missed before the master's lease is over.
+          attrs: { replicas: founders, machine: "gobby_service", idleMs: Math.floor(leaseMs / 4) },
         }],
       ];
     }));

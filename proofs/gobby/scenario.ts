@@ -110,6 +110,7 @@ function grid(sizes: GobbySizes, isFirst: boolean, reseated = 1) {
     replica: {
       checkpointOperations: sizes.checkpoint,
       keepOperations: sizes.checkpoint,
+      idleMs: Math.floor(sizes.lease / 4),
       clockDriftPpm,
     },
     group: { retryMs: sizes.retry, deadlineMs: 300 },

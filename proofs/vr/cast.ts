@@ -156,8 +156,9 @@ function apply(operation: Json): Json {
 function messageWords({ type, ...message }: AnyMessage): string {
   const { epoch, view, client: _, command, outcome, lease, replicas, incarnation, ...more } =
     message;
-  // Audits and reports are no part of the paper.
-  const { after, entries: suffix, part, old: __, audit: _audit, report: _report, ...rest } = more;
+  // Audits, reports and idleness are no part of the paper.
+  const { audit: _audit, report: _report, quiet: _quiet, patient: _patient, ...shown } = more;
+  const { after, entries: suffix, part, old: __, ...rest } = shown;
   const list = suffix === undefined ? undefined : entries.parse(suffix);
   const isPrepare = type === "prepare" && list !== undefined;
   return join([

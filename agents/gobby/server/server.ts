@@ -153,7 +153,13 @@ export function makeGobbyServer(
       });
     },
     on: {
-      prepareRequest: onLease,
+      prepareRequest: taking((taken, message) => {
+        const { state, ctx, lease } = taken;
+        takeMessage(lease, ctx.from, message);
+        // A renewal wakes the master and this server anyway.
+        const isRenewal = ctx.from === knownOwner(lease).owner;
+        if (isRenewal && ctx.now >= state.freshenedAt + ctx.attrs.freshMs / 2) freshen(taken);
+      }),
       prepareResponse: onLease,
       proposeRequest: onLease,
       proposeResponse: onLease,
@@ -212,13 +218,7 @@ export function makeGobbyServer(
         });
         ctx.setTimer("sweep", ctx.attrs.watchMs);
       },
-      fresh(state, ctx) {
-        step(state, ctx, (taken) => {
-          if (isMaster(taken)) wantLeader(taken);
-          askHowFar(taken, knownOwner(taken.lease).owner);
-        });
-        ctx.setTimer("fresh", ctx.attrs.freshMs);
-      },
+      fresh: (state, ctx) => step(state, ctx, freshen),
     },
     onStop: (state, ctx) => step(state, ctx, () => leave(leaseOf(state, ctx))),
     status(state, ctx) {
@@ -239,6 +239,16 @@ export const gobbyServer: AgentDefinition = makeGobbyServer();
 function setTimer(ctx: ServerContext, timer: ServerTimer, ms: number | undefined): void {
   if (ms === undefined) ctx.clearTimer(timer);
   else ctx.setTimer(timer, ms);
+}
+
+/** Keeps the copy of this server's replica fresh: the master has it lead, and the others ask how far the master is. */
+function freshen(step: ServerStep): void {
+  const { state, ctx, lease } = step;
+  if (ctx.attrs.replica === undefined) return;
+  if (isMaster(step)) wantLeader(step);
+  askHowFar(step, knownOwner(lease).owner);
+  state.freshenedAt = ctx.now;
+  ctx.setTimer("fresh", ctx.attrs.freshMs);
 }
 
 /** Ends the server's time as master once its lease is over, and clears what it knew as master. */

@@ -29,8 +29,8 @@ export const serverAttrs = z.strictObject({
   ...lease,
   watchMs: z.int().min(10).max(3_600_000).default(30_000)
     .describe("How long a watch is kept after its client's last sign of life"),
-  freshMs: z.int().min(1).max(600_000).default(250)
-    .describe("How often a server that is not the master checks how old its replica's copy is"),
+  freshMs: z.int().min(1).max(600_000).default(400)
+    .describe("The longest time between two checks of how old the copy of a server's replica is"),
   groupMs: z.int().min(1).max(3_600_000).default(12_000)
     .describe("How long to wait for `group` to answer; must be longer than its own deadlineMs"),
   failures: z.int().min(1).max(1000).default(2)
@@ -201,6 +201,8 @@ export interface ServerState {
   readonly staleReads: Map<number, Asker>;
   /** When it asked the master how far it is, by the numbers of the questions. At most {@linkcode questionsMax}. */
   readonly questions: Map<number, Moment>;
+  /** When it last checked the age of that copy. */
+  freshenedAt: number;
   /** Evidence of how old its replica's copy is, ascending both in time and in place. */
   evidence: Evidence[];
   /** Keep-alives that wait for the group, because the expiry of their sessions is already under way. By session. */
@@ -258,6 +260,7 @@ export function newServerState(): ServerState {
     behindUntil: 0,
     staleReads: new Map(),
     questions: new Map(),
+    freshenedAt: -Infinity,
     evidence: [],
     forwarded: new Map(),
   };
