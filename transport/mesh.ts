@@ -24,6 +24,8 @@ import { foreignFault, formatFrame, type Frame } from "./wire.ts";
 const noteEveryMs = 1000;
 /** A beat shows that a peer lives, but only a ping shows that each link to it does. */
 const beatsPerPing = 20;
+/** Mail this recent replaces a ping. The link is then silent no longer than that of an idle box. */
+const mailCountsMs = 250;
 
 /**
  * The links of a box to all others of its grid.
@@ -165,7 +167,7 @@ export class Mesh {
     }
   }
 
-  /** Sends a heartbeat to those of `boxes` that have a link, ahead of their queues. */
+  /** Sends a heartbeat to those of `boxes` that have a link, ahead of their queues, unless mail has just left. */
   ping(boxes: Iterable<BoxId>): void {
     const { beat } = this.#options;
     beat?.();
@@ -173,6 +175,8 @@ export class Mesh {
     for (const box of boxes) {
       const peer = this.#peers.get(box);
       if (peer?.session === undefined) continue;
+      // An Ovid box takes any line for a sign of life.
+      if (peer.session.kind === "ovid" && peer.session.link.idleMs < mailCountsMs) continue;
       for (const { link, pingable } of [peer.session, ...peer.spares]) {
         link.beat(pingable ? this.#pingLine : this.#helloLine ?? this.#pingLine);
       }

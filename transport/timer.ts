@@ -1,6 +1,7 @@
 // Timers for code that runs in every box. Deno's `setTimeout` is Node's, and its first call loads a part of Node's
 // library: 5 to 8 ms of processor time and 2 MB, a tenth of a box's start. Here all timers of a process share one
-// alarm, the timeout of an AbortSignal. Other runtimes than Deno use `setTimeout`.
+// alarm, a timer of Deno's own. `AbortSignal.timeout` is the public way to one, but builds an exception each time it
+// rings, and cannot be cancelled. Where Deno's timers are not to be had, as in other runtimes, this uses `setTimeout`.
 
 import { popHeap, pushHeap } from "../core/heap.ts";
 
@@ -18,20 +19,35 @@ interface Wait {
 
 // No runtime supports a delay of more than a 32-bit number of milliseconds.
 const alarmMsMax = 2 ** 31 - 1;
-const hasSignals = "Deno" in globalThis;
+
+/** The part of Deno's core that `AbortSignal.timeout` uses. */
+interface SystemTimers {
+  createSystemTimer(act: () => void, ms: number, keepsAlive: boolean): object;
+  cancelTimer(timer: object): void;
+}
+
+function findSystemTimers(): SystemTimers | undefined {
+  const deno = Object(Reflect.get(globalThis, "Deno"));
+  const core = deno[deno.internal]?.core;
+  const isThere = typeof core?.createSystemTimer === "function" &&
+    typeof core.cancelTimer === "function";
+  return isThere ? core : undefined;
+}
+
+const system = findSystemTimers();
 
 /** The running timers, as a heap. Those that were stopped stay for a while, since many are stopped early. */
 let waits: Wait[] = [];
 let running = 0;
 let started = 0;
-let alarm: AbortSignal | undefined;
+let alarm: object | undefined;
 let alarmAt = Infinity;
 
 const isBefore = (a: Wait, b: Wait) => a.at < b.at || (a.at === b.at && a.order < b.order);
 
 /** Calls `act` once, after `ms` milliseconds or a little later. Keeps the process alive until then, unless stopped. */
 export function startTimer(ms: number, act: () => void): Timer {
-  if (!hasSignals) return { native: setTimeout(act, Math.min(ms, alarmMsMax)) };
+  if (system === undefined) return { native: setTimeout(act, Math.min(ms, alarmMsMax)) };
   const wait: Wait = { at: performance.now() + Math.max(0, ms), order: started++, act };
   pushHeap(waits, wait, isBefore);
   running++;
@@ -61,15 +77,12 @@ function wind(): void {
   if (next === undefined || next.at >= alarmAt) return;
   silence();
   alarmAt = next.at;
-  alarm = AbortSignal.timeout(
-    Math.min(alarmMsMax, Math.ceil(Math.max(0, next.at - performance.now()))),
-  );
-  // The listener keeps the process alive.
-  alarm.addEventListener("abort", ring);
+  const ms = Math.min(alarmMsMax, Math.ceil(Math.max(0, next.at - performance.now())));
+  alarm = system?.createSystemTimer(ring, ms, true);
 }
 
 function silence(): void {
-  alarm?.removeEventListener("abort", ring);
+  if (alarm !== undefined) system?.cancelTimer(alarm);
   alarm = undefined;
   alarmAt = Infinity;
 }

@@ -3,6 +3,7 @@
 import { type BoxStatus, makeStatusSchema } from "../../box/status.ts";
 import { ClientLink } from "../../client/link.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
+import { startTimer, stopTimer } from "../../transport/timer.ts";
 import type { Transport } from "../../transport/transport.ts";
 
 /** How long a box may take to answer. */
@@ -21,7 +22,6 @@ export async function ask(
   ms = answerMsMax,
 ): Promise<Answer> {
   const answered = Promise.withResolvers<Answer>();
-  const schema = makeStatusSchema();
   let fault = "it does not answer";
   const link = new ClientLink({
     transport,
@@ -30,7 +30,7 @@ export async function ask(
     hello: { status: true },
     random: Math.random,
     receive({ message }) {
-      const { data } = schema.safeParse(message);
+      const { data } = makeStatusSchema().safeParse(message);
       if (data !== undefined) answered.resolve({ box, status: data });
     },
     up: () => fault = "it answers, but does not tell its status: it may be an older version",
@@ -40,9 +40,9 @@ export async function ask(
       if (/refused/i.test(reason)) answered.resolve({ box, fault });
     },
   });
-  const timer = setTimeout(() => answered.resolve({ box, fault }), ms);
+  const timer = startTimer(ms, () => answered.resolve({ box, fault }));
   const answer = await answered.promise;
-  clearTimeout(timer);
+  stopTimer(timer);
   await link.close();
   return answer;
 }
