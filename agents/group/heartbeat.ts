@@ -12,6 +12,7 @@
 // earlier releases ignore all this: they answer every heartbeat, and never let a leader rest.
 
 import type { z } from "zod";
+import type { Json } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { auditStamp } from "./audit.ts";
 import { leaseStamp } from "./lease.ts";
@@ -65,6 +66,12 @@ function idleIntervalMs({ ctx: { attrs } }: Step, needsLease: boolean): number {
   const { heartbeatMs, viewChangeMs, leaseMs } = attrs;
   const waitMs = needsLease ? Math.min(viewChangeMs, leaseMs) : viewChangeMs;
   return 4 * heartbeatMs <= waitMs ? 2 * heartbeatMs : heartbeatMs;
+}
+
+/** An idle leader keeps its lease for a while if it gets a read. A busy one has it anyway. */
+export function noteRead(step: Step, operation: Json): void {
+  const { state, ctx, machine } = step;
+  if (ctx.attrs.leaseMs > 0 && isIdle(step) && machine.isRead(operation)) state.readAt = ctx.now;
 }
 
 /** The leader has work again, so its members wait no longer than usual for the next heartbeat. */

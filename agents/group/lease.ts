@@ -83,14 +83,13 @@ export function countedMs(leaseMs: number, clockDriftPpm: number): number {
   return Math.floor(leaseMs * (million - clockDriftPpm) / (million + clockDriftPpm));
 }
 
-/** Whether this leader may answer a read from what it has executed. It keeps its lease for further ones. */
+/** Whether this leader may answer a read from what it has executed. */
 export function mayRead(step: Step, operation: Json): boolean {
   const { state, ctx, rules, machine, consensus } = step;
   if (ctx.attrs.leaseMs === 0 || !machine.isRead(operation) || !consensus.isCurrent(step)) {
     return false;
   }
   const { now, wallNow } = ctx;
-  state.readAt = now;
   const ends: number[] = [];
   // Promises that are over by the wall clock do not count at all.
   for (const { until, wallUntil } of state.grants.values()) {

@@ -5,7 +5,7 @@ import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { type Lengths, sizeFault } from "../../core/lengths.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { applyTo, reply } from "./execute.ts";
-import { endRest } from "./heartbeat.ts";
+import { endRest, noteRead } from "./heartbeat.ts";
 import { mayRead } from "./lease.ts";
 import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./protocol.ts";
 import { readAll, share } from "./shared_entry.ts";
@@ -53,6 +53,7 @@ function take(step: Step, from: AgentId, message: GroupMessage<"request">): void
   const length = JSON.stringify(command).length;
   const fault = findFault(step, command, length);
   if (fault !== undefined) return reply(step, from, message, { kind: "refused", why: fault });
+  if (command.kind === "apply") noteRead(step, command.operation);
   if (command.kind === "apply" && mayRead(step, command.operation)) {
     ctx.note(`${consensus.name}.lease_read`);
     if (more !== undefined) {

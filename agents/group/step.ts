@@ -118,7 +118,7 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** Only at a leader: whether its next heartbeat comes after `idleMs`, and the members that would wait for that. */
   rests: boolean;
   readonly patient: Set<AgentId>;
-  /** Only at a leader: when it last had a read that its lease could answer. */
+  /** Only at a leader: when it last had a read while it was idle. */
   readAt: number;
   /** Only at a leader: since when its heartbeats have found it at this position, with nothing to do. */
   still: { readonly position: number; readonly view: number; readonly since: number } | undefined;

@@ -154,11 +154,11 @@ export function makeGobbyServer(
     },
     on: {
       prepareRequest: taking((taken, message) => {
-        const { state, ctx, lease } = taken;
+        const { ctx, lease } = taken;
         takeMessage(lease, ctx.from, message);
-        // A renewal wakes the master and this server anyway.
+        // A renewal wakes the master and this server anyway, so the timer need not.
         const isRenewal = ctx.from === knownOwner(lease).owner;
-        if (isRenewal && ctx.now >= state.freshenedAt + ctx.attrs.freshMs / 2) freshen(taken);
+        if (isRenewal && lease.options.renewMs < ctx.attrs.freshMs) freshen(taken);
       }),
       prepareResponse: onLease,
       proposeRequest: onLease,
@@ -243,11 +243,10 @@ function setTimer(ctx: ServerContext, timer: ServerTimer, ms: number | undefined
 
 /** Keeps the copy of this server's replica fresh: the master has it lead, and the others ask how far the master is. */
 function freshen(step: ServerStep): void {
-  const { state, ctx, lease } = step;
+  const { ctx, lease } = step;
   if (ctx.attrs.replica === undefined) return;
   if (isMaster(step)) wantLeader(step);
   askHowFar(step, knownOwner(lease).owner);
-  state.freshenedAt = ctx.now;
   ctx.setTimer("fresh", ctx.attrs.freshMs);
 }
 

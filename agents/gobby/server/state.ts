@@ -201,8 +201,6 @@ export interface ServerState {
   readonly staleReads: Map<number, Asker>;
   /** When it asked the master how far it is, by the numbers of the questions. At most {@linkcode questionsMax}. */
   readonly questions: Map<number, Moment>;
-  /** When it last checked the age of that copy. */
-  freshenedAt: number;
   /** Evidence of how old its replica's copy is, ascending both in time and in place. */
   evidence: Evidence[];
   /** Keep-alives that wait for the group, because the expiry of their sessions is already under way. By session. */
@@ -260,7 +258,6 @@ export function newServerState(): ServerState {
     behindUntil: 0,
     staleReads: new Map(),
     questions: new Map(),
-    freshenedAt: -Infinity,
     evidence: [],
     forwarded: new Map(),
   };
