@@ -51,7 +51,6 @@ export class Link {
   readonly #events: LinkEvents;
   #closed = false;
   #heardAt = performance.now();
-  #wroteAt = -Infinity;
   #bytesIn = 0;
   #bytesOut = 0;
 
@@ -84,11 +83,6 @@ export class Link {
   /** Milliseconds since anything arrived, or since the link began. */
   get silentMs(): number {
     return performance.now() - Math.max(this.#heardAt, this.#connection.aliveAt ?? 0);
-  }
-
-  /** Milliseconds since the last write of anything but a heartbeat ended. */
-  get idleMs(): number {
-    return performance.now() - this.#wroteAt;
   }
 
   get queuedCharacters(): number {
@@ -201,7 +195,6 @@ export class Link {
         if (block === undefined) break;
         await this.#writeText(block);
         this.#backlog.release(this.#share, block.length);
-        this.#wroteAt = performance.now();
       }
     } catch (error) {
       this.close(`writing failed: ${error instanceof Error ? error.message : error}`);

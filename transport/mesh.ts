@@ -24,8 +24,8 @@ import { foreignFault, formatFrame, type Frame } from "./wire.ts";
 const noteEveryMs = 1000;
 /** A beat shows that a peer lives, but only a ping shows that each link to it does. */
 const beatsPerPing = 20;
-/** Mail this recent replaces a ping. The link is then silent no longer than that of an idle box. */
-const mailCountsMs = 250;
+/** Mail this recent replaces a ping. The link is then silent hardly longer than that of an idle box. */
+const mailCountsMs = 300;
 
 /**
  * The links of a box to all others of its grid.
@@ -59,6 +59,7 @@ export class Mesh {
   readonly #owner: SessionOwner;
   readonly #listeners: Listener[] = [];
   #beats = 0;
+  #pingedAt = -Infinity;
 
   constructor(options: MeshOptions) {
     const { self, boxes, dialect, events } = options;
@@ -172,11 +173,16 @@ export class Mesh {
     const { beat } = this.#options;
     beat?.();
     if (beat !== undefined && ++this.#beats % beatsPerPing !== 0) return;
+    const now = performance.now();
+    const isRecent = now - this.#pingedAt < mailCountsMs;
+    this.#pingedAt = now;
     for (const box of boxes) {
       const peer = this.#peers.get(box);
       if (peer?.session === undefined) continue;
+      const hasMail = peer.counts.mailOut > peer.mailOutAtPing;
+      peer.mailOutAtPing = peer.counts.mailOut;
       // An Ovid box takes any line for a sign of life.
-      if (peer.session.kind === "ovid" && peer.session.link.idleMs < mailCountsMs) continue;
+      if (hasMail && isRecent && peer.session.kind === "ovid") continue;
       for (const { link, pingable } of [peer.session, ...peer.spares]) {
         link.beat(pingable ? this.#pingLine : this.#helloLine ?? this.#pingLine);
       }

@@ -17,6 +17,8 @@ export interface Peer {
   /** Further links of a GoOvid box, see `#admit`. */
   readonly spares: Set<Session>;
   readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
+  /** `counts.mailOut` when a ping was last due. */
+  mailOutAtPing: number;
 }
 
 /** A peer that is not linked yet. */
@@ -27,6 +29,7 @@ export function newPeer(self: BoxId, box: BoxId, dialect: Dialect): Peer {
     dialled: order < 0,
     session: undefined,
     spares: new Set(),
+    mailOutAtPing: 0,
     counts: { ups: 0, mailIn: 0, mailOut: 0, broadcastsIn: 0, broadcastsOut: 0, refused: 0 },
   };
 }

@@ -5,7 +5,8 @@
 // its lease by taking part in that election.
 
 import type { AgentId } from "../../core/id.ts";
-import { answerMs, isIdle } from "./heartbeat.ts";
+import { answerMs } from "./heartbeat.ts";
+import { isIdle } from "./idle.ts";
 import { beginPatience } from "./leader.ts";
 import { redirect } from "./requests.ts";
 import { isMember, type Step } from "./step.ts";

@@ -12,16 +12,13 @@
 // earlier releases ignore all this: they answer every heartbeat, and never let a leader rest.
 
 import type { z } from "zod";
-import type { Json } from "../../core/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { auditStamp } from "./audit.ts";
+import { isIdle } from "./idle.ts";
 import { leaseStamp } from "./lease.ts";
 import type { idleBeat, Report } from "./protocol.ts";
 import { othersOf, type Step } from "./step.ts";
 import { isFitToLead } from "./versions.ts";
-
-/** A group is idle after this long without a change, as a multiple of `viewChangeMs`. */
-const idleAfter = 2;
 
 /** How long an idle leader keeps its lease after a read. The first read after that goes through the log. */
 const leaseKeptMs = 2000;
@@ -68,20 +65,6 @@ function idleIntervalMs({ ctx: { attrs } }: Step, needsLease: boolean): number {
   return 4 * heartbeatMs <= waitMs ? 2 * heartbeatMs : heartbeatMs;
 }
 
-/** An idle leader keeps its lease for a while if it gets a read. A busy one has it anyway. */
-export function noteRead(step: Step, operation: Json): void {
-  const { state, ctx, machine } = step;
-  if (ctx.attrs.leaseMs > 0 && isIdle(step) && machine.isRead(operation)) state.readAt = ctx.now;
-}
-
-/** The leader has work again, so its members wait no longer than usual for the next heartbeat. */
-export function endRest({ state, ctx }: Step): void {
-  state.still = undefined;
-  if (!state.rests) return;
-  state.rests = false;
-  ctx.setTimer("heartbeat", ctx.attrs.heartbeatMs);
-}
-
 /**
  * A member has taken a heartbeat of its leader. Returns whether to check its patience now, as
  * {@linkcode endsPatienceWithin} says.
@@ -115,11 +98,6 @@ export function takePatient(
 /** How often an idle leader asks for an answer. It asks again until one has come. */
 export function answerMs({ ctx: { attrs } }: Step): number {
   return Math.min(10 * attrs.heartbeatMs, 2.5 * attrs.viewChangeMs);
-}
-
-/** Whether the heartbeats of this leader have found nothing to do for a while. */
-export function isIdle({ state: { still }, ctx }: Step): boolean {
-  return still !== undefined && ctx.now >= still.since + idleAfter * ctx.attrs.viewChangeMs;
 }
 
 /** Notes whether anything has happened since the last heartbeat. */

@@ -5,7 +5,7 @@ import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { type Lengths, sizeFault } from "../../core/lengths.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { applyTo, reply } from "./execute.ts";
-import { endRest, noteRead } from "./heartbeat.ts";
+import { endRest, noteRead } from "./idle.ts";
 import { mayRead } from "./lease.ts";
 import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./protocol.ts";
 import { readAll, share } from "./shared_entry.ts";

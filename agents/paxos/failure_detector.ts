@@ -6,12 +6,12 @@ import { coldStamp, noteCold } from "../group/delay.ts";
 import {
   endsPatienceWithin,
   isAnswered,
-  isIdle,
   patientStamp,
   sendHeartbeats,
   takeIdleBeat,
   takePatient,
 } from "../group/heartbeat.ts";
+import { isIdle } from "../group/idle.ts";
 import {
   beginPatience,
   hearThroughOther,

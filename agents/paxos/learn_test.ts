@@ -49,7 +49,7 @@ Deno.test("a member that is behind learns under load, from one snapshot and with
 Deno.test("a member goes on with a snapshot after its own crash, and that of the sender", () => {
   const { group, parts } = groupWithLaggard();
   // An audit gives both members a checkpoint at the same slot.
-  group.runFor(8000);
+  group.runFor(15_000);
   group.world.start("br2");
   group.runUntil(() => parts.length >= 5, 1000, "some parts");
   group.world.restart("br2");

@@ -8,12 +8,12 @@ import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
 import {
   endsPatienceWithin,
   isAnswered,
-  isIdle,
   patientStamp,
   sendHeartbeats,
   takeIdleBeat,
   takePatient,
 } from "../group/heartbeat.ts";
+import { isIdle } from "../group/idle.ts";
 import { onPatienceEnd } from "../group/leader.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
