@@ -24,6 +24,12 @@ export interface GuestsOptions {
   readonly deliver: (envelope: Envelope) => void;
 }
 
+/** What decides whether an agent takes a guest's mail. */
+interface Receiver {
+  readonly type: string;
+  readonly isPart: boolean;
+}
+
 /** How many departed guests are remembered. */
 const leftMax = 10_000;
 
@@ -34,6 +40,8 @@ export class Guests {
   readonly #limited = new Set<AgentId>();
   /** Guests that left most recently, oldest first. */
   readonly #left = new Set<string>();
+  /** The agents of this box that guests have written to, by name. */
+  readonly #agents = new Map<AgentId, Receiver>();
 
   constructor(options: GuestsOptions) {
     this.#options = options;
@@ -96,17 +104,28 @@ export class Guests {
   }
 
   #refusalOf({ from, to, message }: Envelope): string | undefined {
-    const { grid, box, definitions } = this.#options;
     const { type } = message;
-    if (!isOn(box, to, grid)) return "is not here";
+    const receiver = this.#receiverNamed(to);
+    if (receiver === undefined) return "is not here";
     if (!isWithinDepth(message, messageDepthMax)) {
       return `takes nothing nested deeper than ${messageDepthMax}`;
     }
-    if (this.#limited.has(from) && this.#isPart(to)) return "needs the right to control";
-    const entry = grid.agents.get(to) ?? grid.agents.get(doorOn(box, to));
-    const { fromClients } = definitions.get(entry?.type ?? "") ?? {};
+    if (receiver.isPart && this.#limited.has(from)) return "needs the right to control";
+    const fromClients = this.#options.definitions.get(receiver.type)?.fromClients;
     if (fromClients === undefined || fromClients.includes(type)) return undefined;
     return `takes ${type} only from agents`;
+  }
+
+  /** The agent that has this name on this box. */
+  #receiverNamed(name: AgentId): Receiver | undefined {
+    const known = this.#agents.get(name);
+    if (known !== undefined) return known;
+    const { grid: { agents }, box } = this.#options;
+    const entry = agents.get(name) ?? agents.get(doorOn(box, name));
+    if (entry?.box !== box) return undefined;
+    const receiver = { type: entry.type, isPart: this.#isPart(name) };
+    this.#agents.set(name, receiver);
+    return receiver;
   }
 
   /** Mail for a guest, if it is still here. */

@@ -121,9 +121,12 @@ export class CommitPath {
   synced(): void {
     if (this.#closed) return;
     this.#synced = this.#syncing;
-    const isReady = ({ writes }: Held) => this.#mayLeave(writes, this.#synced);
-    const leaving = this.#held.filter(isReady);
-    this.#held = this.#held.filter((each) => !isReady(each));
+    const held = this.#held;
+    const leaving: Held[] = [];
+    this.#held = [];
+    for (const each of held) {
+      (this.#mayLeave(each.writes, this.#synced) ? leaving : this.#held).push(each);
+    }
     for (const each of leaving) this.#letOut(each);
     this.#goOn();
   }
@@ -180,12 +183,13 @@ export class CommitPath {
     const rest = { writes: this.#written, sends: sends.length, outputs: outputs.length };
     for (const release of [...releases, rest]) {
       const leaving = {
+        writes: release.writes,
         sends: sends.slice(sent, release.sends),
         outputs: outputs.slice(shown, release.outputs),
         endings: release === rest ? [...endings] : [],
       };
       if (this.#mayLeave(release.writes, this.#synced)) this.#letOut(leaving);
-      else this.#hold({ ...leaving, writes: release.writes });
+      else this.#hold(leaving);
       sent = Math.max(sent, release.sends);
       shown = release.outputs;
     }

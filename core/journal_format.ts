@@ -107,8 +107,9 @@ export function encodeJournalHeader(header: JournalHeader): Uint8Array<ArrayBuff
   return seal(encoder.encode(head), magic.length);
 }
 
-function checkLine(agent: AgentId, text: string): void {
-  if (!isToken(agent) || !agent.isWellFormed()) {
+/** @param checked An id that has passed this check before. */
+function checkLine(agent: AgentId, text: string, checked?: AgentId): void {
+  if (agent !== checked && (!isToken(agent) || !agent.isWellFormed())) {
     throw new TypeError(
       `Cannot write a record of agent ${JSON.stringify(agent)}, expected an id without white space`,
     );
@@ -127,8 +128,10 @@ function checkLine(agent: AgentId, text: string): void {
  */
 export function encodeRecords(records: readonly Append[]): string {
   let lines = "";
+  let checked: AgentId | undefined;
   for (const { agent, record } of records) {
-    checkLine(agent, record);
+    checkLine(agent, record, checked);
+    checked = agent;
     lines += `${agent} ${record}\n`;
   }
   return lines;

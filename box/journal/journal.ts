@@ -29,11 +29,14 @@ import {
   snapshotPath,
   writeAll,
 } from "./recovery.ts";
-import { inStretches, turn } from "../turns.ts";
+import { inStretches } from "../turns.ts";
 
 const waitingLengthDefault = 64 * 1024 * 1024;
 
 const markBytes = encodeSynced(0).length;
+
+/** How many microtasks pass between the end of a sync and the writes to sockets that have waited for it. */
+const leavingHops = 2;
 
 /** The file of a journal doubles its length until it grows by this much. */
 const spareBytesMax = 1024 * 1024;
@@ -418,8 +421,8 @@ class FileJournal implements Journal {
   }
 
   async #drain(): Promise<void> {
-    // One turn later, so that all commits of this turn share a group.
-    await Promise.resolve();
+    // A moment later, so that all commits of this turn share a group, and early messages leave before the write.
+    await undefined;
     let isMarked = true;
     try {
       while (this.#failure === undefined) {
@@ -439,9 +442,10 @@ class FileJournal implements Journal {
           this.#filling = { lines: "", records: 0 };
           await this.#write(group);
           isMarked = false;
+          // What waited for the sync leaves before the next write. A turn of the event loop would cost more.
+          for (let hop = 0; hop < leavingHops; hop++) await undefined;
         } else if (isMarked) break;
         else {
-          await turn(); // What waited for the sync leaves first.
           await this.#markSynced();
           isMarked = true;
         }
@@ -457,16 +461,14 @@ class FileJournal implements Journal {
     this.#writing = group;
     const bytes = encodeGroupLines(this.#nextSequence, group.lines);
     const current = this.#current();
-    const put = async () => {
-      await this.#makeRoom(current.bytes + bytes.length);
-      await writeAll(this.#file, current.path, bytes, current.bytes);
-    };
-    await put().catch(async (error) => {
+    try {
+      await this.#put(bytes);
+    } catch (error) {
       if (!isDiskFull(error)) throw error;
       // A snapshot that is being written may have taken the room. If so, it fails next, and gives it back.
       await this.#drafting;
-      await put();
-    });
+      await this.#put(bytes);
+    }
     // The next group must not be written before this sync: decodeJournal() relies on it.
     await attempt("sync", current.path, () => this.#file.sync(group.records === 1));
     current.bytes += bytes.length;
@@ -478,9 +480,16 @@ class FileJournal implements Journal {
     group.synced?.resolve();
   }
 
+  /** Writes behind the last group. */
+  #put(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+    const { path, bytes: offset } = this.#current();
+    const write = () => writeAll(this.#file, path, bytes, offset);
+    const end = offset + bytes.length;
+    return end <= this.#room ? write() : this.#makeRoom(end).then(write);
+  }
+
   /** Lets the file grow ahead of its data. */
   async #makeRoom(bytes: number): Promise<void> {
-    if (bytes <= this.#room) return;
     const { roomBytes = 1 } = this.#files;
     this.#room = roomBytes * Math.ceil((bytes + Math.min(bytes, spareBytesMax)) / roomBytes);
     await attempt("write", this.#current().path, () => this.#file.truncate(this.#room));
@@ -495,10 +504,8 @@ class FileJournal implements Journal {
   }
 
   /** Marks the last group as synced, so that damage to it is not taken for the torn tail of a crash. */
-  async #markSynced(): Promise<void> {
-    const { path, bytes } = this.#current();
-    await this.#makeRoom(bytes + markBytes);
-    await writeAll(this.#file, path, encodeSynced(this.#nextSequence - 1), bytes);
+  #markSynced(): Promise<void> {
+    return this.#put(encodeSynced(this.#nextSequence - 1));
   }
 
   /** The previous journal is whole and synced by now, so the existence of a new one proves that it must be complete. */
