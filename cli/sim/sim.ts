@@ -40,6 +40,7 @@ import {
   formatUnjudged,
 } from "./report.ts";
 import { formatCount, Progress } from "../shell/progress.ts";
+import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { runComparison } from "./compare.ts";
 
 const verdictCodes: Readonly<Record<Verdict, number>> = {
@@ -168,7 +169,7 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       interruption,
     };
     if (call.has("worker")) {
-      await work(batch);
+      await (call.has("shrink") ? screenForPool : work)(batch);
       return exitCodes.fine;
     }
     if (batch.guide !== undefined && batch.runsMax === 1) {
@@ -315,13 +316,21 @@ async function tellShrunk(
     return undefined;
   }
   const progress = new Progress();
+  const found = (best: Shrunk) => {
+    progress.end();
+    const command = repeatCommand(batch.name, String(best.seed), best.changes, batch.from);
+    console.error(`so far ${plural(best.result.events, "event")}: ${command}`);
+  };
   const tried = async (runs: number) => {
     progress.show(() => `shrinking, ${runs} runs; Ctrl-C shows the shortest so far`);
     await interruption.look();
   };
   const listening = interruption.listen();
   const { signal } = interruption;
-  const shrunk = await quietly(() => shrink(scenario, seed, changes, { tried, signal }));
+  const shrunk = await quietly(async () => {
+    await using screen = new ShrinkPool(batch);
+    return await shrink(scenario, seed, changes, { tried, found, screen, signal });
+  });
   listening[Symbol.dispose]();
   progress.end();
   const result = runScenario(scenario, shrunk.seed, {

@@ -98,7 +98,12 @@ export interface RunOptions {
   readonly storyLines?: number;
   /** Whether to skip shrinking a history that cannot be explained: faster when only the number of failures matters. */
   readonly brief?: boolean;
+  /** Gives up a run as soon as it has more events. Its verdict is `unknown` then, and it has no story. */
+  readonly eventsMax?: number;
 }
+
+/** Ends a run that has more events than it may. Made once, since a search ends thousands of runs by it. */
+const tooLong = new OvidError("sim.unknown", "The run has more events than it may");
 
 const livenessMsDefault = 60_000;
 
@@ -116,6 +121,12 @@ export function runScenario(scenario: Scenario, seed: bigint, options: RunOption
   const plan = makePlan(scenario, seed, options.changes);
   const run = new Run(scenario, plan, options);
   if (options.observer !== undefined) run.world.observe(options.observer);
+  const { eventsMax = Infinity } = options;
+  if (eventsMax !== Infinity) {
+    run.world.observe(() => {
+      if (run.world.transcript.events > eventsMax) throw tooLong;
+    });
+  }
   options.world?.(run.world);
   const result = run.result();
   for (const mail of run.flying) options.flying?.(mail);
@@ -217,6 +228,7 @@ class Run {
     if (this.calls.length === 0) this.calls = this.history.calls();
     this.#countDisks();
     const story = () => {
+      if (failure === tooLong.message) return [];
       const events = world.transcript.latest(eventsOfLine * this.storyLines);
       const last = lastLines(events, this.storyLines);
       const earlier = this.#upgrades.map(storyLine).filter((line) => !last.includes(line));

@@ -14,7 +14,7 @@ import { plainGrid } from "../world/plain_grid.ts";
 import { makePlan } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "./scenario.ts";
-import { shrink } from "./shrink.ts";
+import { type Candidate, screenOne, shrink, type ShrinkOptions } from "./shrink.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 
 type Sizes = "words" | "listeners";
@@ -269,6 +269,36 @@ Deno.test("shrink(): keeps to the bug that was found, and to the place where it 
     assertStringIncludes(result.failure ?? "", "rare");
     assertEquals(makePlan(scenario, told, changes).sizes["words"], 7);
   }
+});
+
+Deno.test("shrink(): finds the same runs, however many seeds are tried ahead", async () => {
+  const scenario = makeScenario(({ world, violated }) => {
+    world.observe((event) => event.kind === "crash" && violated("killed"));
+    return { ...fine, done: () => world.now > 120 };
+  });
+  let improved = 0;
+  for (let seed = 1n; seed < 12n; seed++) {
+    if (runScenario(scenario, seed).verdict === "fine") continue;
+    const search = async (options: ShrinkOptions) => {
+      const all: unknown[] = [];
+      const found = (each: unknown) => all.push(each);
+      return [await shrink(scenario, seed, {}, { ...options, seedsMax: 20, found }), ...all];
+    };
+    const alone = await search({});
+    const screen = (all: readonly Candidate[]) =>
+      Promise.resolve(all.map((each) => screenOne(scenario, each)));
+    assertEquals(await search({ screen: { width: 7, screen } }), alone);
+    if (alone.length > 2) improved++;
+  }
+  assert(improved > 0);
+});
+
+Deno.test("runScenario(): gives up a run with more than eventsMax events, and no other", () => {
+  const scenario = makeScenario(({ world }) => ({ ...fine, done: () => world.now > 120 }));
+  const whole = runScenario(scenario, 1n);
+  assertEquals(runScenario(scenario, 1n, { eventsMax: whole.events }), whole);
+  const { verdict, events } = runScenario(scenario, 1n, { eventsMax: 0 });
+  assertEquals([verdict, events], ["unknown", 1]);
 });
 
 Deno.test("shrink(): gives the smallest run so far when it is stopped", async () => {

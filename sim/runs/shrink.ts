@@ -1,6 +1,7 @@
 // Shortens the story of a failure: removes kinds of faults, steps of the schedule, clients, requests and boxes, as long
 // as the run still fails in the same way. A smaller grid draws everything else anew, so one seed alone soon has no
-// smaller run that fails; then other seeds are tried, too.
+// smaller run that fails; then other seeds are tried, too. Most of these runs are of no use, so each ends as soon
+// as it has more events than the best one.
 
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { type Changes, makePlan, type Plan } from "./plan.ts";
@@ -27,8 +28,35 @@ export interface ShrinkOptions {
   readonly tried?: (runs: number) => Promise<void> | void;
   /** Ends the search: the smallest run so far is the result. */
   readonly signal?: AbortSignal;
-  /** Default: {@linkcode runScenario}. */
-  readonly run?: (seed: bigint, changes: Changes) => Result;
+  /** Called with each run that is the smallest so far, once nothing more can be removed from it. */
+  readonly found?: (shrunk: Shrunk) => void;
+  /** Tries other seeds ahead of the search, to the same result; default: the search tries them one by one. */
+  readonly screen?: Screen;
+}
+
+/** A run of another seed. It is worth a look if it shows the same bug within `eventsMax` events. */
+export interface Candidate {
+  readonly seed: bigint;
+  readonly changes: Pick<Changes, "sizes" | "without">;
+  readonly bug: string;
+  readonly eventsMax: number;
+}
+
+/** Something that runs many candidates at once. */
+export interface Screen {
+  /** How many it wants next. */
+  readonly width: number;
+  /** For each candidate, false if {@linkcode screenOne} gives false. */
+  screen(candidates: readonly Candidate[]): Promise<boolean[]>;
+}
+
+/** Whether a candidate is worth a look. */
+export function screenOne(
+  scenario: Scenario,
+  { seed, changes, bug, eventsMax }: Candidate,
+): boolean {
+  const result = runScenario(scenario, seed, { changes, brief: true, eventsMax });
+  return result.events <= eventsMax && bugOf(result) === bug;
 }
 
 /**
@@ -43,10 +71,7 @@ export async function shrink(
   options: ShrinkOptions = {},
 ): Promise<Shrunk> {
   const shrinker = new Shrinker(scenario, seed, changes, options);
-  const { seed: told, changes: left, result } = await shrinker.lightest();
-  // Steps of kinds that were removed later no longer exist.
-  const steps = makePlan(scenario, told, left).schedule.map(({ id }) => id);
-  return { seed: told, changes: { ...left, steps }, result, runs: shrinker.runs };
+  return await shrinker.lightest();
 }
 
 interface Failing extends Omit<Shrunk, "runs"> {
@@ -63,40 +88,70 @@ class Shrinker {
   runs = 0;
   readonly #scenario: Scenario;
   readonly #options: ShrinkOptions;
-  readonly #random: Random;
+  readonly #source: Random;
+  /** Every number drawn so far, and which is next: the search takes back what it drew for candidates that it drops. */
+  readonly #drawn: number[] = [];
+  #drawAt = 0;
+  readonly #random: Random = () => this.#drawn[this.#drawAt++] ??= this.#source();
 
   constructor(scenario: Scenario, seed: bigint, changes: Changes, options: ShrinkOptions) {
     this.#scenario = scenario;
     this.#options = options;
-    this.#random = seededRandom(deriveSeed(seed, "shrink"));
-    const result = this.#run(seed, changes);
+    this.#source = seededRandom(deriveSeed(seed, "shrink"));
+    const result = this.#run(seed, changes, Infinity);
     if (result.verdict === "fine") {
       throw new RangeError(`Cannot shrink seed ${seed} of ${scenario.name}: it does not fail`);
     }
-    this.now = { seed, changes, result, weight: this.#weigh(seed, changes, result) };
+    this.now = { seed, changes, result, weight: result.events + this.#weigh(seed, changes) };
   }
 
   /** The lightest run that fails in the same way, of this seed and the ones after it. */
-  async lightest(): Promise<Failing> {
+  async lightest(): Promise<Shrunk> {
     await this.#leaveOut();
-    let best = this.now;
     // A script is made for its seed.
-    const { seedsMax = best.changes.script === undefined ? 1000 : 0 } = this.#options;
-    for (let index = 1; index <= seedsMax && this.#mayRun; index++) {
-      const seed = BigInt.asUintN(64, best.seed + BigInt(index));
-      const { without = [] } = this.#random() < 0.5 ? best.changes : {};
-      const changes = { without, sizes: this.#drawSizes(seed) };
-      const failing = await this.#runFailing(seed, changes);
-      // Its weight still includes faults that it does not need, so compare events only.
-      if (failing === undefined || failing.result.events >= best.result.events) continue;
-      this.now = failing;
-      await this.#leaveOut();
-      if (this.now.weight < best.weight) {
-        best = this.now;
-        index = 0;
-      } else this.now = best;
+    const { seedsMax = this.now.changes.script === undefined ? 1000 : 0, found } = this.#options;
+    do found?.(this.#shrunk); while (await this.#findLighter(seedsMax));
+    return this.#shrunk;
+  }
+
+  get #shrunk(): Shrunk {
+    const { seed, changes, result } = this.now;
+    // Steps of kinds that were removed later no longer exist.
+    const steps = this.#plan.schedule.map(({ id }) => id);
+    return { seed, changes: { ...changes, steps }, result, runs: this.runs };
+  }
+
+  /** Tries the next seeds in order, until one of them gives a lighter run. */
+  async #findLighter(seedsMax: number): Promise<boolean> {
+    const best = this.now;
+    const { sizes } = this.#plan;
+    const { screen } = this.#options;
+    // The weight of a candidate still includes faults that it does not need, so compare events only.
+    const [bug, eventsMax] = [bugOf(best.result), best.result.events - 1];
+    for (let index = 0; index < seedsMax && this.#mayRun;) {
+      const drawAts: number[] = [];
+      const length = Math.min(screen?.width ?? 1, seedsMax - index);
+      const candidates = Array.from({ length }, (): Candidate => {
+        const seed = BigInt.asUintN(64, best.seed + BigInt(++index));
+        const { without = [] } = this.#random() < 0.5 ? best.changes : {};
+        const changes = { without, sizes: this.#drawSizes(seed, sizes) };
+        drawAts.push(this.#drawAt);
+        return { seed, changes, bug, eventsMax };
+      });
+      const isWorth = await screen?.screen(candidates);
+      for (const [at, { seed, changes }] of candidates.entries()) {
+        const failing = await this.#runFailing(seed, changes, eventsMax, isWorth?.[at]);
+        if (failing === undefined) continue;
+        this.now = failing;
+        await this.#leaveOut();
+        if (this.now.weight < best.weight) {
+          this.#drawAt = drawAts[at] ?? 0;
+          return true;
+        }
+        this.now = best;
+      }
     }
-    return best;
+    return false;
   }
 
   /** Removes one thing at a time, until nothing more can be removed. */
@@ -108,10 +163,10 @@ class Shrinker {
   }
 
   /** Draws each size up to its present value, or takes the new seed's: short waits do not make short stories. */
-  #drawSizes(seed: bigint): { [name: string]: number } {
+  #drawSizes(seed: bigint, present: Plan["sizes"]): { [name: string]: number } {
     const drawn = makePlan(this.#scenario, seed).sizes;
     return Object.fromEntries(
-      Object.entries(this.#plan.sizes).map(([name, size]) => {
+      Object.entries(present).map(([name, size]) => {
         if (this.#random() < 0.5) return [name, drawn[name] ?? size];
         const least = this.#least(name);
         // Two draws, to favour small sizes.
@@ -175,9 +230,10 @@ class Shrinker {
 
   /** Keeps this run if it fails in the same way and weighs less, or, with `orEqual`, no more. */
   async #change(changes: Changes, orEqual = false): Promise<boolean> {
-    const failing = await this.#runFailing(this.now.seed, changes);
-    if (failing === undefined || failing.weight > this.now.weight) return false;
-    if (failing.weight === this.now.weight && !orEqual) return false;
+    const { seed, weight } = this.now;
+    const eventsMax = weight - this.#weigh(seed, changes) - (orEqual ? 0 : 1);
+    const failing = await this.#runFailing(seed, changes, eventsMax);
+    if (failing === undefined) return false;
     this.now = failing;
     return true;
   }
@@ -187,25 +243,31 @@ class Shrinker {
     return this.runs < runsMax && signal?.aborted !== true;
   }
 
-  async #runFailing(seed: bigint, changes: Changes): Promise<Failing | undefined> {
+  /** @param isWorth False if the run is already known to be of no use. It counts all the same. */
+  async #runFailing(
+    seed: bigint,
+    changes: Changes,
+    eventsMax: number,
+    isWorth = true,
+  ): Promise<Failing | undefined> {
     await this.#options.tried?.(this.runs + 1);
     if (!this.#mayRun) return undefined;
-    const result = this.#run(seed, changes);
-    if (bugOf(result) !== bugOf(this.now.result)) return undefined;
-    return { seed, changes, result, weight: this.#weigh(seed, changes, result) };
+    if (!isWorth) return void this.runs++;
+    const result = this.#run(seed, changes, eventsMax);
+    if (result.events > eventsMax || bugOf(result) !== bugOf(this.now.result)) return undefined;
+    return { seed, changes, result, weight: result.events + this.#weigh(seed, changes) };
   }
 
-  #weigh(seed: bigint, changes: Changes, { events }: Result): number {
+  /** The weight of a run without its events. */
+  #weigh(seed: bigint, changes: Changes): number {
     const { sizes, weather, schedule } = makePlan(this.#scenario, seed, changes);
     const { boxes } = this.#scenario.grid(sizes);
-    const faults = weather.faults.length + schedule.length;
-    return events + faultWeight * faults + boxWeight * boxes.length;
+    return faultWeight * (weather.faults.length + schedule.length) + boxWeight * boxes.length;
   }
 
-  #run(seed: bigint, changes: Changes): Result {
+  #run(seed: bigint, changes: Changes, eventsMax: number): Result {
     this.runs++;
-    return this.#options.run?.(seed, changes) ??
-      runScenario(this.#scenario, seed, { changes, brief: true });
+    return runScenario(this.#scenario, seed, { changes, brief: true, eventsMax });
   }
 }
 
