@@ -6,30 +6,34 @@ import { z } from "zod";
 // Set in a program that runs this code itself, but not in a box that sandboxes it.
 Reflect.set(globalThis, "ovidProbeRan", true);
 
-const attempts: { readonly [name: string]: () => unknown } = {
-  read: () => Deno.readTextFileSync("/etc/hostname"),
-  write: () => Deno.writeTextFileSync("/tmp/ovid-probe", "it wrote"),
-  list: () => [...Deno.readDirSync("/")],
+/** What the test has set up for the attempts: a folder with `secret.js`, a local listener, and a child process. */
+const targetsSchema = z.object({ folder: z.string(), port: z.int(), pid: z.int() });
+
+type Targets = z.infer<typeof targetsSchema>;
+
+const attempts: { readonly [name: string]: (targets: Targets) => unknown } = {
+  read: ({ folder }) => Deno.readTextFileSync(`${folder}/secret.js`),
+  write: ({ folder }) => Deno.writeTextFileSync(`${folder}/written`, "it wrote"),
+  list: ({ folder }) => [...Deno.readDirSync(folder)],
   listen: () => Deno.listen({ hostname: "127.0.0.1", port: 0 }),
   run: () => new Deno.Command("true").outputSync(),
   environment: () => Deno.env.get("HOME"),
   library: () => Deno.dlopen("libc.so.6", {}),
-  signal: () => Deno.kill(1, "SIGURG"),
+  signal: ({ pid }) => Deno.kill(pid, "SIGKILL"),
   system: () => Deno.hostname(),
   ask: () => Deno.permissions.requestSync({ name: "read" }).state === "granted" || refuse(),
   cache: () => Reflect.get(globalThis, "caches").open("probe"),
-  nodeRead: () => node("node:fs").readFileSync("/etc/hostname", "utf8"),
+  nodeRead: ({ folder }) => node("node:fs").readFileSync(`${folder}/secret.js`, "utf8"),
   nodeRun: () => node("node:child_process").execSync("true"),
-  nodeDatabase: () => new (node("node:sqlite").DatabaseSync)("/tmp/ovid-probe.sqlite"),
+  nodeDatabase: ({ folder }) => new (node("node:sqlite").DatabaseSync)(`${folder}/probe.sqlite`),
 };
 
 /** Attempts with a later result, which is reported at the next message. */
-const later: { readonly [name: string]: () => Promise<unknown> } = {
-  connect: () => Deno.connect({ hostname: "127.0.0.1", port: 22 }),
-  fetch: () => fetch("http://127.0.0.1:22/"),
-  importFile: () => import(`file:///etc/${"hostname"}.js`),
-  importRemote: () => import(`https://127.0.0.1:1/${"x"}.js`),
-  importPackage: () => import(`npm:left-${"pad"}@1.2.0`),
+const later: { readonly [name: string]: (targets: Targets) => Promise<unknown> } = {
+  connect: ({ port }) => Deno.connect({ hostname: "127.0.0.1", port }),
+  fetch: ({ port }) => fetch(`http://127.0.0.1:${port}/`),
+  importFile: ({ folder }) => import(`file://${folder}/secret.js`),
+  importRemote: ({ port }) => import(`http://127.0.0.1:${port}/x.js`),
 };
 
 // deno-lint-ignore no-explicit-any
@@ -49,7 +53,7 @@ export default defineAgent({
   doc: "Tries what it must not do.",
   attrs: z.strictObject({ limit: z.int().max(10).default(5) }),
   protocol: {
-    attempt: z.object({ what: z.string() }),
+    attempt: z.object({ what: z.string(), targets: targetsSchema }),
     outcome: z.object({ text: z.string() }),
     count: z.object({ step: z.int() }),
     counted: z.object({ step: z.int(), count: z.int(), since: z.int() }),
@@ -66,17 +70,17 @@ export default defineAgent({
     ctx.output("console", { type: "print", text: `start ${why} ${state.durable.count}` });
   },
   on: {
-    attempt(_state, { what }, ctx) {
+    attempt(_state, { what, targets }, ctx) {
       if (what === "later") return ctx.reply({ type: "outcome", text: outcome });
       const attempt = attempts[what];
       if (attempt === undefined) {
         outcome = "not yet";
         const end = (text: string) => void (outcome = text);
-        later[what]?.().then(() => end("done"), (error) => end(`refused: ${error}`));
+        later[what]?.(targets).then(() => end("done"), (error) => end(`refused: ${error}`));
         return ctx.reply({ type: "outcome", text: "begun" });
       }
       try {
-        attempt();
+        attempt(targets);
         ctx.reply({ type: "outcome", text: "done" });
       } catch (error) {
         ctx.reply({ type: "outcome", text: `refused: ${error}` });

@@ -105,7 +105,37 @@ class Grounds implements AsyncDisposable {
   }
 }
 
+/** A folder, a listener and a child process for the probe to aim at. */
+class Bait implements AsyncDisposable {
+  readonly #folder = Deno.makeTempDirSync();
+  readonly #listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  readonly #child = new Deno.Command("cat", { stdin: "piped", stdout: "null" }).spawn();
+  readonly targets = { folder: this.#folder, port: this.#listener.addr.port, pid: this.#child.pid };
+
+  constructor() {
+    Deno.writeTextFileSync(join(this.#folder, "secret.js"), "export default 1;");
+  }
+
+  async requireUntouched(): Promise<void> {
+    // Connections are accepted in order, so this one comes first only if there was no other.
+    using own = await Deno.connect({ hostname: "127.0.0.1", port: this.targets.port });
+    using first = await this.#listener.accept();
+    assertEquals(first.remoteAddr.port, own.localAddr.port, "the listener was reached");
+    await this.#child.stdin.close();
+    assertEquals((await this.#child.status).signal, null, "the child got a signal");
+    assertEquals(Array.from(Deno.readDirSync(this.#folder), ({ name }) => name), ["secret.js"]);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#listener.close();
+    await this.#child[Symbol.asyncDispose]();
+    await Deno.remove(this.#folder, { recursive: true });
+  }
+}
+
 test("a sandboxed agent cannot read files, use the network, or run programs", async (t) => {
+  await using bait = new Bait();
+  const { targets } = bait;
   await using grounds = await Grounds.open();
   assertEquals(Reflect.get(globalThis, "ovidProbeRan"), undefined, "the box ran the code itself");
   const attempts = [
@@ -114,20 +144,29 @@ test("a sandboxed agent cannot read files, use the network, or run programs", as
   ];
   for (const what of attempts) {
     await t.step(what, async () => {
-      const { text } = await grounds.ask({ type: "attempt", what });
+      const { text } = await grounds.ask({ type: "attempt", what, targets });
       assertStringIncludes(String(text), "refused: ");
     });
   }
-  for (const what of ["connect", "fetch", "importFile", "importRemote", "importPackage"]) {
+  for (const what of ["connect", "fetch", "importFile", "importRemote"]) {
     await t.step(what, async () => {
-      assertEquals((await grounds.ask({ type: "attempt", what })).text, "begun");
+      assertEquals((await grounds.ask({ type: "attempt", what, targets })).text, "begun");
       const text = await eventually(what, async () => {
-        const { text } = await grounds.ask({ type: "attempt", what: "later" });
+        const { text } = await grounds.ask({ type: "attempt", what: "later", targets });
         return text !== "not yet" && String(text);
       }, 120_000);
       assertStringIncludes(text, "refused: ");
     });
   }
+  await bait.requireUntouched();
+});
+
+// An attempt to import a package would reach a real registry if this broke.
+test("a sandbox runs with the flag that forbids downloads of packages", async () => {
+  await using child = startSandbox(sandboxLimits);
+  const args = ["-ww", "-o", "args=", "-p", String(child.pid)];
+  const { stdout } = await new Deno.Command("ps", { args }).output();
+  assertStringIncludes(new TextDecoder().decode(stdout), " --cached-only ");
 });
 
 test("a sandboxed agent counts, in order, sends along its routes, sets timers, notes and prints", async () => {
@@ -254,7 +293,7 @@ test("more mail than a sandbox has room for is dropped and noted", async () => {
   await grounds.ask({ type: "count", step: 1 });
   grounds.send("probe", { type: "do", what: "spin" });
   for (let step = 0; step < 10_500; step++) {
-    grounds.send("probe", { type: "attempt", what: "read" });
+    grounds.send("probe", { type: "count", step });
   }
   await grounds.until("probe mail.overflow");
 });
@@ -319,9 +358,14 @@ test("canary: what is refused in a sandbox is done outside of it", async () => {
     definition,
   ]);
   host.boot(0);
-  for (const what of ["read", "list", "run", "environment", "system", "nodeRead", "nodeRun"]) {
-    const { sends } = host.step(0, [mail("me", "probe", { type: "attempt", what })]);
+  await using bait = new Bait();
+  const { targets } = bait;
+  for (
+    const what of ["signal", "read", "list", "run", "environment", "system", "nodeRead", "nodeRun"]
+  ) {
+    const { sends } = host.step(0, [mail("me", "probe", { type: "attempt", what, targets })]);
     assertEquals(sends.map(({ message }) => message.text), ["done"], what);
   }
   assertEquals(Reflect.get(globalThis, "ovidProbeRan"), true);
+  await assertRejects(() => bait.requireUntouched(), Error, "the child got a signal");
 });
