@@ -1,99 +1,84 @@
-// How many events a simulated world handles in a second, compared with a bare queue of the same messages, which neither
-// checks nor hashes nor delivers them. Both take turns, some milliseconds each, so that the ratios within a round
-// count. `deno run -A tests/bench/simulator.ts`
+// Compares the simulator of this checkout with that of another one: seeds a second of `ovid sim`, states a second of
+// `ovid explore`, and the time to a shrunk run. Both take turns, so that the ratios within a round count.
+// `deno run -A tests/bench/simulator.ts FOLDER [ROUNDS] [sim|explore|shrink]`
 
-import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
-import { copyJson } from "../../core/data.ts";
-import { seededRandom } from "../../core/random.ts";
-import { drawDelay } from "../../sim/world/chance.ts";
-import { Timeline } from "../../sim/world/timeline.ts";
-import { plainGrid } from "../../sim/world/plain_grid.ts";
-import { World } from "../../sim/world/world.ts";
-import { median, percent, quantile, round } from "./support.ts";
+import { fromFileUrl, join } from "@std/path";
+import { readLines } from "../../cli/shell/terminal.ts";
+import { median } from "./support.ts";
 
-const messages = 10_000;
-const warmUps = 20;
-const rounds = Number(Deno.env.get("OVID_BENCH_ROUNDS") ?? "200");
+const [other, rounds = "3", only] = Deno.args;
+if (other === undefined || !/^[1-9]\d*$/.test(rounds)) {
+  console.error("Expected the folder of another checkout, and perhaps a number of rounds");
+  Deno.exit(2);
+}
+const here = fromFileUrl(new URL("../..", import.meta.url));
 
-const player = defineAgent({
-  type: "player",
-  version: 1,
-  doc: "Returns every ball.",
-  attrs: z.object({ balls: z.int() }),
-  protocol: { ball: z.object({ number: z.int(), hits: z.int() }) },
-  routes: ["other"],
-  init: () => ({}),
-  start(_state, ctx) {
-    for (let number = 0; number < ctx.attrs.balls; number++) {
-      ctx.send("other", { type: "ball", number, hits: 0 });
-    }
-  },
-  on: {
-    ball(_state, { number, hits }, ctx) {
-      ctx.reply({ type: "ball", number, hits: hits + 1 });
-    },
-  },
-});
-
-function pingPong(balls: number): World {
-  const grid = plainGrid({
-    left: { type: "player", box: "b1", attrs: { balls }, routes: { other: ["right"] } },
-    right: { type: "player", box: "b2", attrs: { balls: 0 } },
-  });
-  const world = new World({ grid, definitions: [player], seed: 1n });
-  world.start();
-  return world;
+interface Line {
+  readonly text: string;
+  /** Since the start of the program. */
+  readonly seconds: number;
 }
 
-/** The work of a round: this many messages, in a world. */
-function worldWith(balls: number): () => void {
-  const world = pingPong(balls);
-  return () => {
-    for (let i = 0; i < messages; i++) world.step();
-  };
-}
-
-/** The same, with a queue alone. */
-function queueWith(balls: number): () => void {
-  const timeline = new Timeline<{ type: string; number: number; hits: number }>();
-  for (let number = 0; number < balls; number++) {
-    timeline.schedule(number, { type: "ball", number, hits: 0 });
-  }
-  const random = seededRandom(1n);
-  return () => {
-    for (let i = 0; i < messages; i++) {
-      const message = timeline.next(Infinity);
-      if (message === undefined) throw new Error("A ball was lost");
-      const delayUs = drawDelay(random, { minUs: 100, maxUs: 1000 });
-      const next = copyJson({ ...message, hits: message.hits + 1 });
-      timeline.schedule(timeline.nowUs + delayUs, next);
-    }
-  };
-}
-
-function nanosecondsOf(work: () => void): number {
+/** Runs the program of a checkout, in it. Returns what it prints on both streams. */
+async function run(folder: string, args: string, code: number): Promise<Line[]> {
   const began = performance.now();
-  work();
-  return (performance.now() - began) * 1e6 / messages;
+  const child = new Deno.Command(Deno.execPath(), {
+    args: ["run", "--allow-all", "--quiet", join("cli", "main.ts"), ...args.split(" ")],
+    ...{ cwd: folder, stdout: "piped", stderr: "piped" },
+  }).spawn();
+  const lines: Line[] = [];
+  await Promise.all([child.stdout, child.stderr].map(async (stream) => {
+    for await (const text of readLines(stream)) {
+      lines.push({ text, seconds: (performance.now() - began) / 1000 });
+    }
+  }));
+  if ((await child.status).code === code) return lines;
+  const printed = lines.map(({ text }) => text).join("\n");
+  throw new Error(`Cannot measure ovid ${args} in ${folder}, expected code ${code}:\n${printed}`);
 }
 
-console.log(`nanoseconds a message, ${rounds} rounds of ${messages} messages: median`);
-for (const balls of [1, 100, 1000]) {
-  const [world, queue] = [worldWith(balls), queueWith(balls)];
-  const found = Array.from({ length: warmUps + rounds }, () => {
-    return { world: nanosecondsOf(world), queue: nanosecondsOf(queue) };
-  }).slice(warmUps);
-  const ratios = found.map((each) => each.queue / each.world);
-  const [low, high] = [quantile(ratios, 0.25), quantile(ratios, 0.75)];
-  const taken = {
-    world: round(median(found.map((each) => each.world))),
-    queue: round(median(found.map((each) => each.queue))),
-  };
-  console.log(
-    `  ${String(balls).padStart(4)} in flight: world ${taken.world}, bare queue ${taken.queue}: ` +
-      `${percent(median(ratios))} % of its speed (half of the rounds ${percent(low)} to ${
-        percent(high)
-      })`,
-  );
+/** The first line that matches, and the number in the pattern's group. */
+function find(lines: readonly Line[], pattern: RegExp): { count: number; seconds: number } {
+  const line = lines.find(({ text }) => pattern.test(text));
+  if (line === undefined) throw new Error(`Cannot find a line like ${pattern}`);
+  return { count: Number(pattern.exec(line.text)?.[1]), seconds: line.seconds };
+}
+
+type Measure = (folder: string) => Promise<Record<string, number>>;
+
+const rate = (args: string, unit: string): Measure => async (folder) => {
+  const { count, seconds } = find(await run(folder, args, 0), new RegExp(`(\\d+) ${unit}`));
+  return { [`${unit} a second`]: count / seconds };
+};
+
+const shrinking = (args: string): Measure => async (folder) => {
+  const lines = await run(folder, `sim examples/guide/${args} --shrink`, 10);
+  const end = find(lines, /^Shrunk in \d+ runs to (\d+) event/);
+  const best = find(lines, new RegExp(`^(?:so far|Shrunk in \\d+ runs to) (${end.count}) event`));
+  return { "events": end.count, "seconds to the best run": best.seconds, "seconds": end.seconds };
+};
+
+const measures: Record<string, Measure> = {
+  "sim gobby": rate("sim gobby 1 --runs 100 --jobs 1", "seeds"),
+  "explore vr": rate("explore vr", "states"),
+  "shrink a counter": shrinking("03_counter/broken.json 2"),
+  "shrink two copies": shrinking("05_two_copies/broken.json 57"),
+  "shrink a commit": shrinking("08_two_phase_commit/broken.json 1 --runs 10"),
+};
+
+// Fills the runtime's caches.
+for (const folder of [here, other]) await run(folder, "sim kvs 1", 0);
+for (const [name, measure] of Object.entries(measures)) {
+  if (!name.startsWith(only ?? "")) continue;
+  const pairs: Record<string, number>[][] = [];
+  for (let round = 1; round <= Number(rounds); round++) {
+    console.error(`${name}, round ${round} of ${rounds}`);
+    pairs.push([await measure(here), await measure(other)]);
+  }
+  for (const figure of Object.keys(pairs[0]?.[0] ?? {})) {
+    const of = (index: number) => pairs.map((pair) => pair[index]?.[figure] ?? NaN);
+    const ratios = of(0).map((own, round) => own / (of(1)[round] ?? NaN));
+    const [own, theirs, ratio] = [of(0), of(1), ratios].map((all) => +median(all).toPrecision(3));
+    console.log(`${name}, ${figure}: ${own} here, ${theirs} there; ratio ${ratio}`);
+  }
 }
