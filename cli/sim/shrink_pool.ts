@@ -1,7 +1,7 @@
 // Shares the seeds that `--shrink` tries among processes. They only say which of the runs are worth a look, and the
 // search takes those in order, so its result does not depend on how many processes there are.
 
-import { type Candidate, type Screen, screenOne } from "../../sim/runs/shrink.ts";
+import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/runs/shrink.ts";
 import { selfCommand } from "../shell/self.ts";
 import { isStopCode } from "../shell/signals.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";
@@ -25,7 +25,7 @@ export class ShrinkPool implements Screen, AsyncDisposable {
   #share = 1;
 
   constructor(batch: Batch) {
-    this.#batch = batch;
+    this.#batch = { ...batch, scenario: keepingGrids(batch.scenario) };
   }
 
   get width(): number {
@@ -109,7 +109,8 @@ class ScreeningProcess {
 }
 
 /** Runs a process of the pool: reads a list of candidates from each line, and writes which are worth a look. */
-export async function screenForPool({ scenario }: Batch): Promise<void> {
+export async function screenForPool(batch: Batch): Promise<void> {
+  const scenario = keepingGrids(batch.scenario);
   const output = Deno.stdout.writable.getWriter();
   const tell = (found: boolean[]) =>
     output.write(encoder.encode(`${mark}${JSON.stringify(found)}\n`));

@@ -306,11 +306,16 @@ function isCalm(
 /** What judging the locks of one run may cost: much less than a second. */
 const lockLimits = { stepsMax: 1_000_000, configurationsMax: 100_000, shrinkStepsMax: 100_000 };
 
-function judgeLocks(locking: GobbyLocks, { count, violated }: Stage<keyof GobbySizes>): void {
+function judgeLocks(
+  locking: GobbyLocks,
+  { count, violated, unjudged }: Stage<keyof GobbySizes>,
+): void {
   const verdict = checkLinearizable(locking.calls(), lockModel, lockLimits);
-  if (verdict.kind === "linearizable") count("locks judged");
-  else if (verdict.kind === "unknown") count("locks too hard to judge");
-  else violated(["Of locks:", ...verdictLines(verdict)].join("\n"));
+  if (verdict.kind === "linearizable") return count("locks judged");
+  const what = ["Of locks:", ...verdictLines(verdict)].join("\n");
+  if (verdict.kind !== "unknown") violated(what);
+  count("locks too hard to judge");
+  unjudged?.(what);
 }
 
 /**

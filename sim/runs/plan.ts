@@ -176,7 +176,7 @@ function handsOver(scenario: Scenario, sizes: Sizes<string>): boolean {
   return [...grid.agents.values()].some(({ type }) => definitions.get(type)?.onStop !== undefined);
 }
 
-function drawSizes({ sizes }: Scenario, seed: bigint): Record<string, number> {
+export function drawSizes({ sizes }: Scenario, seed: bigint): Record<string, number> {
   return Object.fromEntries(
     Object.entries(sizes).map(([name, [least, most]]) => {
       // Each size has its own stream, so that a new size does not change what existing seeds draw.

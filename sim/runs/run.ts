@@ -260,6 +260,7 @@ class Run {
         random = seededRandom(deriveSeed(fork.seed, "play"));
       });
     }
+    let unjudged: string | undefined;
     const play = this.#scenario.play({
       world,
       sizes,
@@ -268,6 +269,7 @@ class Run {
       history: this.history,
       count: this.#count,
       violated,
+      unjudged: (what) => void (unjudged ??= what),
     });
     const injector = new Injector(world, exposure, this.#count, play);
     injector.plan(schedule);
@@ -299,6 +301,7 @@ class Run {
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
     play.conclude?.();
     if (play.model !== undefined) this.#explain(play.model);
+    if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
   }
 
   /** Cuts one link for good, as long as there is a way around it. */

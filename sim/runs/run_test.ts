@@ -301,6 +301,20 @@ Deno.test("runScenario(): gives up a run with more than eventsMax events, and no
   assertEquals([verdict, events], ["unknown", 1]);
 });
 
+Deno.test("runScenario(): what was too hard to judge is unknown, unless something else is wrong", () => {
+  for (const [isWrong, expected] of [[false, "unknown: hard"], [true, "safety: wrong"]]) {
+    const scenario = makeScenario(({ unjudged, violated }) => ({
+      ...fine,
+      conclude() {
+        unjudged?.("hard");
+        if (isWrong) violated("wrong");
+      },
+    }));
+    const { verdict, failure } = runScenario(scenario, 1n);
+    assertEquals(`${verdict}: ${failure}`, expected);
+  }
+});
+
 Deno.test("shrink(): gives the smallest run so far when it is stopped", async () => {
   const scenario = makeScenario(({ violated }) => violated("always"));
   const stop = new AbortController();

@@ -63,6 +63,8 @@ export interface Stage<S extends string> {
    * @throws {Error} always.
    */
   violated(what: string): never;
+  /** Says that something was too hard to judge. The run goes on, and is `unknown` unless another check fails. */
+  readonly unjudged?: (what: string) => void;
 }
 
 /** The workload of one run, and its checks. */

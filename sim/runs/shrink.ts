@@ -3,8 +3,9 @@
 // smaller run that fails; then other seeds are tried, too. Most of these runs are of no use, so each ends as soon
 // as it has more events than the best one.
 
+import type { Grid } from "../../core/grid.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { type Changes, makePlan, type Plan } from "./plan.ts";
+import { type Changes, drawSizes, makePlan, type Plan } from "./plan.ts";
 import { type Result, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -50,6 +51,22 @@ export interface Screen {
   screen(candidates: readonly Candidate[]): Promise<boolean[]>;
 }
 
+/** How many grids of different sizes are kept. */
+const gridsMax = 1000;
+
+/** The same scenario, which builds each grid once. A run asks for it several times, and a short run does little else. */
+export function keepingGrids(scenario: Scenario): Scenario {
+  const keeping = (build: Scenario["grid"]): Scenario["grid"] => {
+    const grids = new Map<string, Grid>();
+    return (sizes) => {
+      if (grids.size === gridsMax) grids.clear();
+      return grids.getOrInsertComputed(JSON.stringify(sizes), () => build.call(scenario, sizes));
+    };
+  };
+  const { grid, laterGrid } = scenario;
+  return { ...scenario, grid: keeping(grid), ...laterGrid && { laterGrid: keeping(laterGrid) } };
+}
+
 /** Whether a candidate is worth a look. */
 export function screenOne(
   scenario: Scenario,
@@ -70,7 +87,7 @@ export async function shrink(
   changes: Changes = {},
   options: ShrinkOptions = {},
 ): Promise<Shrunk> {
-  const shrinker = new Shrinker(scenario, seed, changes, options);
+  const shrinker = new Shrinker(keepingGrids(scenario), seed, changes, options);
   return await shrinker.lightest();
 }
 
@@ -164,7 +181,7 @@ class Shrinker {
 
   /** Draws each size up to its present value, or takes the new seed's: short waits do not make short stories. */
   #drawSizes(seed: bigint, present: Plan["sizes"]): { [name: string]: number } {
-    const drawn = makePlan(this.#scenario, seed).sizes;
+    const drawn = drawSizes(this.#scenario, seed);
     return Object.fromEntries(
       Object.entries(present).map(([name, size]) => {
         if (this.#random() < 0.5) return [name, drawn[name] ?? size];
