@@ -60,8 +60,8 @@ export interface DeskOptions {
   readonly wallNow: (() => number) | undefined;
   /** Queues mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
-  /** The receiver of the first mail in that queue. */
-  readonly nextReceiver: () => AgentId | undefined;
+  /** The first item of that queue. */
+  readonly next: () => { readonly kind: string; readonly envelope?: Envelope } | undefined;
 }
 
 /** Shared by all empty parts of batches, since most batches have few kinds of entries. */
@@ -215,7 +215,7 @@ export class Desk {
   }
 
   nextReceiver(): AgentId | undefined {
-    return this.#options.nextReceiver();
+    return this.#options.next()?.envelope?.to;
   }
 
   targets(agent: AgentId, route: string): readonly Target[] {

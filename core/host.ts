@@ -154,10 +154,7 @@ export class Host {
       reuseBatch: options.reuseBatch ?? false,
       wallNow: options.wallNow,
       deliver: (envelope) => this.#enqueue({ kind: "mail", envelope, sender: this.#actor }),
-      nextReceiver: () => {
-        const next = this.#queue[this.#queueHead];
-        return next?.kind === "mail" ? next.envelope.to : undefined;
-      },
+      next: () => this.#queue[this.#queueHead],
     });
     for (const entry of agentsOf(options.grid, options.box)) {
       const definition = options.definitions.get(entry.type);
