@@ -55,7 +55,7 @@ async function run(megabytes: number, seconds: number): Promise<boolean> {
       connect: (work) => storeClient(address, work, name),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     };
-    return stack.use(new Load(store, workOn("put", keys, valueLength), clients));
+    return stack.use(new Load(store, workOn(keys, valueLength), clients));
   });
   console.log(`Filling ${stores.length} stores with ${megabytes} MB`);
   await Promise.all(loads.map((load) => load.reach(keys)));

@@ -1,10 +1,9 @@
-// The load for all stores: clients that each have one request under way, and send the next when it is answered.
+// A load of puts from clients that each have one request under way, and send the next when it is answered.
 
 import { rest } from "../../../bench/contest.ts";
 
 /** What the clients of a run request. */
 export interface Work {
-  readonly kind: "put" | "get" | "lock";
   /** The value of a put. */
   readonly value: string;
   /** The key for the next operation. */
@@ -12,9 +11,9 @@ export interface Work {
 }
 
 /** Work on this many keys, used in turn. */
-export function workOn(kind: Work["kind"], keys = 100, valueLength = 64): Work {
+export function workOn(keys: number, valueLength: number): Work {
   let next = 0;
-  return { kind, value: "x".repeat(valueLength), nextKey: () => `k${next++ % keys}` };
+  return { value: "x".repeat(valueLength), nextKey: () => `k${next++ % keys}` };
 }
 
 /** A client with one operation under way at a time. */

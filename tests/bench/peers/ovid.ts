@@ -11,8 +11,7 @@ interface Reply {
   readonly outcome?: {
     readonly kind: string;
     readonly session?: number;
-    readonly seat?: number;
-    readonly result?: { readonly kind: string; readonly session?: number; readonly token?: number };
+    readonly result?: { readonly kind: string };
   };
 }
 
@@ -72,16 +71,6 @@ export async function storeClient(
   };
 }
 
-/** A `kvs_replica` in a box of its own. */
-export function oneServer(self: Self): Store {
-  const boxes = new Boxes(self, [[{ id: "store", type: "kvs_replica" }]], false);
-  const [address = ""] = boxes.addresses;
-  return {
-    connect: (work) => storeClient(address, work),
-    [Symbol.asyncDispose]: () => boxes[Symbol.asyncDispose](),
-  };
-}
-
 const replicas = ["r0", "r1", "r2"];
 
 /** Three `vr_replica`s with the machine `kv`, with all defaults. */
@@ -103,10 +92,7 @@ export class ReplicatedStore implements Store {
       if (session === undefined) return undefined;
       let request = 0;
       return async () => {
-        const key = work.nextKey();
-        const operation = work.kind === "get"
-          ? { kind: "get", key }
-          : { kind: "put", key, value: work.value };
+        const operation = { kind: "put", key: work.nextKey(), value: work.value };
         const command = { kind: "apply", operation };
         const message = { ...open, session, request: ++request, command };
         const reply = await guest.ask(replica, message);
@@ -118,48 +104,6 @@ export class ReplicatedStore implements Store {
   [Symbol.asyncDispose](): Promise<void> {
     return this.boxes[Symbol.asyncDispose]();
   }
-}
-
-const servers = ["s0", "s1", "s2"];
-const sessionTtlMs = 600_000;
-
-/** Gobby on three boxes, replicated by `vr_replica`s. */
-export function lockService(self: Self): Store {
-  const boxes = new Boxes(
-    self,
-    servers.map((id, at) => [
-      { id, type: "gobby_server", attrs: { servers, group: `g${at}`, replica: `r${at}` } },
-      { id: `g${at}`, type: "vr_client", attrs: { replicas } },
-      { id: `r${at}`, type: "vr_replica", attrs: { replicas, machine: "gobby_service" } },
-    ]),
-    false,
-  );
-  return {
-    connect: () =>
-      firstOf(boxes.addresses, async (guest, at) => {
-        const server = servers[at] ?? "";
-        const client = guest.name;
-        const opened = await guest.ask(server, { type: "open", client });
-        const seat = opened.outcome?.seat;
-        if (seat === undefined) return undefined;
-        let request = 0;
-        const ask = async (operation: object) => {
-          const message = { type: "request", client, seat, request: ++request, operation };
-          const reply = await guest.ask(server, message);
-          return expect(reply.outcome?.result, reply);
-        };
-        const begin = { kind: "openSession", client, ttlMs: sessionTtlMs };
-        const { session } = await ask(begin);
-        const acquire = { kind: "acquire", session, key: client, mode: "exclusive", waitMs: 0 };
-        return async () => {
-          const { token } = await ask(acquire);
-          const release = { kind: "release", key: client, token };
-          const { kind } = await ask(release);
-          if (kind !== "released") throw new Error(`Gobby did not release a lock: ${kind}`);
-        };
-      }),
-    [Symbol.asyncDispose]: () => boxes[Symbol.asyncDispose](),
-  };
 }
 
 /** A client of the first box that serves it: `begin` returns the client's work there, or undefined if it is refused. */

@@ -1,134 +1,42 @@
-// The benchmarks of Ovid beside its peers, and their targets.
+// The rows that need no client library: a replica's return, a round trip, and idle boxes.
 
-import { fromFileUrl } from "@std/path";
-import { engineFlags } from "../../../bench/bare_command.ts";
 import { Boxes } from "../../../bench/boxes.ts";
 import { type Contender, rest } from "../../../bench/contest.ts";
 import type { Self } from "../../../bench/process.ts";
 import { roundTripContest } from "../../../bench/round_trip.ts";
 import { cpuMicros } from "../support.ts";
 import { erlangRally } from "./erlang.ts";
-import { etcd } from "./etcd.ts";
-import { Load, rateOf, type Store, type Work, workOn } from "./load.ts";
-import { lockService, oneServer, ReplicatedStore } from "./ovid.ts";
-import { redis } from "./redis.ts";
+import type { Needs } from "./installed.ts";
+import { Load, rateOf, type Store, workOn } from "./load.ts";
+import { ReplicatedStore } from "./ovid.ts";
+import type { Row } from "./table.ts";
 
 /** Something that does the same work as Ovid. */
 export interface Peer {
   readonly name: string;
-  /** The program that it needs, and the Debian package with it; none for what comes with the runtime. */
-  readonly program?: string;
-  readonly package?: string;
+  readonly needs?: Needs;
   /** The target for the ratio of Ovid's figure to the peer's: a minimum, or a maximum if less is better. */
   readonly wanted?: number;
   /** `self` starts the build of Ovid that is measured. */
   start(self: Self): Promise<Contender>;
 }
 
-/** A row of the table. */
-export interface Comparison {
-  readonly name: string;
-  readonly title: string;
-  readonly unit: string;
-  /** Whether more is better, as for a rate; otherwise less is, as for a time. */
-  readonly more: boolean;
-  /** The target for Ovid's own figure in every round, where no peer has one. */
-  readonly wanted?: number;
+/** A row, and how to start its contenders. */
+export interface Comparison extends Row {
   ovid(self: Self): Promise<Contender>;
   readonly peers: readonly Peer[];
 }
 
-const leadMs = 200;
-const sliceMs = 1000;
-const warmUpMs = 1500;
 export const many = 64;
-
-/** A store that is prepared once and then measured. */
-async function measured(
-  store: Store,
-  prepare: () => Promise<void>,
-  measure: () => Promise<number>,
-): Promise<Contender> {
-  await using stack = new AsyncDisposableStack();
-  stack.use(store);
-  await prepare();
-  const running = stack.move();
-  return { measure, [Symbol.asyncDispose]: () => running.disposeAsync() };
-}
-
-/** Measures operations a second. */
-function rates(store: Store, kind: Work["kind"], clients: number): Promise<Contender> {
-  return measured(store, async () => {
-    // Keys must exist before they are read, and engines compile code that runs often.
-    for (const first of ["put", kind] as const) {
-      await using load = new Load(store, workOn(first), many);
-      await load.reach(many);
-      await rest(warmUpMs);
-    }
-  }, async () => {
-    await using load = new Load(store, workOn(kind), clients);
-    await rest(leadMs);
-    return await rateOf(load, sliceMs);
-  });
-}
-
-interface Rated {
-  readonly kind: Work["kind"];
-  readonly ovid: (self: Self) => Store;
-  readonly peer: Omit<Peer, "start" | "wanted"> & { readonly store: () => Promise<Store> };
-}
-
-/** Starts the ceiling in the place of a box. */
-const bareBox: Self = (args) => ({
-  command: Deno.execPath(),
-  args: [
-    ...["run", engineFlags, "--allow-all", "--no-config"],
-    ...[fromFileUrl(import.meta.resolve("./bare_box.ts")), ...args],
-  ],
-});
-
-/** The same work, for many clients and for one. */
-function rated(
-  name: string,
-  title: string,
-  { kind, ovid, peer: { store, ...peer } }: Rated,
-  wanted: { readonly many: number; readonly one: number },
-): Comparison[] {
-  return ([[many, wanted.many], [1, wanted.one]] as const).map(([clients, wanted]) => ({
-    name: `${name}-${clients}`,
-    title: `${title}, ${clients === 1 ? "one client" : `${clients} clients`}`,
-    unit: "a second",
-    more: true,
-    ovid: (self) => rates(ovid(self), kind, clients),
-    peers: [
-      { ...peer, wanted, start: async () => await rates(await store(), kind, clients) },
-      { name: "bare Deno", start: () => rates(ovid(bareBox), kind, clients) },
-    ],
-  }));
-}
 
 const largeKeys = 50_000;
 const largeLength = 1000;
-export const largeWork = () => workOn("put", largeKeys, largeLength);
+export const largeWork = () => workOn(largeKeys, largeLength);
 
 /** Puts all keys of a large store. */
 export async function fill(store: Store): Promise<void> {
   await using load = new Load(store, largeWork(), many);
   await load.reach(largeKeys);
-}
-
-const waitsMs = 10_000;
-
-/** Measures the longest wait of a client while a large store is written to. */
-function longestWaits(store: Store): Promise<Contender> {
-  return measured(store, () => fill(store), async () => {
-    const load = new Load(store, largeWork(), many);
-    await rest(leadMs);
-    load.longestMs = 0;
-    await rest(waitsMs);
-    await load[Symbol.asyncDispose]();
-    return load.longestMs;
-  });
 }
 
 export const awayMs = 3000;
@@ -182,21 +90,7 @@ async function idleTimes(self: Self): Promise<Contender> {
   };
 }
 
-const onEtcd = { name: "etcd", program: "etcd", package: "etcd-server", store: etcd };
-const onRedis = { name: "Redis", program: "redis-server", package: "redis-server", store: redis };
-const replicated = (self: Self) => new ReplicatedStore(self);
-
-/** All rows. */
 export const comparisons: readonly Comparison[] = [
-  {
-    name: "longest-wait",
-    title:
-      `longest wait for a put, ${largeKeys} keys of ${largeLength} characters, ${many} clients`,
-    unit: "ms",
-    more: false,
-    ovid: (self) => longestWaits(replicated(self)),
-    peers: [{ ...onEtcd, wanted: 2, start: async () => await longestWaits(await etcd()) }],
-  },
   {
     name: "return",
     title: "puts a second, 10 s after a replica was away for 3 s, as a part of those before",
@@ -206,30 +100,6 @@ export const comparisons: readonly Comparison[] = [
     ovid: (self) => Promise.resolve(recoveries(self, "pause")),
     peers: [{ name: "no pause", start: (self) => Promise.resolve(recoveries(self, "control")) }],
   },
-  ...rated(
-    "put",
-    "replicated durable put",
-    { kind: "put", ovid: replicated, peer: onEtcd },
-    { many: 5, one: 1.3 },
-  ),
-  ...rated(
-    "get",
-    "linearizable get",
-    { kind: "get", ovid: replicated, peer: onEtcd },
-    { many: 6, one: 6 },
-  ),
-  ...rated(
-    "lock",
-    "lock and release",
-    { kind: "lock", ovid: lockService, peer: onEtcd },
-    { many: 2, one: 2 },
-  ),
-  ...rated(
-    "server",
-    "durable put on one server",
-    { kind: "put", ovid: oneServer, peer: onRedis },
-    { many: 1, one: 1 },
-  ),
   {
     name: "round-trip",
     title: "message to an agent in another box, and back",
@@ -242,7 +112,7 @@ export const comparisons: readonly Comparison[] = [
         wanted: 1.15,
         start: () => roundTripContest((args) => ({ command: "", args }), 1).ceiling(),
       },
-      { name: "Erlang", program: "erl", package: "erlang-base", start: erlangRally },
+      { name: "Erlang", needs: { programs: ["erl"] }, start: erlangRally },
     ],
   },
   {

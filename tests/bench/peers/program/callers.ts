@@ -1,0 +1,79 @@
+// Concurrent callers that share one client. Each makes its next call when the last is answered. No two callers share a
+// key, so every answer has exactly one right value.
+
+import type { Client } from "./clients.ts";
+
+export type Work = keyof Client;
+
+/** What to measure: `calls` callers begin calls for `ms`, and until each of `keys` keys was used. */
+export interface Load {
+  readonly work: Work;
+  readonly calls: number;
+  readonly ms: number;
+  /** Default: one for each caller. */
+  readonly keys?: number;
+  readonly valueLength?: number;
+}
+
+/** Calls a second, and how long calls took, in milliseconds. */
+export interface Measured {
+  readonly rate: number;
+  readonly p50: number;
+  readonly p99: number;
+  readonly longest: number;
+}
+
+export class Callers {
+  readonly #client: Required<Client>;
+  /** By key, the value that was put last, and the total of the counter. */
+  readonly #values: string[] = [];
+  readonly #totals: number[] = [];
+  #puts = 0;
+
+  constructor(client: Client) {
+    this.#client = client as Required<Client>;
+  }
+
+  /** @throws {Error} if a call fails, or its answer is wrong. */
+  async measure({ work, calls, ms, keys = calls, valueLength = 100 }: Load): Promise<Measured> {
+    const times: number[] = [];
+    const began = performance.now();
+    await Promise.all(Array.from({ length: calls }, async (_, caller) => {
+      let [key, at, hasUsedAll] = [caller, performance.now(), false];
+      while (!hasUsedAll || at < began + ms) {
+        await this.#call(work, key, valueLength);
+        const now = performance.now();
+        times.push(now - at);
+        at = now;
+        key += calls;
+        if (key >= keys) [key, hasUsedAll] = [caller, true];
+      }
+    }));
+    const rate = 1000 * times.length / (performance.now() - began);
+    const sorted = Float64Array.from(times).sort();
+    const below = (part: number) => sorted[Math.round(part * (sorted.length - 1))] ?? NaN;
+    return { rate, p50: below(0.5), p99: below(0.99), longest: below(1) };
+  }
+
+  async #call(work: Work, key: number, valueLength: number): Promise<void> {
+    switch (work) {
+      case "put":
+        this.#values[key] = String(++this.#puts).padStart(valueLength, "v");
+        return void await this.#client.put(`k${key}`, this.#values[key]);
+      case "get":
+        return expect(`k${key}`, await this.#client.get(`k${key}`), this.#values[key]);
+      case "lock":
+        return void await this.#client.lock(`lock${key}`);
+      case "add":
+        this.#totals[key] = (this.#totals[key] ?? 0) + 1;
+        return expect(`k${key}`, await this.#client.add(`k${key}`), this.#totals[key]);
+    }
+  }
+}
+
+function expect(key: string, found: unknown, wanted: unknown): void {
+  if (found === wanted) return;
+  throw new Error(
+    `Wrong answer for ${key}: ${JSON.stringify(found)}, expected ${JSON.stringify(wanted)}`,
+  );
+}

@@ -1,0 +1,120 @@
+// Each product's own client, as a program on Node uses it. The packages of peers are loaded from a folder outside the
+// project's dependencies.
+
+import { createRequire } from "node:module";
+import { setTimeout as rest } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+
+/** What a client can do; each product has a part of it. */
+export interface Client {
+  put?(key: string, value: string): Promise<unknown>;
+  get?(key: string): Promise<string | null | undefined>;
+  /** Takes a lock and releases it. */
+  lock?(key: string): Promise<unknown>;
+  /** Adds one to a counter, and returns its total. */
+  add?(key: string): Promise<number>;
+}
+
+/** Where the libraries are. */
+export interface Libraries {
+  /** The bundle that `ovid/client` is on Node. */
+  readonly ovid: string;
+  /** The folder whose node_modules has the packages of peers. */
+  readonly packages: string;
+}
+
+/** Loads a library, and returns how to connect to servers that are starting. */
+type Loader = (libraries: Libraries) => Promise<(addresses: string[]) => Client | Promise<Client>>;
+
+export const loadPackage = (packages: string, name: string) => createRequire(`${packages}/`)(name);
+
+const loadOvid = ({ ovid }: Libraries) => import(pathToFileURL(ovid).href);
+
+const startMsMax = 30_000;
+
+/** Repeats an attempt until the servers are ready for it. */
+export async function whenReady(attempt: () => Promise<unknown>): Promise<void> {
+  for (const until = performance.now() + startMsMax;; await rest(10)) {
+    try {
+      return void await attempt();
+    } catch (error) {
+      if (performance.now() > until) throw error;
+    }
+  }
+}
+
+async function fetchOk(url: string, init?: RequestInit): Promise<void> {
+  const response = await fetch(url, init);
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text}`);
+}
+
+const named = (addresses: string[], nameOf: (index: number) => string) =>
+  Object.fromEntries(addresses.map((address, index) => [nameOf(index), address]));
+
+const redis = (enableAutoPipelining: boolean): Loader => ({ packages }) => {
+  const { Redis } = loadPackage(packages, "ioredis");
+  return Promise.resolve(([address]) => {
+    const client = new Redis(`redis://${address}`, {
+      enableAutoPipelining,
+      retryStrategy: () => 10,
+    });
+    // Refused connections while the server starts. A call that fails still rejects.
+    client.on("error", () => {});
+    return { add: (key) => client.incr(key) };
+  });
+};
+
+export const loaders = {
+  async gobby(libraries) {
+    const { GobbyClient } = await loadOvid(libraries);
+    return (addresses) => {
+      const client = new GobbyClient({ servers: named(addresses, (at) => `gobby/s${at + 1}`) });
+      return {
+        put: (key, value) => client.put(key, value),
+        get: async (key) => (await client.get(key))?.value,
+        lock: async (key) => await (await client.lock(key)).release(),
+      };
+    };
+  },
+  async group(libraries) {
+    const { GroupClient, KvClient } = await loadOvid(libraries);
+    return (addresses) =>
+      new KvClient(new GroupClient({ replicas: named(addresses, (at) => `r${at}`) }));
+  },
+  async agent(libraries) {
+    const { AgentClient } = await loadOvid(libraries);
+    return (boxes) => {
+      const client = new AgentClient({ agent: "counters", boxes });
+      return { add: async (key) => (await client.ask({ type: "increment", key })).total };
+    };
+  },
+  etcd({ packages }) {
+    const { Etcd3 } = loadPackage(packages, "etcd3");
+    return Promise.resolve(async (hosts) => {
+      // After a refused connection, this client would wait for seconds.
+      await Promise.all(hosts.map((host) => whenReady(() => fetchOk(`http://${host}/health`))));
+      const client = new Etcd3({ hosts });
+      return {
+        put: (key, value) => client.put(key).value(value).exec(),
+        get: (key) => client.get(key).string(),
+        lock: async (key) => await (await client.lock(key).acquire()).release(),
+      };
+    });
+  },
+  redis: redis(false),
+  pipelinedRedis: redis(true),
+  restate({ packages }) {
+    const { connect } = loadPackage(packages, "@restatedev/restate-sdk-clients");
+    return Promise.resolve(async ([ingress, admin, service]) => {
+      const deployment = {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ uri: `http://${service}` }),
+      };
+      await whenReady(() => fetchOk(`http://${admin}/deployments`, deployment));
+      const client = connect({ url: `http://${ingress}` });
+      return { add: (key) => client.objectClient({ name: "counters" }, key).increment() };
+    });
+  },
+} satisfies Record<string, Loader>;
