@@ -16,7 +16,7 @@ import type { Host } from "../core/host.ts";
 import type { AgentId } from "../core/id.ts";
 import type { Snapshot } from "../core/journal_format.ts";
 import { pause } from "../transport/pause.ts";
-import { startTimer, stopTimer, type Timer } from "../transport/timer.ts";
+import { earlyMsMax, startTimer, stopTimer, type Timer } from "../transport/timer.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/recovery.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
@@ -73,6 +73,7 @@ export class Driver {
       ...options,
       reaches: (ms) => ms,
       alarm: (at) => this.#setAlarm(at),
+      earlyMax: earlyMsMax,
       append: (records) => journal.append(records),
       sync: () => {
         const { now } = this.#options;

@@ -9,6 +9,8 @@ export interface AlarmClock {
   reaches(ms: number): number;
   /** Calls {@linkcode WakeUp.ring} at that time. */
   alarm(at: number): void;
+  /** An alarm that would ring this much too early is moved. Default: none is, for a driver that cannot cancel one. */
+  readonly earlyMax?: number;
 }
 
 /** When a box takes its next step without an input. */
@@ -53,8 +55,14 @@ export class WakeUp {
 
   // An alarm that rings too early is set again: cheaper than a new one each time a timer is re-armed.
   #setAlarm(): void {
-    if (this.#dueAt >= this.#alarmAt) return;
+    if (this.#dueAt >= this.#alarmAt && !this.#isFarTooEarly()) return;
     this.#alarmAt = Math.max(this.#dueAt, this.#clock.now());
     this.#clock.alarm(this.#alarmAt);
+  }
+
+  #isFarTooEarly(): boolean {
+    const { earlyMax = Infinity } = this.#clock;
+    return this.#dueAt < Infinity && this.#dueAt > this.#alarmAt + earlyMax &&
+      this.#alarmAt > this.#clock.now();
   }
 }

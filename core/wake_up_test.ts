@@ -2,13 +2,14 @@ import { assertEquals } from "@std/assert";
 import { WakeUp } from "./wake_up.ts";
 
 /** A wake-up whose driver's time is `clock.ahead` more than the box's, and the alarms that it has set. */
-function begin() {
+function begin(options = {}) {
   const clock = { now: 100, ahead: 0 };
   const alarms: number[] = [];
   const wakeUp = new WakeUp({
     now: () => clock.now,
     reaches: (ms) => ms + clock.ahead,
     alarm: (at) => alarms.push(at),
+    ...options,
   });
   const arm = (wakeAt?: number) => wakeUp.arm({ busy: false, wakeAt });
   return { wakeUp, arm, clock, alarms };
@@ -20,6 +21,12 @@ Deno.test("WakeUp keeps its alarm when a timer is put off, and sets the next one
   assertEquals(alarms, [110]);
   assertEquals([wakeUp.ring(), wakeUp.ring()], [false, true]);
   assertEquals(alarms, [110, 130]);
+});
+
+Deno.test("WakeUp moves an alarm that would ring far too early, if its driver can", () => {
+  const { wakeUp, arm, alarms } = begin({ earlyMax: 30 });
+  for (const at of [110, 140, 141, undefined]) arm(at);
+  assertEquals([alarms, wakeUp.ring()], [[110, 141], false]);
 });
 
 Deno.test("WakeUp ignores an alarm that an earlier one has replaced", () => {

@@ -17,6 +17,9 @@ interface Wait {
   act: (() => void) | undefined;
 }
 
+/** An alarm that would ring more than this too early is moved: that costs less than waking for nothing. */
+export const earlyMsMax = 30;
+
 // No runtime supports a delay of more than a 32-bit number of milliseconds.
 const alarmMsMax = 2 ** 31 - 1;
 
@@ -70,11 +73,12 @@ export function stopTimer(timer: Timer | undefined): void {
   if (running === 0) silence();
 }
 
-// The alarm may go off early, if its timer was stopped. That costs less than an alarm for each timer.
+// The alarm may go off a little early, if its timer was stopped. That costs less than an alarm for each timer.
 function wind(): void {
   while (waits[0] !== undefined && waits[0].act === undefined) popHeap(waits, isBefore);
   const [next] = waits;
-  if (next === undefined || next.at >= alarmAt) return;
+  if (next === undefined || alarmAt === -Infinity) return;
+  if (next.at >= alarmAt && next.at <= alarmAt + earlyMsMax) return;
   silence();
   alarmAt = next.at;
   const ms = Math.min(alarmMsMax, Math.ceil(Math.max(0, next.at - performance.now())));

@@ -19,7 +19,7 @@ import { codeReport, takeCodeReport } from "./versions.ts";
 const intervalMsMin = 1000;
 const intervalMsPerCost = 1 / 200;
 
-/** How often a leader repeats the audit when there is no news. */
+/** How often a leader repeats the audit when there is no news; one that rests, a quarter as often. */
 const repeatMs = 250;
 
 /** The work on a digest at each heartbeat: a millisecond or two. */
@@ -30,7 +30,7 @@ const costPerLength = 16;
 
 /** What the leader adds to a heartbeat. */
 export function auditStamp(step: Step): { readonly audit?: AuditCall } {
-  const { state: { audit }, ctx, consensus } = step;
+  const { state, state: { audit }, ctx, consensus } = step;
   if (isDue(step)) {
     const position = consensus.position(step);
     audit.round = { position, sums: new Map(), repeatAt: 0 };
@@ -41,7 +41,7 @@ export function auditStamp(step: Step): { readonly audit?: AuditCall } {
   if (round === undefined) return {};
   if (own?.position === round.position) takeSum(step, ctx.self, own);
   if (ctx.now < round.repeatAt) return {};
-  round.repeatAt = ctx.now + repeatMs;
+  round.repeatAt = ctx.now + (state.rests ? 4 : 1) * repeatMs;
   const sums = Array.from(round.sums, ([agent, sum]) => ({ agent, sum }));
   compareSums(step, { position: round.position, sums });
   return { audit: { position: round.position, sums } };
