@@ -11,6 +11,12 @@ export const lineSizes = [0, 1] as const;
 /** The most bytes that a line of 1500 characters can take. */
 const shortLineBytes = 3000;
 
+/**
+ * A fifth of a real line is far more than the other fields of a message need. A fifth of a short one is 200 characters,
+ * and those of a checkpoint's part can have a few more.
+ */
+const partFieldsBytes = 60;
+
 const shortLengths = lengthsOf(shortLineBytes);
 
 export function lengthsOfSize(line: number): Lengths {
@@ -28,7 +34,7 @@ export function watchLines({ world, sizes, violated }: Stage<"line">): void {
     // The text of a snapshot is escaped once more, but those characters take one byte each.
     const length = "mail   ".length + from.length + to.length + jsonLength(message) -
       (text === "" ? '""'.length : jsonLength(text) - text.length);
-    if (3 * length > shortLineBytes) {
+    if (3 * length > shortLineBytes + (text === "" ? 0 : partFieldsBytes)) {
       violated(
         `a ${message.type} from ${from} to ${to} has ${length} characters: ${
           JSON.stringify(message)
