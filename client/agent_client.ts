@@ -6,11 +6,13 @@ import { copyJson, type Json } from "../core/data.ts";
 import { type Whereabouts, whereaboutsType } from "../core/doors.ts";
 import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
+import { readJson } from "../core/json.ts";
 import { lengths, sizeFault } from "../core/lengths.ts";
 import { shardOf } from "../core/shard.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { mailHead } from "../transport/wire.ts";
+import { ById } from "./by_id.ts";
 import { possibleMs } from "./gobby_channel.ts";
 import { type Asked, Lane } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
@@ -54,9 +56,9 @@ export interface QuestionOptions {
 
 /** A question without an answer so far. */
 interface Question extends Asked {
-  readonly message: AnyMessage;
-  /** As it goes to a box. */
-  readonly line: string;
+  readonly type: string;
+  /** Its message. */
+  readonly json: string;
   /** When it fails. */
   readonly endsAt: number;
   shard: number;
@@ -94,13 +96,11 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
   readonly id: AgentId = agentId(`client-${crypto.randomUUID()}`);
   readonly #options: AgentClientOptions;
   readonly #links: readonly ClientLink[];
-  /** How each line to the agent begins. */
-  readonly #head: string;
   /** Why each box without a link has none, by its place in `boxes`. */
   readonly #faults = new Map<number, string>();
   /** The places of the boxes, by the names that they have in the grid. */
   readonly #places = new Map<Json | undefined, number>();
-  readonly #questions = new Map<number, Question>();
+  readonly #questions = new ById<Question>();
   /** One for each shard, and the field that divides them, once a box has told. */
   #lanes: Lane<Question>[];
   #by: string | undefined;
@@ -117,14 +117,14 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
       throw new RangeError("Cannot ask an agent without boxes, expected at least one address");
     }
     const self = agentId(agent);
-    this.#head = mailHead(this.id, self);
+    const head = mailHead(this.id, self);
     this.#lanes = [
       new Lane({
         retryMs: retryMs === Infinity ? retryMs : possibleMs(retryMs),
         linkedFrom: (first) =>
           boxes.map((_, step) => (first + step) % boxes.length)
             .find((place) => !this.#faults.has(place)),
-        send: (place, { line }) => this.#links[place]?.sendLine(line) === true,
+        send: (place, { json }) => this.#links[place]?.sendLine(head + json) === true,
         wake: (at) => this.#wake(at),
       }),
     ];
@@ -177,7 +177,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
     clearTimeout(this.#timer);
     // Without lanes, the end of one question cannot release the next.
     this.#lanes = [];
-    for (const question of this.#questions.values()) {
+    for (const question of this.#questions.all()) {
       this.#fail(question, new OperationError(question.sent === 0, "The client was closed"));
     }
     await Promise.all(this.#links.map((link) => link.close()));
@@ -213,8 +213,8 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
       isOpen: true,
       sent: 0,
       dueAt: Infinity,
-      message,
-      line: this.#head + json,
+      type: message.type,
+      json,
       endsAt: now + (possibleMs(options?.deadlineMs ?? deadlineMs) || 1),
       shard: this.#shardOf(message, this.#lanes.length),
       answer,
@@ -222,7 +222,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
       unlisten: undefined,
     };
     if (signal !== undefined) this.#listen(question, signal);
-    this.#questions.set(id, question);
+    this.#questions.add(question);
     this.#wake(question.endsAt);
     this.#lanes[question.shard]?.add(question, now);
   }
@@ -238,7 +238,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
   }
 
   #end(question: Question, now: number): void {
-    this.#questions.delete(question.id);
+    this.#questions.delete(question);
     question.unlisten?.();
     this.#lanes[question.shard]?.end(question, now);
   }
@@ -250,7 +250,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
 
   /** Ends the question with this id, if it is open, since an answer has come through a box. */
   #answered(id: unknown, place: number): Question | undefined {
-    const question = this.#questions.get(id as number);
+    const question = typeof id === "number" ? this.#questions.get(id) : undefined;
     if (question === undefined) return undefined;
     const now = performance.now();
     this.#lanes[question.shard]?.answered(question, place, now);
@@ -264,7 +264,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
 
   #takeFailure({ asked, why }: AnyMessage, place: number): void {
     const question = this.#answered(asked, place);
-    const text = `${this.#options.agent} threw an error for ${question?.message.type}: ${why}`;
+    const text = `${this.#options.agent} threw an error for ${question?.type}: ${why}`;
     // Another copy of the question may have had an effect.
     question?.fail(new OperationError(question.sent === 1, text));
   }
@@ -275,7 +275,8 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
     const [whole] = this.#lanes;
     if (whole !== undefined && this.#by === undefined && by !== undefined) {
       this.#by = by;
-      const assign = (each: Question) => each.shard = this.#shardOf(each.message, boxes.length);
+      const assign = (each: Question) =>
+        each.shard = this.#shardOf(readJson(each.json) as AnyMessage, boxes.length);
       this.#lanes = whole.split(boxes.length, assign);
     }
     for (const [shard, lane] of this.#lanes.entries()) {
@@ -300,7 +301,7 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
     const now = performance.now();
     let endsAt = Infinity;
     this.#timerAt = Infinity;
-    for (const question of this.#questions.values()) {
+    for (const question of this.#questions.all()) {
       if (question.endsAt <= now) this.#fail(question, this.#late(question));
       else endsAt = Math.min(endsAt, question.endsAt);
     }
@@ -312,9 +313,8 @@ export class AgentClient<P extends Protocol = Protocol> implements AsyncDisposab
     this.#wake(earliestAt);
   }
 
-  #late({ message, sent }: Question): OperationError {
-    const dropped =
-      `if ${this.#options.agent} dropped ${message.type}, the log of its box says why`;
+  #late({ type, sent }: Question): OperationError {
+    const dropped = `if ${this.#options.agent} dropped ${type}, the log of its box says why`;
     const reasons = [...this.#faults.values(), ...sent === 0 ? [] : [dropped]];
     return new OperationError(sent === 0, ["there was no answer in time", ...reasons].join("; "));
   }

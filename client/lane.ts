@@ -111,7 +111,7 @@ export class Lane<Q extends Asked> {
     question.isOpen = false;
     if (question.id <= this.#lastSent) this.#underWay--;
     if (--this.#open === 0) this.#probing = undefined;
-    if (this.#open === 0 || this.#questions.length > 2 * this.#open + 1024) this.#dropEnded();
+    if (this.#questions.length >= 1.25 * this.#open) this.#dropEnded();
     if (this.#moving !== undefined && this.#underWay === 0) this.#moveTo(this.#moving.place, now);
   }
 
@@ -207,8 +207,10 @@ export class Lane<Q extends Asked> {
   }
 
   #dropEnded(): void {
-    if (this.#open === 0) this.#questions = [];
-    else this.#questions = this.#questions.filter(({ isOpen }) => isOpen);
+    // In place: an array that is given up would keep its questions alive until a full garbage collection.
+    let kept = 0;
+    for (const question of this.#questions) if (question.isOpen) this.#questions[kept++] = question;
+    this.#questions.length = kept;
     this.#next = this.#underWay;
   }
 }
