@@ -77,6 +77,8 @@ export class GobbyChannel {
   readonly #calls: Calls<Done>;
   readonly #watches = new Map<number, WatchListener>();
   #numbers = 0;
+  /** The time of day of the latest look at the clock. */
+  #lookedAt = 0;
   #record: SessionRecord | undefined;
   #session: SafeSession | undefined;
   /** Why no more requests are possible. */
@@ -151,6 +153,8 @@ export class GobbyChannel {
    * that holds it is over. It never fails: the client goes on.
    */
   async giveBack(operation: Operation, session?: GobbySession): Promise<void> {
+    // A program may check its lock right after it has begun to release it.
+    this.lookAtClock();
     const options = { signal: session?.ended, deadlineMs: longestMs, untilDone: true };
     await this.#ask(operation, false, options).catch(() => {});
   }
@@ -160,7 +164,10 @@ export class GobbyChannel {
    * told a second late.
    */
   lookAtClock(): void {
-    if (this.#ended === undefined) this.#calls.tell({ type: "attend" });
+    const wallNow = Date.now();
+    if (this.#ended !== undefined || wallNow === this.#lookedAt) return;
+    this.#lookedAt = wallNow;
+    this.#guest.tell({ type: "attend" });
   }
 
   /**
