@@ -29,8 +29,18 @@ function brokenCast({ definitions, sendBeforeSync = false }: Scenario): Cast {
   return vrCastOf(replica, client, { sendBeforeSync });
 }
 
-/** What no story tells: short lines, a crash before an epoch is on disk, and a primary that reads while another takes over. */
+/**
+ * What no story tells: short lines, a crash before an epoch is on disk, a primary that reads while another takes over,
+ * messages that are several views late, and concurrent calls.
+ */
 const untold = [
+  "an acknowledgement of an earlier view",
+  "a vote for an earlier view",
+  "the start of an earlier view",
+  "a fetched log of an earlier view",
+  "a shared entry that is applied twice",
+  "a shared entry that is applied in part",
+  "a shared entry that is applied backwards",
   "a PREPARE sent before its epoch is on disk",
   "a promise that ends 20 ms early",
   "messages that are longer than a line",
