@@ -134,3 +134,16 @@ Deno.test("status() says that a member is not ready while it lacks what its lead
     "a member that tries to lead is no leader yet",
   );
 });
+
+Deno.test("paxos_member: no p2a can leave before the member's own late promise is on disk", () => {
+  const agent = member("r1", { leaseMs: 100 });
+  agent.deliver("r0", { ...p2a(1, 1, "r0", [opening]), lease: { start: 1, sentAt: 0 } });
+  agent.deliver("d", { type: "lead" });
+  agent.take();
+  // The old leader's answer ends its lease, so the member promises and proposes in one step.
+  const later = ballot(2, "r1");
+  agent.deliver("r0", p1b({ ballot: later, asked: later }));
+  const { appended, sent } = agent.take();
+  assertEquals(appended.map(({ kind }) => kind), ["promise", "accept"]);
+  assertEquals(sent.slice(0, 3).map(({ message }) => message.type), ["ping", "ping", "p2a"]);
+});

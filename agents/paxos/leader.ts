@@ -16,6 +16,8 @@ import {
   isAcceptor,
   newPoll,
   resign,
+  sendToOthers,
+  stampOf,
   type Step,
   takeRepeat,
 } from "./leadership.ts";
@@ -74,7 +76,8 @@ function askForPromise(step: Step, scout: Scout, acceptor: AgentId): void {
     return ctx.sendTo(acceptor, { type: "p1a", epoch, ballot, after });
   }
   const answer = answerP1a(step, { ballot, after });
-  if (answer !== undefined) takeP1b(step, ctx.self, answer);
+  if (answer === undefined) scout.isOwnLate = true;
+  else takeP1b(step, ctx.self, answer);
 }
 
 /** Asks silent acceptors again. */
@@ -140,6 +143,11 @@ export function tryLead(step: Step): void {
   state.learning = undefined;
   beginPatience(step);
   ctx.setTimer("heartbeat", 0);
+  // A p2a leaves before the records of its step are on disk, unless other mail is ahead of it. This member's promise must
+  // be there first, or after a crash it would use the ballot again, for other values. Usually its p1a is ahead.
+  if (scout.isOwnLate) {
+    sendToOthers(step, { type: "ping", ...stampOf(step), decided: announce(step, leader) });
+  }
   ctx.note("paxos.leads", {
     epoch: configurationOf(step).epoch,
     round: leader.ballot.round,

@@ -194,6 +194,8 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
     attrs: paxosAttrs(options.machines ?? builtInMachines),
     protocol: paxosProtocol,
     timers: ["heartbeat", "patience", "resend"],
+    // A commander need not wait for its own acceptor's disk: that vote counts only in what later messages call decided.
+    early: ["p2a"],
     fromClients: requestTypes,
     record: recordSchema,
     durable: roles.durable,

@@ -134,6 +134,8 @@ export interface Scout extends Poll {
   readonly after: number;
   /** Up to which slot each acceptor has reported. */
   readonly reported: Map<AgentId, number>;
+  /** Whether the leader's own acceptor has had to wait for a lease, and so promises in a later step. */
+  isOwnLate?: true;
   /** For each slot, the value accepted in the latest ballot. */
   readonly pvalues: Map<number, PValue>;
   /** The latest slot up to which some acceptor knows all decisions. It has forgotten what it accepted there. */
