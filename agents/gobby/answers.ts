@@ -4,6 +4,8 @@
 import type { Json } from "../../core/data.ts";
 import { jsonLength, type Lengths } from "../../core/lengths.ts";
 import { judge, open } from "../machine/sessions.ts";
+import { eventOverhead } from "./machine/history.ts";
+import { costOf } from "./machine/keys.ts";
 import type { GobbyLimits } from "./machine/limits.ts";
 import { applyGobby, isRead } from "./machine/machine.ts";
 import type { GobbyOperation } from "./machine/operation.ts";
@@ -86,12 +88,24 @@ export function answerReads(
   let length = 0;
   for (const operation of operations) {
     const answer = isRead(operation) ? done(applyGobby(gobby, operation, limits)) : stale;
-    const measured = measure(answer, lengths);
+    const bound = entryLengthAtMost(answer);
+    // Short entries need not be measured, if all operations could have such an answer.
+    const measured = bound * operations.length <= lengths.answer
+      ? { answer, length: bound }
+      : measure(answer, lengths);
     length += Math.max(measured.length, shortAnswerLength);
     if (length > lengths.operation) break;
     answers.push(measured.answer);
   }
   return answers;
+}
+
+/** An upper bound for the characters of the answer to a get; infinite for other answers. */
+function entryLengthAtMost(answer: ServiceAnswer): number {
+  if (answer.kind !== "done" || answer.result.kind !== "entry") return Infinity;
+  const { entry } = answer.result;
+  // Each character may have to be written as \uXXXX.
+  return shortAnswerLength + (entry === null ? 0 : eventOverhead + 6 * costOf(entry));
 }
 
 const stale: ServiceAnswer = { kind: "stale" };

@@ -4,6 +4,7 @@
 // because its answer was lost or the client gave up. So the client withdraws it, and retries until the master has
 // answered. The same holds for a release: the user may be told that it failed, but the client keeps retrying.
 
+import { passTo } from "../../../core/context.ts";
 import type { DeepReadonly, Json } from "../../../core/data.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
@@ -111,7 +112,10 @@ export function withdrawFailed(
 }
 
 export function answer({ ctx }: ClientStep, { user, id }: Ask, outcome: Outcome): void {
-  if (user !== null) ctx.sendTo(user, { type: "answer", id, outcome });
+  if (user === null) return;
+  // A result has come by mail, and belongs to this ask alone.
+  if (outcome.kind === "done") passTo(ctx, user, { type: "answer", id, outcome });
+  else ctx.sendTo(user, { type: "answer", id, outcome });
 }
 
 export function done(result: DeepReadonly<GobbyResult>): Outcome {

@@ -14,6 +14,7 @@
 // The lease guarantees that no other server answers meanwhile, within the configured clock drift. A step happens at one
 // moment: if the box stalls before it sends the answer, the answer is late but still correct.
 
+import { passTo } from "../../../core/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isRead } from "../machine/machine.ts";
 import type { ServerMessage } from "../protocol.ts";
@@ -135,7 +136,7 @@ function answer(
   if (!rules.mayRead(isMaster(step))) return;
   state.answers++;
   ctx.note("gobby.lease_read");
-  ctx.sendTo(to, { type: "reply", ...reply, term: state.term });
+  passTo(ctx, to, { type: "reply", ...reply, term: state.term });
 }
 
 /** Sends a repeated read through the log, since the replica may be stopped or too slow. */
