@@ -11,7 +11,7 @@ import type { Invocation, Self } from "./process.ts";
  * from its sockets until the collection ends. A ceiling is told the same.
  */
 export const engineFlags =
-  "--v8-flags=--no-lazy,--min-semi-space-size=8,--heap-growing-percent=75,--no-incremental-marking-task,--expose-gc";
+  "--v8-flags=--no-lazy,--min-semi-space-size=8,--max-semi-space-size=8,--heap-growing-percent=75,--no-incremental-marking-task,--expose-gc";
 
 const bare = new URL("./bare.ts", import.meta.url);
 
