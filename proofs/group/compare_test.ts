@@ -7,9 +7,9 @@ Deno.test("stepsOf() shows that an operation takes both protocols as many steps 
   for (const [name, definition] of comparable) {
     const { verdict, waits, messages } = measure(comparedScenario(name, definition), [5n]);
     const { delays, syncs } = stepsOf(definition);
-    // Client to leader, leader to acceptors and back, leader to client; the leader's disk, then the others'. A primary
-    // of VR does not wait for its own disk before it sends PREPARE.
-    assertEquals([verdict, delays, syncs], ["fine", 4, name === "vr" ? 1 : 2], name);
+    // Client to leader, leader to acceptors and back, leader to client; all disks sync at the same time, since a
+    // leader does not wait for its own before it asks the others.
+    assertEquals([verdict, delays, syncs], ["fine", 4, 1], name);
     assertGreater(messages, waits.answered);
   }
 });
