@@ -10,7 +10,7 @@ import type { Batch } from "./batch.ts";
 /** A search that ends sooner would only be slowed down by the start of processes. */
 const aloneMs = 500;
 
-/** About how long a process works on one share. What follows a better run in it was in vain. */
+/** About how long a process works on one share of the seeds. Short, since work after a better run is found is wasted. */
 const shareMs = 100;
 
 /** Tells the lines of a process from what its agents print. */
