@@ -24,7 +24,7 @@ interface Waiting<Done> {
 /** The requests that wait for their outcome, by the `id` of their message. */
 export class Calls<Done extends { readonly kind: string }> {
   readonly #guest: Guest;
-  readonly #join: ((requests: readonly Request[]) => AnyMessage) | undefined;
+  readonly #join: (requests: readonly Request[]) => AnyMessage;
   readonly #waiting = new Map<number, Waiting<Done>>();
   /** The waiting requests of each signal. Many share one, and a signal is slow with many listeners. */
   readonly #signals = new Map<
@@ -34,7 +34,7 @@ export class Calls<Done extends { readonly kind: string }> {
   #gathered: Request[] = [];
 
   /** @param join Makes one message of several requests. */
-  constructor(guest: Guest, join?: (requests: readonly Request[]) => AnyMessage) {
+  constructor(guest: Guest, join: (requests: readonly Request[]) => AnyMessage) {
     this.#guest = guest;
     this.#join = join;
   }
@@ -82,7 +82,7 @@ export class Calls<Done extends { readonly kind: string }> {
   #flush(): void {
     const requests = this.#gathered;
     this.#gathered = [];
-    if (requests.length > 1 && this.#join !== undefined) this.#guest.tell(this.#join(requests));
+    if (requests.length > 1) this.#guest.tell(this.#join(requests));
     else for (const request of requests) this.#guest.tell(request);
   }
 
