@@ -78,12 +78,8 @@ function take(step: Step, from: AgentId, message: GroupMessage<"request">): void
   const shared = more && command.kind === "apply"
     ? share(step, command.operation, more)
     : undefined;
-  if (shared === undefined) enqueue(step, { client, session, request, command }, length);
-  else {enqueue(
-      step,
-      { client, session, request, command: null, shared: shared.content },
-      shared.length,
-    );}
+  const content = shared === undefined ? { command } : { command: null, shared: shared.content };
+  enqueue(step, { client, session, request, ...content }, shared?.length ?? length);
 }
 
 /** Why no replica would ever execute a command. Faults that depend on the state show when the entry is executed. */

@@ -13,7 +13,7 @@ import { applicationOf, isMember, othersOf, type Step } from "./step.ts";
 
 /** How often a leader asks the members while such requests come, and how long it relies on an answer. */
 const askMs = 250;
-const answerMs = 1000;
+const answerValidMs = 1000;
 
 /** A result's length is known only once it is there. After so many characters, a line still has room for the longest. */
 const resultsLengthOf = ({ lengths }: Step): number => Math.floor(lengths.part / 8);
@@ -83,6 +83,6 @@ function mayShare(step: Step): boolean {
   const { hasShared = false } = applicationOf(step);
   return othersOf(step).every((agent) => {
     const answer = sharing.answers.get(agent);
-    return answer !== undefined && ctx.now < answer.at + answerMs ? answer.shares : hasShared;
+    return answer !== undefined && ctx.now < answer.at + answerValidMs ? answer.shares : hasShared;
   });
 }

@@ -81,7 +81,7 @@ export function newInquiry(): Inquiry {
 }
 
 /** How long to wait for an answer. The wait grows with the number of parts on their way. */
-export function answerMs({ asked, backOff }: Inquiry, resendMs: number): number {
+export function fetchTimeoutMs({ asked, backOff }: Inquiry, resendMs: number): number {
   return resendMs * Math.max(1, asked.size) * 2 ** backOff;
 }
 

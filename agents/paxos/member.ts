@@ -12,7 +12,7 @@ import { renewForgottenPromises } from "../group/lease.ts";
 import { incarnationOf, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import { applicationOf, type Consensus } from "../group/step.ts";
-import { answerMs } from "../group/transfer.ts";
+import { fetchTimeoutMs } from "../group/transfer.ts";
 import { builtInMachines } from "../machines.ts";
 import { onP1a, onP2a } from "./acceptor.ts";
 import { bottom, isSameBallot, viewOf } from "./ballot.ts";
@@ -266,7 +266,7 @@ function onResend(step: Step): void {
   const { state, ctx } = step;
   const { leader, learning } = state;
   state.resends = false;
-  if (learning && learning.askedAt + answerMs(learning, ctx.attrs.resendMs) <= ctx.now) {
+  if (learning && learning.askedAt + fetchTimeoutMs(learning, ctx.attrs.resendMs) <= ctx.now) {
     askNext(step, learning);
   }
   if (leader?.scout !== undefined) resendP1a(step, leader.scout);

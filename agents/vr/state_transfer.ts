@@ -6,9 +6,9 @@ import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
 import { othersOf } from "../group/step.ts";
 import {
-  answerMs,
   type CheckpointPart,
   countAnswer,
+  fetchTimeoutMs,
   isHopeless,
   isWhole,
   newInquiry,
@@ -100,7 +100,7 @@ export function askForState(step: Step, agent?: AgentId): void {
       ctx.sendTo(asked, { ...question, part: { op: fetched.op, offset } });
     }
   }
-  ctx.setTimer("resend", answerMs(transfer, ctx.attrs.resendMs));
+  ctx.setTimer("resend", fetchTimeoutMs(transfer, ctx.attrs.resendMs));
 }
 
 /** The op-number up to which the log has been fetched. */
