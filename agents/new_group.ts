@@ -8,10 +8,13 @@ import { toJsonSchema } from "../core/schema.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 
-/** The notes of replicas that may not take part yet, each with advice that names the option `isNew` so. */
+/** The notes of replicas that may not take part yet. */
+export const standingByNotes: readonly string[] = ["paxos.standing_by", "vr.standing_by"];
+
+/** Those notes, each with advice for an operator that names the option `isNew` so. */
 export const standingBy = (isNew: string): ReadonlyMap<string, string> =>
   new Map(
-    ["paxos.standing_by", "vr.standing_by"].map((note) => [
+    standingByNotes.map((note) => [
       note,
       'it waits to be taken in, as spares do; a group that runs does that, see "A lost disk" in docs/recovery.md. ' +
       `Only if its group has never run, stop its boxes and start them with ${isNew}, which keeps all data`,

@@ -2,15 +2,20 @@
 
 /** The options that messages name. */
 export type OptionName =
+  | "agents"
   | "client"
+  | "config"
   | "fromSurvivor"
   | "identity"
   | "insecure"
   | "isNew"
+  | "lab"
   | "may"
+  | "model"
   | "pluginFolders"
   | "renew"
-  | "sandbox";
+  | "sandbox"
+  | "verbose";
 
 /** Returns the text by which a message names an option, perhaps with a value for it. */
 export type OptionNamer = (option: OptionName, value?: string) => string;

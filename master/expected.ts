@@ -2,6 +2,7 @@
 // so the file counts both as it is and as it was meant. Pure.
 
 import { quote } from "../core/config/wording.ts";
+import { asInCode, type OptionNamer } from "../core/option_name.ts";
 import { compareOutputs, conditionFlaw, type DiffLine, diffLines } from "./diff.ts";
 import type { Lab } from "./labs.ts";
 import { type Flaw, isComment, unknownServer } from "./saved_script.ts";
@@ -23,7 +24,12 @@ export function comparable(output: string): string {
 const masterLine = /^(Invalid (command|pid|port|Response): |Timeout!$)/;
 
 /** @param script The script without comments. In labs, its words come back as answers, whatever they look like. */
-export function readExpected(text: string, lab: Lab | undefined, script: string): Expected {
+export function readExpected(
+  text: string,
+  lab: Lab | undefined,
+  script: string,
+  nameOption: OptionNamer = asInCode,
+): Expected {
   const scriptWords = new Set(lab === undefined ? [] : wordsOf(script));
   const sent = lab === undefined ? messagesOf(script) : undefined;
   const flaws: Flaw[] = [];
@@ -34,7 +40,7 @@ export function readExpected(text: string, lab: Lab | undefined, script: string)
     const answer = lab === undefined ? chatroomAnswer(line) : line.replace(/\s+/g, " ");
     const why = answer === undefined
       ? `No server of the chatroom prints ${quote(line)}, expected alive IDS or messages TEXTS; ` +
-        "--lab names another lab"
+        `${nameOption("lab")} names another lab`
       : lab && conditionFlaw(answer);
     if (why !== undefined) flaws.push({ line: index + 1, why, weight: "doubtful" });
     const unsent = sent && unsentFlaw(answer ?? "", sent);

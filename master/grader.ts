@@ -5,6 +5,7 @@ import { join, resolve } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import { assert, messageOf } from "../core/error.ts";
 import { compareBytes } from "../core/id.ts";
+import { asInCode } from "../core/option_name.ts";
 import { busyMsMax, busyPorts, closingPorts, type LinkClues, untilFree } from "./busy_ports.ts";
 import type { DiffLine } from "./diff.ts";
 import { drawScript, numberOf } from "./drawn_script.ts";
@@ -81,7 +82,8 @@ const namedMax = 5;
 export async function gradeFolder(folder: string, options: GradeOptions): Promise<Report> {
   const found = await readTests(folder, options.submission);
   const { scripts, simulations, worth } = found;
-  const why = "it is a simulation, which needs --agents";
+  const { nameOption = asInCode } = options;
+  const why = `it is a simulation, which needs ${nameOption("agents")}`;
   const skipped = [
     ...found.skipped,
     ...simulations.map(({ name }) => ({ file: `${name}.json`, why })),
@@ -230,7 +232,8 @@ async function passOfLaterYears(test: Test, options: GradeOptions): Promise<Test
   const later = test.lab?.later;
   if (later === undefined || !later.differs.test(test.script)) return undefined;
   const run = await runTest({ ...test, lab: later.lab }, options, "quick");
-  const note = `It passes with the servers of --lab ${later.lab.name}`;
+  const { nameOption = asInCode } = options;
+  const note = `It passes with the servers of ${nameOption("lab", later.lab.name)}`;
   return run.verdict === "correct" ? { ...run, notes: [note, ...run.notes] } : undefined;
 }
 
@@ -337,7 +340,7 @@ async function runScript(
 ): Promise<{ outcome: Outcome; output: readonly OutputLine[] }> {
   const { config, launcher, platform, portOffset = 0, debug = false, lengthMax } = options;
   const pauses = options.mode === "pauses";
-  const grid = dialect === "box" ? await readGridOf(input, config) : undefined;
+  const grid = dialect === "box" ? await readGridOf(input, config, options.nameOption) : undefined;
   const over = new AbortController();
   const signal = options.signal === undefined
     ? over.signal

@@ -3,6 +3,7 @@
 
 import { green, red } from "@std/fmt/colors";
 import { printable, printableEntry, printableLines } from "../core/escape.ts";
+import { asInCode, type OptionNamer } from "../core/option_name.ts";
 import type { DiffLine } from "./diff.ts";
 import type { Question } from "./master.ts";
 
@@ -70,6 +71,8 @@ export interface ReportStyle {
   readonly colour: boolean;
   /** Shows the master's notes, and differences in full. */
   readonly verbose: boolean;
+  /** How advice names an option; by default as a program writes it. */
+  readonly nameOption?: OptionNamer;
 }
 
 const contextLines = 2;
@@ -130,8 +133,9 @@ export function formatSkipped({ file, why }: Skipped): string {
 function formatSum(report: Report, style: ReportStyle): string {
   const { folder, tests, ms } = report;
   if (tests.length === 0 && !report.interrupted) {
+    const { nameOption = asInCode } = style;
     return `No test found in ${printable(JSON.stringify(folder))}, expected files NAME.input and ` +
-      'NAME.output, or with --agents grid files with a "simulation"';
+      `NAME.output, or with ${nameOption("agents")} grid files with a "simulation"`;
   }
   const passed = tests.filter(({ verdict }) => verdict === "correct").length;
   const ungraded = tests.filter(({ verdict }) => verdict === "ungraded").length;
@@ -169,7 +173,10 @@ export function jsonReport(report: Report) {
   };
 }
 
-function formatDiff(diff: readonly ComparedLine[], { colour, verbose }: ReportStyle): string[] {
+function formatDiff(
+  diff: readonly ComparedLine[],
+  { colour, verbose, nameOption = asInCode }: ReportStyle,
+): string[] {
   const lines = ["  - expected, + actual:"];
   const shown = verbose ? diff.map(() => true) : nearChanges(diff);
   let skipped = 0;
@@ -181,7 +188,7 @@ function formatDiff(diff: readonly ComparedLine[], { colour, verbose }: ReportSt
     if (skipped > 0) lines.push(`    (${skipped} the same)`);
     skipped = 0;
     if (!verbose && lines.length > diffLinesMax) {
-      lines.push(`    (${diff.length - index} more; --verbose shows them)`);
+      lines.push(`    (${diff.length - index} more; ${nameOption("verbose")} shows them)`);
       return lines;
     }
     const origin = side === "both" || line === undefined

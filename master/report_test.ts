@@ -85,7 +85,7 @@ Deno.test("formatReport: says that there is no test, or that not all were run", 
   assertEquals(
     formatReport(report([]), plain),
     'No test found in "tests", expected files NAME.input and NAME.output, ' +
-      'or with --agents grid files with a "simulation"',
+      'or with `agents` grid files with a "simulation"',
   );
   assertEquals(formatReport(report([], true), plain), "0 of 0 correct (3.0 s); interrupted");
 });
@@ -126,7 +126,7 @@ Deno.test("formatResult: leaves out what is far from a difference, and the rest 
   ]);
   const many = compared(lines.join("\n"), "");
   const shown = formatResult(many, plain).split("\n");
-  assertEquals([shown.length, shown.at(-1)], [45, "    (160 more; --verbose shows them)"]);
+  assertEquals([shown.length, shown.at(-1)], [45, "    (160 more; `verbose` shows them)"]);
   const all = formatResult(many, { ...plain, verbose: true }).split("\n");
   assertEquals(all.length, 1 + 3 + 1 + 200);
   const babble = compared("", "\n".repeat(500_000));

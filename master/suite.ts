@@ -7,6 +7,7 @@ import { decodeSavedJson } from "../core/config/saved_json.ts";
 import { messageOf } from "../core/error.ts";
 import { compareBytes } from "../core/id.ts";
 import { SavedTextError } from "../core/config/saved_text.ts";
+import { asInCode, type OptionNamer } from "../core/option_name.ts";
 import type { DrawnScript } from "./drawn_script.ts";
 import { parsePoints, type Worth } from "./points.ts";
 import type { Skipped, TestRun } from "./report.ts";
@@ -128,8 +129,12 @@ export async function jsonOf(file: string): Promise<string> {
  *
  * @throws {Error} if there is no such file, more than one, or an error in it.
  */
-export async function readGridOf(script: string, config: string | undefined) {
-  const file = config ?? await requireGridBeside(script);
+export async function readGridOf(
+  script: string,
+  config: string | undefined,
+  nameOption: OptionNamer = asInCode,
+) {
+  const file = config ?? await requireGridBeside(script, nameOption);
   const shownAs = JSON.stringify(config ?? basename(file));
   let text: string;
   try {
@@ -145,15 +150,15 @@ export async function readGridOf(script: string, config: string | undefined) {
   throw new Error(`Cannot use grid ${shownAs}:\n${errors.join("\n")}`);
 }
 
-async function requireGridBeside(script: string): Promise<string> {
+async function requireGridBeside(script: string, nameOption: OptionNamer): Promise<string> {
   const files = await gridsBeside(script);
   const [file] = files;
   if (file !== undefined && files.length === 1) return file;
+  const found = file === undefined
+    ? "There is no grid"
+    : `There is a choice of grids, ${files.map((each) => basename(each)).join(", ")}`;
   throw new Error(
-    file === undefined
-      ? "There is no grid: expected one .json file beside the script, or --config"
-      : `There is a choice of grids, ${files.map((each) => basename(each)).join(", ")}: ` +
-        "expected one .json file beside the script, or --config",
+    `${found}: expected one .json file beside the script, or ${nameOption("config")}`,
   );
 }
 

@@ -5,6 +5,7 @@ import { basename, dirname } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import { messageOf } from "../core/error.ts";
 import { decodeSavedText, type SavedTextError } from "../core/config/saved_text.ts";
+import { asInCode, type OptionNamer } from "../core/option_name.ts";
 import { type Expected, readExpected } from "./expected.ts";
 import { type Lab, labs, recogniseLab } from "./labs.ts";
 import { cleanLabLine, cleanLine, type Flaw, readLabScript, readScript } from "./saved_script.ts";
@@ -34,6 +35,8 @@ export interface ReadOptions {
   readonly lab?: AnyLab | undefined;
   /** The grid of all scripts that name boxes; by default the only JSON file beside each. */
   readonly config?: string | undefined;
+  /** How messages name these options; by default as a program writes them. */
+  readonly nameOption?: OptionNamer | undefined;
 }
 
 interface SavedFile {
@@ -65,9 +68,13 @@ export async function readTestFiles(
   for (const test of tests) {
     await readSaved(test, options).then((saved) => all.push(saved), fail(test));
   }
+  const revealed = labsByFolder(all);
   for (const saved of all) {
     const { test } = saved;
-    await understand(saved, all, options).then((each) => read.set(test.name, each), fail(test));
+    await understand(saved, revealed, options).then(
+      (each) => read.set(test.name, each),
+      fail(test),
+    );
   }
   return read;
 }
@@ -111,11 +118,27 @@ function cleanLines(script: string): string {
   return script.split("\n").map(cleanLine).join("\n");
 }
 
-/** The lab of the scripts beside one, or else of all scripts. */
-function labAround({ test, input, output }: Saved, all: readonly Saved[]): AnyLab {
-  const beside = all.filter((other) => dirname(other.test.input) === dirname(test.input));
+/** The labs that scripts reveal, in each folder that has any, and in all of them. */
+interface LabsByFolder {
+  readonly inFolder: ReadonlyMap<string, readonly AnyLab[]>;
+  readonly inAll: readonly AnyLab[];
+}
+
+function labsByFolder(all: readonly Saved[]): LabsByFolder {
   const labsOf = (some: readonly Saved[]) => [...new Set(some.flatMap(({ lab }) => lab ?? []))];
-  const around = labsOf(beside).length > 0 ? labsOf(beside) : labsOf(all);
+  const known = all.filter(({ lab }) => lab !== undefined);
+  const folders = Map.groupBy(known, ({ test }) => dirname(test.input));
+  const inFolder = new Map(Array.from(folders, ([folder, some]) => [folder, labsOf(some)]));
+  return { inFolder, inAll: labsOf(known) };
+}
+
+/** The lab of the scripts beside one, or else of all scripts. */
+function labAround(
+  { test, input, output }: Saved,
+  { inFolder, inAll }: LabsByFolder,
+  nameOption: OptionNamer,
+): AnyLab {
+  const around = inFolder.get(dirname(test.input)) ?? inAll;
   const fitting = around.filter((lab) => lab !== "chatroom").filter((lab) =>
     readLabScript(input.text, lab, output.text).flaws.every(({ weight }) => weight === "harmless")
   );
@@ -123,18 +146,20 @@ function labAround({ test, input, output }: Saved, all: readonly Saved[]): AnyLa
   if (output.text.trim() === "" && around.length > 1) return "chatroom";
   if (fitting.length > 1) {
     const titles = fitting.map(({ title }) => quote(title)).join(" or ");
-    throw new Error(`${input.name} may belong to the lab ${titles}; name one with --lab`);
+    throw new Error(
+      `${input.name} may belong to the lab ${titles}; name one with ${nameOption("lab")}`,
+    );
   }
   return fitting[0] ?? "chatroom";
 }
 
 async function understand(
   saved: Saved,
-  all: readonly Saved[],
-  { config }: ReadOptions,
+  revealed: LabsByFolder,
+  { config, nameOption = asInCode }: ReadOptions,
 ): Promise<ReadTest> {
   const { test, input, output } = saved;
-  const any = saved.lab ?? labAround(saved, all);
+  const any = saved.lab ?? labAround(saved, revealed, nameOption);
   const lab = any === "chatroom" ? undefined : any;
   // A script without servers does not reveal its dialect, but the files around it may.
   const hasGrid = async () => config !== undefined || (await gridsBeside(test.input)).length === 1;
@@ -144,7 +169,7 @@ async function understand(
   const script = lab === undefined
     ? readScript(input.text, dialect, output.text)
     : readLabScript(input.text, lab, output.text);
-  const expected = readExpected(output.text, lab, script.text);
+  const expected = readExpected(output.text, lab, script.text, nameOption);
   // If both files are in the same code page, it does not matter which one that is.
   const isMixed = (input.guess === undefined) !== (output.guess === undefined) &&
     /\P{ASCII}/u.test(script.text + expected.meant);

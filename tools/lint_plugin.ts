@@ -1,6 +1,6 @@
 // The project's own lint rules. An agent's step is a function of state, message and context, so that it gives the same
 // result on every machine, live, on replay and in the simulator. mod.ts only re-exports. Only the command line ends the
-// process, and what it prints is escaped. No test is committed with `.only`, or with properties that have no seed.
+// process and knows flags, and what it prints is escaped. No test is committed with `.only`, or with properties that have no seed.
 
 type Node = Deno.lint.Node;
 type Report = (node: Node, message: string, hint: string) => void;
@@ -48,6 +48,12 @@ const EXACT_MATH: ReadonlySet<string> = new Set(
 );
 
 const MUTABLE: ReadonlySet<string> = new Set(["Map", "Set", "WeakMap", "WeakSet", "Array"]);
+
+const BELOW_CLI = /^(core|agents|transport|box|client|sim|master)\//;
+
+/** Files that write a command line: for a process that they start, or for a user to copy. */
+const WRITES_COMMANDS =
+  /^(master\/(bench\/(bare_command|boxes)|foreign|jail)|sim\/runs\/repeat_command)\.ts$/;
 
 const ROOT = decodeURIComponent(new URL("..", import.meta.url).pathname);
 
@@ -217,6 +223,16 @@ export default {
       (report) => ({
         "MemberExpression[object.name='console'][property.name=/^(log|error|warn)$/]"(node: Node) {
           report(node, "The console passes escapes on to the terminal", "Use cli/shell/output.ts");
+        },
+      }),
+    ),
+    "no-flags": rule(
+      (path) => BELOW_CLI.test(path) && !WRITES_COMMANDS.test(path) && !isTest(path),
+      (report) => ({
+        "Literal, TemplateElement"(node: Deno.lint.Literal | Deno.lint.TemplateElement) {
+          const text = node.type === "Literal" ? node.value : node.cooked;
+          if (typeof text !== "string" || !/(?<![\w(-])--[a-z]{2,}(?![\w-]*:)/.test(text)) return;
+          report(node, "Only cli/ knows flags", "Name the option through an OptionNamer");
         },
       }),
     ),

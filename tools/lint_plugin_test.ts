@@ -179,3 +179,11 @@ Deno.test("ovid/plain: source has no Object(x), and no spread of a literal", () 
   ]);
   assertEquals(lint("box/box_test.ts", source), []);
 });
+
+Deno.test("no-flags: finds a flag in a message below cli/, and no style or command line", () => {
+  const advice = 'const a = "name one with --lab"; const b = `${a} or --config`;';
+  assertEquals(lint("master/suite.ts", advice).length, 2);
+  assertEquals(lint("cli/grade/grade.ts", advice), []);
+  assertEquals(lint("sim/runs/repeat_command.ts", advice), []);
+  assertEquals(lint("sim/viewer/page.ts", 'const a = "--ink: 1; fill: var(--ink); a -- b";'), []);
+});

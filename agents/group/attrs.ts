@@ -23,7 +23,7 @@ export function replicaAttrs(machines: Machines) {
     // True only for the first start: after that, an empty disk means that the disk was lost.
     bootstrap: z.boolean().default(false)
       .describe(
-        "Whether it may begin with an empty disk; `ovid box --new` sets it for the first start of a group",
+        "Whether it may begin with an empty disk; Ovid sets it when it is told that the group is new",
       ),
     viewChangeMs: z.int().min(1).max(600_000).default(120)
       .describe(

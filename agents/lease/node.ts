@@ -42,7 +42,7 @@ export const leaseAttrs = {
     ),
   bootstrap: z.boolean().default(false)
     .describe(
-      "Whether this is its first start; if all nodes say so, they grant a lease at once. `ovid box --new` sets it for Gobby",
+      "Whether this is its first start; if all nodes say so, they grant a lease at once. Ovid sets it for a new Gobby",
     ),
   renewMs: duration.optional()
     .describe("How often the owner renews; by default, three times per lease"),

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
-import { repeatCommand } from "../../sim/runs/plan.ts";
+import { repeatCommand } from "../../sim/runs/repeat_command.ts";
 import type { Result } from "../../sim/runs/run.ts";
 import { readTests } from "../../master/grader.ts";
 import { timeoutMsDefault } from "../../master/master.ts";

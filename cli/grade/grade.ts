@@ -29,6 +29,7 @@ import { refuseSandbox, sandboxFlags } from "../grid/sandbox.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { simulated } from "./simulated_platform.ts";
 import { print, printError, printRaw } from "../shell/output.ts";
+import { asFlag } from "../shell/flag_name.ts";
 
 /** A test could not be graded, through no fault of the servers. */
 const ungradedCode = 4;
@@ -107,6 +108,7 @@ ${labs.map(({ title }) => title).join(", ")}.`,
     const style = {
       colour: wantsColour(Deno.stdout),
       verbose: call.has("verbose") || call.has("debug"),
+      nameOption: asFlag,
     };
     const stop = new AbortController();
     let signalled = 130;
@@ -131,7 +133,7 @@ ${labs.map(({ title }) => title).join(", ")}.`,
       onReport: save,
       signal: stop.signal,
     };
-    const options = { ...readOptions(call, jail), ...schedule };
+    const options = { ...readOptions(call, jail), ...schedule, nameOption: asFlag };
     const unbuilt = call.has("build") ? await build(call, options, jail) : undefined;
     if (unbuilt !== undefined) printError(`ovid: ${unbuilt}`);
     const grading = agents !== undefined

@@ -3,15 +3,20 @@
 import type { OptionName, OptionNamer } from "../../core/option_name.ts";
 
 const flags: Readonly<Record<OptionName, string>> = {
+  agents: "--agents",
   client: "--client",
+  config: "--config",
   fromSurvivor: "--from-survivor",
   identity: "--identity",
   insecure: "--insecure",
   isNew: "--new",
+  lab: "--lab",
   may: "--may",
+  model: "--model",
   pluginFolders: "--plugins",
   renew: "--renew",
   sandbox: "--sandbox",
+  verbose: "--verbose",
 };
 
 export const asFlag: OptionNamer = (option, value) =>

@@ -4,7 +4,8 @@
 import { messageOf } from "../../core/error.ts";
 import { checkDeterminism, confirmFailure } from "../../sim/runs/determinism.ts";
 import { Coverage, type Guide, type Moment, type Trial } from "../../sim/runs/guide.ts";
-import { type Changes, formatChanges } from "../../sim/runs/plan.ts";
+import type { Changes } from "../../sim/runs/plan.ts";
+import { formatChanges } from "../../sim/runs/repeat_command.ts";
 import { type Result, runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";

@@ -18,6 +18,7 @@ import { type Model, validateModel } from "../../sim/checker/model.ts";
 import { blameUser, type Command, exitCodes, givenByUser, UsageError } from "../shell/command.ts";
 import { readText, writeOutput } from "../shell/files.ts";
 import { print, printError } from "../shell/output.ts";
+import { asFlag } from "../shell/flag_name.ts";
 
 export const command: Command = {
   name: "judge",
@@ -125,6 +126,6 @@ async function translated(
     return { model: model as Model<unknown>, calls: new Map(history.map((call) => [call, call])) };
   }
   return givenByUser(() =>
-    translate(history, name, (call) => `${JSON.stringify(path)}, line ${lines.get(call)}`)
+    translate(history, name, (call) => `${JSON.stringify(path)}, line ${lines.get(call)}`, asFlag)
   );
 }

@@ -1,6 +1,7 @@
 // The output of `ovid sim`: failures with the commands that reproduce them, and the summary of a batch.
 
-import { type Changes, makePlan, repeatCommand } from "../../sim/runs/plan.ts";
+import { type Changes, makePlan } from "../../sim/runs/plan.ts";
+import { repeatCommand } from "../../sim/runs/repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { plural } from "../../core/config/wording.ts";
 import { formatUpgrade } from "../../sim/faults/rollout.ts";

@@ -7,6 +7,7 @@ import { assert } from "../../core/error.ts";
 import { printable } from "../../core/escape.ts";
 import { counterOperation, counterResult } from "../../agents/machine/counter.ts";
 import { kvOperation, kvResult } from "../../agents/machine/kv.ts";
+import { asInCode, type OptionNamer } from "../../core/option_name.ts";
 import { type Call, isObject, type JsonObject } from "./history.ts";
 import type { Verdict } from "./linearizable.ts";
 import { counterModel, equalJson, kvModel, type Model } from "./model.ts";
@@ -44,6 +45,7 @@ export function translate(
   history: readonly Call[],
   name?: string,
   whereIs?: (call: Call) => string,
+  nameOption: OptionNamer = asInCode,
 ): Translation {
   const told = history.map(({ operation, result }) =>
     [inKeyOrder(operation), result === undefined ? undefined : inKeyOrder(result)] as const
@@ -79,7 +81,7 @@ export function translate(
           ? `The calls before it fit ${farthest.name}, and `
           : "The model "
       }` +
-      `${known}. For anything else, give a model of your own with --model FILE`,
+      `${known}. For anything else, give a model of your own with ${nameOption("model", "FILE")}`,
   ));
 }
 

@@ -1,6 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { builtInScenarios } from "../scenarios/registry.ts";
-import { formatChanges, makePlan, requireScript } from "../runs/plan.ts";
+import { makePlan, requireScript } from "../runs/plan.ts";
+import { formatChanges } from "../runs/repeat_command.ts";
 import { runScenario } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { formatScript, parseScript } from "./script.ts";

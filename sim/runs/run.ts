@@ -1,6 +1,6 @@
 // One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
 
-import { standingBy } from "../../agents/new_group.ts";
+import { standingByNotes } from "../../agents/new_group.ts";
 import { stopMsMax } from "../../core/agent.ts";
 import { activityFaults } from "../../core/config/fault_kinds.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -30,8 +30,6 @@ import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade, sameVersionAdvice } from "../world/upgrade.ts";
 import { World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
-
-const adviceForSpares = standingBy("--new");
 
 /**
  * How a run ended. `safety`: something happened that must not. `liveness`: something did not happen that must.
@@ -431,8 +429,8 @@ class Run {
     const isFault = activityFaults.some((kind) => event === `fault.${kind}`);
     this.#count(isFault ? event : `note.${event}`);
     if (event === "replicas.differ") violated(differ(agent, detail, this.#plan));
-    const meaning = adviceForSpares.get(event);
-    if (meaning === undefined) return;
+    if (!standingByNotes.includes(event)) return;
+    const meaning = "it waits to be taken in, which only a group that runs can do";
     this.#standingBy.set(box, `${this.#standingBy.get(box) ?? ""}\n${agent} stands by: ${meaning}`);
   }
 

@@ -247,7 +247,7 @@ Deno.test("gradeFolder: without a grid, with several, or with a bad one, scripts
     return [tests[0]?.verdict, tests[0]?.faults.join("\n")];
   };
   folder.write(test);
-  const wanted = "expected one .json file beside the script, or --config";
+  const wanted = "expected one .json file beside the script, or `config`";
   assertEquals(await graded(), ["ungraded", `There is no grid: ${wanted}`]);
   folder.write({ "b.json": "{}", "c.json": "{}" });
   assertEquals(await graded(), [

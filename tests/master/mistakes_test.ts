@@ -94,7 +94,7 @@ Deno.test("gradeFolder: a script belongs to the lab of its neighbours, or to the
     "a correct",
   ]);
   const { tests: [unclear] } = await grade({ a: plain, b: commit, c: [`${start}0 msg 1 a`, ""] });
-  assertMatch(unclear.faults[0], /^a\.input may belong to the lab .* name one with --lab$/);
+  assertMatch(unclear.faults[0], /^a\.input may belong to the lab .* name one with `lab`$/);
 });
 
 Deno.test("gradeFolder: scripts of three-phase commit pass with the vote rule of either year", async () => {
