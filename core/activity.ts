@@ -1,6 +1,7 @@
 // Activities: ordinary async code that an agent has run outside its handlers, such as a call to a payment API.
 
 import type { Json } from "./data/data.ts";
+import { fieldsOf } from "./data/record.ts";
 import type { Infer, Schema } from "./schema.ts";
 
 /** How an agent declares an activity. */
@@ -62,6 +63,11 @@ export type Activities<A extends ActivityDeclarations = ActivityDeclarations> = 
 export class NonRetryableError extends Error {
   /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
   override readonly name = "NonRetryableError";
+}
+
+/** Whether what an activity threw ends it, without another attempt. */
+export function isNonRetryable(thrown: unknown): boolean {
+  return fieldsOf(thrown).name === "NonRetryableError";
 }
 
 /**

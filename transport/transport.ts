@@ -1,5 +1,4 @@
-// The byte streams that links use. tcp.ts and memory.ts implement them, faulty.ts adds faults to either one, and one
-// contract suite tests all three.
+// The byte streams that links use. tcp.ts and memory.ts implement them, and one contract suite tests both.
 
 import type { Proof } from "./identity.ts";
 

@@ -1,11 +1,12 @@
 // Runs the code of activities. The host decides when an attempt starts, times out and is repeated; whatever the code
 // does becomes one event for the host, or nothing if it hangs.
 
-import type {
-  ActivityContext,
-  ActivityEvent,
-  ActivityOutput,
-  ActivityStart,
+import {
+  type ActivityContext,
+  type ActivityEvent,
+  type ActivityOutput,
+  type ActivityStart,
+  isNonRetryable,
 } from "../../core/activity.ts";
 import { copyJson, isWithinDepth, type Json, messageDepthMax } from "../../core/data/data.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
@@ -104,7 +105,7 @@ export class ActivityRunner {
   async #attempt(agent: AgentId, start: ActivityStart): Promise<void> {
     const { id, name, timeoutMs } = start;
     const { codeOf, event, stray } = this.#options;
-    const catcher = (error: unknown) => stray(agent, name, describeThrown(error));
+    const catcher = (error: unknown) => stray(agent, name, messageWithCause(error));
     const controller = new AbortController();
     // The signal's listeners are activity code, too.
     const abort = (why: string) => {
@@ -149,7 +150,7 @@ async function outcomeOf(
     if (!hasActivity(code, name)) throw new TypeError(`there is no function ${name}`);
     return outcomeWith(await code[name]?.(input, { idempotencyKey, attempt, signal, key }));
   } catch (error) {
-    return { type: "failed", error: describeThrown(error), isFinal: isNonRetryable(error) };
+    return { type: "failed", error: messageWithCause(error), isFinal: isNonRetryable(error) };
   }
 }
 
@@ -169,16 +170,12 @@ function outcomeWith(result: unknown): Outcome {
       ? { type: "done", value }
       : refuse(`data nested deeper than ${messageDepthMax} levels`);
   } catch (error) {
-    return refuse(`what is not JSON: ${describeThrown(error)}`);
+    return refuse(`what is not JSON: ${messageWithCause(error)}`);
   }
 }
 
-function isNonRetryable(error: unknown): boolean {
-  return error instanceof Error && error.name === "NonRetryableError";
-}
-
 /** The message of anything that can be thrown. That of `fetch` says little without its cause. */
-function describeThrown(error: unknown): string {
+function messageWithCause(error: unknown): string {
   try {
     const { message, cause } = fieldsOf(error);
     if (typeof message !== "string") {

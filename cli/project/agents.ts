@@ -81,13 +81,13 @@ function describe({ name, definition, file }: KnownAgent): string {
   const section = (title: string, rows: readonly string[]) => {
     if (rows.length > 0) lines.push("", `${title}:`, ...rows.map((row) => `  ${row}`));
   };
-  section("Attrs", fieldsOf(definition.attrs));
+  section("Attrs", fieldRows(definition.attrs));
   section("Ports", Object.entries(ports).map(([port, meaning]) => `${port}  ${meaning}`));
   section("Routes", routes);
   const message = (
     type: string,
     schema: Schema<unknown>,
-  ) => [type, ...fieldsOf(schema).map((row) => `  ${row}`)];
+  ) => [type, ...fieldRows(schema).map((row) => `  ${row}`)];
   const entries = Object.entries(protocol);
   section(
     "Takes",
@@ -105,7 +105,10 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Activities", Object.entries(definition.activities ?? {}).flatMap(describeActivity));
   section("Timers", timers);
   section("Devices", devices);
-  section("Durable", definition.record === undefined ? [] : fieldsOf(definition.record, "records"));
+  section(
+    "Durable",
+    definition.record === undefined ? [] : fieldRows(definition.record, "records"),
+  );
   return lines.join("\n");
 }
 
@@ -113,14 +116,14 @@ function describeActivity([name, declared]: [string, ActivityDeclaration]): stri
   const { input, output, ...options } = { ...activityDefaults, ...declared };
   const part = (title: string, schema: Schema<unknown>) => [
     `  ${title}`,
-    ...fieldsOf(schema).map((row) => `    ${row}`),
+    ...fieldRows(schema).map((row) => `    ${row}`),
   ];
   const limits = Object.entries(options).map(([option, value]) => `${option} ${value}`);
   return [`${name}  ${limits.join(", ")}`, ...part("input", input), ...part("output", output)];
 }
 
 // One row for each property of an object schema; for any other schema, one row with its type.
-function fieldsOf(schema: Schema<unknown>, fallback = "nothing"): string[] {
+function fieldRows(schema: Schema<unknown>, fallback = "nothing"): string[] {
   const json = toJsonSchema(schema);
   if (json === undefined) return ["(its validator gives no JSON Schema)"];
   const { properties, required } = json;

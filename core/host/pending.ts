@@ -75,13 +75,13 @@ export function pendingStatusOf(
     counts[work.kind]++;
     if (work.kind === "alarm") nextAlarmAt = Math.min(nextAlarmAt, work.at);
     const isListed = work.kind !== "alarm" || work.error !== undefined;
-    if (isListed && oldest.length < listedMax) oldest.push(describeWork(step, work));
+    if (isListed && oldest.length < listedMax) oldest.push(statusOfWork(step, work));
   }
   const { alarm: alarms, activity: activities, question: questions } = counts;
   return { alarms, activities, questions, ...alarms > 0 && { nextAlarmAt }, oldest };
 }
 
-function describeWork(step: Pick<Step, "instance" | "wallNow">, work: Work): Json {
+function statusOfWork(step: Pick<Step, "instance" | "wallNow">, work: Work): Json {
   const { kind, since, origin: { entity }, failures = 0, error } = work;
   return {
     kind,

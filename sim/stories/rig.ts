@@ -14,7 +14,12 @@ import { QuickChecks } from "../../core/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/replay.ts";
 import { validate } from "../../core/schema.ts";
-import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/activity.ts";
+import {
+  type ActivityEvent,
+  type ActivityOutput,
+  type ActivityStart,
+  isNonRetryable,
+} from "../../core/activity.ts";
 import { isLedgerRecord, ledgerOf } from "../../core/host/ledger.ts";
 import { dueTimer } from "../../core/host/work.ts";
 import {
@@ -294,8 +299,8 @@ export class Rig {
   /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */
   fail(attempt: ActivityStart | string, error: Error | string): void {
     const { id, run } = this.#attemptOf(attempt);
-    const { name, message } = typeof error === "string" ? new Error(error) : error;
-    const isFinal = name === "NonRetryableError";
+    const message = typeof error === "string" ? error : error.message;
+    const isFinal = isNonRetryable(error);
     this.#step([this.#ending({ type: "failed", id, run, error: message, isFinal })]);
   }
 

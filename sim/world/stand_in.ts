@@ -1,6 +1,11 @@
 // Stand-ins: what a simulation has in place of the systems that activities call.
 
-import type { ActivityDeclarations, ActivityEvent, ActivityStart } from "../../core/activity.ts";
+import {
+  type ActivityDeclarations,
+  type ActivityEvent,
+  type ActivityStart,
+  isNonRetryable,
+} from "../../core/activity.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
@@ -116,7 +121,7 @@ export function playAttempt(
     value.catch(() => {});
   } catch (error) {
     if (error instanceof AmbientError) throw error;
-    const isFinal = fieldsOf(error).name === "NonRetryableError";
+    const isFinal = isNonRetryable(error);
     return { type: "failed", id, run, error: messageOf(error), isFinal };
   }
   throw new OvidError(
