@@ -117,24 +117,11 @@ export interface HttpRequest {
   readonly path: string;
   /** What follows the first `?`; empty without one. */
   readonly query: string;
-  /** The {@linkcode httpHeaders} that the request has, by their names in lower case. */
+  /** All headers, by their names in lower case. Repeated ones are joined by `, `, and cookies by `; `. */
   readonly headers: { readonly [name: string]: string };
-  /** The body as text; empty without one. */
+  /** The body as text, which in UTF-8 is exactly the bytes that were sent; empty without one. */
   readonly body: string;
 }
-
-/** The request headers that agents get. None of them may occur twice. */
-export const httpHeaders: readonly string[] = [
-  "host",
-  "origin",
-  "sec-fetch-site",
-  "authorization",
-  "content-type",
-  "if-match",
-  "if-none-match",
-  "last-event-id",
-  "access-control-request-method",
-];
 
 /** The CORS headers that let a page of `origin` read an answer; none if that is not one of `origins`. */
 export function corsHeaders(

@@ -7,10 +7,10 @@ import type { Duplex } from "node:stream";
 import {
   corsHeaders,
   type HttpAnswer,
-  httpHeaders,
   type HttpLimits,
   type HttpRequest,
 } from "../../core/devices.ts";
+import { joinHeaders } from "../../core/http_headers.ts";
 import type { Backlog, Share } from "../../transport/backlog.ts";
 import { validateRight } from "../../transport/identity.ts";
 import { socketOver } from "../../transport/node_tcp.ts";
@@ -150,7 +150,7 @@ export class HttpExchange {
     if (this.#response !== undefined) return this.cut();
     this.#response = response;
     const { connection, limits, origins } = this.#options;
-    const decoder = new TextDecoder("utf-8", { fatal: true });
+    const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
     let body = "";
     let bytesLeft = limits.bodyBytes;
     const take = (part?: Uint8Array) => {
@@ -175,17 +175,13 @@ export class HttpExchange {
     request.on("data", take).on("end", take);
   }
 
-  #askAgent({ method = "", url = "", headers }: IncomingMessage, body: string): void {
+  #askAgent({ method = "", url = "", rawHeaders }: IncomingMessage, body: string): void {
     const { id, limits, request } = this.#options;
     this.#phase = "asked";
     stopTimer(this.#timer);
     this.#timer = startTimer(limits.answerMs, () => this.#late());
     const [, path = "", query = ""] = /^([^?]*)\??(.*)$/.exec(url) ?? [];
-    const known = httpHeaders.flatMap((name) => {
-      const value = headers[name];
-      return typeof value === "string" ? [[name, value]] : [];
-    });
-    request({ id, method, path, query, headers: Object.fromEntries(known), body });
+    request({ id, method, path, query, headers: joinHeaders(rawHeaders).headers, body });
   }
 
   #late(): void {
@@ -266,7 +262,7 @@ function headersOf({ contentType, headers = {} }: HttpAnswer): [name: string, va
  * have read differently.
  */
 function validateRequest(
-  { url = "", httpVersion, rawHeaders, headers, headersDistinct }: IncomingMessage,
+  { url = "", httpVersion, rawHeaders, headers }: IncomingMessage,
   { bodyBytes }: Pick<HttpLimits, "bodyBytes">,
 ): RequestProblem | undefined {
   if (!/^\/[!-~]*$/.test(url)) {
@@ -276,7 +272,7 @@ function validateRequest(
   if (count > headersMax) {
     return { status: 431, error: `There are ${count} headers, expected at most ${headersMax}` };
   }
-  const twice = httpHeaders.find((name) => (headersDistinct[name]?.length ?? 0) > 1);
+  const { twice } = joinHeaders(rawHeaders);
   if (twice !== undefined) return bad(`The header ${twice} comes twice`);
   if (headers.host === undefined) return bad("There is no Host, expected one");
   const encoding = headers["transfer-encoding"];

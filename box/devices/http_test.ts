@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
+import { copyJson } from "../../core/data/data.ts";
 import { type HttpEvent, type HttpLimits, httpLimits } from "../../core/devices.ts";
 import { agentId } from "../../core/id.ts";
 import { FailingTransport } from "../../tests/rigs/failing_transport.ts";
@@ -86,12 +87,7 @@ Deno.test("HttpServers hands a request over whole, and answers it once", async (
   const request = await a.next("request");
   const { id, method, path, query, body, headers } = request;
   assertEquals([method, path, query, body], ["POST", "/a%20b", "c=d?e", "{}é"]);
-  assertEquals(
-    Object.keys(headers).sort(),
-    ["content-type", "host", "sec-fetch-site"].filter(
-      (name) => Object.hasOwn(headers, name),
-    ),
-  );
+  assertEquals([headers["content-type"], headers["x-own"]], [json, "1"]);
   a.servers.takeOutput(agent, {
     ...{ type: "respond", id, status: 201, contentType: json, body: "1é" },
     headers: { etag: '"1"', "x-bad": "a\r\nset-cookie: b" },
@@ -103,6 +99,35 @@ Deno.test("HttpServers hands a request over whole, and answers it once", async (
   assertEquals(response.headers.get("cache-control"), "no-store, no-transform");
   assertEquals(response.headers.get("x-content-type-options"), "nosniff");
   assertEquals([...response.headers.keys()].filter((name) => /bad|cookie/.test(name)), []);
+});
+
+Deno.test("HttpServers passes on every header, and the exact body", async () => {
+  await using a = await bench({ lingerMs: 0 });
+  using connection = await a.connect();
+  const lines = [
+    "Host: a",
+    "Idempotency-Key: k",
+    "Cookie: a=1",
+    "cookie: b=2",
+    "X-Forwarded-For: 192.0.2.1",
+    "X-Forwarded-For: 192.0.2.2",
+    "X-Hub-Signature-256: sha256=0",
+    "__proto__: p",
+    "Constructor: c",
+    "Content-Length: 7",
+  ];
+  await send(connection, `POST / HTTP/1.1\r\n${lines.join("\r\n")}\r\n\r\n\ufeff{}\r\n`);
+  const { headers, body } = await a.next("request");
+  assertEquals(copyJson(headers), {
+    host: "a",
+    "idempotency-key": "k",
+    cookie: "a=1; b=2",
+    "x-forwarded-for": "192.0.2.1, 192.0.2.2",
+    "x-hub-signature-256": "sha256=0",
+    constructor: "c",
+    "content-length": "7",
+  });
+  assertEquals([headers["__proto__"], body], ["p", "\ufeff{}\r\n"]);
 });
 
 Deno.test("HttpServers streams, and tells when the reader has gone", async () => {

@@ -6,12 +6,12 @@ import {
   type DeviceEvent,
   type HttpAnswer,
   type HttpEvent,
-  httpHeaders,
   httpLimits,
   type HttpOutput,
   type HttpRequest,
 } from "../../core/devices.ts";
 import { readJson } from "../../core/data/json.ts";
+import { joinHeaders } from "../../core/http_headers.ts";
 import type { Observer } from "./transcript.ts";
 
 /** What the device needs from its world. */
@@ -119,8 +119,7 @@ export class SimulatedHttp {
     }
     const { id } = exchange;
     open.set(id, exchange);
-    const known = Object.entries(headers).filter(([name]) => httpHeaders.includes(name));
-    const told = Object.fromEntries(known);
+    const told = joinHeaders(Object.entries(headers).flat()).headers;
     const { now } = this.#world;
     // After the `listening` event, which may still be on its way.
     this.#world.at(now, () => {
