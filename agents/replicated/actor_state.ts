@@ -164,12 +164,3 @@ export function versionField({ inner }: ActorStep): { readonly version?: number 
   const version = versionOf(inner);
   return version === 1 ? {} : { version };
 }
-
-/** The agent that an actor runs, if the state is that of an actor that runs one. */
-export function agentIn(state: Partial<Actor>) {
-  const { status, host, term = 0, committing } = state;
-  const [id] = status === "acting" && host !== undefined ? host.agents : [];
-  const inspected = id && host?.inspect(id);
-  if (id === undefined || inspected?.status !== "running") return undefined;
-  return { id, term, ...inspected, isCommitted: committing === undefined };
-}

@@ -10,7 +10,7 @@ import { agentId } from "../../core/id.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";
 import { actorOf } from "./actor.ts";
-import { agentIn } from "./actor_state.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
 
 const till = defineAgent({
   type: "till",

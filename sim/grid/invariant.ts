@@ -1,7 +1,7 @@
 // What must always be true of a simulated grid: a user's own checks on the states of agents, run after
 // every event. They only read.
 
-import { agentIn } from "../../agents/replicated/actor_state.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";

@@ -1,7 +1,7 @@
 // What the agents of a grid still have to do, and the time that a run skips to get there. All clocks go forward at once,
 // as if every box and the network had paused. No agent may rely on that never happening.
 
-import { agentIn } from "../../agents/replicated/actor_state.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
 import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Grid, ownNameOf } from "../../core/grid.ts";

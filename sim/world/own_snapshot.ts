@@ -3,7 +3,7 @@
 // The agent does not restart, and its volatile state may rightly point into the durable one. So the state that was read
 // takes over the objects of the old one wherever they correspond. A state that survives its snapshot is not touched.
 
-import { agentIn } from "../../agents/replicated/actor_state.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
 import { Capture, finish } from "../../core/data/capture.ts";
 import { isPlainObject } from "../../core/data/data.ts";
 import { readPieces } from "../../core/data/reader.ts";

@@ -5,7 +5,7 @@ import { type AgentDefinition, defineAgent } from "ovid";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client.ts";
 import { asNew } from "../../agents/new_group.ts";
-import { agentIn } from "../../agents/replicated/actor_state.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";

@@ -1,0 +1,103 @@
+// A grid as its user wrote it. An agent with `boxes` runs as many parts (see ../parts.ts), and its mail travels inside
+// theirs. Whatever shows a grid to people asks this file for the agent's own name, mail and state.
+
+import type { AnyMessage } from "../agent.ts";
+import { fieldsOf } from "../data/record.ts";
+import type { Envelope } from "../envelope.ts";
+import { failureType } from "../failure.ts";
+import type { AgentId, BoxId } from "../id.ts";
+import { nameOfDoor } from "../parts.ts";
+import { withoutTags } from "../tags.ts";
+import type { Host } from "./host.ts";
+import { ledgerField } from "./ledger.ts";
+
+/**
+ * Where mail is watched. A message to an agent with `boxes` is delivered to a door on the sender's box, and then crosses
+ * to an actor inside another message. A tracer sees all `deliveries`, and a simulation only the `crossings` between
+ * boxes. Each counts one of the two hops, so that it shows each message once.
+ */
+export type Vantage = "deliveries" | "crossings";
+
+/** The agents of a grid that have `boxes`, and which parts and mail are theirs. */
+export class WholeAgents {
+  /** The names that the grid file gives them. */
+  readonly names: ReadonlySet<string>;
+
+  /** @param agents The agents of a grid after its expansion, such as `grid.agents.values()`. */
+  constructor(agents: Iterable<{ readonly id: string; readonly box: string }>) {
+    // Each has a door on every box, and no other agent has.
+    this.names = new Set(
+      [...agents].flatMap(({ id, box }) => nameOfDoor(box as BoxId, id as AgentId) ?? []),
+    );
+  }
+
+  /** The agent that a part belongs to: `votes` for `votes/topic/2of4/r1of3`. Any other name stays as it is. */
+  nameOf(id: string): AgentId {
+    for (let end = id.indexOf("/"); end > 0; end = id.indexOf("/", end + 1)) {
+      if (this.names.has(id.slice(0, end))) return id.slice(0, end) as AgentId;
+    }
+    return id as AgentId;
+  }
+
+  /** Whether an agent is an actor, a replica, a client or a door of another one. */
+  isPart(id: string): boolean {
+    return this.nameOf(id) !== id;
+  }
+
+  /**
+   * A message as its sender and receiver know it: between their own names, unwrapped and without tags. Undefined for
+   * Ovid's own mail (consensus, heartbeats, doors, receipts, subscriptions), and for the hop that does not count.
+   */
+  ownMail(envelope: Envelope, vantage: Vantage): Envelope | undefined {
+    const isOfParts = this.isPart(envelope.from) || this.isPart(envelope.to);
+    const own = !isOfParts ? envelope : vantage === "crossings" && this.#unwrap(envelope);
+    if (!own || isInternalType(own.message.type)) return undefined;
+    const message = withoutTags(own.message);
+    return message === own.message ? own : { ...own, message };
+  }
+
+  #unwrap(envelope: Envelope): Envelope | undefined {
+    const { type, from, to, message: inner } = envelope.message;
+    const message = inner as AnyMessage;
+    if (type === "ovid.mail") {
+      return { ...envelope, from: from as AgentId, to: this.nameOf(envelope.to), message };
+    }
+    if (type !== "ovid.hand") return undefined;
+    return { ...envelope, from: this.nameOf(envelope.from), to: to as AgentId, message };
+  }
+}
+
+/** Whether messages of this type are Ovid's own. A failure is not: it stands for an answer. */
+export function isInternalType(type: string): boolean {
+  return type.startsWith("ovid.") && type !== failureType;
+}
+
+/** What this file reads of the state of an actor. */
+interface ActorState {
+  readonly status?: string;
+  readonly host?: Host | undefined;
+  readonly term?: number;
+  readonly committing?: unknown;
+}
+
+/**
+ * The agent that an actor runs, if the state is that of an actor that runs one. An actor that is cut off may not know
+ * yet that another has taken over: of two in a group, the one with the higher `term` counts.
+ */
+export function agentIn(state: ActorState) {
+  const { status, host, term = 0, committing } = state;
+  const [id] = status === "acting" && host !== undefined ? host.agents : [];
+  const inspected = id && host?.inspect(id);
+  if (id === undefined || inspected?.status !== "running") return undefined;
+  return { id, term, ...inspected, isCommitted: committing === undefined };
+}
+
+/**
+ * The state of an agent as its handlers know it, without the ledger. With `keyedBy`, `durable` maps each key to the
+ * state of its entity. For an actor, pass the state that {@linkcode agentIn} finds.
+ */
+export function ownState(state: object): object {
+  if (!(ledgerField in state)) return state;
+  const { [ledgerField]: _ledger, ...own } = fieldsOf(state);
+  return own;
+}
