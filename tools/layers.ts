@@ -20,6 +20,7 @@ const SIM = [...PURE, "transport", "sim"];
 const LIBRARY = [
   ...SIM,
   "sim/scenarios",
+  "sim/simulate",
   "sim/viewer",
   "box",
   "box/admin",
@@ -43,6 +44,10 @@ const LAYERS: Readonly<Record<string, Layer>> = {
   },
   "sim": { below: [...PURE, "transport"], rule: "drives the host: not box/, nothing above" },
   "sim/scenarios": { below: SIM, rule: "may import the simulator and what is below it" },
+  "sim/simulate": {
+    below: [...SIM, "box", "box/admin"],
+    rule: "simulates a grid file: it may import the simulator, and what loads a grid",
+  },
   "sim/viewer": { below: SIM, rule: "may import the simulator and what is below it" },
   // A client runs the same agent that the simulator tests, so both use the same protocol.
   "client": {

@@ -14,7 +14,7 @@ import { gradeTests, type Grading, type ScheduleOptions } from "../../master/sch
 import { type FoundTest, jsonOf } from "../../master/suite.ts";
 import { exitCodes } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
-import { describeVerdict } from "../sim/report.ts";
+import { describeVerdict } from "../../sim/runs/report.ts";
 import { readLines } from "../shell/terminal.ts";
 
 export interface AgentOptions extends ScheduleOptions {

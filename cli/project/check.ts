@@ -9,7 +9,7 @@ import type { Grid } from "../../core/grid.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { gridFlags, readGridFile } from "../grid/file.ts";
-import type { SimulationFile } from "../sim/grid_scenario.ts";
+import type { SimulationFile } from "../../sim/simulate/simulation_file.ts";
 import { sandboxFlags } from "../grid/sandbox.ts";
 import { warnOfExpiry } from "../grid/security.ts";
 import { checkActivities } from "./check_activities.ts";
@@ -138,7 +138,7 @@ async function judgeSimulation(
 ): Promise<Pick<SimulationFile, "problems" | "notRun">> {
   // Most grids have no simulation, and need not wait for the simulator to load.
   if (file.draft.simulation === undefined) return { problems: [], notRun: [] };
-  const { readSimulation } = await import("../sim/grid_scenario.ts");
+  const { readSimulation } = await import("../../sim/simulate/simulation_file.ts");
   return await readSimulation(path, file, runModules);
 }
 

@@ -23,10 +23,3 @@ export class Progress {
     return (performance.now() - this.#start) / 1000;
   }
 }
-
-/** A large number for people: `12.3 M`, `45 k`. */
-export function formatCount(count: number): string {
-  if (count >= 1e7) return `${Math.round(count / 1e6)} M`;
-  if (count >= 1e6) return `${(count / 1e6).toFixed(1)} M`;
-  return count >= 1e4 ? `${Math.round(count / 1e3)} k` : String(Math.round(count));
-}

@@ -1,5 +1,6 @@
 // `ovid explore`: tries everything that can happen to a small grid, and shows the shortest path to a violation.
 
+import { formatCount } from "../../core/config/wording.ts";
 import {
   type Bounds,
   type Exploration,
@@ -21,7 +22,7 @@ import { diagramSvg } from "../../sim/diagram/svg.ts";
 import { writeOutput } from "../shell/files.ts";
 import { readGridSimulation } from "./grid_scenario.ts";
 import { Interruption } from "../shell/signals.ts";
-import { formatCount, Progress } from "../shell/progress.ts";
+import { Progress } from "../shell/progress.ts";
 import { muteAgents, print } from "../shell/output.ts";
 
 const violationCode = 10;

@@ -1,179 +1,16 @@
-// Builds the scenario of a grid file that has a "simulation": validates it, and loads and combines the modules that it
-// names.
+// Builds the scenario of a grid file that has a "simulation", with the user's code under a watch.
 
-import { basename, resolve } from "@std/path";
-import { definitionsOf, findBelow, type Loaded } from "../../box/loader.ts";
-import { importDefault } from "../../box/plugins/load.ts";
-import { checkSimulation } from "../../sim/grid/check.ts";
-import { compareProblems, type Problem } from "../../core/config/problem.ts";
-import { modelNames, type Simulation } from "../../core/config/simulation.ts";
-import { type Path, quote } from "../../core/config/wording.ts";
-import { messageOf } from "../../core/error.ts";
-import { agentId } from "../../core/id.ts";
-import { guardHandlers } from "../../sim/world/ambient.ts";
-import { type StandIn, unplayed, validateStandIn } from "../../sim/world/stand_in.ts";
-import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
-import {
-  type Invariant,
-  type NamedInvariant,
-  validateInvariant,
-} from "../../sim/grid/invariant.ts";
-import { type Model, validateModel } from "../../sim/checker/model.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import { validateMessages, validateOperations } from "../../sim/grid/operations.ts";
-import { validateWorkload, type Workload } from "../../sim/grid/workload.ts";
-import { BadGridError, type Call } from "../shell/command.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
-import { readGridFile, refused } from "../grid/file.ts";
-import { HandlerWatch } from "../grid/handler_watch.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
+import { definitionsOf, type Loaded } from "../../box/loader.ts";
+import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
+import { guardHandlers } from "../../sim/world/ambient.ts";
+import { readGridFile } from "../grid/file.ts";
+import { HandlerWatch } from "../grid/handler_watch.ts";
+import type { Call } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
-
-/** The "simulation" of a grid file, and the modules that it names. */
-export interface SimulationFile {
-  /** Undefined if there are errors. */
-  readonly parts:
-    | Pick<GridSimulation, "simulation" | "workload" | "model" | "invariants" | "standIns">
-    | undefined;
-  readonly problems: readonly Problem[];
-  /** Modules that were found but not run. */
-  readonly notRun: readonly string[];
-}
-
-/** What modules export, by kind. */
-interface Exports {
-  readonly workload: Workload;
-  readonly model: Model<unknown>;
-  readonly invariant: Invariant;
-  readonly "stand-in": StandIn;
-}
-
-/** How modules of each kind export it, and what is wrong with something else. */
-const kinds = {
-  workload: { form: "defineWorkload({ ... })", validateDefinition: validateWorkload },
-  model: { form: "{ initial, apply, encode }", validateDefinition: validateModel },
-  invariant: { form: "defineInvariant({ ... })", validateDefinition: validateInvariant },
-  "stand-in": { form: "defineStandIn({ ... })", validateDefinition: validateStandIn },
-};
-
-/**
- * Validates the "simulation" of a grid file.
- *
- * @param runModules Whether the modules that it names are loaded, which runs their code; otherwise the result has no
- * parts.
- */
-export async function readSimulation(
-  path: string,
-  file: GridFile,
-  runModules = true,
-): Promise<SimulationFile> {
-  const { simulation, problems } = checkSimulation(file.draft, file.source, file.lookUp);
-  if (simulation === undefined) return { parts: undefined, problems, notRun: [] };
-  const modules = new Modules(resolve(path), file, runModules);
-  const parts = await loadParts(simulation, modules);
-  const ofWorkload = [
-    ...validateOperations(simulation),
-    ...validateMessages(simulation, (agent, type) => {
-      const shape = file.lookUp(file.draft.agents.get(agentId(agent))?.type ?? "");
-      return shape === undefined || "error" in shape ? undefined : shape.protocol?.[type];
-    }),
-  ].map(({ steps, ...problem }): Problem => ({
-    ...file.source.locate(["simulation", ...steps]),
-    severity: "error",
-    ...problem,
-  }));
-  const all = [...problems, ...modules.problems, ...ofWorkload].sort(compareProblems);
-  const { notRun } = modules;
-  const isWhole = all.length === 0 && notRun.length === 0;
-  return { parts: isWhole ? parts : undefined, problems: all, notRun };
-}
-
-async function loadParts(
-  simulation: Simulation,
-  modules: Modules,
-): Promise<SimulationFile["parts"]> {
-  const { workload, model, invariants } = simulation;
-  const own = typeof workload === "string"
-    ? await modules.load("workload", workload, ["workload"])
-    : undefined;
-  const judging = model === undefined || modelNames.some((name) => name === model)
-    ? undefined
-    : await modules.load("model", model, ["model"]);
-  const kept: NamedInvariant[] = [];
-  for (const [index, name] of invariants.entries()) {
-    const invariant = await modules.load("invariant", name, ["invariants", index]);
-    if (invariant !== undefined) kept.push({ name, invariant });
-  }
-  const standIns: [string, StandIn][] = [];
-  for (const [agent, path] of Object.entries(simulation.activities ?? {})) {
-    const standIn = await modules.loadStandIn(agent, path);
-    if (standIn !== undefined) standIns.push([agent, standIn]);
-  }
-  return {
-    simulation,
-    ...standIns.length > 0 && { standIns: Object.fromEntries(standIns) },
-    invariants: kept,
-    ...own === undefined ? {} : { workload: own },
-    ...judging === undefined ? {} : { model: judging },
-  };
-}
-
-/** Loads modules by the rules of plugins, and reports where the grid names one that cannot be used. */
-class Modules {
-  readonly problems: Problem[] = [];
-  readonly notRun: string[] = [];
-  readonly #gridFile: string;
-  readonly #file: GridFile;
-  readonly #run: boolean;
-
-  constructor(gridFile: string, file: GridFile, run: boolean) {
-    this.#run = run;
-    this.#gridFile = gridFile;
-    this.#file = file;
-  }
-
-  /** The stand-in of an agent; undefined unless it plays all of its activities. */
-  loadStandIn(agent: string, path: string): Promise<StandIn | undefined> {
-    const shape = this.#file.lookUp(this.#file.draft.agents.get(agentId(agent))?.type ?? "");
-    return this.load("stand-in", path, ["activities", agent], (standIn) => {
-      const missing = unplayed(standIn, shape && !("error" in shape) ? shape.activities : {});
-      return missing.length === 0 ? undefined : `its activities lack ${missing.join(", ")}`;
-    });
-  }
-
-  /** The default export of a module; undefined if it is not of the wanted kind. */
-  async load<K extends keyof Exports>(
-    kind: K,
-    path: string,
-    steps: Path,
-    validateUse?: (loaded: Exports[K]) => string | undefined,
-  ): Promise<Exports[K] | undefined> {
-    const { form, validateDefinition } = kinds[kind];
-    let hint: string | undefined;
-    try {
-      const module = findBelow(path, this.#gridFile);
-      if (!this.#run) {
-        await Deno.stat(module);
-        this.notRun.push(path);
-        return undefined;
-      }
-      const loaded = await importDefault(module, kind);
-      hint = loaded === undefined ? "it has no default export" : validateDefinition(loaded);
-      hint ??= validateUse?.(loaded as Exports[K]);
-      if (hint === undefined) return loaded as Exports[K];
-    } catch (error) {
-      hint = messageOf(error);
-    }
-    this.problems.push({
-      ...this.#file.source.locate(["simulation", ...steps]),
-      severity: "error",
-      found: `is ${quote(path)}`,
-      hint,
-      wanted: `a module with \`export default ${form}\``,
-    });
-    return undefined;
-  }
-}
 
 /** Lets a seed give the same run on every machine. Call it before any plugin can take a function that it replaces. */
 export function leaveAllToSeed(): void {
@@ -196,31 +33,15 @@ export async function readSimulatedGrid(path: string, call: Call): Promise<GridF
   return file;
 }
 
-/**
- * Reads a grid file that is to be simulated, with the modules that it names.
- *
- * @throws {BadGridError} with all problems, one for each line, or with what to add to a grid without a simulation.
- */
+/** Reads a grid file that is to be simulated; throws what {@linkcode requireSimulation} throws. */
 export async function readScenarioFile(path: string, call: Call) {
-  const file = await readSimulatedGrid(path, call);
-  const { parts, problems } = await readSimulation(path, file);
-  const all = [...file.problems, ...problems].sort(compareProblems);
-  const { grid, draft } = file;
-  if (grid === undefined || problems.length > 0) throw refused("simulate", path, all);
-  if (draft.simulation === undefined || parts === undefined) {
-    throw new BadGridError(
-      `Cannot simulate grid ${JSON.stringify(path)}: it has no "simulation", expected one beside ` +
-        `"agents", such as\n${smallest(file)}`,
-    );
-  }
-  const name = basename(path).replace(/\.json$/, "").replace(/\s+/g, "_") || "grid";
-  return { file, grid, parts: { ...parts, name } };
+  return await requireSimulation(path, await readSimulatedGrid(path, call));
 }
 
 /**
  * What a grid file says of its simulation, with all modules.
  *
- * @throws {BadGridError} as {@linkcode readScenarioFile} does.
+ * @throws {OvidError} as {@linkcode readScenarioFile} does.
  */
 export async function readGridSimulation(path: string, call: Call): Promise<GridSimulation> {
   const watch = new HandlerWatch();
@@ -268,25 +89,4 @@ export function watchedCode(
 /** The scenario of a grid file; throws what {@linkcode readGridSimulation} throws. */
 export async function loadGridScenario(path: string, call: Call): Promise<Scenario> {
   return gridScenario(await readGridSimulation(path, call));
-}
-
-function smallest({ draft, lookUp }: GridFile): string {
-  for (const { id, type } of draft.agents.values()) {
-    const shape = type === undefined ? undefined : lookUp(type);
-    if (shape === undefined || "error" in shape) continue;
-    if (shape.devices?.includes("terminal")) {
-      const workload = { type: "terminal", agents: [id], lines: ["hello"] };
-      return `  "simulation": { "workload": ${JSON.stringify(workload)} }`;
-    }
-    const [message] = Object.keys(shape.on ?? {});
-    if (message === undefined) continue;
-    const workload = {
-      type: "mail",
-      to: id,
-      messages: [{ message: { type: message }, answers: ["TYPE"] }],
-    };
-    return `  "simulation": { "workload": ${JSON.stringify(workload)} }\n` +
-      `with the other fields of ${message}, and the type of the message that answers it`;
-  }
-  return `  "simulation": { "workload": "./workload.ts" }`;
 }

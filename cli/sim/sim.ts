@@ -1,7 +1,7 @@
 // `ovid sim`: runs a grid of agents in virtual time with every kind of fault, from a seed.
 
 import { join, resolve } from "@std/path";
-import { inColumns, plural } from "../../core/config/wording.ts";
+import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import type { Reported } from "../../sim/viewer/page.ts";
@@ -40,8 +40,8 @@ import {
   formatRun,
   formatSummary,
   formatUnjudged,
-} from "./report.ts";
-import { formatCount, Progress } from "../shell/progress.ts";
+} from "../../sim/runs/report.ts";
+import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { runComparison } from "./compare.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";

@@ -4,6 +4,7 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { formatScript } from "../faults/script.ts";
 import type { Changes } from "./plan.ts";
+import type { Verdict } from "./run.ts";
 
 /** The flags of `ovid sim` for these changes. */
 export function formatChanges({ sizes = {}, without = [], steps, script = [] }: Changes): string[] {
@@ -21,4 +22,9 @@ export function formatChanges({ sizes = {}, without = [], steps, script = [] }: 
 export function repeatCommand(name: string, seed: string, changes: Changes, from?: string): string {
   const old = from === undefined ? [] : ["--from", shellWord(from)];
   return ["ovid", "sim", shellWord(name), seed, ...old, ...formatChanges(changes)].join(" ");
+}
+
+/** The command that says more about a failure than `command` does. A run that is not deterministic cannot be shrunk. */
+export function closerLook(command: string, verdict: Verdict): string {
+  return `${command} ${verdict === "determinism" ? "--check-determinism" : "--shrink"}`;
 }

@@ -1,16 +1,22 @@
-// The output of `ovid sim`: failures with the commands that reproduce them, and the summary of a batch.
+// What `ovid sim` and `simulate` say: failures with the commands that reproduce them, and the summary of a batch.
 
-import { type Changes, makePlan } from "../../sim/runs/plan.ts";
-import { repeatCommand } from "../../sim/runs/repeat_command.ts";
+import { type Changes, makePlan } from "./plan.ts";
+import { closerLook, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { plural } from "../../core/config/wording.ts";
-import { formatUpgrade } from "../../sim/faults/rollout.ts";
-import { formatStep } from "../../sim/faults/schedule.ts";
-import type { Result } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import type { Summary } from "../../sim/runs/summary.ts";
-import type { Batch } from "./batch.ts";
-import { formatCount } from "../shell/progress.ts";
+import { formatCount, plural } from "../../core/config/wording.ts";
+import { formatUpgrade } from "../faults/rollout.ts";
+import { formatStep } from "../faults/schedule.ts";
+import type { Result } from "./run.ts";
+import type { Scenario } from "./scenario.ts";
+import type { Summary } from "./summary.ts";
+
+/** A scenario, and how the command that repeats a run names it. */
+export interface Named {
+  readonly scenario: Scenario;
+  readonly name: string;
+  /** The old grid of a rehearsal. */
+  readonly from?: string | undefined;
+}
 
 /** The options that the scenario derived from the seed. */
 export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
@@ -46,7 +52,7 @@ export const describeVerdict = {
 
 /** A failure in one line, and the command that reproduces it. */
 export function formatHeadline(
-  { name, from }: Pick<Batch, "name" | "from">,
+  { name, from }: Omit<Named, "scenario">,
   { seed, verdict, failure }: Result,
   changes: Changes,
 ): string {
@@ -67,13 +73,11 @@ function sparing({ counters }: Result): string[] {
 }
 
 export function formatFailure(
-  { scenario, name, from }: Pick<Batch, "scenario" | "name" | "from">,
+  { scenario, name, from }: Named,
   result: Result,
   changes: Changes,
   isShrunk = false,
 ): string {
-  // A run that is not deterministic cannot be shrunk.
-  const flag = result.verdict === "determinism" ? "--check-determinism" : "--shrink";
   const { seed, verdict, failure = "", story = [], storyTitle, virtualMs, events } = result;
   const command = repeatCommand(name, seed, changes, from);
   // The long list of faults comes first, so that a terminal shows the rest.
@@ -90,7 +94,7 @@ export function formatFailure(
     "",
     "Again with:",
     `  ${command}`,
-    ...isShrunk ? [] : [`  ${command} ${flag}`],
+    ...isShrunk ? [] : [`  ${closerLook(command, verdict)}`],
   ].join("\n");
 }
 
