@@ -3,6 +3,7 @@
 import type { AgentDefinition } from "../core/define.ts";
 import { chat } from "./goovid/chat.ts";
 import { dummy } from "./goovid/dummy.ts";
+import { gateway } from "./gateway/gateway.ts";
 import { gobbyClient } from "./gobby/client/client.ts";
 import { gobbyGateway } from "./gobby/gateway/gateway.ts";
 import { gobbyServer } from "./gobby/server/server.ts";
@@ -26,6 +27,7 @@ export const builtIns: ReadonlyMap<string, AgentDefinition> = new Map(
   [
     chat,
     dummy,
+    gateway,
     gobbyClient,
     gobbyGateway,
     gobbyServer,

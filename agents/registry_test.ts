@@ -7,6 +7,7 @@ Deno.test("builtIns has GoOvid's agents and Ovid's own by their names", () => {
   const names = [
     "chat",
     "dummy",
+    "gateway",
     "gobby_client",
     "gobby_gateway",
     "gobby_server",

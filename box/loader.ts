@@ -5,6 +5,7 @@ import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
 import type { AgentDefinition } from "../core/define.ts";
 import { messageOf } from "../core/error.ts";
 import type { Json } from "../core/data/data.ts";
+import { isGateway, isReserved } from "../core/gateway.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { LoadedPlugin, LoadOptions } from "./plugins/load.ts";
 import { ifThere } from "./if_there.ts";
@@ -39,7 +40,7 @@ export interface TypeNames {
 
 /** Where to look for definitions. */
 export interface LoaderOptions extends LoadOptions {
-  /** The types that come with Ovid, by name. No plugin can replace them. */
+  /** The types that come with Ovid, by name. No plugin can replace them, except for `gateway`. */
   readonly builtIns: ReadonlyMap<string, AgentDefinition>;
   /** Further folders with plugins, in order; files there may import from anywhere. */
   readonly pluginFolders?: readonly string[];
@@ -94,7 +95,7 @@ export async function loadTypes(grid: TypeNames, options: LoaderOptions): Promis
     } catch (error) {
       errors.set(name, `plugin ${JSON.stringify(name)} ${messageOf(error)}`);
     }
-    if (options.builtIns.has(name)) {
+    if (options.builtIns.has(name) && isReserved(name)) {
       errors.set(
         name,
         `plugin ${JSON.stringify(name)} has the name of a built-in type; give it another name`,
@@ -122,10 +123,11 @@ async function loadType(
   options: LoaderOptions,
 ): Promise<LoadedType | string | undefined> {
   const builtIn = options.builtIns.get(type);
-  if (builtIn !== undefined) return { definition: builtIn, file: undefined };
+  const given = builtIn && { definition: builtIn, file: undefined };
+  if (builtIn !== undefined && !isGateway(builtIn)) return given;
   try {
     const file = findFile(type, grid, options);
-    if (file === undefined) return undefined;
+    if (file === undefined) return given;
     if (options.plugins === false) {
       return `is the plugin ${file}, and plugins are not to be run`;
     }

@@ -18,7 +18,7 @@ import { readJson } from "../core/data/json.ts";
 import { lengths, validateSize } from "../core/data/lengths.ts";
 import { readServed, type Served } from "../core/served.ts";
 import { shardOf } from "../core/shard.ts";
-import { answerField, receiptType, withoutTags } from "../core/tags.ts";
+import { answerField, receiptType, validateIdempotencyKey, withoutTags } from "../core/tags.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { mailHead } from "../transport/wire.ts";
@@ -27,14 +27,7 @@ import { possibleMs } from "./gobby_channel.ts";
 import { Lane } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
 import { ClientLink, withAddress } from "./link.ts";
-import {
-  errorOfFailure,
-  formatPlain,
-  formatTagged,
-  kindOf,
-  type Question,
-  validateIdempotencyKey,
-} from "./question.ts";
+import { errorOfFailure, formatPlain, formatTagged, kindOf, type Question } from "./question.ts";
 
 /**
  * A type of agent, or its protocol.

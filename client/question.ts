@@ -2,10 +2,11 @@
 // The box through which a question first goes decides which, and all later copies keep to that.
 
 import type { AnyMessage } from "../core/agent.ts";
+import { readFailure } from "../core/failure.ts";
 import type { Served } from "../core/served.ts";
-import { idempotencyKeyLengthMax, requestField } from "../core/tags.ts";
+import { requestField } from "../core/tags.ts";
 import type { Asked } from "./lane.ts";
-import { OperationError, type OperationErrorCode } from "./operation_error.ts";
+import { OperationError } from "./operation_error.ts";
 
 /** A question without an answer so far. */
 export interface Question extends Asked {
@@ -47,34 +48,12 @@ export function formatTagged(question: Question, { numbered }: Served, acked: nu
   return `${json.slice(0, -1)}${filled},"${requestField}":[${id},${stamp},${acked}${more}]}`;
 }
 
-/** What is wrong with an idempotency key; undefined if nothing is. */
-export function validateIdempotencyKey(key: unknown): string | undefined {
-  if (typeof key === "string" && key !== "" && key.length <= idempotencyKeyLengthMax) return;
-  const found = typeof key === "string" ? `${key.length} characters` : `type ${typeof key}`;
-  return `Cannot use an idempotency key of ${found}, expected 1 to ${idempotencyKeyLengthMax} characters`;
-}
-
-/** For each code of a failure: whether no copy of the request has had an effect, only this one, or it is unknown. */
-const withoutEffect: Record<Exclude<OperationErrorCode, "timeout">, "all" | "this" | "unknown"> = {
-  invalid: "all",
-  keyReused: "all",
-  keysFull: "this",
-  clockAhead: "this",
-  tooOld: "unknown",
-  later: "unknown",
-};
-
 /** The error for the failure (core/failure.ts) of a question to `agent`. */
 export function errorOfFailure(
   agent: string,
-  { type, kind, sent }: Pick<Question, "type" | "kind" | "sent">,
-  { why, code: given }: AnyMessage,
+  question: Pick<Question, "type" | "kind" | "sent">,
+  failure: AnyMessage,
 ): OperationError {
-  const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
-    ? given as keyof typeof withoutEffect
-    : undefined;
-  const copies = given === undefined ? "this" : code && withoutEffect[code];
-  const certain = kind === "query" || copies === "all" || (copies === "this" && sent === 1);
-  const what = given === undefined || given === "later" ? "threw an error for" : "refused";
-  return new OperationError(certain, `${agent} ${what} ${type}: ${why}`, code);
+  const { certain, why, code } = readFailure(agent, question, failure);
+  return new OperationError(certain, why, code);
 }

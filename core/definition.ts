@@ -131,6 +131,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~failed"?: (state: object, failure: unknown, ctx: unknown) => Done;
+  /**
+   * Takes all messages for which `on` has no handler, unchecked. A gateway gets those of any protocol.
+   *
+   * @internal
+   */
+  readonly "~relay"?: (state: object, message: unknown, ctx: unknown) => Done;
   /** See {@linkcode Agent.onTimer}. */
   readonly onTimer?: Readonly<
     Record<string, (state: object, ctx: unknown, key: string | undefined) => Done>

@@ -32,6 +32,38 @@ export interface Failure {
   readonly code?: string;
 }
 
+/** For each code of a failure: whether no copy of the request has had an effect, only this one, or it is unknown. */
+const withoutEffect = {
+  invalid: "all",
+  keyReused: "all",
+  keysFull: "this",
+  clockAhead: "this",
+  tooOld: "unknown",
+  later: "unknown",
+} as const;
+
+/** See {@linkcode Failure.code}. */
+export type FailureCode = keyof typeof withoutEffect;
+
+/** What a failure means to a caller who has sent `sent` copies of its question. `certain`: none has had an effect. */
+export function readFailure(
+  agent: string,
+  { type, kind, sent }: {
+    readonly type: string;
+    readonly kind: string | undefined;
+    readonly sent: number;
+  },
+  { why, code: given }: AnyMessage,
+): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
+  const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
+    ? given as FailureCode
+    : undefined;
+  const copies = given === undefined ? "this" : code && withoutEffect[code];
+  const certain = kind === "query" || copies === "all" || (copies === "this" && sent === 1);
+  const what = given === undefined || given === "later" ? "threw an error for" : "refused";
+  return { certain, why: `${agent} ${what} ${type}: ${why}`, code };
+}
+
 /** Accepts the failures of messages with and without an id. */
 export const failureSchema: Schema<unknown> = plainSchema(
   (value) =>

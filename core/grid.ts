@@ -116,6 +116,8 @@ export function agentsOf(grid: Grid, box: BoxId): AgentEntry[] {
 export function typeOf(id: AgentId, { agents, boxes }: Grid): string | undefined {
   const own = agents.get(id);
   if (own !== undefined) return own.type;
-  const [door] = boxes.flatMap((box) => agents.get(doorOn(box, id)) ?? []);
-  return door && wholeType(door.type);
+  for (const box of boxes) {
+    const door = agents.get(doorOn(box, id));
+    if (door !== undefined) return wholeType(door.type);
+  }
 }

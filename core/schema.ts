@@ -155,6 +155,11 @@ export function plainSchema<T>(
   return { "~standard": { version: 1, vendor: "ovid", validate, jsonSchema: { input } } };
 }
 
+/** Accepts every value, and has no JSON Schema. */
+export const anything: Schema<unknown> = {
+  "~standard": { version: 1, vendor: "ovid", validate: (value) => ({ value }) },
+};
+
 /** Accepts only an object without fields. */
 export const noFields: Schema<Readonly<Record<never, never>>> = plainSchema<
   Readonly<Record<never, never>>

@@ -23,6 +23,13 @@ export const receiptType = "ovid.receipt";
 /** How many characters an idempotency key may have. */
 export const idempotencyKeyLengthMax = 256;
 
+/** What is wrong with an idempotency key; undefined if nothing is. */
+export function validateIdempotencyKey(key: unknown): string | undefined {
+  if (typeof key === "string" && key !== "" && key.length <= idempotencyKeyLengthMax) return;
+  const found = typeof key === "string" ? `${key.length} characters` : `type ${typeof key}`;
+  return `Cannot use an idempotency key of ${found}, expected 1 to ${idempotencyKeyLengthMax} characters`;
+}
+
 /**
  * The identity of a request, as in section 6.3 of Ongaro's dissertation (2014).
  *

@@ -7,6 +7,7 @@ type Load = () => Promise<AgentDefinition>;
 const loads: Readonly<Record<string, Load>> = {
   chat: async () => (await import("../../agents/goovid/chat.ts")).chat,
   dummy: async () => (await import("../../agents/goovid/dummy.ts")).dummy,
+  gateway: async () => (await import("../../agents/gateway/gateway.ts")).gateway,
   gobby_client: async () => (await import("../../agents/gobby/client/client.ts")).gobbyClient,
   gobby_gateway: async () => (await import("../../agents/gobby/gateway/gateway.ts")).gobbyGateway,
   gobby_server: async () => (await import("../../agents/gobby/server/server.ts")).gobbyServer,

@@ -24,10 +24,11 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { OvidError } from "../../core/error.ts";
+import { isReserved } from "../../core/gateway.ts";
 import type { Grid } from "../../core/grid.ts";
 import { asInCode, type OptionNamer } from "../../core/option_name.ts";
 import { roleOf, wholeType } from "../../core/parts.ts";
-import type { Schema } from "../../core/schema.ts";
+import { anything } from "../../core/schema.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import {
   definitionsOf,
@@ -148,7 +149,10 @@ async function inspectText(
     const service = services.get(type);
     if (service !== undefined) return service;
     if (!runPlugins || skipped?.has(type)) {
-      return builtIns.get(type) ?? notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
+      const plugin = notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
+      return isReserved(type)
+        ? builtIns.get(type) ?? plugin
+        : own.get(type) ?? plugin ?? builtIns.get(type);
     }
     const error = loaded.errors.get(type);
     return error === undefined ? loaded.types.get(type)?.definition : { error };
@@ -156,7 +160,7 @@ async function inspectText(
   const checked = checkGrid(draft, source, {
     lookUp,
     known: [...builtInTypes, ...builtInServices.keys(), ...own.keys(), ...listed.keys()],
-    builtIn: builtInTypes,
+    builtIn: builtInTypes.filter((type) => isReserved(type) || !listed.has(type)),
     insecure,
     nameOption,
   });
@@ -176,7 +180,10 @@ function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefin
   const own = new Map<string, AgentDefinition>();
   for (const definition of new Set(definitions)) {
     const { type } = definition;
-    if (own.has(type) || builtInTypes.includes(type) || builtInServices.has(type)) {
+    if (
+      own.has(type) || (builtInTypes.includes(type) && isReserved(type)) ||
+      builtInServices.has(type)
+    ) {
       const other = own.has(type) ? "another definition" : "a built-in";
       const cannot = `Cannot use a definition of type ${JSON.stringify(type)}`;
       throw gridError("option.invalid", `${cannot}: ${other} has that type; give it another one`);
@@ -239,11 +246,6 @@ async function addParts(loaded: Loaded, grid: Grid | undefined): Promise<Loaded>
   }
   return { ...loaded, types };
 }
-
-// Written by hand, so that a box need not load a library for it.
-const anything: Schema<unknown> = {
-  "~standard": { version: 1, vendor: "ovid", validate: (value) => ({ value }) },
-};
 
 /** The stand-in for a plugin that was not loaded: it accepts any attrs. */
 function notLoaded(type: string, listed: readonly string[]): AgentShape | undefined {

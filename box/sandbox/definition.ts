@@ -37,7 +37,7 @@ function schemaOf(json: SandboxShape["attrs"], judge: (value: unknown) => Issues
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
   const { type, version, doc, ports, routes, timers, devices, messages } = shape;
-  const { activities, requests, queries, asks, keyedBy } = shape;
+  const { activities, requests, queries, fromClients, asks, keyedBy } = shape;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options }]) => [
       name,
@@ -57,6 +57,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...declared && { activities: Object.fromEntries(declared) },
     ...requests && { requests },
     ...queries && { queries },
+    ...fromClients && { fromClients },
     ...asks && { asks },
     ...keyedBy !== undefined && { keyedBy },
     ...shape.stops ? { onStop: () => undefined } : {},

@@ -110,6 +110,7 @@ export const shapeSchema = z.object({
   activities: z.record(name, activity).optional(),
   requests: z.record(name, name).optional(),
   queries: z.record(name, name).optional(),
+  fromClients: z.array(name).max(10_000).optional(),
   asks: z.record(name, name).optional(),
   keyedBy: name.optional(),
   /** Whether it has `onStop`. */

@@ -138,6 +138,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     activities: definition.activities && Object.fromEntries(activities),
     requests: definition.requests,
     queries: definition.queries,
+    fromClients: definition.fromClients,
     asks: definition.asks,
     keyedBy: definition.keyedBy,
     stops: definition.onStop !== undefined,

@@ -1,7 +1,7 @@
 // `ovid send`: sends one message to an agent of a running grid, and prints the answer.
 
 import { ClientLink } from "../../client/link.ts";
-import { kindOf, validateIdempotencyKey } from "../../client/question.ts";
+import { kindOf } from "../../client/question.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/define.ts";
@@ -13,6 +13,7 @@ import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
 import { doorOn } from "../../core/parts.ts";
 import { describeMismatch } from "../../core/schema.ts";
 import { readServed } from "../../core/served.ts";
+import { validateIdempotencyKey } from "../../core/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";

@@ -1,7 +1,7 @@
 // `ovid watch`: a page that shows a running grid. Its address has a secret, so that no other user of this machine and no
 // other page can read the messages of the grid, or kill its boxes.
 
-import { isSame } from "../../agents/gobby/gateway/guard.ts";
+import { isSame } from "../../agents/http/guard.ts";
 import { processSpace } from "../../box/tracing.ts";
 import type { BoxId } from "../../core/id.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../sim/viewer/page.ts";

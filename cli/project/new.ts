@@ -5,6 +5,7 @@ import { shellWord } from "../../core/config/wording.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { builtIns } from "../../agents/registry.ts";
+import { isReserved } from "../../core/gateway.ts";
 import { exists } from "../../box/if_there.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { drawSecret } from "../../transport/secret.ts";
@@ -167,7 +168,7 @@ function requireName(name: string): void {
         "a letter first, and no _test, _bench or _invariant at the end",
     );
   }
-  if (builtIns.has(name)) {
+  if (builtIns.has(name) && isReserved(name)) {
     throw new UsageError(`Cannot name an agent ${name}: there is a built-in type of this name`);
   }
 }

@@ -1,5 +1,6 @@
 // Checks a grid against the available agent types: types, attrs, destinations, devices, addresses.
 
+import { exposedBy, isGateway, isReserved } from "../gateway.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { natsServers } from "../nats_servers.ts";
 import { isHere, isLoopback } from "./address.ts";
@@ -73,6 +74,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     checkReplicated(entry, path, shape, checking);
     checkSharding(entry, path, shape, checking);
     checkActivities(entry, path, checking);
+    if (isGateway(shape)) checkExposed(entry, path, checking);
     checkTerminal(entry, path, shape, terminals, checking);
   }
   checkPlugins(checking);
@@ -244,6 +246,35 @@ function checkActivities(
   report([...path, "activities"], { found, wanted: "a module only for a type that does" });
 }
 
+/** Each agent that a gateway exposes must exist, and have something that clients may ask. */
+function checkExposed({ attrs }: DraftEntry, path: Path, checking: Checking): void {
+  const { draft, options, report } = checking;
+  const agents = [...draft.agents.values()].filter((each) => serviceIn(draft, each) === undefined);
+  for (const [index, name] of (Array.isArray(attrs?.expose) ? attrs.expose : []).entries()) {
+    // The schema of the attrs has reported any other value.
+    if (typeof name !== "string" && typeof name !== "number") continue;
+    const place = [...path, "attrs", "expose", index];
+    const found = `is ${quote(String(name))}`;
+    const named = draft.agents.get(String(name) as AgentId);
+    if (named === undefined) {
+      const ids = agents.filter((each) => each.attrs !== attrs).map(({ id }) => id);
+      const wanted = ids.length === 0 ? "an agent of the grid" : oneOf(ids);
+      report(place, { found, wanted, hint: perhaps(String(name), ids) });
+      continue;
+    }
+    const shape = serviceIn(draft, named) ?? options.lookUp(named.type ?? "");
+    if (shape === undefined || "error" in shape) continue;
+    // The stand-in for a plugin that was not loaded has no handlers.
+    if (shape.on === undefined && agents.includes(named)) continue;
+    if (exposedBy(shape).length > 0) continue;
+    const { requests, queries, type } = shape;
+    const why = Object.keys({ ...requests, ...queries }).length === 0
+      ? `${type} declares no requests and no queries`
+      : `fromClients of ${type} names none of its requests and queries`;
+    report(place, { found: `${found}, but ${why}`, wanted: "an agent that clients can ask" });
+  }
+}
+
 function checkSandbox(entry: DraftEntry, path: Path, { options, report }: Checking): void {
   if (!entry.sandbox || !options.builtIn?.includes(entry.type ?? "")) return;
   const found = `is true, but ${entry.type} is built in`;
@@ -311,7 +342,8 @@ function checkLinks({ draft, options, report }: Checking): void {
 
 function checkPlugins({ draft, options, report }: Checking): void {
   for (const name of draft.plugins.keys()) {
-    if (!options.builtIn?.includes(name) && !builtInServices.has(name)) continue;
+    const isTaken = options.builtIn?.includes(name) || builtInServices.has(name);
+    if (!isTaken || !isReserved(name)) continue;
     report(
       ["plugins", name],
       { found: "has the name of a built-in type", wanted: "another" },

@@ -25,6 +25,8 @@ export interface AgentShape {
   readonly requests?: Readonly<Record<string, string>>;
   /** The same for its queries. */
   readonly queries?: Readonly<Record<string, string>>;
+  /** The types of messages that clients may send it; default: all. */
+  readonly fromClients?: readonly string[];
   /** The field with the keys of its entities. */
   readonly keyedBy?: string;
   /** The activities that it runs. */

@@ -6,6 +6,7 @@ import { ask, withId } from "../ask.ts";
 import { AgentFailure, type AgentInstance } from "./instance.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../data/data.ts";
+import type { AgentDefinition } from "../definition.ts";
 import { type DeviceName, requireOutput } from "../devices.ts";
 import type { Fault, Note } from "../envelope.ts";
 import type { Failure } from "../failure.ts";
@@ -25,7 +26,7 @@ import type { LedgerRecord } from "./ledger.ts";
 import { answerCaller, formatCaller, parseCaller } from "./requests.ts";
 import type { Scope, Step } from "./step.ts";
 
-/** What the context has for an agent that runs another one in a host of its own. */
+/** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
 export interface HostingContext {
   /** Whether the box runs the checks of `HostOptions.checks`. */
   readonly checks: boolean;
@@ -33,6 +34,10 @@ export interface HostingContext {
   readonly hasMoreMail: boolean;
   /** See {@linkcode passTo}. */
   passTo(agent: AgentId, message: AnyMessage): void;
+  /** The present definition of an agent of the grid file, wherever that runs. */
+  declaredBy(agent: AgentId): AgentDefinition | undefined;
+  /** Like `ctx.sendTo`, for a message that is not in the sender's protocol. */
+  sendUnchecked(agent: AgentId, message: AnyMessage): void;
   /** Passes on a note of that host, under the name that it has there. */
   passOn(note: Note): void;
   /** Reports a fault of that agent as the box reports those of its own. */
@@ -275,6 +280,10 @@ export class RecordingContext implements HostingContext, Step {
     this.#requireOpen();
     if (this.#effects.checks) this.instance.requireOwn(message);
     this.#effects.mail(this.self, agent, message, this.#early, undefined, true);
+  }
+
+  declaredBy(agent: AgentId): AgentDefinition | undefined {
+    return this.#effects.declaredBy(agent);
   }
 
   passOn({ agent, event, detail }: Note): void {

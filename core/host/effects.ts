@@ -55,6 +55,8 @@ export interface EffectsOptions {
   readonly counters: HostCounters;
   /** The definition of an agent of any box, if this host has it. */
   readonly definitionOf: (agent: AgentId) => AgentDefinition | undefined;
+  /** The same by its name in the grid file, also for an agent on several boxes or in a sandbox. */
+  readonly declaredBy: (agent: AgentId) => AgentDefinition | undefined;
   readonly seed: bigint;
   readonly loss: number;
   readonly takesTyped: (box: BoxId) => boolean;
@@ -263,6 +265,10 @@ export class Effects {
 
   targets(agent: AgentId, route: string): readonly Target[] {
     return this.#options.router.resolve(agent, route);
+  }
+
+  declaredBy(agent: AgentId): AgentDefinition | undefined {
+    return this.#options.declaredBy(agent);
   }
 
   accepts(agent: AgentId, type: string): boolean {

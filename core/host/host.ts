@@ -21,7 +21,7 @@ import { postponement } from "./work.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../envelope.ts";
 import { assert } from "../error.ts";
 import { failureType } from "../failure.ts";
-import { agentsOf } from "../grid.ts";
+import { agentsOf, typeOf } from "../grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { doorOn, roleOf } from "../parts.ts";
 import type { SnapshotContent } from "./journal_format.ts";
@@ -97,6 +97,7 @@ export class Host {
         return entry &&
           (this.#contexts.get(agent)?.instance.definition ?? options.definitions.get(entry.type));
       },
+      declaredBy: (agent) => options.definitions.get(typeOf(agent, options.grid) ?? ""),
       seed: options.seed,
       loss: options.loss ?? 0,
       takesTyped: options.takesTyped ?? (() => true),

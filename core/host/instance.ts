@@ -26,6 +26,7 @@ import { guarded } from "./requests.ts";
 import { requestField, requestTagOf, withoutTags } from "../tags.ts";
 import { findNaN, readRecord, replay } from "./replay.ts";
 import {
+  anything,
   describeIssues,
   describeMismatch,
   type Schema,
@@ -51,6 +52,8 @@ export interface Intake {
   readonly schema: Schema<unknown>;
   readonly quick: QuickCheck;
 }
+
+const isAnything = () => true;
 
 /**
  * An agent's definition and state. Only its host calls it.
@@ -149,7 +152,10 @@ export class AgentInstance {
     const takeFailure = type === failureType ? this.definition["~failed"] : undefined;
     const handler = takeFailure ?? (Object.hasOwn(on, type) ? on[type] : undefined);
     const schema = takeFailure === undefined ? protocol[type] : failureSchema;
-    if (handler === undefined || schema === undefined) return undefined;
+    if (handler === undefined || schema === undefined) {
+      const relay = this.definition["~relay"];
+      return relay && { handler: relay, schema: anything, quick: isAnything };
+    }
     const fits = this.#quick.of(schema);
     const keyedBy = this.#keyedBy(type);
     const intake: Intake = {

@@ -1,17 +1,12 @@
 // Turns the outcome of a request into an HTTP answer. Every error says whether the operation certainly did not happen.
 
 import type { DeepReadonly } from "../../../core/data/data.ts";
+import { errorAnswer, type GatewayAnswer } from "../../http/answer.ts";
 import type { GobbyEvent } from "../machine/event.ts";
 import { describeRefusal } from "../machine/describe_refusal.ts";
 import type { LimitName } from "../machine/limits.ts";
 import type { Refusal } from "../machine/result.ts";
 import type { AskOutcome, WatchEnd } from "../protocol.ts";
-
-export interface GatewayAnswer {
-  readonly status: number;
-  readonly body: string;
-  readonly headers?: { readonly [name: string]: string };
-}
 
 const statuses: ReadonlyMap<Refusal["why"], number> = new Map([
   ["limit", 400],
@@ -29,11 +24,6 @@ const tooLarge: ReadonlySet<LimitName> = new Set<LimitName>([
   "revisionLength",
   "transactionSteps",
 ]);
-
-/** An error. `certain`: the operation was certainly not carried out. */
-export function errorAnswer(status: number, error: string, certain: boolean): GatewayAnswer {
-  return { status, body: JSON.stringify({ error, certain }) };
-}
 
 /** What makes an outcome an error. */
 export interface Wish {
@@ -54,8 +44,7 @@ export function answerOf(
   if (result.kind === "refused") {
     const isTooLarge = result.why === "limit" && tooLarge.has(result.limit);
     const status = isTooLarge ? 413 : statuses.get(result.why) ?? 409;
-    const body = JSON.stringify({ error: describeRefusal(result), certain: true, refusal: result });
-    return { status, body };
+    return errorAnswer(status, describeRefusal(result), true, { refusal: result });
   }
   if (lock !== undefined && result.kind === "waitCancelled") {
     return errorAnswer(409, `Lock ${JSON.stringify(lock)} was not free in time`, true);

@@ -2,21 +2,17 @@
 // gateway keeps no state that must outlive it. Sessions belong to the HTTP clients, and end if these do not keep them
 // alive.
 
+import { z } from "zod";
 import { assert } from "../../../core/error.ts";
 import type { ContextOf } from "../../../core/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { defineAgent } from "../../../core/define.ts";
-import { corsHeaders, type HttpRequest } from "../../../core/devices.ts";
-import {
-  answerOf,
-  errorAnswer,
-  type GatewayAnswer,
-  streamBeat,
-  streamBegin,
-  streamEnd,
-  streamEvents,
-} from "./answer.ts";
-import { gatewayAttrs, refusalOf } from "./guard.ts";
+import type { HttpRequest } from "../../../core/devices.ts";
+import { answerMs, beginEvents, errorAnswer, respond, stoppingAnswer } from "../../http/answer.ts";
+import { guardAnswerOf } from "../../http/guard.ts";
+import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
+import { agentIdAttr } from "../../ids.ts";
+import { answerOf, streamBeat, streamBegin, streamEnd, streamEvents } from "./answer.ts";
 import { httpWaitMsMax, type Wanted, wantedOf } from "./routes.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
@@ -25,8 +21,7 @@ import { gobbyClientProtocol } from "../protocol.ts";
 /** How many requests may be under way, including those whose HTTP client has gone. */
 export const gatewayAsksMax = 256;
 
-/** How long the client may take, besides waiting for a lock; and how long the gateway waits for any answer. */
-const answerMs = 20_000;
+/** How long the gateway waits for any answer of its client. */
 const patienceMs = answerMs + httpWaitMsMax + 5000;
 /** How often a stream sends a sign of life. */
 const beatMs = 15_000;
@@ -67,7 +62,10 @@ interface GatewayState {
 }
 
 const parts = {
-  attrs: gatewayAttrs,
+  attrs: z.strictObject({
+    client: agentIdAttr.describe("The gobby_client on the same box that it asks"),
+    ...portAttrs,
+  }).check(loopbackUnlessPublic),
   protocol: gatewayProtocol,
   timers: ["ask", "beat"],
   devices: ["http"],
@@ -89,13 +87,7 @@ export const gobbyGateway = defineAgent({
     "Serves Gobby by HTTP and JSON to clients that send its token, with event streams for watches.",
   start(state, ctx) {
     state.asked = Math.floor(ctx.random() * askedMax);
-    const { hostname, port, origins } = ctx.attrs;
-    ctx.output("http", {
-      type: "listen",
-      hostname,
-      port,
-      ...origins.length > 0 ? { origins } : {},
-    });
+    listen(ctx);
   },
   on: {
     answer(state, { id, outcome }, ctx) {
@@ -194,13 +186,10 @@ export const gobbyGateway = defineAgent({
 });
 
 function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpRequest): void {
-  const { id, headers } = request;
-  const refusal = refusalOf(request, ctx.attrs);
-  // Only an allowed origin gets the header that says so. It needs that to read a refusal, too, such as of its token.
-  const origin = ctx.attrs.origins.find((allowed) => allowed === headers["origin"]);
-  if (refusal !== undefined) return respond(ctx, id, refusal, origin);
-  if (request.method === "OPTIONS" && origin !== undefined) return preflight(ctx, id, origin);
-  if (state.isStopping) return respond(ctx, id, errorAnswer(503, "This box stops", true), origin);
+  const { id, headers: { origin } } = request;
+  const answer = guardAnswerOf(request, ctx.attrs);
+  if (answer !== undefined) return respond(ctx, id, answer, origin);
+  if (state.isStopping) return respond(ctx, id, stoppingAnswer, origin);
   const wanted = wantedOf(request);
   switch (wanted.kind) {
     case "invalid":
@@ -276,12 +265,7 @@ function streamOf(state: GatewayState, ctx: GatewayContext, id: number): Stream 
 }
 
 function beginStream(ctx: GatewayContext, id: number, stream: Stream, text: string): void {
-  if (stream.next === undefined) {
-    // Without this header, a proxy such as nginx would buffer events.
-    const headers = { ...corsHeaders(ctx.attrs.origins, stream.origin), "x-accel-buffering": "no" };
-    const contentType = "text/event-stream";
-    ctx.output("http", { type: "begin", id, status: 200, contentType, headers });
-  }
+  if (stream.next === undefined) beginEvents(ctx, id, stream.origin);
   ctx.output("http", { type: "chunk", id, text });
 }
 
@@ -296,27 +280,4 @@ function onClosed(state: GatewayState, ctx: GatewayContext, exchange: number): v
     ctx.sendTo(ctx.attrs.client, { type: "cancel", id });
   }
   stopIfAnswered(state, ctx);
-}
-
-function preflight(ctx: GatewayContext, id: number, origin: string): void {
-  const headers = {
-    ...corsHeaders(ctx.attrs.origins, origin),
-    "access-control-allow-methods": "GET, PUT, POST, DELETE",
-    // Some stand-ins for EventSource send cache-control.
-    "access-control-allow-headers":
-      "authorization, cache-control, content-type, if-match, if-none-match, last-event-id",
-  };
-  ctx.output("http", { type: "respond", id, status: 204, contentType: json, headers, body: "" });
-}
-
-const json = "application/json";
-
-function respond(
-  ctx: GatewayContext,
-  id: number,
-  { status, body, headers: own = {} }: GatewayAnswer,
-  origin: string | undefined,
-): void {
-  const headers = { ...own, ...corsHeaders(ctx.attrs.origins, origin) };
-  ctx.output("http", { type: "respond", id, status, contentType: json, headers, body });
 }

@@ -3,7 +3,8 @@ import type { HttpOutput, HttpRequest } from "../../../core/devices.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Rig, rig } from "../../../sim/stories/rig.ts";
 import { gatewayAsksMax, gobbyGateway } from "./gateway.ts";
-import { isSame, quote } from "./guard.ts";
+import { quote } from "../../http/answer.ts";
+import { isSame } from "../../http/guard.ts";
 import { requestLengthMax } from "./routes.ts";
 
 const token = "correct-horse-battery";

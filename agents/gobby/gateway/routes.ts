@@ -1,12 +1,10 @@
 // Turns the path, query and body of an HTTP request into an operation or a watch. These functions have no side effects.
 
-import { isWithinDepth, messageDepthMax } from "../../../core/data/data.ts";
 import type { HttpRequest } from "../../../core/devices.ts";
-import { readJson } from "../../../core/data/json.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import { describeIssues, validate } from "../../../core/schema.ts";
-import { errorAnswer, type GatewayAnswer } from "./answer.ts";
-import { quote } from "./guard.ts";
+import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../../http/answer.ts";
+import { readBody } from "../../http/body.ts";
 import {
   type EventTarget,
   eventTarget,
@@ -49,10 +47,14 @@ type Fields = { readonly [name: string]: unknown };
 class RequestError extends Error {
   readonly answer: GatewayAnswer;
 
-  constructor(status: number, error: string, headers: { readonly [name: string]: string } = {}) {
-    super(error);
-    this.answer = { ...errorAnswer(status, error, true), headers };
+  constructor(answer: GatewayAnswer) {
+    super(answer.body);
+    this.answer = answer;
   }
+}
+
+function refusal(status: number, error: string): RequestError {
+  return new RequestError(errorAnswer(status, error, true));
 }
 
 type Route = (request: HttpRequest, rest: string) => Wanted;
@@ -96,7 +98,7 @@ function route(request: HttpRequest): Wanted {
   const [start = "", rest = ""] = /^(\/v1\/[a-z]+\/)(.+)$/.exec(path)?.slice(1) ?? [path];
   const methods = routes.get(start);
   if (methods === undefined) {
-    throw new RequestError(
+    throw refusal(
       404,
       `The path is ${quote(path)}, expected one of ${[...routes.keys()].join(", ")}`,
     );
@@ -105,11 +107,10 @@ function route(request: HttpRequest): Wanted {
   const isCheck = method === "HEAD" && start !== "/v1/watch";
   const act = methods.get(isCheck ? "GET" : method);
   if (act === undefined) {
-    const allow = [...methods.keys()].join(", ");
-    throw new RequestError(405, `The method is ${method}, expected ${allow}`, { allow });
+    throw new RequestError(wrongMethod(method, [...methods.keys()].join(", ")));
   }
   if (body !== "" && (method === "GET" || isCheck || method === "DELETE")) {
-    throw new RequestError(400, `There is a body, expected none with ${method}`);
+    throw refusal(400, `There is a body, expected none with ${method}`);
   }
   return act(request, rest);
 }
@@ -118,21 +119,21 @@ function wantOperation(fields: Fields, absent?: string): Wanted {
   // Servers refuse longer operations, and a link might drop one, so that the client would never get an answer.
   const length = jsonLength(fields);
   if (length > requestLengthMax) {
-    throw new RequestError(
+    throw refusal(
       413,
       `The operation has ${length} characters, expected at most ${requestLengthMax}`,
     );
   }
   const parsed = validate(gobbyOperation, fields);
   if (!parsed.ok) {
-    throw new RequestError(400, `It is no operation: ${describeIssues(parsed.issues.slice(0, 1))}`);
+    throw refusal(400, `It is no operation: ${describeIssues(parsed.issues.slice(0, 1))}`);
   }
   const operation = parsed.value;
   if (!isForClients(operation)) {
-    throw new RequestError(403, `${operation.kind} is for the master alone`);
+    throw refusal(403, `${operation.kind} is for the master alone`);
   }
   if (operation.kind === "acquire" && operation.waitMs > httpWaitMsMax) {
-    throw new RequestError(400, `waitMs is ${operation.waitMs}, expected at most ${httpWaitMsMax}`);
+    throw refusal(400, `waitMs is ${operation.waitMs}, expected at most ${httpWaitMsMax}`);
   }
   return absent === undefined ? { kind: "ask", operation } : { kind: "ask", operation, absent };
 }
@@ -166,7 +167,7 @@ function write(request: HttpRequest, fields: Fields): Wanted {
   // RFC 9110, section 13.1.1: any revision will do, if the key exists. Only a transaction can say that.
   const { ifRevision, fence, ...step } = operation;
   if (ifRevision !== undefined) {
-    throw new RequestError(400, "There is If-Match: * and an ifRevision, expected one of them");
+    throw refusal(400, "There is If-Match: * and an ifRevision, expected one of them");
   }
   const exists = { target: "version", key: step.key, is: "greater", number: 0 };
   const guarded = wantOperation({
@@ -191,7 +192,7 @@ function range(request: HttpRequest): Wanted {
 
 function keepAlive(request: HttpRequest, rest: string): Wanted {
   const [, session] = /^(\d+)\/keep-alive$/.exec(rest) ?? [];
-  if (session === undefined) throw new RequestError(404, "expected /v1/sessions/NUMBER/keep-alive");
+  if (session === undefined) throw refusal(404, "expected /v1/sessions/NUMBER/keep-alive");
   if (request.body !== "") bodyOf(request);
   return wantOperation({ kind: "renewSession", session: countOf(session) });
 }
@@ -204,7 +205,7 @@ function acquire(request: HttpRequest, rest: string): Wanted {
 function release(request: HttpRequest, rest: string): Wanted {
   const { token, session } = queryOf(request, ["token", "session"]);
   if ((token === undefined) === (session === undefined)) {
-    throw new RequestError(400, "expected either token or session in the query");
+    throw refusal(400, "expected either token or session in the query");
   }
   const key = keyOf(rest);
   return wantOperation(
@@ -218,13 +219,13 @@ function watch(request: HttpRequest): Wanted {
   const known = ["prefix", "key", "from", "only", "lastEventId"];
   const { prefix, key, from: asked, lastEventId, ...more } = queryOf(request, known);
   if ((prefix === undefined) === (key === undefined)) {
-    throw new RequestError(400, "expected either prefix or key in the query");
+    throw refusal(400, "expected either prefix or key in the query");
   }
   const parsed = eventTarget.safeParse(
     key === undefined ? { kind: "prefix", prefix, ...more } : { kind: "key", key, ...more },
   );
   if (!parsed.success) {
-    throw new RequestError(400, `It is no watch: ${parsed.error.issues[0]?.message}`);
+    throw refusal(400, `It is no watch: ${parsed.error.issues[0]?.message}`);
   }
   // A reader that reconnects sends the same query, and the last event that it has seen: in a header,
   // or in the query, as event-source-polyfill does.
@@ -234,7 +235,7 @@ function watch(request: HttpRequest): Wanted {
     : asked === undefined
     ? undefined
     : countOf(asked);
-  if (from === 0) throw new RequestError(400, "from is 0, expected a revision from 1 on");
+  if (from === 0) throw refusal(400, "from is 0, expected a revision from 1 on");
   return { kind: "watch", target: parsed.data, from };
 }
 
@@ -242,7 +243,7 @@ function conditionOf({ headers }: HttpRequest): Fields {
   const { "if-match": given, "if-none-match": other } = headers;
   if (other !== undefined) {
     if (other === "*" && given === undefined) return { ifRevision: 0 };
-    throw new RequestError(
+    throw refusal(
       400,
       `If-None-Match is ${quote(other)}, expected * alone, for a new key`,
     );
@@ -251,7 +252,7 @@ function conditionOf({ headers }: HttpRequest): Fields {
   // Proxies that compress change the ETag of an answer: nginx to W/"7", Apache to "7-gzip". It is the same revision.
   const [, digits] = /^(?:W\/)?"?(\d+)(?:-\w+)?"?$/.exec(given) ?? [];
   if (digits === undefined) {
-    throw new RequestError(
+    throw refusal(
       400,
       `If-Match is ${quote(given)}, expected a revision, 0 for a new key, or *`,
     );
@@ -259,25 +260,10 @@ function conditionOf({ headers }: HttpRequest): Fields {
   return { ifRevision: countOf(digits) };
 }
 
-function bodyOf({ headers, body }: HttpRequest): Fields {
-  // HTML forms cannot send this type, so a page cannot get past this check without a preflight request.
-  const type = headers["content-type"] ?? "";
-  if (!/^application\/json *(;|$)/i.test(type)) {
-    throw new RequestError(415, `The Content-Type is ${quote(type)}, expected application/json`);
-  }
-  let value: unknown;
-  try {
-    value = readJson(body);
-  } catch {
-    // It is no JSON at all.
-  }
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new RequestError(400, "The body is no JSON object");
-  }
-  if (!isWithinDepth(value, messageDepthMax)) {
-    throw new RequestError(400, `The body is nested deeper than ${messageDepthMax} levels`);
-  }
-  return { ...value };
+function bodyOf(request: HttpRequest): Fields {
+  const body = readBody(request);
+  if (body.refusal !== undefined) throw new RequestError(body.refusal);
+  return body.fields;
 }
 
 function queryOf(
@@ -288,7 +274,7 @@ function queryOf(
   for (const [name, value] of new URLSearchParams(query)) {
     if (!known.includes(name) || Object.hasOwn(found, name)) {
       const want = known.length === 0 ? "none" : `each of ${known.join(", ")} once at most`;
-      throw new RequestError(400, `The query has ${quote(name)}, expected ${want}`);
+      throw refusal(400, `The query has ${quote(name)}, expected ${want}`);
     }
     found[name] = value;
   }
@@ -299,11 +285,11 @@ function keyOf(rest: string): string {
   try {
     return decodeURIComponent(rest);
   } catch {
-    throw new RequestError(400, `The key is ${quote(rest)}; it must be percent-encoded as UTF-8`);
+    throw refusal(400, `The key is ${quote(rest)}; it must be percent-encoded as UTF-8`);
   }
 }
 
 function countOf(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new RequestError(400, `${quote(text)} is no whole number`);
+  if (!/^\d{1,15}$/.test(text)) throw refusal(400, `${quote(text)} is no whole number`);
   return Number(text);
 }

@@ -1,0 +1,147 @@
+// The calls of a gateway. Each is tagged as a client's request is (core/tags.ts), and repeated until it is answered.
+// The agent recognizes the copies: by the gateway's session, or by the caller's idempotency key, which means the same
+// through every gateway and client.
+//
+// `ctx.ask` would do much the same, but only for the types of an agent's own protocol, and with two timers for each.
+
+import { type AnyMessage, stopMsMax } from "../../core/agent.ts";
+import type { HttpRequest } from "../../core/devices.ts";
+import { assert } from "../../core/error.ts";
+import { type FailureCode, failureType, readFailure } from "../../core/failure.ts";
+import { internalsOf } from "../../core/host/context.ts";
+import type { AgentId } from "../../core/id.ts";
+import { answerField, requestField, type RequestTag, withoutTags } from "../../core/tags.ts";
+import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";
+import type { Question } from "./routes.ts";
+import type { Call, Gateway, GatewayContext, Session } from "./state.ts";
+
+/** How often the gateway looks for calls that are late. */
+const lookMs = 50;
+
+/** The wait before the first repetition. Each is twice as long as the one before, up to the second figure. */
+const waitMsMin = 250;
+const waitMsMax = 1000;
+
+/** Numbers start at random, since answers to an earlier life may still be on their way. */
+const firstNumberMax = 2 ** 40;
+
+/** The status for each way in which an agent refuses a request. If its handler throws, that is 500. */
+const statuses: Readonly<Record<FailureCode, number>> = {
+  invalid: 400,
+  keyReused: 422,
+  keysFull: 503,
+  clockAhead: 503,
+  tooOld: 503,
+  later: 500,
+};
+
+export function beginLife(state: Gateway, ctx: GatewayContext): void {
+  // A box with a fixed seed draws the same number at each start.
+  const life = Math.floor(ctx.random() * firstNumberMax + Math.abs(ctx.wallNow));
+  state.life = life.toString(36);
+  const last = life % firstNumberMax;
+  for (const agent of ctx.attrs.expose) {
+    state.sessions.set(agent, { last, acked: last, open: new Map() });
+  }
+}
+
+export function openCall(
+  state: Gateway,
+  ctx: GatewayContext,
+  { id: exchange, headers: { origin } }: HttpRequest,
+  { agent, exposed: { type, kind, answer }, fields, key }: Question,
+): void {
+  const session = sessionWith(state, agent);
+  const number = ++session.last;
+  while (session.acked < number - 1 && !session.open.has(session.acked + 1)) session.acked++;
+  const at = Math.max(0, Math.floor(ctx.wallNow));
+  const more = key === undefined ? { session: state.life } : { key };
+  const tag: RequestTag = [number, at, session.acked, more];
+  const call: Call = {
+    type,
+    kind,
+    answer,
+    agent,
+    number,
+    message: Object.assign(fields, { [requestField]: tag }),
+    exchange,
+    origin,
+    sent: 0,
+    repeatAt: 0,
+    endsAt: ctx.now + ctx.attrs.timeoutMs,
+  };
+  session.open.set(number, call);
+  state.calls.set(exchange, call);
+  sendCopy(call, ctx);
+  if (!state.isLooking) ctx.setTimer("look", lookMs);
+  state.isLooking = true;
+}
+
+/** Takes a message from any agent. One that answers no open call is late, and is dropped. */
+export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMessage): void {
+  const call = state.sessions.get(ctx.from)?.open.get(Number(message[answerField]));
+  if (call === undefined) return;
+  if (message.type === failureType) return endCall(state, ctx, call, failureAnswer(call, message));
+  // The path names the type of the answer, as it does that of the question.
+  const { type: _, ...fields } = withoutTags(message);
+  endCall(state, ctx, call, { status: 200, body: JSON.stringify(fields) });
+}
+
+/** Repeats the calls that are late, and ends those whose time is over. */
+export function lookAtCalls(state: Gateway, ctx: GatewayContext): void {
+  for (const call of state.calls.values()) {
+    if (call.endsAt <= ctx.now) endCall(state, ctx, call, timeoutAnswer(call));
+    else if (call.repeatAt <= ctx.now) sendCopy(call, ctx);
+  }
+  state.isLooking = state.calls.size > 0;
+  if (state.isLooking) ctx.setTimer("look", lookMs);
+}
+
+/** The HTTP client has gone. A copy that is on its way may still take effect. */
+export function dropCall(state: Gateway, ctx: GatewayContext, exchange: number): void {
+  const call = state.calls.get(exchange);
+  if (call !== undefined) endCall(state, ctx, call, undefined);
+}
+
+/** Ends the gateway once each open call has an answer. If need be that is an error, given before the box stops. */
+export function finishCalls(state: Gateway, ctx: GatewayContext): void {
+  state.isStopping = true;
+  const lastAt = ctx.now + stopMsMax - 1000;
+  for (const call of state.calls.values()) call.endsAt = Math.min(call.endsAt, lastAt);
+  if (state.calls.size === 0) ctx.stop();
+}
+
+function sessionWith({ sessions }: Gateway, agent: AgentId): Session {
+  const session = sessions.get(agent);
+  assert(session !== undefined, "calls go to agents that are exposed");
+  return session;
+}
+
+function sendCopy(call: Call, ctx: GatewayContext): void {
+  call.repeatAt = ctx.now + Math.min(waitMsMin * 2 ** call.sent++, waitMsMax);
+  internalsOf(ctx).sendUnchecked(call.agent, call.message);
+}
+
+function endCall(
+  state: Gateway,
+  ctx: GatewayContext,
+  { agent, number, exchange, origin }: Call,
+  answer: GatewayAnswer | undefined,
+): void {
+  sessionWith(state, agent).open.delete(number);
+  state.calls.delete(exchange);
+  if (answer !== undefined) respond(ctx, exchange, answer, origin);
+  if (state.isStopping && state.calls.size === 0) ctx.stop();
+}
+
+function failureAnswer(call: Call, failure: AnyMessage): GatewayAnswer {
+  const { certain, why, code } = readFailure(call.agent, call, failure);
+  // The schemas of a sandboxed agent are in its sandbox, which names the field at the start of its text.
+  const field = code === "invalid" ? /^(\S+): /.exec(String(failure.why))?.[1] : undefined;
+  return errorAnswer(code === undefined ? 500 : statuses[code], why, certain, { code, field });
+}
+
+function timeoutAnswer({ agent, type, kind }: Call): GatewayAnswer {
+  const error = `${agent} has not answered ${type} in time`;
+  return errorAnswer(503, error, kind === "query", { code: "timeout" });
+}

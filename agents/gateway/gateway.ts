@@ -1,0 +1,80 @@
+// Serves the requests and queries of other agents by HTTP. This file is the wiring: routes.ts reads a request, calls.ts
+// asks the agent, and openapi.ts describes it all. ../http/ has what this gateway shares with Gobby's.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import { defineAgent } from "../../core/define.ts";
+import type { HttpRequest } from "../../core/devices.ts";
+import { gatewayType } from "../../core/gateway.ts";
+import { internalsOf } from "../../core/host/context.ts";
+import { type GatewayAnswer, respond, stoppingAnswer, wrongMethod } from "../http/answer.ts";
+import { guardAnswerOf } from "../http/guard.ts";
+import { listen } from "../http/port.ts";
+import { beginLife, dropCall, finishCalls, lookAtCalls, openCall, takeAnswer } from "./calls.ts";
+import { openApiOf } from "./openapi.ts";
+import { openApiPath, questionOf, targetOf, unknownPath } from "./routes.ts";
+import { type Gateway, type GatewayContext, parts } from "./state.ts";
+
+/** What the agents send is in their protocols, which the gateway does not have. */
+const relaying = {
+  "~relay": (state: Gateway, message: AnyMessage, ctx: GatewayContext) =>
+    takeAnswer(state, ctx, message),
+};
+
+export const gateway = defineAgent({
+  ...parts,
+  ...relaying,
+  type: gatewayType,
+  doc:
+    "Serves the requests and queries of other agents by HTTP and JSON, with an OpenAPI document.",
+  start(state, ctx) {
+    beginLife(state, ctx);
+    listen(ctx);
+  },
+  on: {},
+  onTimer: { look: lookAtCalls },
+  onStop: finishCalls,
+  onDevice: {
+    http(state, event, ctx) {
+      switch (event.type) {
+        case "listening":
+          return ctx.note("gateway.listening", { hostname: event.hostname, port: event.port });
+        case "failed":
+          return ctx.fail(event.reason);
+        case "request": {
+          const answer = serve(state, ctx, event);
+          return answer && respond(ctx, event.id, answer, event.headers["origin"]);
+        }
+        case "closed":
+          return dropCall(state, ctx, event.id);
+      }
+    },
+  },
+});
+
+/** The answer to a request; undefined if that comes later. */
+function serve(
+  state: Gateway,
+  ctx: GatewayContext,
+  request: HttpRequest,
+): GatewayAnswer | undefined {
+  const refusal = guardAnswerOf(request, ctx.attrs);
+  if (refusal !== undefined) return refusal;
+  if (state.isStopping) return stoppingAnswer;
+  if (request.path === openApiPath) return describe(request, ctx);
+  const target = targetOf(request.path, ctx);
+  if (target === undefined) return unknownPath(request.path, ctx);
+  const question = questionOf(request, target);
+  if ("status" in question) return question;
+  openCall(state, ctx, request, question);
+}
+
+function describe({ method }: HttpRequest, ctx: GatewayContext): GatewayAnswer {
+  // Health checks of proxies send HEAD; the HTTP device leaves out the body.
+  if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+  const agents = ctx.attrs.expose.flatMap((agent) => {
+    const definition = internalsOf(ctx).declaredBy(agent);
+    return definition === undefined ? [] : [[agent, definition] as const];
+  });
+  const options = { title: ctx.self, hasToken: ctx.attrs.token !== undefined };
+  return { status: 200, body: JSON.stringify(openApiOf(new Map(agents), options)) };
+}

@@ -1,0 +1,286 @@
+// The gateway in the simulator, before a counter that is deployed in each way.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { parseGrid } from "../../core/config/parse.ts";
+import { lengths } from "../../core/data/lengths.ts";
+import { defineAgent } from "../../core/define.ts";
+import { seededRandom } from "../../core/random.ts";
+import { SimulatedHttp } from "../../sim/world/http.ts";
+import { World } from "../../sim/world/world.ts";
+import { asNew } from "../new_group.ts";
+import { builtIns } from "../registry.ts";
+import { withParts } from "../replicated/definitions.ts";
+
+const keyed = z.object({ name: z.string() });
+const counter = defineAgent({
+  type: "counter",
+  keyedBy: "name",
+  protocol: {
+    add: keyed.extend({ mark: z.int(), lines: z.array(z.object({ units: z.int() })).optional() }),
+    slow: keyed.extend({ ms: z.int() }),
+    reset: keyed,
+    nudge: keyed,
+    get: keyed,
+    marks: z.object({ marks: z.array(z.int()) }),
+  },
+  requests: { add: "marks", slow: "marks", reset: "marks" },
+  queries: { get: "marks" },
+  fromClients: ["add", "slow", "nudge", "get"],
+  timers: ["due"],
+  record: z.int(),
+  durable: (): number[] => [],
+  apply: (marks, mark) => void marks.push(mark),
+  on: {
+    add({ durable: marks }, { mark }, ctx) {
+      ctx.append(mark);
+      if (mark < 0) throw new Error("no debts");
+      ctx.answer({ type: "marks", marks });
+    },
+    slow: (_, { ms }, ctx) => ctx.setAlarm("due", ctx.wallNow + ms),
+    reset() {},
+    nudge() {},
+    get: ({ durable: marks }, _, ctx) => ctx.answer({ type: "marks", marks }),
+  },
+  onTimer: { due: ({ durable: marks }, ctx) => ctx.answer({ type: "marks", marks }) },
+});
+
+const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as const;
+const front = "127.0.0.1:4";
+const homes = {
+  "one box": { box: boxes[0] },
+  "three boxes": { boxes },
+  "shards": { boxes, shard: { by: "name", into: 2 } },
+};
+
+/** A world with two gateways: `web` on a box of its own, and `near` beside the counter. */
+function site(home: object = homes["one box"], attrs: object = {}, seed = 1n) {
+  const entry = { type: "gateway", attrs: { port: 8080, expose: ["counter"], ...attrs } };
+  const agents = {
+    counter: { type: "counter", ...home },
+    hidden: { type: "counter", box: boxes[0] },
+    web: { ...entry, box: front },
+    near: { ...entry, box: boxes[0] },
+  };
+  const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
+  assert(grid !== undefined);
+  const definitions = withParts(new Map([...builtIns, ["counter", counter]]), grid);
+  const first = asNew(grid, definitions);
+  const world = new World({ grid: first, laterGrid: grid, definitions, seed, allowFaults: true });
+  const http = new SimulatedHttp(world);
+  world.start();
+  const begin = (
+    path: string,
+    body: unknown,
+    headers = {},
+    { via = "web", method = "POST" } = {},
+  ) =>
+    http.request(via, {
+      method,
+      path,
+      body: typeof body === "string" ? body : JSON.stringify(body),
+      headers: { host: "localhost", "content-type": "application/json", ...headers },
+    });
+  const finish = (exchange: ReturnType<typeof begin>) => {
+    world.runUntil(() => exchange.state !== "open", { withinMs: 70_000 });
+    return [exchange.answer?.status, exchange.body === "" ? {} : exchange.json] as [
+      number,
+      { error?: string; certain?: boolean; code?: string; field?: string; marks?: number[] },
+    ];
+  };
+  const post = (...given: Parameters<typeof begin>) => finish(begin(...given));
+  const marks = (name = "a") => post("/counter/get", { name })[1].marks;
+  return { world, http, begin, finish, post, marks };
+}
+
+for (const [where, home] of Object.entries(homes)) {
+  Deno.test(`gateway serves the requests and queries of an agent on ${where}`, () => {
+    const { post } = site(home);
+    assertEquals(post("/counter/add", { name: "a", mark: 1 }), [200, { marks: [1] }]);
+    assertEquals(post("/counter/add", { name: "a", mark: 1 }), [200, { marks: [1, 1] }]);
+    assertEquals(post("/counter/add", { name: "d", mark: 2 }, {}, { via: "near" })[0], 200);
+    assertEquals(post("/counter/get", { name: "d" }), [200, { marks: [2] }]);
+    assertEquals(post("/counter/slow", { name: "a", ms: 15_000 }), [200, { marks: [1, 1] }]);
+    assertEquals(post("/counter/add", { name: "a", mark: -1 }), [500, {
+      error: "counter threw an error for add: no debts",
+      certain: true,
+    }]);
+    assertEquals(post("/counter/get", { name: "a" }), [200, { marks: [1, 1] }]);
+  });
+
+  Deno.test(`gateway: an idempotency key outlives it and holds in another, on ${where}`, () => {
+    const { world, post, marks } = site(home);
+    const key = { "idempotency-key": "k1" };
+    const first: ReturnType<typeof post> = [200, { marks: [1] }];
+    assertEquals(post("/counter/add", { name: "a", mark: 1 }, key), first);
+    post("/counter/add", { name: "a", mark: 2 });
+    world.crash(front);
+    world.restart(front);
+    assertEquals(post("/counter/add", { mark: 1, name: "a" }, key), first);
+    const quoted = { "idempotency-key": '"k1"' };
+    assertEquals(post("/counter/add", { name: "a", mark: 1 }, quoted, { via: "near" }), first);
+    const [status, { certain, code }] = post("/counter/add", { name: "a", mark: 3 }, key);
+    assertEquals([status, certain, code], [422, true, "keyReused"]);
+    assertEquals(post("/counter/get", { name: "a" }, key)[0], 200);
+    assertEquals(marks(), [1, 2]);
+  });
+
+  Deno.test(`gateway: under faults a request counts once, and certain is true, on ${where}`, () => {
+    const seen = new Set<string>();
+    for (let seed = 1n; seed <= 5n; seed++) runUnderFaults(home, seed, seen);
+    for (const each of ["200", "500 true", "503 false", "cut"]) assert(seen.has(each), each);
+    assert(seen.has("repeated"), "no copy of a request has met its first");
+  });
+}
+
+/** Each request has a mark of its own. One with a key is sent again through any gateway, until its outcome is known. */
+function runUnderFaults(home: object, seed: bigint, seen: Set<string>): void {
+  const { world, begin, finish, marks } = site(home, { timeoutMs: 700 }, seed);
+  const random = seededRandom(seed);
+  const pick = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
+  const all = [...new Set(["box" in home ? boxes[0] : boxes].flat()), front];
+  world.observe((event) => {
+    if (event.kind === "note" && event.note.event === "request.repeated") seen.add("repeated");
+  });
+  const send = (name: string, mark: number, via = pick(["web", "near"])) =>
+    begin("/counter/add", { name, mark }, mark % 3 ? {} : { "idempotency-key": `k${mark}` }, {
+      via,
+    });
+  world.runFor(1000);
+  const sent = [];
+  for (let count = 1; count <= 120; count++) {
+    const [name, mark] = [pick(["a", "d"]), random() < 0.1 ? -count : count];
+    sent.push({ name, mark, exchange: send(name, mark) });
+    world.runFor(random() < 0.5 ? random() * 2 : random() * 200);
+    const [box, other, luck] = [pick(all), pick(all), random()];
+    if (luck < 0.06 && world.isUp(box)) world.crash(box);
+    else if (luck < 0.2 && box !== other) world.cut(box, other, { oneWay: random() < 0.5 });
+    else if (luck > 0.94) world.heal();
+    else if (luck > 0.6 && !world.isUp(box)) world.restart(box);
+  }
+  world.heal();
+  for (const box of all) if (!world.isUp(box)) world.restart(box);
+  world.runFor(10_000);
+  const outcomes = sent.map(({ name, mark, exchange }) => {
+    let [status, { certain }] = exchange.state === "cut"
+      ? [0, { certain: false }]
+      : finish(exchange);
+    seen.add(status === 0 ? "cut" : status === 200 ? "200" : `${status} ${certain}`);
+    if (mark % 3 === 0 && !certain) [status, { certain }] = finish(send(name, mark));
+    return { name, mark, status, certain };
+  });
+  const found = new Map(["a", "d"].map((name) => [name, marks(name) ?? []]));
+  for (const { name, mark, status, certain } of outcomes) {
+    const times = found.get(name)?.filter((each) => each === mark).length ?? NaN;
+    const allowed = status === 200 ? [1] : certain || mark < 0 ? [0] : mark % 3 ? [0, 1] : [];
+    assert(
+      allowed.includes(times),
+      `seed ${seed}: ${mark} got ${status}, and counts ${times} times`,
+    );
+  }
+}
+
+Deno.test("gateway repeats a request through the loss of any one box", () => {
+  for (const box of boxes) {
+    const { world, begin, finish, marks } = site(homes["three boxes"]);
+    assertEquals(marks(), []);
+    const exchange = begin("/counter/add", { name: "a", mark: 1 });
+    world.runFor(1);
+    world.crash(box);
+    assertEquals(finish(exchange), [200, { marks: [1] }]);
+    assertEquals(marks(), [1]);
+  }
+});
+
+Deno.test("gateway refuses a wrong request, certainly, and names the field", () => {
+  const { post, marks } = site();
+  const good = { name: "a", mark: 1 };
+  const deep = `{"name":"a","mark":1,"x":${"[".repeat(5000)}${"]".repeat(5000)}}`;
+  const cases: [Parameters<typeof post>, number, string?][] = [
+    [["/counter/add", { name: "a", mark: "1" }], 400, "mark"],
+    [["/counter/add", { ...good, lines: [{ units: 1 }, {}] }], 400, "lines[1].units"],
+    [["/counter/add", ""], 400, "name"],
+    [["/counter/add", { ...good, type: "reset" }], 400, "type"],
+    [["/counter/add", { ...good, "ovid.request": [1, 0, 0] }], 400, "ovid.request"],
+    [["/counter/add", { ...good, "ovid.answer": 1, "ovid.shard": 0 }], 400, "ovid.answer"],
+    [["/counter/add", '{"name":"a","mark":1,"__proto__":{"type":"reset"}}'], 400],
+    [["/counter/add", '{"name":"a","mark":1,"x":1e999}'], 400],
+    [["/counter/add", deep], 400],
+    [["/counter/add", "[]"], 400],
+    [["/counter/add", "{"], 400],
+    [["/counter/add", good, { "idempotency-key": "" }], 400],
+    [["/counter/add", good, { "idempotency-key": "k".repeat(257) }], 400],
+    [["/counter/add", { ...good, x: "x".repeat(lengths.part) }], 413],
+    [["/counter/add", good, { "content-type": "text/plain" }], 415],
+    [["/counter/add", good, {}, { method: "PUT" }], 405],
+    [["/counter/get", "", {}, { method: "GET" }], 405],
+    [["/openapi.json", {}], 405],
+    [["/counter/add", good, { host: "shop.example" }], 403],
+    [["/counter/add", good, { origin: "http://shop.example" }], 403],
+    ...["reset", "nudge", "marks", "constructor", "ovid.mail", "%", "add/", ""].map((
+      name,
+    ): [Parameters<typeof post>, number] => [[`/counter/${name}`, good], 404]),
+    [["/hidden/add", good], 404],
+    [["/", good], 404],
+  ];
+  for (const [request, status, field] of cases) {
+    const [found, body] = post(...request);
+    assertEquals([found, body.certain, body.field], [status, true, field], body.error);
+  }
+  assertMatch(post("/counter/ad", good)[1].error ?? "", /one of \/counter\/add, \/counter\/slow/);
+  assertEquals(marks(), []);
+  assertEquals(post("/counter/%61dd", { ...good, type: "add" }), [200, { marks: [1] }]);
+});
+
+Deno.test("gateway: a timeout is certain only for a query", () => {
+  const { world, post } = site(homes["one box"], { timeoutMs: 2000 });
+  world.crash(boxes[0]);
+  const began = world.now;
+  assertEquals(post("/counter/add", { name: "a", mark: 1 }), [503, {
+    error: "counter has not answered add in time",
+    certain: false,
+    code: "timeout",
+  }]);
+  assert(world.now - began >= 1990 && world.now - began < 2200);
+  assertEquals(post("/counter/get", { name: "a" })[1].certain, true);
+  assertEquals(post("/counter/add", { name: "a" })[1].field, "mark");
+});
+
+Deno.test("gateway stops repeating a request when its client has gone", () => {
+  const { world, http, begin, marks } = site();
+  world.crash(boxes[0]);
+  const exchange = begin("/counter/add", { name: "a", mark: 1 });
+  world.runFor(500);
+  http.leave("web", exchange);
+  world.runFor(5000);
+  world.restart(boxes[0]);
+  world.runFor(5000);
+  assertEquals(marks(), []);
+});
+
+Deno.test("gateway answers what is open before its box stops, and refuses the rest", () => {
+  const { world, begin, finish, post } = site();
+  const soon = begin("/counter/slow", { name: "a", ms: 1000 });
+  const late = begin("/counter/slow", { name: "d", ms: 10_000 });
+  world.runFor(100);
+  world.stop(front);
+  assertEquals(post("/counter/add", { name: "a", mark: 1 }), [503, {
+    error: "This box stops",
+    certain: true,
+  }]);
+  assertEquals(finish(soon)[0], 200);
+  assertEquals([finish(late)[0], finish(late)[1].certain], [503, false]);
+});
+
+Deno.test("gateway wants its token, and lets a page of its origins send an idempotency key", () => {
+  const [token, origin] = ["correct-horse-battery", "http://shop.example"];
+  const { begin, finish, post } = site(homes["one box"], { token, origins: [origin] });
+  assertEquals(post("/counter/get", { name: "a" })[0], 401);
+  assertEquals(post("/openapi.json", "", {}, { method: "GET" })[0], 401);
+  const preflight = begin("/counter/add", "", { origin }, { method: "OPTIONS" });
+  assertEquals(finish(preflight)[0], 204);
+  assertMatch(preflight.answer?.headers?.["access-control-allow-headers"] ?? "", /idempotency-key/);
+  const call = begin("/counter/get", { name: "a" }, { origin, authorization: `Bearer ${token}` });
+  assertEquals(finish(call)[0], 200);
+  assertEquals(call.answer?.headers?.["access-control-allow-origin"], origin);
+});

@@ -1,0 +1,178 @@
+// The OpenAPI 3.1 document of a gateway, made from the schemas of the agents that it exposes.
+
+import { fieldsOf } from "../../core/data/record.ts";
+import type { AgentDefinition } from "../../core/definition.ts";
+import { type Exposed, exposedBy } from "../../core/gateway.ts";
+import { type Schema, toJsonSchema } from "../../core/schema.ts";
+import { idempotencyKeyLengthMax } from "../../core/tags.ts";
+import { decoded, pathOf } from "./routes.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface OpenApiOptions {
+  readonly title: string;
+  /** Whether requests need a token. */
+  readonly hasToken: boolean;
+}
+
+const errorSchema = {
+  type: "object",
+  required: ["error", "certain"],
+  properties: {
+    error: { type: "string", description: "What went wrong" },
+    certain: {
+      type: "boolean",
+      description: "True if this call has had no effect, and will have none",
+    },
+    code: { type: "string", description: "The cause, such as invalid, keyReused or timeout" },
+    field: { type: "string", description: "The first field of the body that is wrong" },
+  },
+};
+
+const errors = {
+  400: "The body or the idempotency key is invalid",
+  401: "The token is missing or wrong",
+  403: "This Host or Origin is not allowed",
+  413: "The body is too large",
+  415: "The body is not application/json",
+  422: "The idempotency key was used for a different request",
+  500: "The handler threw an error",
+  503: "There was no answer in time, or no room for the request",
+};
+
+const idempotencyKey = {
+  name: "Idempotency-Key",
+  in: "header",
+  description:
+    "For a day, the same request with the same key gets the first answer, and has no effect",
+  schema: { type: "string", minLength: 1, maxLength: idempotencyKeyLengthMax },
+};
+
+export function openApiOf(
+  agents: ReadonlyMap<string, AgentDefinition>,
+  { title, hasToken }: OpenApiOptions,
+): object {
+  const schemas = new Map<string, unknown>([["Error", errorSchema]]);
+  const paths = new Map<string, unknown>();
+  const operationIds = new Set<string>();
+  for (const [agent, definition] of agents) {
+    const added = new Map<string, Fields>();
+    const bodyOf = (type: string) =>
+      added.getOrInsertComputed(
+        type,
+        () => jsonContent(addSchema(schemas, `${agent}.${type}`, definition.protocol[type])),
+      );
+    for (const exposed of exposedBy(definition)) {
+      const operationId = freeName(`${agent}_${exposed.type}`, operationIds);
+      operationIds.add(operationId);
+      const post = { operationId, tags: [agent], ...operationOf(exposed, bodyOf, hasToken) };
+      paths.set(pathOf(agent, exposed.type), { post });
+    }
+  }
+  const versions = Array.from(agents, ([agent, { version }]) => `${agent} ${version}`);
+  return {
+    openapi: "3.1.0",
+    info: { title, version: versions.join(", ") },
+    servers: [{ url: "/" }],
+    security: hasToken ? [{ token: [] }] : [],
+    tags: Array.from(
+      agents,
+      ([name, { doc }]) => ({ name, ...doc !== "" && { description: doc } }),
+    ),
+    paths: Object.fromEntries(paths),
+    components: {
+      schemas: Object.fromEntries(schemas),
+      ...hasToken && { securitySchemes: { token: { type: "http", scheme: "bearer" } } },
+    },
+  };
+}
+
+function operationOf(
+  { type, kind, answer }: Exposed,
+  bodyOf: (type: string) => Fields,
+  hasToken: boolean,
+): Fields {
+  const isRequest = kind === "request";
+  const failures = Object.entries(errors)
+    .filter(([status]) => (status !== "401" || hasToken) && (status !== "422" || isRequest))
+    .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
+  return {
+    summary: type,
+    description: isRequest ? "A request: it takes effect once." : "A query: it changes nothing.",
+    ...isRequest && { parameters: [idempotencyKey] },
+    requestBody: { required: true, ...bodyOf(type) },
+    responses: {
+      200: { description: `The answer, ${answer}`, ...bodyOf(answer) },
+      ...Object.fromEntries(failures),
+    },
+  };
+}
+
+const referenceTo = (name: string) => `#/components/schemas/${name}`;
+
+function jsonContent(name: string): Fields {
+  return { content: { "application/json": { schema: { $ref: referenceTo(name) } } } };
+}
+
+/**
+ * Adds the schema of a message to the components, and returns its name there. In the document, `#` no longer means the
+ * schema itself. So each of its `$defs` becomes a component too, and its references are changed.
+ */
+function addSchema(
+  schemas: Map<string, unknown>,
+  wanted: string,
+  schema: Schema<unknown> | undefined,
+): string {
+  const { $schema: _, $id: _id, $defs, ...root } = (schema && toJsonSchema(schema)) ??
+    { type: "object", description: "Its validator gives no JSON Schema" };
+  /** By their references so far: the name of each part, and its content. */
+  const parts = new Map<string, readonly [name: string, content: unknown]>();
+  const add = (reference: string, wanted: string, content: unknown) => {
+    const name = freeName(wanted, schemas);
+    schemas.set(name, undefined);
+    parts.set(reference, [name, content]);
+    return name;
+  };
+  const name = add("#", wanted, withoutType(root));
+  for (const [key, content] of Object.entries(fieldsOf($defs))) {
+    const token = key.replaceAll("~", "~0").replaceAll("/", "~1");
+    add(`#/$defs/${token}`, `${name}.${key}`, content);
+  }
+  const moved = (reference: string) => {
+    const [, start = "#", rest = ""] = /^(#\/\$defs\/[^/]*|#)(.*)$/.exec(reference) ?? [];
+    const [part] = parts.get(start) ?? parts.get(decoded(start)) ?? [];
+    return part === undefined ? reference : referenceTo(part) + rest;
+  };
+  for (const [part, content] of parts.values()) schemas.set(part, withReferences(content, moved));
+  return name;
+}
+
+/** A schema may name the field `type`, which bodies do not have. */
+function withoutType(schema: Fields): Fields {
+  const { required, anyOf, oneOf } = schema;
+  return {
+    ...schema,
+    ...Array.isArray(required) && { required: required.filter((field) => field !== "type") },
+    ...Array.isArray(anyOf) && { anyOf: anyOf.map(withoutType) },
+    ...Array.isArray(oneOf) && { oneOf: oneOf.map(withoutType) },
+  };
+}
+
+function withReferences(value: unknown, moved: (reference: string) => string): unknown {
+  if (Array.isArray(value)) return value.map((item) => withReferences(item, moved));
+  if (typeof value !== "object" || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, part]) => {
+      const isLocal = key === "$ref" && typeof part === "string" && part.startsWith("#");
+      return [key, isLocal ? moved(part) : withReferences(part, moved)];
+    }),
+  );
+}
+
+/** A name of the characters that OpenAPI allows, which is not taken. */
+function freeName(wanted: string, taken: { has(name: string): boolean }): string {
+  const plain = wanted.replace(/[^\w.-]/g, "_");
+  let name = plain;
+  for (let count = 2; taken.has(name); count++) name = `${plain}_${count}`;
+  return name;
+}

@@ -1,0 +1,142 @@
+// Turns an HTTP request into a question for an agent, or says what is wrong with it. Nothing here has an effect.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import { copyJson } from "../../core/data/data.ts";
+import { jsonLength, lengths, validateSize } from "../../core/data/lengths.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { AgentDefinition } from "../../core/definition.ts";
+import type { HttpRequest } from "../../core/devices.ts";
+import { validateEntityKey } from "../../core/entities.ts";
+import { messageOf } from "../../core/error.ts";
+import { type Exposed, exposedBy, findExposed } from "../../core/gateway.ts";
+import { internalsOf } from "../../core/host/context.ts";
+import type { AgentId } from "../../core/id.ts";
+import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema.ts";
+import { validateIdempotencyKey } from "../../core/tags.ts";
+import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../http/answer.ts";
+import { readBody } from "../http/body.ts";
+import type { GatewayContext } from "./state.ts";
+
+/** What a path of the form `/AGENT/NAME` leads to. */
+export interface Target {
+  readonly agent: AgentId;
+  readonly definition: AgentDefinition;
+  readonly name: string;
+}
+
+/** A request or a query that its agent will accept, as far as the gateway can tell. */
+export interface Question {
+  readonly agent: AgentId;
+  readonly exposed: Exposed;
+  /** The body, with the type from the path. */
+  readonly fields: AnyMessage;
+  /** The idempotency key of a request. */
+  readonly key: string | undefined;
+}
+
+export const openApiPath = "/openapi.json";
+
+/** How much of a schema's complaint an answer repeats. It may quote the body. */
+const problemLengthMax = 1000;
+
+/** The path of a request or a query. The name of an agent of a service has slashes. */
+export function pathOf(agent: string, type: string): string {
+  return `/${[...agent.split("/"), type].map(encodeURIComponent).join("/")}`;
+}
+
+/** Undefined unless the path names an exposed agent. */
+export function targetOf(path: string, ctx: GatewayContext): Target | undefined {
+  const last = path.lastIndexOf("/");
+  const [agent, name] = [decoded(path.slice(1, last)) as AgentId, decoded(path.slice(last + 1))];
+  if (last < 1 || !ctx.attrs.expose.includes(agent)) return undefined;
+  const definition = internalsOf(ctx).declaredBy(agent);
+  return definition && { agent, definition, name };
+}
+
+export function unknownPath(path: string, { attrs: { expose } }: GatewayContext): GatewayAnswer {
+  const known = [...expose.map((agent) => `${pathOf(agent, "")}...`), openApiPath];
+  return notFound(path, known);
+}
+
+/** What a request asks of an agent, or the answer that refuses it. */
+export function questionOf(request: HttpRequest, target: Target): Question | GatewayAnswer {
+  const { agent, definition, name: type } = target;
+  const exposed = findExposed(definition, type);
+  if (exposed === undefined) {
+    return notFound(request.path, exposedBy(definition).map(({ type }) => pathOf(agent, type)));
+  }
+  if (request.method !== "POST") return wrongMethod(request.method, "POST");
+  const body = request.body === "" ? { fields: {} } : readBody(request);
+  if (body.refusal !== undefined) return body.refusal;
+  const fields = { type, ...body.fields } as AnyMessage;
+  const key = exposed.kind === "request" ? keyOf(request) : undefined;
+  const keyProblem = key === undefined ? undefined : validateIdempotencyKey(key);
+  if (keyProblem !== undefined) return errorAnswer(400, keyProblem, true);
+  return refuseForm(fields, type) ?? refuseContent(fields, definition) ??
+    { agent, exposed, fields, key };
+}
+
+/** The IETF's draft of the header puts the key in quotes. Most clients do not. */
+function keyOf({ headers }: HttpRequest): string | undefined {
+  const key = headers["idempotency-key"];
+  return key?.startsWith('"') && key.endsWith('"') ? key.slice(1, -1) : key;
+}
+
+/** Refuses what no client may send, whatever the schema says. */
+function refuseForm(fields: AnyMessage, type: string): GatewayAnswer | undefined {
+  if (fields.type !== type) return invalid("type: the path names the type; leave it out", "type");
+  for (const field in fields) {
+    // With such a field, a caller could choose the session of its request, or its shard.
+    if (!field.startsWith("ovid.")) continue;
+    return invalid(`${field}: names that begin with "ovid." are reserved`, field);
+  }
+  const problem = validateSize(fields, lengths.part);
+  if (problem !== undefined) {
+    const status = jsonLength(fields) > lengths.part ? 413 : 400;
+    return errorAnswer(status, `The body is too large: ${problem}`, true);
+  }
+  try {
+    copyJson(fields);
+  } catch (error) {
+    // JSON.parse reads 1e999 as Infinity, and takes __proto__ for a name.
+    return invalid(messageOf(error), undefined);
+  }
+}
+
+/** The agent checks the same again. Checked here, a mistake costs no commit, and is found while the agent is down. */
+function refuseContent(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
+  const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
+  if (schema !== undefined && !quick?.of(schema)(fields)) {
+    const verdict = validate(schema, fields);
+    if (!verdict.ok) return invalid(describeIssues(verdict.issues), fieldOf(verdict.issues[0]));
+  }
+  const problem = keyedBy === undefined ? undefined : validateEntityKey(fields, keyedBy);
+  return problem === undefined ? undefined : invalid(problem, keyedBy);
+}
+
+/** The place of an issue, such as `lines[0].units`; undefined if it is about the whole body. */
+function fieldOf(issue: SchemaIssue | undefined): string | undefined {
+  if (issue === undefined) return undefined;
+  // Zod reports an unknown field as an issue of the object that has it.
+  const { keys } = fieldsOf(issue);
+  const unknown = Array.isArray(keys) ? keys.slice(0, 1) : [];
+  return issuePath({ message: "", path: [...issue.path ?? [], ...unknown] }) || undefined;
+}
+
+function invalid(problem: string, field: string | undefined): GatewayAnswer {
+  const error = `The body is invalid: ${problem.slice(0, problemLengthMax)}`;
+  return errorAnswer(400, error, true, { code: "invalid", field });
+}
+
+function notFound(path: string, known: readonly string[]): GatewayAnswer {
+  return errorAnswer(404, `The path is ${quote(path)}, expected one of ${known.join(", ")}`, true);
+}
+
+/** A part of a path that is not valid percent-encoding names nothing. */
+export function decoded(text: string): string {
+  try {
+    return text.includes("%") ? decodeURIComponent(text) : text;
+  } catch {
+    return "";
+  }
+}

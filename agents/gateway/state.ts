@@ -1,0 +1,77 @@
+// The attrs and the state of a gateway. Nothing in the state must outlive it: the agents remember the requests.
+
+import { z } from "zod";
+import type { AnyMessage, ContextOf } from "../../core/agent.ts";
+import { httpLimits } from "../../core/devices.ts";
+import type { Exposed } from "../../core/gateway.ts";
+import type { AgentId } from "../../core/id.ts";
+import { answerMs } from "../http/answer.ts";
+import { isLoopbackName, loopbackUnlessPublic, portAttrs } from "../http/port.ts";
+import { agentIdAttr } from "../ids.ts";
+
+const attrs = z.strictObject({
+  expose: z.array(agentIdAttr).min(1, "expected at least one agent")
+    .describe("The agents whose requests and queries it serves"),
+  ...portAttrs,
+  token: portAttrs.token.optional()
+    .describe(`${portAttrs.token.description}; optional on loopback`),
+  // The gateway must answer before the device does.
+  timeoutMs: z.int().min(1).max(httpLimits.answerMs - 5000).default(answerMs)
+    .describe("How long to wait for the answer of an agent, in milliseconds"),
+}).check(loopbackUnlessPublic).refine(
+  ({ token, hostname }) => token !== undefined || isLoopbackName(hostname),
+  { error: "expected a token, since other machines can reach the hostname", path: ["token"] },
+);
+
+/** A request or a query whose HTTP client waits for the answer. */
+export interface Call extends Exposed {
+  readonly agent: AgentId;
+  /** Its number in the session with that agent. */
+  readonly number: number;
+  /** With its tag. All copies are the same. */
+  readonly message: AnyMessage;
+  readonly exchange: number;
+  readonly origin: string | undefined;
+  /** How many copies have been sent. */
+  sent: number;
+  repeatAt: number;
+  endsAt: number;
+}
+
+/** The calls to one agent. Each agent has its own numbers, so that one that is down makes no other keep answers. */
+export interface Session {
+  /** The number of the latest call. */
+  last: number;
+  /** All calls up to this number have ended. */
+  acked: number;
+  readonly open: Map<number, Call>;
+}
+
+export interface Gateway {
+  /** Tells this life of the gateway from all others. */
+  life: string;
+  readonly sessions: Map<AgentId, Session>;
+  /** The open calls of all sessions, by their exchanges: as many as the device allows. */
+  readonly calls: Map<number, Call>;
+  /** Whether the timer `look` is set. */
+  isLooking: boolean;
+  /** Whether its box is about to stop. */
+  isStopping: boolean;
+}
+
+export const parts = {
+  attrs,
+  protocol: {},
+  fromClients: [],
+  timers: ["look"],
+  devices: ["http"],
+  init: (): Gateway => ({
+    life: "",
+    sessions: new Map(),
+    calls: new Map(),
+    isLooking: false,
+    isStopping: false,
+  }),
+} as const;
+
+export type GatewayContext = ContextOf<typeof parts>;

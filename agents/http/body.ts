@@ -1,0 +1,36 @@
+// Reads the body of a request to a gateway, which is a JSON object.
+
+import { isWithinDepth, messageDepthMax } from "../../core/data/data.ts";
+import { readJson } from "../../core/data/json.ts";
+import type { HttpRequest } from "../../core/devices.ts";
+import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";
+
+/** The fields of a body, or the answer that refuses it. */
+export type Body =
+  | { readonly fields: Record<string, unknown>; readonly refusal?: undefined }
+  | { readonly refusal: GatewayAnswer };
+
+export function readBody({ headers, body }: HttpRequest): Body {
+  // HTML forms cannot send this type, so a page cannot get past this check without a preflight request.
+  const type = headers["content-type"] ?? "";
+  if (!/^application\/json *(;|$)/i.test(type)) {
+    return refuse(415, `The Content-Type is ${quote(type)}, expected application/json`);
+  }
+  let value: unknown;
+  try {
+    value = readJson(body);
+  } catch {
+    // It is no JSON at all.
+  }
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    return refuse(400, "The body is no JSON object");
+  }
+  if (!isWithinDepth(value, messageDepthMax)) {
+    return refuse(400, `The body is nested deeper than ${messageDepthMax} levels`);
+  }
+  return { fields: value as Record<string, unknown> };
+}
+
+function refuse(status: number, error: string): Body {
+  return { refusal: errorAnswer(status, error, true) };
+}

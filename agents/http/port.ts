@@ -1,0 +1,58 @@
+// The port of a gateway: the attrs that say where it listens and for whom, which both gateways have.
+
+import { z } from "zod";
+import type { PortContext } from "./answer.ts";
+
+/** Whether only this machine can reach `hostname`. */
+export function isLoopbackName(hostname: string): boolean {
+  return hostname === "localhost" || hostname === "::1" ||
+    /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(hostname);
+}
+
+const hostname = z.string().regex(
+  /^[0-9a-z.:-]{1,253}$/,
+  "expected a name or address in small letters",
+);
+
+/** The fields of the attrs. Refine them by {@linkcode loopbackUnlessPublic}. */
+export const portAttrs = {
+  port: z.int().min(0).max(65_535)
+    .describe("The port to listen on; 0 picks a free one"),
+  hostname: hostname.default("127.0.0.1")
+    .describe("The address to listen on"),
+  public: z.boolean().default(false)
+    .describe(
+      "Allow an address that other machines can reach; without certificates nothing is encrypted, not even the token",
+    ),
+  token: z.string().regex(/^[!-~]{16,256}$/, "expected 16 to 256 characters without white space")
+    .describe("The secret that every request must carry: 16 to 256 characters without white space"),
+  hosts: z.array(hostname).max(64).default([])
+    .describe("Further names in the Host header that are accepted, such as a proxy's"),
+  origins: z.array(
+    z.string().regex(
+      /^https?:\/\/[0-9a-z.:[\]-]{1,253}$/,
+      "expected http://HOST or http://HOST:PORT",
+    ),
+  ).max(64).default([])
+    .describe("Web pages that may use the gateway, by origin, such as http://127.0.0.1:8000"),
+};
+
+export interface PortAttrs {
+  readonly port: number;
+  readonly hostname: string;
+  readonly public: boolean;
+  /** Undefined if requests need none. */
+  readonly token?: string | undefined;
+  readonly hosts: readonly string[];
+  readonly origins: readonly string[];
+}
+
+export const loopbackUnlessPublic = z.refine<Pick<PortAttrs, "public" | "hostname">>(
+  (attrs) => attrs.public || isLoopbackName(attrs.hostname),
+  { error: 'expected a name of loopback, or "public": true', path: ["hostname"] },
+);
+
+export function listen(ctx: PortContext & { readonly attrs: PortAttrs }): void {
+  const { hostname, port, origins } = ctx.attrs;
+  ctx.output("http", { type: "listen", hostname, port, ...origins.length > 0 && { origins } });
+}

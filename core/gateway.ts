@@ -1,0 +1,49 @@
+// What checks, loaders and exports need to know of the built-in type `gateway` (agents/gateway/), without its code.
+
+import type { AgentEntry } from "./grid.ts";
+
+export const gatewayType = "gateway";
+
+/** Whether a built-in type keeps its name to itself. Users had their own `gateway` first, so theirs goes before it. */
+export const isReserved = (builtInType: string): boolean => builtInType !== gatewayType;
+
+/** Whether a definition is the built-in gateway, and not a user's type of the same name. */
+export const isGateway = (definition: object): boolean => "~relay" in definition;
+
+/** Whether an entry is a gateway, or Gobby's, as far as the grid file alone shows. */
+export function servesHttp({ type, attrs }: AgentEntry): boolean {
+  return type === "gobby_gateway" || (type === gatewayType && Array.isArray(attrs.expose));
+}
+
+/** The parts of a definition that say what a gateway serves of it. */
+interface Exposable {
+  readonly requests?: Readonly<Record<string, string>>;
+  readonly queries?: Readonly<Record<string, string>>;
+  readonly fromClients?: readonly string[];
+}
+
+/** A request or a query that a gateway serves. */
+export interface Exposed {
+  readonly type: string;
+  readonly kind: "request" | "query";
+  /** The type of its answer. */
+  readonly answer: string;
+}
+
+/** The requests and queries of a type of agent that clients may send. A gateway speaks for clients. */
+export function exposedBy(definition: Exposable): Exposed[] {
+  const types = Object.keys({ ...definition.requests, ...definition.queries });
+  return types.flatMap((type) => findExposed(definition, type) ?? []);
+}
+
+/** One of those; undefined if a gateway does not serve this type of message. */
+export function findExposed(
+  { requests = {}, queries = {}, fromClients }: Exposable,
+  type: string,
+): Exposed | undefined {
+  const kind = Object.hasOwn(requests, type) ? "request" : "query";
+  const declared = kind === "request" ? requests : queries;
+  const answer = Object.hasOwn(declared, type) ? declared[type] : undefined;
+  if (answer === undefined || fromClients?.includes(type) === false) return undefined;
+  return { type, kind, answer };
+}
