@@ -56,7 +56,7 @@ export type HttpOutput =
   | { readonly type: "chunk"; readonly id: number; readonly text: string }
   | { readonly type: "end"; readonly id: number };
 
-/** The head of an answer. The driver adds the framing headers, and those that forbid caching and content sniffing. */
+/** The head of an answer. The driver adds the framing headers, forbids content sniffing, and by default caching. */
 export interface HttpAnswer {
   /** The number of the request, from its event. */
   readonly id: number;
@@ -64,8 +64,10 @@ export interface HttpAnswer {
   readonly status: number;
   /** The media type of the body, such as `application/json`. */
   readonly contentType: string;
-  /** Further headers, by their names in lower case. */
+  /** Further headers. One that is the driver's own, or has other characters than visible ASCII, is dropped and logged. */
   readonly headers?: { readonly [name: string]: string };
+  /** The values of `Set-Cookie`, the one header that cannot be joined into a line. */
+  readonly cookies?: readonly string[];
 }
 
 /** Writes a line as it is. */
@@ -137,19 +139,28 @@ export function corsHeaders(
   };
 }
 
-/** The driver's limits for one agent. */
+/** The driver's limits. Those on `requests`, `streams` and `connections` are lower in a box that may open few files. */
 export const httpLimits = {
-  /** Concurrent exchanges. Further requests are told to try again. */
-  exchanges: 128,
+  /** Requests that wait for the answer of one agent. Further ones are told to try again. */
+  requests: 1024,
+  /** Answers that have begun, and requests for events, of all agents of a box. They do not count as `requests`. */
+  streams: 10_000,
+  /** Connections to all agents of a box. A further one replaces the oldest for which no agent works. */
+  connections: 16_384,
+  headers: 100,
   headBytes: 16_384,
   bodyBytes: 1024 * 1024,
-  /** How much may wait for a slow reader before it is cut off. */
+  /** The bodies of all requests to a box that are not answered yet. */
+  allBodiesBytes: 128 * 1024 * 1024,
+  /** How much of a stream may wait for a slow reader before it is cut off. */
   waitingBytes: 4 * 1024 * 1024,
   /** Time limits for a request to arrive, for the agent to begin its answer, and for the reader to take anything. */
   requestMs: 10_000,
   answerMs: 60_000,
   readMs: 30_000,
-  /** How long a connection stays open for its reader to take the end of the answer. */
+  /** How long a connection waits for its next request: longer than the 60 s for which many proxies keep theirs. */
+  idleMs: 75_000,
+  /** How long a connection stays open for its reader to take a refusal, or the last answer of an agent that stops. */
   lingerMs: 1000,
 };
 
@@ -166,7 +177,12 @@ const isPort = (value: unknown) =>
   typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= 65_535;
 const isTexts = (value: unknown) => Array.isArray(value) && value.every(isText);
 
-const answer: Fields = { id: isNumber, status: isNumber, contentType: isText };
+const answer: Fields = {
+  id: isNumber,
+  status: isNumber,
+  contentType: isText,
+  cookies: (value) => isTexts(value ?? []),
+};
 
 /** What each device takes, by the type of output, and the fields that it needs. */
 const outputFields: {

@@ -14,6 +14,8 @@ const fillMs = 5;
  * that a flood of connections would otherwise silence all others for seconds.
  */
 const acceptedAtOnce = 16;
+/** How many connections may wait to be accepted. Beyond that a client tries again only after a second or more. */
+const waitingMax = 4096;
 
 /** Makes TCP connections between addresses of the form `127.0.0.1:5000` or `[::1]:5000`. */
 export const tcp: Transport = { listen, dial };
@@ -24,7 +26,7 @@ async function listen(address: string): Promise<Listener> {
   const { hostname, port } = parseAddress(address);
   let listener: Deno.TcpListener;
   try {
-    listener = Deno.listen({ hostname, port });
+    listener = Deno.listen({ hostname, port, tcpBacklog: waitingMax });
   } catch (error) {
     throw addressError("listen on", address, error);
   }

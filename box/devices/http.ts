@@ -1,18 +1,23 @@
 // The device `http`: ports at which untrusted clients make requests to agents. The device frames requests and answers
 // and enforces limits; the agent decides what is served, and which clients may ask.
 
+import { fieldsOf } from "../../core/data/record.ts";
 import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/devices.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import type { Backlog } from "../../transport/backlog.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
-import type { Connection, Listener, Transport } from "../../transport/transport.ts";
-import type { HttpExchange } from "./http_exchange.ts";
+import { NoteThrottle } from "../../transport/throttle.ts";
+import type { Listener, Transport } from "../../transport/transport.ts";
+import { HttpCapacity, openFilesMax } from "./http_capacity.ts";
+import type { HttpConnection, HttpPort } from "./http_connection.ts";
 
 export interface HttpServersOptions {
   readonly transport: Transport;
   readonly limits: HttpLimits;
+  /** How many files the box may have open; by default what the system says. */
+  readonly filesMax?: number;
   /** Shared with the box's other queues of unread output. */
   readonly backlog: Backlog;
   readonly event: (agent: AgentId, event: HttpEvent) => void;
@@ -24,6 +29,8 @@ export class HttpServers {
   readonly #options: HttpServersOptions;
   readonly #servers = new Map<AgentId, HttpServer>();
   readonly #closing = new Set<Promise<void>>();
+  /** Made for the first port. */
+  #capacity: HttpCapacity | undefined;
   #isClosed = false;
   /** Exchange numbers stay unique when an agent restarts. */
   #exchanges = 0;
@@ -40,8 +47,10 @@ export class HttpServers {
     if (this.#isClosed) return;
     const before = this.stop(agent);
     const { hostname, port, origins = [] } = output;
+    const { limits, filesMax } = this.#options;
     const server = new HttpServer({
       ...this.#options,
+      capacity: this.#capacity ??= new HttpCapacity(limits, filesMax ?? openFilesMax()),
       address: formatAddress({ hostname, port }),
       origins,
       event: (event) => {
@@ -73,15 +82,23 @@ export class HttpServers {
 }
 
 interface HttpServerOptions extends Omit<HttpServersOptions, "event"> {
+  readonly capacity: HttpCapacity;
   readonly address: string;
   readonly origins: readonly string[];
   readonly event: (event: HttpEvent) => void;
   readonly nextId: () => number;
 }
 
+/** The shortest time between two log lines of a kind that clients can cause. */
+const noteEveryMs = 10_000;
+
 class HttpServer {
   readonly #options: HttpServerOptions;
-  readonly #exchanges = new Map<number, HttpExchange>();
+  readonly #connections = new Set<HttpConnection>();
+  /** The connections that wait for the agent, by the number of their request. */
+  readonly #exchanges = new Map<number, HttpConnection>();
+  /** Set while the server closes. */
+  #emptied: (() => void) | undefined;
   #listener: Listener | undefined;
   #serving: Promise<void> | undefined;
   readonly #closing = new AbortController();
@@ -112,9 +129,10 @@ class HttpServer {
   async close(): Promise<void> {
     this.#closing.abort();
     this.#listener?.close();
-    const exchanges = [...this.#exchanges.values()];
-    for (const exchange of exchanges) exchange.leave();
-    await Promise.all([this.#serving, ...exchanges.map(({ done }) => done)]);
+    const emptied = this.#connections.size > 0 && new Promise<void>((done) => this.#emptied = done);
+    for (const connection of this.#connections) connection.leave();
+    await this.#serving;
+    await emptied;
   }
 
   async #serve(): Promise<void> {
@@ -139,34 +157,54 @@ class HttpServer {
   }
 
   async #accept(listener: Listener): Promise<void> {
-    const { limits, note } = this.#options;
+    const { capacity: { connections, spare }, note } = this.#options;
+    const { signal } = this.#closing;
     // Loaded late: few boxes need Node's HTTP.
-    const { HttpExchange } = await import("./http_exchange.ts");
+    const { HttpConnection } = await import("./http_connection.ts");
+    const port = this.#makePort();
     const failed = (error: unknown) => note("http.accept", messageOf(error));
-    for await (const connection of arrivals(listener, this.#closing.signal, failed)) {
-      // Connections that are refused with "try again" count, too.
-      if (this.#exchanges.size >= 2 * limits.exchanges) connection.close();
-      else this.#open(connection, HttpExchange);
+    for await (const connection of arrivals(listener, signal, failed)) {
+      if (signal.aborted) return connection.close();
+      if (!connections.take(1)) {
+        port.note("http.full", connections.problem.error);
+        const [oldest] = spare;
+        oldest?.cut();
+        if (!connections.take(1)) {
+          connection.close();
+          continue;
+        }
+      }
+      this.#connections.add(new HttpConnection(connection, port));
     }
   }
 
-  #open(connection: Connection, Exchange: typeof HttpExchange): void {
-    const { limits, backlog, origins, event, nextId } = this.#options;
-    const id = nextId();
-    const isFull = this.#exchanges.size >= limits.exchanges;
-    const exchange = new Exchange(
-      {
-        id,
-        connection,
-        limits,
-        backlog,
-        origins,
-        request: (request) => event({ type: "request", ...request }),
-        closed: () => event({ type: "closed", id }),
-      },
-      isFull ? { status: 503, error: `There are ${limits.exchanges} requests already` } : undefined,
+  #makePort(): HttpPort {
+    const { limits, backlog, capacity, origins, nextId, event, note } = this.#options;
+    const notes = new NoteThrottle(
+      noteEveryMs,
+      (name, detail) => note(name, `${fieldsOf(detail).text}`),
     );
-    this.#exchanges.set(id, exchange);
-    exchange.done.finally(() => this.#exchanges.delete(id));
+    return {
+      limits,
+      backlog,
+      capacity,
+      requests: capacity.requests(),
+      origins,
+      nextId,
+      ask: (request, connection) => {
+        this.#exchanges.set(request.id, connection);
+        event({ type: "request", ...request });
+      },
+      finished: (id, isComplete) => {
+        this.#exchanges.delete(id);
+        if (!isComplete) event({ type: "closed", id });
+      },
+      left: (connection) => {
+        capacity.connections.release(1);
+        this.#connections.delete(connection);
+        if (this.#connections.size === 0) this.#emptied?.();
+      },
+      note: (name, text) => notes.note(name, name, { text }),
+    };
   }
 }

@@ -1,81 +1,9 @@
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { copyJson } from "../../core/data/data.ts";
-import { type HttpEvent, type HttpLimits, httpLimits } from "../../core/devices.ts";
-import { agentId } from "../../core/id.ts";
 import { FailingTransport } from "../../tests/rigs/failing_transport.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
-import { Backlog } from "../../transport/backlog.ts";
+import { agent, bench, json, plain, readAll, send } from "../../tests/rigs/http_bench.ts";
 import { tcp } from "../../transport/tcp.ts";
-import type { Transport } from "../../transport/transport.ts";
-import { HttpServers } from "./http.ts";
-
-const agent = agentId("g");
-const json = "application/json";
-
-/** What HTTP clients see of an agent that the test plays. */
-async function bench(
-  limits: Partial<HttpLimits> = {},
-  transport: Transport = tcp,
-  origins: string[] = [],
-) {
-  const notes: string[] = [];
-  const events: HttpEvent[] = [];
-  const wakers: (() => void)[] = [];
-  const servers = new HttpServers({
-    transport,
-    backlog: new Backlog(),
-    limits: { ...httpLimits, ...limits },
-    event(_agent, event) {
-      events.push(event);
-      for (const wake of wakers.splice(0)) wake();
-    },
-    note: (event, detail) => notes.push(`${event} ${detail}`),
-  });
-  /** The next event of a type. */
-  const next = async <T extends HttpEvent["type"]>(type: T) => {
-    while (true) {
-      const index = events.findIndex((event) => event.type === type);
-      const [event] = index < 0 ? [] : events.splice(index, 1);
-      if (event !== undefined) return event as Extract<HttpEvent, { type: T }>;
-      await new Promise<void>((resolve) => wakers.push(resolve));
-    }
-  };
-  servers.takeOutput(agent, { type: "listen", hostname: "127.0.0.1", port: 0, origins });
-  const { port } = await next("listening");
-  const connect = () => Deno.connect({ hostname: "127.0.0.1", port });
-  return {
-    servers,
-    notes,
-    next,
-    connect,
-    url: `http://127.0.0.1:${port}`,
-    port,
-    [Symbol.asyncDispose]: () => servers.close(),
-  };
-}
-
-/** Everything that arrives until the other end closes. */
-async function readAll(connection: Deno.TcpConn): Promise<string> {
-  const decoder = new TextDecoder();
-  const buffer = new Uint8Array(65536);
-  let text = "";
-  try {
-    for (let count; (count = await connection.read(buffer)) !== null;) {
-      text += decoder.decode(buffer.subarray(0, count), { stream: true });
-    }
-  } catch {
-    // Cut off.
-  }
-  connection.close();
-  return text;
-}
-
-async function send(connection: Deno.TcpConn, text: string): Promise<void> {
-  let bytes = new TextEncoder().encode(text);
-  while (bytes.length > 0) bytes = bytes.subarray(await connection.write(bytes));
-}
-
-const plain = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
 Deno.test("HttpServers hands a request over whole, and answers it once", async () => {
   await using a = await bench();
@@ -246,7 +174,7 @@ Deno.test("HttpServers refuses what could be read in two ways, and what is too l
 Deno.test("HttpServers reads a body in chunks, however it arrives", async () => {
   await using a = await bench({ lingerMs: 20 });
   const text =
-    `${chunked}\r\n5;note=1\r\n{"a":\r\n0B\r\n"1\r\n3\r\n€"\r\n1\r\n}\r\n0\r\nTrailer: x\r\n\r\n`;
+    `${chunked}Connection: close\r\n\r\n5;note=1\r\n{"a":\r\n0B\r\n"1\r\n3\r\n€"\r\n1\r\n}\r\n0\r\nTrailer: x\r\n\r\n`;
   const bytes = new TextEncoder().encode(text);
   for (const size of [1, 7, bytes.length]) {
     const connection = await a.connect();
@@ -287,7 +215,7 @@ Deno.test("HttpServers gives time to a sender and to the agent, but not for ever
 });
 
 Deno.test("HttpServers serves so many at once, and then others again", async () => {
-  await using a = await bench({ exchanges: 2 });
+  await using a = await bench({ requests: 2 });
   const first = [fetch(a.url), fetch(a.url)];
   const ids = [(await a.next("request")).id, (await a.next("request")).id];
   const third = await fetch(a.url);
@@ -314,7 +242,7 @@ Deno.test("HttpServers asks for a body that waits for leave", async () => {
   const connection = await a.connect();
   await send(
     connection,
-    "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n",
+    "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\nExpect: 100-continue\r\nConnection: close\r\n\r\n",
   );
   const buffer = new Uint8Array(100);
   const count = await connection.read(buffer) ?? 0;
@@ -323,7 +251,7 @@ Deno.test("HttpServers asks for a body that waits for leave", async () => {
   const { id, body } = await a.next("request");
   assertEquals(body, "{}");
   a.servers.takeOutput(agent, { type: "respond", id, status: 204, contentType: json, body: "" });
-  assert(!(await readAll(connection)).includes("content-length"));
+  assert(!/content-length/i.test(await readAll(connection)));
 });
 
 Deno.test("HttpServers says that a port is taken, and frees its own when it ends", async () => {
@@ -408,7 +336,7 @@ Deno.test("HttpServers lets the allowed web pages read its own refusals, and no 
   const page = "http://page.test";
   const limits = { bodyBytes: 4, headBytes: 200, requestMs: 150, answerMs: 150 };
   await using a = await bench(limits, tcp, ["http://other.test", page]);
-  await using full = await bench({ exchanges: 1 }, tcp, [page]);
+  await using full = await bench({ requests: 1 }, tcp, [page]);
   const holder = await full.connect();
   await send(holder, plain);
   await full.next("request");
@@ -456,7 +384,9 @@ Deno.test("HttpServers hands over any request as it was sent, and no text of an 
       const rest = isChunked
         ? `Transfer-Encoding: chunked\r\n\r\n${chunks.join("")}`
         : `Content-Length: ${size(body)}\r\n\r\n${body}`;
-      const bytes = new TextEncoder().encode(`PUT ${path}?${query} HTTP/1.1\r\nHost: a\r\n${rest}`);
+      const bytes = new TextEncoder().encode(
+        `PUT ${path}?${query} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`,
+      );
       const connection = await a.connect();
       connection.setNoDelay();
       for (const piece of [bytes.subarray(0, cut), bytes.subarray(cut)]) {

@@ -1,5 +1,5 @@
 // The simulated device `http`: a test sends requests to the agents of a world, and sees their answers. Framing is not
-// simulated, and requests arrive whole; deadlines and disconnects work as in a real box.
+// simulated, and requests arrive whole; headers, limits, deadlines and disconnects work as in a real box.
 
 import {
   corsHeaders,
@@ -11,7 +11,17 @@ import {
   type HttpRequest,
 } from "../../core/devices.ts";
 import { readJson } from "../../core/data/json.ts";
-import { joinHeaders } from "../../core/http_headers.ts";
+import {
+  asksForStream,
+  finalStatus,
+  hasBody,
+  type HttpHeaders,
+  type HttpProblem,
+  httpProblems,
+  isAnswerHeader,
+  isHeaderValue,
+  joinHeaders,
+} from "../../core/http_rules.ts";
 import type { Observer } from "./transcript.ts";
 
 /** What the device needs from its world. */
@@ -48,6 +58,21 @@ export class SimulatedExchange {
   get json(): unknown {
     return readJson(this.body);
   }
+}
+
+/** An agent that listens. */
+interface Port {
+  readonly box: string;
+  readonly origins: readonly string[];
+  readonly open: Map<number, OpenExchange>;
+  /** Those of `open` that count as streams. */
+  readonly streams: Set<number>;
+}
+
+interface OpenExchange {
+  readonly exchange: SimulatedExchange;
+  readonly method: string;
+  readonly origin: string | undefined;
 }
 
 /**
@@ -87,10 +112,7 @@ export class SimulatedExchange {
  */
 export class SimulatedHttp {
   readonly #world: HttpWorld;
-  /** The boxes of the agents that listen. */
-  readonly #listening = new Map<string, string>();
-  readonly #exchanges = new Map<string, Map<number, SimulatedExchange>>();
-  readonly #origins = new Map<string, readonly string[]>();
+  readonly #ports = new Map<string, Port>();
   #count = 0;
 
   /** Watches a world for agents that listen. */
@@ -112,96 +134,161 @@ export class SimulatedHttp {
     },
   ): SimulatedExchange {
     const exchange = new SimulatedExchange(++this.#count);
-    const open = this.#exchanges.get(agent);
-    if (open === undefined) {
+    const port = this.#ports.get(agent);
+    if (port === undefined) {
       exchange.state = "cut";
       return exchange;
     }
     const { id } = exchange;
-    open.set(id, exchange);
-    const told = joinHeaders(Object.entries(headers).flat()).headers;
+    const lines = Object.entries(headers).flat();
+    const { headers: told, twice } = joinHeaders(lines);
+    const open = { exchange, method, origin: told["origin"] };
+    const problem = validateSize([path, query], lines, body) ??
+      (twice === undefined ? this.#validateRoom(port, told) : httpProblems.twice(twice));
+    if (problem !== undefined) {
+      refuse(port, open, problem, true);
+      return exchange;
+    }
+    port.open.set(id, open);
+    if (asksForStream(told)) port.streams.add(id);
     const { now } = this.#world;
     // After the `listening` event, which may still be on its way.
     this.#world.at(now, () => {
       if (exchange.state !== "open") return;
       this.#deliverEvent(agent, { type: "request", id, method, path, query, headers: told, body });
     });
-    this.#world.at(now + httpLimits.answerMs, () => this.#late(agent, exchange, told["origin"]));
+    this.#world.at(now + httpLimits.answerMs, () => {
+      if (exchange.answer !== undefined || exchange.state !== "open") return;
+      refuse(port, open, { status: 503, error: "There was no answer in time" }, false);
+      this.#deliverEvent(agent, { type: "closed", id });
+    });
     return exchange;
   }
 
   /** Disconnects the client that made a request. */
   leave(agent: string, { id }: SimulatedExchange): void {
-    const exchange = this.#exchanges.get(agent)?.get(id);
-    if (exchange === undefined) return;
-    exchange.state = "cut";
-    this.#exchanges.get(agent)?.delete(id);
+    const port = this.#ports.get(agent);
+    const open = port?.open.get(id);
+    if (port === undefined || open === undefined) return;
+    finish(port, open.exchange, "cut");
     this.#deliverEvent(agent, { type: "closed", id });
+  }
+
+  #validateRoom(port: Port, headers: HttpHeaders): HttpProblem | undefined {
+    if (asksForStream(headers)) return this.#validateStreams(port);
+    const { requests } = httpLimits;
+    const isFull = port.open.size - port.streams.size >= requests;
+    return isFull ? httpProblems.full(requests, "requests") : undefined;
+  }
+
+  #validateStreams({ box }: Port): HttpProblem | undefined {
+    let count = 0;
+    for (const port of this.#ports.values()) if (port.box === box) count += port.streams.size;
+    return count >= httpLimits.streams ? httpProblems.full(count, "streams") : undefined;
   }
 
   #onOutput(box: string, agent: string, output: HttpOutput): void {
     if (output.type === "listen") {
-      this.#cut(agent);
-      this.#listening.set(agent, box);
-      this.#exchanges.set(agent, new Map());
+      this.#close(agent);
       const { hostname, port, origins = [] } = output;
-      this.#origins.set(agent, origins);
+      this.#ports.set(agent, { box, origins, open: new Map(), streams: new Set() });
       // Not within the current step.
       this.#world.at(this.#world.now, () => {
         if (this.#world.isUp(box)) this.#deliverEvent(agent, { type: "listening", hostname, port });
       });
       return;
     }
-    const open = this.#exchanges.get(agent);
-    const exchange = open?.get(output.id);
-    if (open === undefined || exchange === undefined) return;
-    const begun = exchange.answer !== undefined;
-    if (output.type === "chunk") {
-      if (begun) exchange.body += output.text;
-      return;
-    }
-    if (output.type === "end") {
-      if (begun) this.#answered(open, exchange);
-      return;
-    }
-    if (begun) return;
-    const { id, status, contentType, headers = {} } = output;
-    exchange.answer = { id, status, contentType, headers };
-    if (output.type !== "respond") return;
-    exchange.body = output.body;
-    this.#answered(open, exchange);
+    const port = this.#ports.get(agent);
+    const open = port?.open.get(output.id);
+    if (port === undefined || open === undefined) return;
+    const { exchange } = open;
+    if (exchange.answer === undefined) {
+      if (output.type === "respond" || output.type === "begin") {
+        this.#answer(agent, port, open, output);
+      }
+    } else if (output.type === "chunk") exchange.body += output.text;
+    else if (output.type === "end") finish(port, exchange, "answered");
   }
 
-  #answered(open: Map<number, SimulatedExchange>, exchange: SimulatedExchange): void {
-    exchange.state = "answered";
-    open.delete(exchange.id);
-  }
-
-  #late(agent: string, exchange: SimulatedExchange, origin: string | undefined): void {
-    const { id, answer, state } = exchange;
-    if (answer !== undefined || state !== "open") return;
-    const headers = corsHeaders(this.#origins.get(agent) ?? [], origin);
-    exchange.answer = { id, status: 503, contentType: "application/json", headers };
-    exchange.body = JSON.stringify({ error: "There was no answer in time", certain: false });
-    exchange.state = "answered";
-    this.#exchanges.get(agent)?.delete(id);
-    this.#deliverEvent(agent, { type: "closed", id });
+  #answer(
+    agent: string,
+    port: Port,
+    open: OpenExchange,
+    output: Extract<HttpOutput, HttpAnswer>,
+  ): void {
+    const { exchange, method } = open;
+    const { id } = exchange;
+    const answer = asSent(output);
+    const isEmpty = !hasBody(method, answer.status);
+    if (output.type === "respond") {
+      exchange.answer = answer;
+      exchange.body = isEmpty ? "" : output.body;
+      return finish(port, exchange, "answered");
+    }
+    const problem = port.streams.has(id) ? undefined : this.#validateStreams(port);
+    if (problem !== undefined) refuse(port, open, problem, false);
+    else {
+      exchange.answer = answer;
+      if (!isEmpty) return void port.streams.add(id);
+      finish(port, exchange, "answered");
+    }
+    this.#world.at(this.#world.now, () => {
+      if (this.#ports.get(agent) === port) this.#deliverEvent(agent, { type: "closed", id });
+    });
   }
 
   #crashed(box: string): void {
-    for (const [agent, home] of this.#listening) {
-      if (home !== box) continue;
-      this.#cut(agent);
-      this.#listening.delete(agent);
-      this.#exchanges.delete(agent);
-    }
+    for (const [agent, port] of this.#ports) if (port.box === box) this.#close(agent);
   }
 
-  #cut(agent: string): void {
-    for (const exchange of this.#exchanges.get(agent)?.values() ?? []) exchange.state = "cut";
+  #close(agent: string): void {
+    for (const { exchange } of this.#ports.get(agent)?.open.values() ?? []) exchange.state = "cut";
+    this.#ports.delete(agent);
   }
 
   #deliverEvent(agent: string, event: HttpEvent): void {
     this.#world.tell(agent, { device: "http", event });
   }
+}
+
+function validateSize(
+  target: readonly string[],
+  lines: readonly string[],
+  body: string,
+): HttpProblem | undefined {
+  const { headers, headBytes, bodyBytes } = httpLimits;
+  if ([...target, ...lines].join("").length > headBytes) return httpProblems.longHead(headBytes);
+  if (lines.length > 2 * headers) return httpProblems.manyHeaders(headers);
+  const isLong = new TextEncoder().encode(body).length > bodyBytes;
+  return isLong ? httpProblems.longBody(bodyBytes) : undefined;
+}
+
+/** An agent's answer as a client gets it, but for the headers that the driver adds. */
+function asSent({ id, status, contentType, headers, cookies }: HttpAnswer): HttpAnswer {
+  const sent = Object.entries(headers ?? {}).filter(([name, value]) => isAnswerHeader(name, value));
+  return {
+    id,
+    status: finalStatus(status),
+    contentType: isHeaderValue(contentType) ? contentType : "",
+    headers: Object.fromEntries(sent.map(([name, value]) => [name.toLowerCase(), value])),
+    ...cookies && { cookies: cookies.filter(isHeaderValue) },
+  };
+}
+
+function refuse(
+  port: Port,
+  { exchange, origin }: OpenExchange,
+  { status, error }: HttpProblem,
+  certain: boolean,
+): void {
+  const headers = corsHeaders(port.origins, origin);
+  exchange.answer = { id: exchange.id, status, contentType: "application/json", headers };
+  exchange.body = JSON.stringify({ error, certain });
+  finish(port, exchange, "answered");
+}
+
+function finish(port: Port, exchange: SimulatedExchange, state: "answered" | "cut"): void {
+  exchange.state = state;
+  port.open.delete(exchange.id);
+  port.streams.delete(exchange.id);
 }

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
+import { httpLimits } from "../../core/devices.ts";
 import { SimulatedHttp } from "./http.ts";
 import { plainGrid } from "./plain_grid.ts";
 import { World } from "./world.ts";
@@ -25,8 +26,8 @@ const echo = defineAgent({
       ctx.output("console", { type: "print", text: event.type });
       if (event.type !== "request") return;
       ctx.append({});
-      const { id, path } = event;
-      const answer = { id, status: 200, contentType: "text/plain" };
+      const { id, path, headers } = event;
+      const answer = { id, status: 200, contentType: "text/plain", headers };
       const body = String(state.durable.asked);
       if (path === "/now") ctx.output("http", { type: "respond", ...answer, body });
       if (path !== "/stream") return;
@@ -80,4 +81,29 @@ Deno.test("SimulatedHttp cuts what is open when a box goes down, and serves its 
   world.runUntil(() => again.state === "answered");
   // What was answered was durable.
   assertEquals(again.json, 2);
+});
+
+Deno.test("SimulatedHttp has the headers and the limits of the real device", () => {
+  const { world, http } = bench();
+  world.start();
+  const statusOf = (request: object) =>
+    http.request("e", { path: "/now", ...request }).answer?.status;
+  assertEquals(statusOf({ headers: { "Idempotency-Key": "a", "idempotency-key": "b" } }), 400);
+  assertEquals(statusOf({ body: "é".repeat(httpLimits.bodyBytes / 2 + 1) }), 413);
+  assertEquals(statusOf({ headers: { cookie: "x".repeat(httpLimits.headBytes) } }), 431);
+  const headers = { Cookie: "a=1", cookie: "b=2", "X-B3-Sampled": "1", bad: "a\r\nb: c" };
+  const mirrored = http.request("e", { path: "/now", method: "HEAD", headers });
+  world.runUntil(() => mirrored.state === "answered");
+  assertEquals(mirrored.answer?.headers, { cookie: "a=1; b=2", "x-b3-sampled": "1" });
+  assertEquals(mirrored.body, "");
+
+  const stream = http.request("e", { path: "/stream" });
+  world.runUntil(() => stream.body !== "");
+  for (let n = 0; n < httpLimits.requests; n++) assertEquals(statusOf({}), undefined);
+  assertEquals(statusOf({}), 503);
+  const events = { headers: { accept: "text/event-stream" } };
+  for (let n = 1; n < httpLimits.streams; n++) assertEquals(statusOf(events), undefined);
+  assertEquals(statusOf(events), 503);
+  http.leave("e", stream);
+  assertEquals(statusOf(events), undefined);
 });

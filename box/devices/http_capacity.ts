@@ -1,0 +1,70 @@
+// What the HTTP ports of a box may hold at once. Requests and streams are counted apart, so that neither can crowd out
+// the other, and all connections together leave the box the files that it needs for its journal and its links.
+
+import type { HttpLimits } from "../../core/devices.ts";
+import { assert } from "../../core/error.ts";
+import { type HttpProblem, httpProblems } from "../../core/http_rules.ts";
+
+/** The most open files that are kept for the rest of the box. */
+const filesKept = 512;
+
+/** How many files this process may have open; `Infinity` where the system does not say. Deno raises it to the hard limit. */
+export function openFilesMax(): number {
+  try {
+    const limits = Deno.readTextFileSync("/proc/self/limits");
+    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
+  } catch {
+    return Infinity;
+  }
+}
+
+/** An amount of which there is only so much. */
+export class Quota {
+  readonly #max: number;
+  readonly problem: HttpProblem;
+  #used = 0;
+
+  constructor(max: number, what: string, advice = "") {
+    this.#max = max;
+    const { status, error } = httpProblems.full(max, what);
+    this.problem = { status, error: error + advice };
+  }
+
+  /** Returns whether there was enough. */
+  take(amount: number): boolean {
+    if (this.#used + amount > this.#max) return false;
+    this.#used += amount;
+    return true;
+  }
+
+  release(amount: number): void {
+    this.#used -= amount;
+    assert(this.#used >= 0, "only what was taken is released");
+  }
+}
+
+export class HttpCapacity {
+  readonly connections: Quota;
+  readonly streams: Quota;
+  /** The bytes of the bodies that are arriving, or wait for an answer. */
+  readonly bodies: Quota;
+  /** The connections for which no agent works, oldest first. They make room for new ones. */
+  readonly spare = new Set<{ cut(): void }>();
+  /** Makes the quota of one agent's requests. */
+  readonly requests: () => Quota;
+
+  constructor(limits: HttpLimits, filesMax: number) {
+    const advice = `, as the box may have only ${filesMax} open files: ` +
+      "raise that limit, with ulimit -n or systemd's LimitNOFILE";
+    const quota = (what: "connections" | "streams" | "requests", room: number) =>
+      room < limits[what]
+        ? new Quota(Math.floor(room), what, advice)
+        : new Quota(limits[what], what);
+    const room = Math.max(filesMax - filesKept, filesMax / 2);
+    this.connections = quota("connections", room);
+    this.requests = () => quota("requests", room / 4);
+    // With all streams open, there is room for all requests, and for some that are refused.
+    this.streams = quota("streams", room - 1.25 * Math.min(room / 4, limits.requests));
+    this.bodies = new Quota(limits.allBodiesBytes, "bytes of bodies");
+  }
+}

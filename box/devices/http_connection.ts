@@ -1,0 +1,325 @@
+// One client's connection to the device `http`: requests and their answers, one after another. Everything sent or
+// received has a limit and a deadline, which bound what an untrusted client can cost.
+
+import { Buffer, isUtf8 } from "node:buffer";
+import {
+  corsHeaders,
+  type HttpAnswer,
+  type HttpLimits,
+  type HttpRequest,
+} from "../../core/devices.ts";
+import {
+  asksForStream,
+  finalStatus,
+  hasBody,
+  type HttpProblem,
+  httpProblems,
+} from "../../core/http_rules.ts";
+import type { Backlog } from "../../transport/backlog.ts";
+import { Deadline } from "../../transport/deadline.ts";
+import { validateRight } from "../../transport/identity.ts";
+import type { Connection } from "../../transport/transport.ts";
+import type { HttpCapacity, Quota } from "./http_capacity.ts";
+import { formatChunk, formatHead, lastChunk } from "./http_format.ts";
+import { type RequestHead, RequestParser, type RequestPart } from "./http_parser.ts";
+import { HttpWriter } from "./http_writer.ts";
+
+/** What the connections of one agent's port share. */
+export interface HttpPort {
+  readonly limits: HttpLimits;
+  readonly backlog: Backlog;
+  readonly capacity: HttpCapacity;
+  readonly requests: Quota;
+  /** The web pages that may read a refusal. */
+  readonly origins: readonly string[];
+  nextId(): number;
+  /** A complete request has arrived. */
+  ask(request: HttpRequest, connection: HttpConnection): void;
+  /** The agent can add nothing more to this answer. `isComplete` is false if it did not get to finish it. */
+  finished(id: number, isComplete: boolean): void;
+  /** The connection is closed. */
+  left(connection: HttpConnection): void;
+  note(event: string, detail: string): void;
+}
+
+/**
+ * `idle`: between requests; `asked`: the agent has the request; `streaming`: it has begun its answer; `answered`: the
+ * rest is being written; `lingering`: a refusal is written, and what the client still sends is discarded.
+ */
+type Phase = "idle" | "reading" | "asked" | "streaming" | "answered" | "lingering" | "closed";
+
+const empty = Buffer.alloc(0);
+
+export class HttpConnection {
+  readonly #connection: Connection;
+  readonly #port: HttpPort;
+  readonly #parser: RequestParser;
+  readonly #writer: HttpWriter;
+  readonly #deadline = new Deadline(() => this.#late());
+  #phase: Phase = "reading";
+  /** What follows the current answer. */
+  #then: "idle" | "lingering" | "closed" = "idle";
+  /** What has arrived, and from `#next` on is not dealt with. Meanwhile nothing more is read. */
+  #parts: readonly RequestPart[] = [];
+  #next = 0;
+  #isReading = false;
+  /** What has arrived of a head that the parser has not accepted yet. Only kept to find its Origin. */
+  #rawHead = "";
+  #head: RequestHead | undefined;
+  #body: Buffer = empty;
+  /** The length of the body so far, all of which is taken from the capacity. */
+  #bodyBytes = 0;
+  /** The request that the agent works on, and the quota in which it counts. */
+  #exchange: { readonly id: number; quota: Quota } | undefined;
+  /** Whether the current stream is sent in chunks. Otherwise it ends with the connection, or has no body. */
+  #isChunked = false;
+
+  constructor(connection: Connection, port: HttpPort) {
+    this.#connection = connection;
+    this.#port = port;
+    this.#parser = new RequestParser(port.limits);
+    this.#writer = new HttpWriter(connection, {
+      backlog: port.backlog,
+      limits: port.limits,
+      drained: () => this.#drained(),
+      failed: () => this.cut(),
+    });
+    port.capacity.spare.add(this);
+    this.#deadline.set(port.limits.requestMs);
+    this.#read();
+  }
+
+  respond(answer: HttpAnswer, body: string): void {
+    if (this.#phase !== "asked") return;
+    this.#finishExchange(true);
+    this.#answer(answer, body);
+  }
+
+  begin(answer: HttpAnswer): void {
+    const [exchange, head, { streams }] = [this.#exchange, this.#head, this.#port.capacity];
+    if (this.#phase !== "asked" || exchange === undefined || head === undefined) return;
+    if (exchange.quota !== streams) {
+      if (!streams.take(1)) return this.#refuseAsFull(streams);
+      exchange.quota.release(1);
+      exchange.quota = streams;
+    }
+    this.#releaseBody();
+    this.#phase = "streaming";
+    this.#deadline.close();
+    const isEmpty = !hasBody(head.method, finalStatus(answer.status));
+    this.#isChunked = !isEmpty && !head.isOld;
+    const framing = this.#isChunked ? "Transfer-Encoding: chunked\r\n" : "";
+    this.#writer.write(Buffer.from(this.#formatHead(answer, framing)));
+    // The client would send its next request, and wait for the end of a stream that it cannot see.
+    if (isEmpty) this.#endStream(false);
+  }
+
+  chunk(text: string): void {
+    // An empty chunk would end the answer.
+    if (this.#phase !== "streaming" || text === "") return;
+    this.#writer.write(this.#isChunked ? formatChunk(text) : Buffer.from(text));
+    if (this.#writer.waitingBytes > this.#port.limits.waitingBytes) this.cut();
+  }
+
+  end(): void {
+    if (this.#phase === "streaming") this.#endStream(true);
+  }
+
+  /** Closes the connection, but lets the client have an answer that is on its way. */
+  leave(): void {
+    if (this.#exchange !== undefined || this.#phase === "lingering") return this.cut();
+    if (this.#phase === "closed") return;
+    // An idle client is told, too: its next request may be on its way, and certainly does not happen.
+    if (this.#phase !== "answered") this.#refuse({ status: 503, error: "The agent has stopped" });
+    this.#then = "closed";
+    this.#deadline.set(this.#port.limits.lingerMs);
+  }
+
+  /** Closes the connection at once. */
+  cut(): void {
+    if (this.#phase === "closed") return;
+    this.#phase = "closed";
+    this.#deadline.close();
+    this.#writer.close();
+    this.#parser.close();
+    this.#connection.close();
+    this.#finishExchange(false);
+    this.#port.capacity.spare.delete(this);
+    this.#port.left(this);
+  }
+
+  // Also reads while the agent works, to notice a client that goes away.
+  #read(): void {
+    if (this.#isReading || this.#phase === "closed" || this.#next < this.#parts.length) return;
+    this.#isReading = true;
+    this.#connection.read().then((bytes) => this.#receive(bytes), () => this.cut());
+  }
+
+  #receive(bytes: Uint8Array | undefined): void {
+    this.#isReading = false;
+    if (bytes === undefined || this.#phase === "closed") return this.cut();
+    if (this.#then !== "idle") return this.#read();
+    this.#parts = this.#parser.parse(bytes);
+    this.#next = 0;
+    const { origins, limits } = this.#port;
+    const isRaw = this.#head === undefined && this.#parts[0]?.kind !== "head";
+    if (isRaw && origins.length > 0 && this.#rawHead.length <= limits.headBytes) {
+      this.#rawHead += Buffer.from(bytes).toString("latin1");
+    }
+    if (this.#phase === "idle") this.#beginRequest();
+    this.#takeParts();
+  }
+
+  #beginRequest(): void {
+    this.#phase = "reading";
+    this.#deadline.set(this.#port.limits.requestMs);
+  }
+
+  #takeParts(): void {
+    for (let part; this.#phase === "reading" && (part = this.#parts[this.#next]) !== undefined;) {
+      this.#next++;
+      if (part.kind === "head") this.#takeHead(part.head);
+      else if (part.kind === "body") this.#takeBody(part.bytes);
+      else if (part.kind === "problem") this.#refuse(part.problem);
+      else if (this.#head !== undefined) this.#askAgent(this.#head);
+    }
+    if (this.#then !== "idle" || this.#next === this.#parts.length) this.#parts = [];
+    this.#read();
+  }
+
+  #takeHead(head: RequestHead): void {
+    this.#head = head;
+    this.#rawHead = "";
+    const { method, headers, isOld } = head;
+    // A browser asks by OPTIONS before it sends a GET with a token.
+    const isPreflight = method === "OPTIONS" &&
+      this.#port.origins.includes(headers["origin"] ?? "");
+    const isReading = method === "GET" || method === "HEAD" || isPreflight;
+    const error = validateRight(this.#connection, isReading ? "read" : "write");
+    if (error !== undefined) return this.#refuse({ status: 403, error });
+    const isWaiting = headers["expect"]?.toLowerCase() === "100-continue" && !isOld;
+    if (isWaiting && this.#parts[this.#next]?.kind !== "problem") {
+      this.#writer.write(Buffer.from("HTTP/1.1 100 Continue\r\n\r\n"));
+    }
+  }
+
+  #takeBody(bytes: Uint8Array): void {
+    const { limits, capacity: { bodies } } = this.#port;
+    const length = this.#bodyBytes + bytes.length;
+    if (length > limits.bodyBytes) return this.#refuse(httpProblems.longBody(limits.bodyBytes));
+    if (!bodies.take(bytes.length)) return this.#refuseAsFull(bodies);
+    if (length > this.#body.length) {
+      const larger = Buffer.allocUnsafe(Math.max(length, 2 * this.#body.length));
+      larger.set(this.#body);
+      this.#body = larger;
+    }
+    this.#body.set(bytes, this.#bodyBytes);
+    this.#bodyBytes = length;
+  }
+
+  #askAgent({ method, target, headers, keepsAlive }: RequestHead): void {
+    const port = this.#port;
+    const bytes = this.#body.subarray(0, this.#bodyBytes);
+    if (!isUtf8(bytes)) return this.#refuse({ status: 400, error: "The body is not UTF-8" });
+    const quota = asksForStream(headers) ? port.capacity.streams : port.requests;
+    if (!quota.take(1)) return this.#refuseAsFull(quota);
+    const id = port.nextId();
+    this.#exchange = { id, quota };
+    this.#phase = "asked";
+    this.#body = empty;
+    if (!keepsAlive) this.#then = "closed";
+    this.#deadline.set(port.limits.answerMs);
+    port.capacity.spare.delete(this);
+    const mark = target.indexOf("?");
+    const path = mark < 0 ? target : target.slice(0, mark);
+    const query = mark < 0 ? "" : target.slice(mark + 1);
+    port.ask({ id, method, path, query, headers, body: bytes.toString() }, this);
+  }
+
+  #releaseBody(): void {
+    this.#port.capacity.bodies.release(this.#bodyBytes);
+    this.#body = empty;
+    this.#bodyBytes = 0;
+  }
+
+  #finishExchange(isComplete: boolean): void {
+    this.#releaseBody();
+    const exchange = this.#exchange;
+    if (exchange === undefined) return;
+    this.#exchange = undefined;
+    exchange.quota.release(1);
+    this.#port.capacity.spare.add(this);
+    this.#port.finished(exchange.id, isComplete);
+  }
+
+  #endStream(isComplete: boolean): void {
+    this.#phase = "answered";
+    this.#finishExchange(isComplete);
+    if (this.#isChunked) this.#writer.write(lastChunk);
+    if (this.#writer.waitingBytes === 0) this.#drained();
+  }
+
+  #late(): void {
+    const { requestMs, answerMs } = this.#port.limits;
+    if (this.#phase === "reading") {
+      this.#refuse({ status: 408, error: `The request took longer than ${requestMs} ms` });
+    } else if (this.#phase === "asked") {
+      this.#refuse({ status: 503, error: `There was no answer within ${answerMs} ms` });
+    } else this.cut();
+  }
+
+  #refuseAsFull({ problem }: Quota): void {
+    this.#port.note("http.full", problem.error);
+    this.#refuse(problem);
+  }
+
+  #refuse({ status, error }: HttpProblem): void {
+    const certain = this.#exchange === undefined;
+    const origin = this.#head?.headers["origin"] ??
+      /\r\norigin:[ \t]*([!-~]+)[ \t]*\r\n/i.exec(this.#rawHead)?.[1];
+    const headers = corsHeaders(this.#port.origins, origin);
+    // A close while the client still sends would be a reset, in which the refusal might be lost.
+    this.#then = "lingering";
+    this.#parts = [];
+    this.#finishExchange(false);
+    const answer = { id: 0, status, contentType: "application/json", headers };
+    this.#answer(answer, JSON.stringify({ error, certain }));
+    this.#read();
+  }
+
+  #answer(answer: HttpAnswer, body: string): void {
+    this.#phase = "answered";
+    this.#deadline.clear();
+    const status = finalStatus(answer.status);
+    // The answer to HEAD has the length that the answer to GET would have.
+    const length = hasBody("GET", status) ? `Content-Length: ${Buffer.byteLength(body)}\r\n` : "";
+    const head = this.#formatHead(answer, length);
+    this.#writer.write(Buffer.from(hasBody(this.#head?.method ?? "", status) ? head + body : head));
+  }
+
+  #formatHead(answer: HttpAnswer, framing: string): string {
+    const port = this.#port;
+    const head = formatHead(answer, (name) => {
+      const why = "it is the device's own, or has other characters than visible ASCII";
+      port.note("http.dropped", `the header ${JSON.stringify(name.slice(0, 80))}: ${why}`);
+    });
+    const connection = this.#then === "idle"
+      ? `keep-alive: timeout=${Math.floor(port.limits.idleMs / 1000)}`
+      : "connection: close";
+    return `${head}${framing}${connection}\r\n\r\n`;
+  }
+
+  #drained(): void {
+    if (this.#phase !== "answered") return;
+    if (this.#then === "closed") return this.cut();
+    const { idleMs, lingerMs } = this.#port.limits;
+    this.#phase = this.#then;
+    this.#head = undefined;
+    if (this.#next >= this.#parts.length) {
+      return this.#deadline.set(this.#phase === "idle" ? idleMs : lingerMs);
+    }
+    // The client sent its next request without waiting for this answer.
+    this.#beginRequest();
+    this.#takeParts();
+  }
+}

@@ -1,0 +1,96 @@
+// The rules of the device `http` that its real driver and its simulated one share: which headers pass, and what is refused.
+
+/** Headers by their names in lower case. */
+export type HttpHeaders = { readonly [name: string]: string };
+
+/** Headers that decide what a request may do. If one came twice, a proxy and an agent might go by different ones. */
+const single: ReadonlySet<string> = new Set([
+  "host",
+  "origin",
+  "sec-fetch-site",
+  "authorization",
+  "content-type",
+  "idempotency-key",
+  "if-match",
+  "if-none-match",
+  "last-event-id",
+  "access-control-request-method",
+]);
+
+/**
+ * Collects the headers of a request from names and values in turn. Repeated ones are joined, as RFC 9110, section 5.3,
+ * allows. `twice` names one that must not be repeated, and was.
+ */
+export function joinHeaders(
+  lines: readonly string[],
+): { readonly headers: HttpHeaders; readonly twice: string | undefined } {
+  const headers: Record<string, string> = {};
+  let twice: string | undefined;
+  for (let index = 0; index < lines.length; index += 2) {
+    const name = lines[index]?.toLowerCase() ?? "";
+    let value = lines[index + 1] ?? "";
+    if (Object.hasOwn(headers, name)) {
+      if (single.has(name)) twice ??= name;
+      value = `${headers[name]}${name === "cookie" ? ";" : ","} ${value}`;
+    }
+    // Not enumerable: messages and records may not have this key, so it would end an agent that passes its headers on.
+    if (name === "__proto__") Object.defineProperty(headers, name, { value, configurable: true });
+    else headers[name] = value;
+  }
+  return { headers, twice };
+}
+
+const token = /^[!#$%&'*+.^_`|~0-9a-z-]+$/i;
+const visible = /^[\t\x20-\x7e]*$/;
+
+/** Headers that only the driver sets. Most say where an answer or a connection ends. */
+const reserved: ReadonlySet<string> = new Set([
+  "connection",
+  "content-length",
+  "content-type",
+  "keep-alive",
+  "trailer",
+  "transfer-encoding",
+  "upgrade",
+  "x-content-type-options",
+]);
+
+/** Whether a text can be the value of a header as it is: a line break in it would begin another header. */
+export function isHeaderValue(value: string): boolean {
+  return visible.test(value);
+}
+
+/** Whether an agent may send this header. Others are dropped: they may hold a client's text, which must not end the agent. */
+export function isAnswerHeader(name: string, value: string): boolean {
+  return token.test(name) && !reserved.has(name.toLowerCase()) && isHeaderValue(value);
+}
+
+/** Whether a request asks for server-sent events, and so counts as a stream before its answer begins. */
+export function asksForStream(headers: HttpHeaders): boolean {
+  return headers["accept"]?.startsWith("text/event-stream") ?? false;
+}
+
+/** Whether an answer has a body, by RFC 9110, section 6.4.1. */
+export function hasBody(method: string, status: number): boolean {
+  return method !== "HEAD" && status !== 204 && status !== 304;
+}
+
+/** The status that is sent for an agent's: a whole number from 200 to 599. */
+export function finalStatus(status: number): number {
+  return Math.min(Math.max(Math.floor(status) || 500, 200), 599);
+}
+
+/** Why the driver refuses a request. */
+export interface HttpProblem {
+  readonly status: number;
+  readonly error: string;
+}
+
+/** The driver's refusals that do not depend on how a request was framed. */
+export const httpProblems = {
+  twice: (name: string) => ({ status: 400, error: `The header ${name} comes twice` }),
+  longBody: (max: number) => ({ status: 413, error: `The body has more than ${max} bytes` }),
+  longHead: (max: number) => ({ status: 431, error: `The head has more than ${max} bytes` }),
+  manyHeaders: (max: number) => ({ status: 431, error: `There are more than ${max} headers` }),
+  full: (max: number, what: string) => ({ status: 503, error: `There are ${max} ${what} already` }),
+};
