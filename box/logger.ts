@@ -6,8 +6,10 @@ import { fieldsOf } from "../core/data/record.ts";
 import { AgentFailure } from "../core/host/instance.ts";
 import type { Fault, Note } from "../core/envelope.ts";
 import { messageOf, stackOf } from "../core/error.ts";
+import { listeningEvent } from "../core/gateway.ts";
 import { typeOf } from "../core/grid.ts";
 import type { AgentId } from "../core/id.ts";
+import { formatAddress } from "../transport/address.ts";
 import { NoteThrottle } from "../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
 import type { PluginSource } from "./plugins/source.ts";
@@ -84,6 +86,7 @@ export class BoxLogger {
     const { debug, news, warnings } = this.#options;
     const change = news?.get(event);
     if (change !== undefined) this.#log.info(`agent ${agent} ${change}`);
+    if (event === listeningEvent) return this.#sayUrl(note);
     const meaning = warnings?.get(event) ?? ownWarnings.get(event);
     if (meaning === undefined && (!debug || quiet.has(event))) return;
     const about = detail === undefined ? "" : ` ${JSON.stringify(detail)}`;
@@ -109,6 +112,14 @@ export class BoxLogger {
     const text = this.#sourceOf(agent)?.describe(error) ?? plain;
     const what = then === "stopped" ? "was stopped" : "starts again from its durable state";
     this.#log.error(`agent ${agent} ${what}: ${text}`);
+  }
+
+  /** A gateway does not know whether its port has certificates. */
+  #sayUrl({ agent, detail }: Note): void {
+    const { hostname, port } = fieldsOf(detail);
+    const scheme = this.#options.grid.security === undefined ? "http" : "https";
+    const url = `${scheme}://${formatAddress({ hostname: String(hostname), port: Number(port) })}`;
+    this.#log.info(`agent ${agent} listens at ${url}; see ${url}/openapi.json`);
   }
 
   #warnOfMistake({ agent, event, detail }: Note): void {

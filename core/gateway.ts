@@ -4,15 +4,18 @@ import type { AgentEntry } from "./grid.ts";
 
 export const gatewayType = "gateway";
 
+/** The note by which a gateway says where it listens, with `hostname` and `port`. */
+export const listeningEvent = "ovid.listening";
+
 /** Whether a built-in type keeps its name to itself. Users had their own `gateway` first, so theirs goes before it. */
 export const isReserved = (builtInType: string): boolean => builtInType !== gatewayType;
 
 /** Whether a definition is the built-in gateway, and not a user's type of the same name. */
 export const isGateway = (definition: object): boolean => "~relay" in definition;
 
-/** Whether an entry is a gateway, or Gobby's, as far as the grid file alone shows. */
-export function servesHttp({ type, attrs }: AgentEntry): boolean {
-  return type === "gobby_gateway" || (type === gatewayType && Array.isArray(attrs.expose));
+/** The same for an entry, as far as the grid file alone shows. */
+export function isGatewayEntry({ type, attrs }: AgentEntry): boolean {
+  return type === gatewayType && Array.isArray(attrs.expose) && typeof attrs.port === "number";
 }
 
 /** The parts of a definition that say what a gateway serves of it. */

@@ -6,6 +6,7 @@ export type OptionName =
   | "client"
   | "config"
   | "fromSurvivor"
+  | "gatewayHost"
   | "identity"
   | "insecure"
   | "isNew"

@@ -4,7 +4,7 @@
 import type { AnyMessage } from "../../core/agent.ts";
 import { defineAgent } from "../../core/define.ts";
 import type { HttpRequest } from "../../core/devices.ts";
-import { gatewayType } from "../../core/gateway.ts";
+import { gatewayType, listeningEvent } from "../../core/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import { type GatewayAnswer, respond, stoppingAnswer, wrongMethod } from "../http/answer.ts";
 import { guardAnswerOf } from "../http/guard.ts";
@@ -37,7 +37,7 @@ export const gateway = defineAgent({
     http(state, event, ctx) {
       switch (event.type) {
         case "listening":
-          return ctx.note("gateway.listening", { hostname: event.hostname, port: event.port });
+          return ctx.note(listeningEvent, { hostname: event.hostname, port: event.port });
         case "failed":
           return ctx.fail(event.reason);
         case "request": {

@@ -6,7 +6,7 @@ import { httpLimits } from "../../core/devices.ts";
 import type { Exposed } from "../../core/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
 import { answerMs } from "../http/answer.ts";
-import { isLoopbackName, loopbackUnlessPublic, portAttrs } from "../http/port.ts";
+import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 
 const attrs = z.strictObject({
@@ -14,14 +14,13 @@ const attrs = z.strictObject({
     .describe("The agents whose requests and queries it serves"),
   ...portAttrs,
   token: portAttrs.token.optional()
-    .describe(`${portAttrs.token.description}; optional on loopback`),
+    .describe(
+      `${portAttrs.token.description}; optional unless it is public and the grid has no certificates`,
+    ),
   // The gateway must answer before the device does.
   timeoutMs: z.int().min(1).max(httpLimits.answerMs - 5000).default(answerMs)
     .describe("How long to wait for the answer of an agent, in milliseconds"),
-}).check(loopbackUnlessPublic).refine(
-  ({ token, hostname }) => token !== undefined || isLoopbackName(hostname),
-  { error: "expected a token, since other machines can reach the hostname", path: ["token"] },
-);
+}).check(loopbackUnlessPublic);
 
 /** A request or a query whose HTTP client waits for the answer. */
 export interface Call extends Exposed {

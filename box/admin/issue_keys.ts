@@ -1,7 +1,7 @@
 // Decides which boxes and clients get a certificate, and writes those.
 
 import { messageOf } from "../../core/error.ts";
-import { servesHttp } from "../../core/gateway.ts";
+import { isGatewayEntry } from "../../core/gateway.ts";
 import type { Grid } from "../../core/grid.ts";
 import { type Identity, revokedBefore, type Right, rights } from "../../transport/identity.ts";
 import { exists, ifThere } from "../if_there.ts";
@@ -150,7 +150,8 @@ function unknownRight({ nameOption }: KeyFiles, name: string, cert: string): str
 /** The names and addresses under which the gateways of a box serve. */
 function gatewayHosts(grid: Grid, box: string): string[] {
   return [...grid.agents.values()].flatMap((agent) => {
-    if (agent.box !== box || !servesHttp(agent)) return [];
+    const isGateway = agent.type === "gobby_gateway" || isGatewayEntry(agent);
+    if (agent.box !== box || !isGateway) return [];
     const { hostname = "127.0.0.1", hosts = [] } = agent.attrs;
     // The first two stand for all addresses of a machine.
     return [hostname, hosts].flat().map(String).filter((host) =>

@@ -17,6 +17,7 @@ import { addressesOf, boxOf, type ReachOptions } from "./addresses.ts";
 import { claimData } from "./data_owner.ts";
 import { beginReplicas, requireNew } from "./first_start.ts";
 import { dataFolder } from "./folders.ts";
+import { withGatewayHost } from "./gateway_host.ts";
 import { type LoadedGrid, loadGrid, sourcesOf } from "./load.ts";
 import { groupNews } from "./news.ts";
 import { findSecret } from "./secret.ts";
@@ -45,6 +46,8 @@ export interface StartBoxOptions extends
    * group takes them in. A replica that other boxes have heard from is not new, whatever this says.
    */
   readonly isNew?: boolean | undefined;
+  /** The address on which its agents of type `gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
+  readonly gatewayHost?: string | undefined;
   /** The folder for the box's data. Default: one in `.ovid/` beside the grid file. */
   readonly dataFolder?: string | undefined;
   /** Marks the data folder as this box's, and refuses that of another box. A text is the advice that the error gives. */
@@ -112,7 +115,8 @@ export async function prepareBox(
   box: BoxId,
   options: StartBoxOptions,
 ): Promise<BoxOptions> {
-  const { path, grid, definitions, types } = loaded;
+  const { path, definitions, types } = loaded;
+  const grid = withGatewayHost(loaded, options.gatewayHost);
   const { log = silent, isNew = false, useSecret = !loaded.insecure } = options;
   const addresses = addressesOf(loaded, options);
   const addressOf = (id: BoxId) => addresses.get(id) ?? id;
@@ -132,7 +136,7 @@ export async function prepareBox(
   await requireOwnData(loaded, { box, folder, images }, options);
   if (!isNew) requireNew(loaded, box, images);
   const begun = await beginReplicas(
-    loaded,
+    { ...loaded, grid },
     { box, folder: join(folder, "journal"), images, isNew, warn: (text) => log.warn(text) },
     { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
   );

@@ -80,7 +80,7 @@ export function passOn(
     readonly switches?: readonly string[];
   },
 ): string[] {
-  const valued = ["port-offset", "at", "plugins", "log-format", ...values];
+  const valued = ["port-offset", "at", "gateway-host", "plugins", "log-format", ...values];
   const plain = ["debug", "insecure", "watch", ...switches];
   return [
     ...valued.flatMap((flag) => {

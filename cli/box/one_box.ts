@@ -82,6 +82,7 @@ export async function runOneBox(
   const options = await prepareBox(loaded, box, {
     ...flags,
     ...reach,
+    gatewayHost: call.value("gateway-host"),
     isNew: call.has("new"),
     dataFolder: call.value("data"),
     claimData: Deno.env.get(ownDataVariable) === "true" && exportAgain,

@@ -4,7 +4,15 @@ import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
 import type { Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { ownDataVariable } from "../box/own_data.ts";
-import { attachFlag, type Deployment, portOf, reachFlags, useOf } from "./deployment.ts";
+import {
+  attachFlag,
+  type Deployment,
+  gatewayPorts,
+  isEveryAddress,
+  portOf,
+  reachFlags,
+  useOf,
+} from "./deployment.ts";
 import { comments, composeYaml, shellLine } from "./escape.ts";
 import { containerPaths, isWithin } from "./files.ts";
 import { namesByBox } from "./volumes.ts";
@@ -28,10 +36,14 @@ export function composeFile(deployment: Deployment, folder: string): string {
   // A container has no certificate but that of its box.
   const identityOf = (box: BoxId) =>
     grid.security === undefined ? [] : [`--identity=${fileNameOf(box)}`];
-  // Activities call other systems, which an internal network does not reach.
-  const callers = new Set(
-    grid.agents.values().filter(({ activities }) => activities !== undefined).map(({ box }) => box),
-  );
+  const published = publishedPorts(grid);
+  // An internal network reaches no other system, as activities do, and publishes no port.
+  const callers = new Set([
+    ...grid.agents.values().filter(({ activities }) => activities !== undefined).map(({ box }) =>
+      box
+    ),
+    ...published.keys(),
+  ]);
   const services = grid.boxes.map((box) => {
     const itself = [...reachFlags(grid, [box], addressOf), ...identityOf(box)];
     const hasTerminal = terminals.some((id) => grid.agents.get(id)?.box === box);
@@ -44,6 +56,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
         "--data=/data",
         ...reach,
         ...attachFlag(deployment, box),
+        ...published.has(box) ? ["--gateway-host=0.0.0.0"] : [],
         ...isNew ? ["--new"] : [],
       ],
       environment: { [ownDataVariable]: "true" },
@@ -59,6 +72,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
         ...keysOf(grid, box, folder, dirname(file)),
         { type: "volume", source: names.get(box), target: "/data" },
       ],
+      ...published.has(box) && { ports: published.get(box) },
       networks: callers.has(box) ? ["grid", "outside"] : ["grid"],
       init: true,
       // With "on-failure", Docker would not start it again after a reboot.
@@ -78,6 +92,22 @@ export function composeFile(deployment: Deployment, folder: string): string {
   };
   return headOf(deployment, folder, file, (box) => [...reach, ...identityOf(box)]) +
     composeYaml(body);
+}
+
+/**
+ * The ports that each box publishes. A gateway that listens on all addresses does so on the host, too; any other on
+ * loopback. If boxes of several machines have the same port, Docker picks a free one for all but the first.
+ */
+function publishedPorts(grid: Grid): Map<BoxId, string[]> {
+  const published = new Map<BoxId, string[]>();
+  const taken = new Set<number>();
+  for (const { box, hostname, port } of gatewayPorts(grid)) {
+    // Docker takes no names, and the address of another machine is not this one's.
+    const host = isEveryAddress(hostname) ? "0.0.0.0" : "127.0.0.1";
+    published.getOrInsert(box, []).push(`${host}:${taken.has(port) ? "" : port}:${port}`);
+    taken.add(port);
+  }
+  return published;
 }
 
 /** The comment at the top: what to do before the first start, and how to use the grid. */

@@ -146,3 +146,30 @@ Deno.test("composeFile() mounts what plugins import from outside the grid's fold
     { type: "bind", source: "../../lib/sum.ts", target: "/grid/lib/sum.ts", read_only: true },
   ]);
 });
+
+Deno.test("composeFile() publishes the port of each gateway, on loopback unless it listens everywhere", () => {
+  const web = (box: string, attrs = {}) => ({
+    type: "gateway",
+    box,
+    attrs: { expose: ["a"], port: 8080, ...attrs },
+  });
+  const agents = {
+    a: { type: "gateway", box: "127.0.0.1:5000", attrs: { port: 8000 } },
+    near: web("127.0.0.1:5001"),
+    open: web("127.0.0.1:5001", { port: 80, hostname: "0.0.0.0", public: true }),
+    twin: web("127.0.0.1:5002"),
+  };
+  const { grid } = parseGrid(JSON.stringify(agents), "/here/grid.json");
+  assert(grid !== undefined);
+  const { services } = compose({ ...grid, file: "/here/grid.json" });
+  const found = Object.values(services).map(({ ports, networks, command }) => [
+    ports,
+    networks,
+    (command as string[]).includes("--gateway-host=0.0.0.0"),
+  ]);
+  assertEquals(found, [
+    [undefined, ["grid"], false],
+    [["127.0.0.1:8080:8080", "0.0.0.0:80:80"], ["grid", "outside"], true],
+    [["127.0.0.1::8080"], ["grid", "outside"], true],
+  ]);
+});

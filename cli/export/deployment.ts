@@ -2,6 +2,7 @@
 // what runs.
 
 import { basename, dirname } from "@std/path";
+import { isGatewayEntry } from "../../core/gateway.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { GridFiles } from "./files.ts";
@@ -52,6 +53,26 @@ export function attachFlag({ grid, terminals }: Deployment, box: BoxId): string[
   const own = terminals.filter((id) => grid.agents.get(id)?.box === box);
   return own.length > 1 ? [`--attach=${own[0]}`] : [];
 }
+
+/** Where a gateway of the grid listens. */
+export interface GatewayPort {
+  readonly id: AgentId;
+  readonly box: BoxId;
+  readonly hostname: string;
+  readonly port: number;
+}
+
+/** The gateways of a grid, without those that pick a free port. */
+export function gatewayPorts({ agents }: Grid): GatewayPort[] {
+  return [...agents.values()].filter(isGatewayEntry).flatMap(({ id, box, attrs }) => {
+    const { hostname = "127.0.0.1", port } = attrs;
+    return port === 0 ? [] : [{ id, box, hostname: String(hostname), port: Number(port) }];
+  });
+}
+
+/** Whether a hostname stands for all addresses of a machine. */
+export const isEveryAddress = (hostname: string): boolean =>
+  hostname === "0.0.0.0" || hostname === "::";
 
 export function portOf(box: BoxId): string {
   return box.slice(box.lastIndexOf(":") + 1);

@@ -82,3 +82,24 @@ testWith(
   ["--file", "FILE", "config", "--quiet"],
   composeFile(deployment, "./x"),
 );
+
+Deno.test("kubernetesManifest() gives a gateway a Service only if it listens on all addresses", () => {
+  const web = (attrs: object) => ({
+    type: "gateway",
+    box: "127.0.0.1:5000",
+    attrs: { expose: ["a"], ...attrs },
+  });
+  const agents = { near: web({ port: 8080 }), open: web({ port: 8081, hostname: "0.0.0.0" }) };
+  const shop = parseGrid(JSON.stringify(agents), "/srv/shop.json").grid ?? grid;
+  const text = kubernetesManifest({
+    ...deployment,
+    grid: { ...shop, file: "/srv/shop.json" },
+    files: new Map([["/srv/shop.json", "{}"]]),
+    volumes: assignVolumes("kubernetes", shop.boxes, new Map()),
+  });
+  assertStringIncludes(text, "kubectl port-forward shop-0 8080");
+  const services = text.split("---\n").filter((part) => part.includes("kind: Service"));
+  assertEquals(services.length, 2);
+  assertStringIncludes(services[1] ?? "", "statefulset.kubernetes.io/pod-name: shop-0");
+  assertStringIncludes(services[1] ?? "", "port: 8081");
+});

@@ -27,8 +27,8 @@ export const command: Command = {
   synopsis: "compose|kubernetes|systemd GRID",
   doc: `The first lines of the file say what is left to do, and how to use the grid.
 
-compose: each box is a service in a private network. The grid's folder is mounted. Only boxes with activities can
-reach other systems. To type to an agent, run docker compose attach SERVICE.
+compose: each box is a service in a private network. The grid's folder is mounted. Only boxes with activities or a
+gateway can reach other systems. The port of a gateway is published. To type to an agent, run docker compose attach SERVICE.
 kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, its plugins and activities, but no private keys.
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
 

@@ -19,7 +19,14 @@ import type { Grid, GridSecurity } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { ownDataVariable } from "../box/own_data.ts";
 import { BadGridError } from "../shell/command.ts";
-import { type Deployment, deploymentName, reachFlags, useOf } from "./deployment.ts";
+import {
+  type Deployment,
+  deploymentName,
+  gatewayPorts,
+  isEveryAddress,
+  reachFlags,
+  useOf,
+} from "./deployment.ts";
 import { shellLiteral } from "../../core/config/wording.ts";
 import { comments, kubernetesWord, shellLine, yaml } from "./escape.ts";
 import { containerPaths } from "./files.ts";
@@ -73,6 +80,7 @@ export function kubernetesManifest(deployment: Deployment): string {
   };
   const podSpec = podSpecOf(deployment, { metadata, file, reach, replicas, sources });
   const set = statefulSetOf(metadata, replicas, digest, podSpec);
+  const gateways = publishGateways(grid, metadata, podOf);
   const { does, command, operands } = useOf(grid);
   const pod = grid.boxes.slice(0, 1).map(podOf);
   const use = ["kubectl", "exec", "-it", ...pod, "--", "ovid", command, file, ...reach];
@@ -87,15 +95,47 @@ export function kubernetesManifest(deployment: Deployment): string {
     ...isNew
       ? ["For the first start of its replicas alone: export it again without --new then."]
       : [],
+    ...gateways.hints,
     `${does}:`,
     `${shellLine(use)}${operands}`,
-  ]) + [config, service, budget, set, secret].map(yaml).join("---\n");
+  ]) + [config, service, ...gateways.services, budget, set, secret].map(yaml).join("---\n");
 }
 
 /** The name and the labels that the objects of a grid share. */
 interface Metadata {
   readonly name: string;
   readonly labels: Record<string, string>;
+}
+
+/** A Service for each gateway that listens on all addresses, and for each other one the command that reaches it. */
+function publishGateways(
+  grid: Grid,
+  { labels }: Metadata,
+  podOf: (box: BoxId) => string,
+): { services: Service[]; hints: string[] } {
+  const [services, hints]: [Service[], string[]] = [[], []];
+  for (const { id, box, hostname, port } of gatewayPorts(grid)) {
+    const gateway = `The gateway ${JSON.stringify(id)}`;
+    if (!isEveryAddress(hostname)) {
+      const other = 'With "hostname": "0.0.0.0" and "public": true it gets a Service';
+      hints.push(`${gateway}: kubectl port-forward ${podOf(box)} ${port}. ${other}.`);
+      continue;
+    }
+    const own = `${podOf(box)}-${port}`;
+    hints.push(
+      `${gateway} is the Service ${own}. Its "hosts" must have the names by which it is called.`,
+    );
+    services.push({
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: own, labels },
+      spec: {
+        selector: { ...labels, "statefulset.kubernetes.io/pod-name": podOf(box) },
+        ports: [{ name: "http", port }],
+      },
+    });
+  }
+  return { services, hints };
 }
 
 /** The objects that hold the grid and its plugins, how a pod mounts them, and a hash of their texts. */

@@ -7,6 +7,7 @@ const flags: Readonly<Record<OptionName, string>> = {
   client: "--client",
   config: "--config",
   fromSurvivor: "--from-survivor",
+  gatewayHost: "--gateway-host",
   identity: "--identity",
   insecure: "--insecure",
   isNew: "--new",

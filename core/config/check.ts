@@ -74,8 +74,10 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     checkReplicated(entry, path, shape, checking);
     checkSharding(entry, path, shape, checking);
     checkActivities(entry, path, checking);
-    if (isGateway(shape)) checkExposed(entry, path, checking);
     checkTerminal(entry, path, shape, terminals, checking);
+    if (!isGateway(shape)) continue;
+    checkExposed(entry, path, checking);
+    checkGuarded(entry, path, checking);
   }
   checkPlugins(checking);
   checkLinks(checking);
@@ -273,6 +275,18 @@ function checkExposed({ attrs }: DraftEntry, path: Path, checking: Checking): vo
       : `fromClients of ${type} names none of its requests and queries`;
     report(place, { found: `${found}, but ${why}`, wanted: "an agent that clients can ask" });
   }
+}
+
+/** A gateway that other machines can reach must know its callers, as a box must. */
+function checkGuarded(
+  { attrs }: DraftEntry,
+  path: Path,
+  { draft, options, report }: Checking,
+): void {
+  const { insecure = false, nameOption = asInCode } = options;
+  if (attrs?.public !== true || (attrs.token ?? draft.security) !== undefined || insecure) return;
+  const wanted = `a "token" beside it, "security" in the grid, or ${nameOption("insecure")}`;
+  report([...path, "attrs", "public"], { found: "is true", wanted });
 }
 
 function checkSandbox(entry: DraftEntry, path: Path, { options, report }: Checking): void {

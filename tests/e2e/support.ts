@@ -185,16 +185,12 @@ export function wasStarved(...boxes: readonly Running[]): boolean {
   return boxes.some(({ stderr }) => stderr.includes("it has been silent for too long"));
 }
 
-/** Replaces the ports of the boxes in the text of a grid with free ones. */
+/** Replaces the ports of the boxes and gateways in the text of a grid with free ones. */
 export function onFreePorts(grid: string): string {
-  const boxes = [
-    ...new Set(Array.from(grid.matchAll(/"127\.0\.0\.1:(\d+)"/g), (match) => match[1])),
-  ];
-  const ports = freePorts(boxes.length);
-  return grid.replaceAll(
-    /"127\.0\.0\.1:(\d+)"/g,
-    (_, port) => `"127.0.0.1:${ports[boxes.indexOf(port)]}"`,
-  );
+  const port = /(?<="127\.0\.0\.1:)\d+(?=")|(?<="port": )8080\b/g;
+  const used = [...new Set(grid.match(port))];
+  const ports = freePorts(used.length);
+  return grid.replaceAll(port, (found) => String(ports[used.indexOf(found)]));
 }
 
 /** A copy of a folder of the project in a temporary place, with its grids on free ports; removed when disposed. */

@@ -18,6 +18,15 @@ import { eventually, Running, Workspace } from "../e2e/support.ts";
 const deadlineMs = 300_000;
 const items = ["tea", "jam", "oats"];
 
+type Question =
+  | {
+    readonly type: "place";
+    readonly order: string;
+    readonly item: string;
+    readonly units: number;
+  }
+  | { readonly type: "pay"; readonly order: string };
+
 /** What the customers were told. */
 class Customers {
   readonly orders = new Map<string, { readonly units: number; readonly status: string }>();
@@ -25,7 +34,23 @@ class Customers {
   readonly #random = seededRandom(1n);
   #count = 0;
 
-  constructor(readonly client: AgentClient<typeof order>) {}
+  constructor(readonly client: AgentClient<typeof order>, readonly gateway: string) {}
+
+  /** Every other order goes through the gateway, whose box is killed too. Its requests are repeated with their keys. */
+  async #ask(question: Question, byHttp: boolean): Promise<{ status: string }> {
+    if (!byHttp) return await this.client.ask(question);
+    const { type, ...fields } = question;
+    const headers = { "content-type": "application/json", "idempotency-key": type };
+    const request = { method: "POST", headers, body: JSON.stringify(fields) };
+    return await eventually(`${type} of ${fields.order}`, async () => {
+      const answer = await fetch(`${this.gateway}/orders/${type}`, request)
+        .then(async (response) => ({ code: response.status, body: await response.json() }))
+        .catch(() => undefined);
+      if (answer === undefined || answer.code === 503) return false;
+      assertEquals(answer.code, 200, JSON.stringify(answer.body));
+      return answer.body;
+    }, deadlineMs);
+  }
 
   /** Places one order after the other, and pays for nine in ten. */
   async shop(): Promise<void> {
@@ -34,9 +59,10 @@ class Customers {
       const units = randomInteger(this.#random, 1, 9);
       const item = items[this.#count % items.length] ?? "";
       const pays = this.#random() < 0.9;
-      const placed = await this.client.ask({ type: "place", order, item, units });
+      const byHttp = this.#count % 2 === 0;
+      const placed = await this.#ask({ type: "place", order, item, units }, byHttp);
       assertEquals(placed.status, "held", order);
-      const { status } = pays ? await this.client.ask({ type: "pay", order }) : placed;
+      const { status } = pays ? await this.#ask({ type: "pay", order }, byHttp) : placed;
       this.orders.set(order, { units, status });
     }
   }
@@ -80,7 +106,7 @@ export async function surviveShopping(
   await Promise.all(boxes.map((box) => start(box, "--new")));
 
   const orders = stack.use(new AgentClient<typeof order>({ agent: "orders", boxes, deadlineMs }));
-  const customers = new Customers(orders);
+  const customers = new Customers(orders, `http://127.0.0.1:${grid.agents.web.attrs.port}`);
   const shopping = Promise.all(Array.from({ length: count }, () => customers.shop()));
   const goesOn = (when: string) => {
     const enough = customers.orders.size + 3 * count;
