@@ -249,7 +249,7 @@ function checkActivities(
 }
 
 /** Each agent that a gateway exposes must exist, and have something that clients may ask. */
-function checkExposed({ attrs }: DraftEntry, path: Path, checking: Checking): void {
+function checkExposed({ id: self, attrs }: DraftEntry, path: Path, checking: Checking): void {
   const { draft, options, report } = checking;
   const agents = [...draft.agents.values()].filter((each) => serviceIn(draft, each) === undefined);
   for (const [index, name] of (Array.isArray(attrs?.expose) ? attrs.expose : []).entries()) {
@@ -259,7 +259,7 @@ function checkExposed({ attrs }: DraftEntry, path: Path, checking: Checking): vo
     const found = `is ${quote(String(name))}`;
     const named = draft.agents.get(String(name) as AgentId);
     if (named === undefined) {
-      const ids = agents.filter((each) => each.attrs !== attrs).map(({ id }) => id);
+      const ids = agents.filter(({ id, owner }) => id !== self && !owner).map(({ id }) => id);
       const wanted = ids.length === 0 ? "an agent of the grid" : oneOf(ids);
       report(place, { found, wanted, hint: perhaps(String(name), ids) });
       continue;

@@ -1,4 +1,4 @@
-// A payment API on this machine that fails 30 % of its calls: half of them before it charges, and half after.
+// Not a part of the shop: a payment API that fails 30 % of its calls, half of them before it charges, and half after.
 //
 //   deno run --allow-net examples/shop/mock_bank.ts
 
