@@ -144,7 +144,10 @@ export function typeOf(schema: Record<string, unknown>): string {
   if (Array.isArray(choices)) return choices.map((choice) => JSON.stringify(choice)).join(" | ");
   const union = anyOf ?? oneOf;
   if (Array.isArray(union)) return union.map((each) => typeOf(each)).join(" | ");
-  if (type === "array") return `${typeOf((items ?? {}) as Record<string, unknown>)}[]`;
+  if (type === "array") {
+    const item = typeOf((items ?? {}) as Record<string, unknown>);
+    return item.includes(" | ") ? `(${item})[]` : `${item}[]`;
+  }
   return typeof type === "string" ? type : "any";
 }
 
