@@ -55,7 +55,7 @@ export interface LoaderOptions extends LoadOptions {
   readonly sandbox?: SandboxOptions & { readonly all: boolean } | "ignored";
   /**
    * Gets each type that only `sandbox.all` puts in a sandbox, and that imports parts of Ovid which sandboxes lack. It is
-   * then left out. By default it is an error.
+   * then left out. By default it is an error. With this, such types are not meant to run, and may declare any device.
    */
   readonly skip?: ((type: string) => void) | undefined;
 }
@@ -162,7 +162,13 @@ async function loadFrom(
       if (asked || skip === undefined || !await fitsWithAllOfOvid(file)) throw error;
     });
     if (bundle === undefined) return void skip?.(type);
-    const sandboxed = await describeConfined(bundle, attrs, sandbox, entries);
+    const isOnlyDescribed = !asked && skip !== undefined;
+    const sandboxed = await describeConfined(
+      bundle,
+      attrs,
+      { ...sandbox, isOnlyDescribed },
+      entries,
+    );
     return { definition: sandboxed.definition, file, sandboxed };
   }
   const { loadPlugin } = await import("./plugins/load.ts");

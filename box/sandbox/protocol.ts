@@ -4,7 +4,7 @@
 import { z } from "zod";
 import type { ServiceAgents, ServiceEntry } from "../../core/config/service.ts";
 import { type Json, parseJson } from "../../core/data/data.ts";
-import type { DeviceName } from "../../core/devices.ts";
+import { type DeviceName, deviceNames } from "../../core/devices.ts";
 import type { DurableImage, Input } from "../../core/envelope.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { oneLine, portMax } from "../../core/text.ts";
@@ -105,7 +105,8 @@ export const shapeSchema = z.object({
   routes: z.array(name).max(10_000),
   timers: z.array(name).max(10_000),
   served: z.record(z.enum(["requests", "queries", "numbered"]), z.array(z.string()).readonly()),
-  devices: z.array(z.enum(["terminal", "console", "file"])),
+  /** Only an agent with `sandboxDevices` alone is started, but any can be described and checked. */
+  devices: z.array(z.enum(deviceNames)),
   /** A box refuses an agent that has any, but it can be described and checked. */
   activities: z.record(name, activity).optional(),
   requests: z.record(name, name).optional(),

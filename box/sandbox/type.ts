@@ -11,6 +11,7 @@ import { PluginSource } from "../plugins/source.ts";
 import { Sandbox, type SandboxStarter } from "./sandbox.ts";
 import { codeUrl, judgedSchema, standIn } from "./definition.ts";
 import type { SandboxLimits } from "./limits.ts";
+import { sandboxDevices } from "./protocol.ts";
 
 /** A plugin that runs only in sandboxes. */
 export interface SandboxedType {
@@ -30,6 +31,8 @@ export interface SandboxOptions {
   readonly start: SandboxStarter;
   /** What one sandbox may use: memory, and time for each handler. */
   readonly limits: SandboxLimits;
+  /** The plugin is only looked at, and will run without a sandbox. So it may declare any device. */
+  readonly isOnlyDescribed?: boolean;
 }
 
 /** Bundles a plugin for sandboxes. */
@@ -59,7 +62,7 @@ export async function fitsWithAllOfOvid(file: string): Promise<boolean> {
 export async function describeConfined(
   bundle: PluginBundle,
   attrs: readonly Json[],
-  { start, limits }: SandboxOptions,
+  { start, limits, isOnlyDescribed = false }: SandboxOptions,
   entries: readonly ServiceEntry<Json>[] = [],
 ): Promise<SandboxedType> {
   const source = new PluginSource(bundle.file, { url: codeUrl, bundle });
@@ -69,6 +72,11 @@ export async function describeConfined(
     const answer = await sandbox.ask(request, limits.loadMs);
     if (!("shape" in answer)) throw thrown("failed" in answer ? answer.failed : "It said nothing");
     const { shape } = answer;
+    const device = shape.devices.find((each) => !sandboxDevices.has(each));
+    if (device !== undefined && !isOnlyDescribed) {
+      const wanted = `expected ${[...sandboxDevices].join(", ")}, or no sandbox`;
+      throw new TypeError(`it has the device ${JSON.stringify(device)}, ${wanted}`);
+    }
     const described = standIn(shape, judgedSchema(shape.attrs, attrs, shape.judged));
     const { made } = shape;
     const definition = made === undefined ? described : {

@@ -19,7 +19,6 @@ import { codeUrl } from "./definition.ts";
 import {
   answerBytesMax,
   type DescribeRequest,
-  sandboxDevices,
   type SandboxRequest,
   type StartRequest,
   type StepRequest,
@@ -105,11 +104,6 @@ async function load(code: string): Promise<AgentDefinition> {
     }`;
   if (found !== undefined || !isAgentDefinition(value)) {
     throw new TypeError(`${found}, expected \`export default defineAgent({ ... })\``);
-  }
-  const device = value.devices?.find((each) => !sandboxDevices.has(each));
-  if (device !== undefined) {
-    const wanted = `expected ${[...sandboxDevices].join(", ")}, or no sandbox`;
-    throw new TypeError(`it has the device ${JSON.stringify(device)}, ${wanted}`);
   }
   return value;
 }
