@@ -150,7 +150,10 @@ export async function runBox(
   });
   const box = await Promise.race([starting, signalled.promise]);
   if (typeof box === "number") return box;
-  log.info(`up, seed ${box.seed}, process ${Deno.pid}, ${run.about}`);
+  const address = options.addressOf?.(options.box) ?? options.box;
+  // Its name, with which each line of the log begins, stays the address in the grid.
+  const moved = address === options.box ? "" : `, listens on ${address}`;
+  log.info(`up, seed ${box.seed}, process ${Deno.pid}${moved}, ${run.about}`);
   await using _beside = run.beside?.(box);
   const terminal = run.supervised
     ? superviseTerminal(box, run.attached)
