@@ -101,7 +101,7 @@ export interface QuestionOptions {
    * Names a request, in 1 to 256 characters. For at least a day, the same request with the same key gets the first
    * answer and has no effect, also from another client. Default: only this client's own repetitions are recognized.
    */
-  readonly idempotencyKey?: string;
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** Each look goes through all open questions, so there is at most one look a millisecond for so many. */

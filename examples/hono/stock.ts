@@ -1,0 +1,31 @@
+// The stock of each product. The agent knows nothing of HTTP.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+
+const product = z.string().max(100);
+
+export default defineAgent({
+  type: "stock",
+  doc: "Counts the units of each product, and never hands out more than it has.",
+  keyedBy: "product",
+  protocol: {
+    change: z.object({ product, by: z.int().min(-1000).max(1000) }),
+    changed: z.object({ isDone: z.boolean(), units: z.int() }),
+    count: z.object({ product }),
+    counted: z.object({ units: z.int() }),
+  },
+  requests: { change: "changed" },
+  queries: { count: "counted" },
+  record: z.object({ by: z.int() }),
+  durable: () => ({ units: 0 }),
+  apply: (durable, { by }) => void (durable.units += by),
+  on: {
+    change(state, { by }, ctx) {
+      const isDone = state.durable.units + by >= 0;
+      if (isDone) ctx.append({ by });
+      ctx.answer({ type: "changed", isDone, units: state.durable.units });
+    },
+    count: (state, _, ctx) => ctx.answer({ type: "counted", units: state.durable.units }),
+  },
+});
