@@ -2,6 +2,7 @@
 
 import {
   etcd,
+  gateway,
   gobby,
   group,
   oneBox,
@@ -9,6 +10,7 @@ import {
   type Product,
   redis,
   restate,
+  restateIngress,
   threeBoxes,
 } from "./products.ts";
 import type { Work } from "./program/callers.ts";
@@ -97,6 +99,15 @@ export const callRows: readonly CallRow[] = [
     1: 4.5,
     64: 24,
   }]),
+  {
+    name: "gateway",
+    title: "counter through the gateway, 64 keep-alive connections",
+    unit: "a second",
+    more: true,
+    figure: rate("add", 64),
+    ovid: gateway,
+    peers: [[restateIngress, 5]],
+  },
   ...rated("group", "put through GroupClient", "put", group, [etcd]),
   {
     ...{

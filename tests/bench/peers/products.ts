@@ -30,21 +30,23 @@ function ovid(
   name: string,
   client: Product["client"],
   count: number,
-  agentsOf: (boxes: string[]) => object,
+  agentsOf: (boxes: string[], port: number) => object,
 ): Product {
   return {
     ...{ name, client, needs: { programs: ["node"] } },
     servers({ folder, self }) {
-      const addresses = freeAddresses(count);
+      const [web = "", ...boxes] = freeAddresses(count + 1);
       const grid = join(folder, "grid.json");
-      Deno.writeTextFileSync(grid, JSON.stringify({ agents: agentsOf(addresses) }));
-      Deno.copyFileSync(
-        fromFileUrl(import.meta.resolve("./counters.ts")),
-        join(folder, "counters.ts"),
+      Deno.writeTextFileSync(
+        grid,
+        JSON.stringify({ agents: agentsOf(boxes, Number(web.split(":")[1])) }),
       );
+      for (const name of ["counter.ts", "counters.ts"]) {
+        Deno.copyFileSync(fromFileUrl(import.meta.resolve(`./${name}`)), join(folder, name));
+      }
       return {
-        addresses,
-        commands: addresses.map((box) => self(["box", grid, box, "--new", "--supervised"])),
+        addresses: client === "gateway" ? [web] : boxes,
+        commands: boxes.map((box) => self(["box", grid, box, "--new", "--supervised"])),
       };
     },
   };
@@ -65,6 +67,12 @@ export const threeBoxes = ovid(
   3,
   (boxes) => ({ counters: { type: "./counters.ts", boxes } }),
 );
+
+/** The gateway and the counter share a box. */
+export const gateway = ovid("the gateway", "gateway", 1, ([box], port) => ({
+  counter: { type: "./counter.ts", box },
+  web: { type: "gateway", box, attrs: { port, expose: ["counter"] } },
+}));
 
 export const group = ovid("a group", "group", 3, (boxes) => {
   const attrs = { replicas: boxes.map((_, at) => `r${at}`), machine: "kv" };
@@ -160,3 +168,6 @@ export const restate: Product = {
     };
   },
 };
+
+/** The same, called by plain HTTP. */
+export const restateIngress: Product = { ...restate, name: "Restate's ingress", client: "ingress" };

@@ -50,6 +50,9 @@ export class Callers {
       }
     }));
     const rate = 1000 * times.length / (performance.now() - began);
+    if (work === "add" && "total" in this.#client) {
+      await this.measure({ work: "total", calls, keys, ms: 0 });
+    }
     const sorted = Float64Array.from(times).sort();
     const below = (part: number) => sorted[Math.round(part * (sorted.length - 1))] ?? NaN;
     return { rate, p50: below(0.5), p99: below(0.99), longest: below(1) };
@@ -64,6 +67,8 @@ export class Callers {
         return expect(`k${key}`, await this.#client.get(`k${key}`), this.#values[key]);
       case "lock":
         return void await this.#client.lock(`lock${key}`);
+      case "total":
+        return expect(`k${key}`, await this.#client.total(`k${key}`), this.#totals[key]);
       case "add":
         this.#totals[key] = (this.#totals[key] ?? 0) + 1;
         return expect(`k${key}`, await this.#client.add(`k${key}`), this.#totals[key]);

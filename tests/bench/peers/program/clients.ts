@@ -4,6 +4,7 @@
 import { createRequire } from "node:module";
 import { setTimeout as rest } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
+import { HttpLoad } from "./http_load.ts";
 
 /** What a client can do; each product has a part of it. */
 export interface Client {
@@ -13,6 +14,8 @@ export interface Client {
   lock?(key: string): Promise<unknown>;
   /** Adds one to a counter, and returns its total. */
   add?(key: string): Promise<number>;
+  /** Reads the total of a counter. */
+  total?(key: string): Promise<number>;
 }
 
 /** Where the libraries are. */
@@ -47,6 +50,16 @@ async function fetchOk(url: string, init?: RequestInit): Promise<void> {
   const response = await fetch(url, init);
   const text = await response.text();
   if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text}`);
+}
+
+/** Tells Restate where its handlers run. */
+function deploy(admin = "", service = ""): Promise<void> {
+  const deployment = {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ uri: `http://${service}` }),
+  };
+  return whenReady(() => fetchOk(`http://${admin}/deployments`, deployment));
 }
 
 const named = (addresses: string[], nameOf: (index: number) => string) =>
@@ -107,14 +120,24 @@ export const loaders = {
   restate({ packages }) {
     const { connect } = loadPackage(packages, "@restatedev/restate-sdk-clients");
     return Promise.resolve(async ([ingress, admin, service]) => {
-      const deployment = {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify({ uri: `http://${service}` }),
-      };
-      await whenReady(() => fetchOk(`http://${admin}/deployments`, deployment));
+      await deploy(admin, service);
       const client = connect({ url: `http://${ingress}` });
       return { add: (key) => client.objectClient({ name: "counters" }, key).increment() };
     });
   },
+  gateway: () =>
+    Promise.resolve(([address = ""]) => {
+      const load = new HttpLoad(address);
+      const post = (path: string) => async (key: string) =>
+        (await load.post(path, { key }) as { total: number }).total;
+      return { add: post("/counter/add"), total: post("/counter/get") };
+    }),
+  ingress: () =>
+    Promise.resolve(async ([address = "", admin, service]) => {
+      await deploy(admin, service);
+      const load = new HttpLoad(address);
+      const post = (handler: string) => async (key: string) =>
+        await load.post(`/counters/${key}/${handler}`) as number;
+      return { add: post("increment"), total: post("total") };
+    }),
 } satisfies Record<string, Loader>;

@@ -18,6 +18,8 @@ async function increment(ctx: Context): Promise<number> {
   return before + 1;
 }
 
-const services = [object({ name: "counters", handlers: { increment } })];
+const total = async (ctx: Context) => await ctx.get("total") ?? 0;
+
+const services = [object({ name: "counters", handlers: { increment, total } })];
 const [host, port] = address.split(":");
 createServer(createEndpointHandler({ services })).listen({ host, port: Number(port) });
