@@ -25,17 +25,22 @@ export interface FollowerOptions {
   readonly tell: (message: AnyMessage) => void;
 }
 
-/** What the box's hello tells a client of the agent that it follows; nothing if that has no requests or queries. */
+/**
+ * What the box's hello tells a client of the agent that it follows: its requests and queries, if it has any, and whether
+ * clients may subscribe. An older box says nothing of that.
+ */
 export function welcomeFollower(
   hello: Json | undefined,
   { box, grid: { agents }, definitions }: Pick<BoxOptions, "box" | "grid" | "definitions">,
-): { readonly serves?: Served } {
+): { readonly serves?: Served; readonly subscribes?: boolean } {
   const { follows } = fieldsOf(hello);
   if (typeof follows !== "string") return {};
   const entry = agents.get(follows as AgentId) ?? agents.get(doorOn(box, follows as AgentId));
   const definition = entry && definitions.get(wholeType(entry.type));
   const serves = definition && servedBy(definition);
-  return serves && serves.requests.length + serves.queries.length > 0 ? { serves } : {};
+  const subscribes = entry !== undefined && definition?.fromClients?.length !== 0;
+  const isServing = serves !== undefined && serves.requests.length + serves.queries.length > 0;
+  return { ...isServing && { serves }, subscribes };
 }
 
 /** A function to call before each message to the client; undefined if it follows no agent that has a door here. */

@@ -4,6 +4,7 @@
 import type {
   answerTypes,
   AnyMessage,
+  DirectMessage,
   Nothing,
   Numbered,
   Protocol,
@@ -12,6 +13,7 @@ import type {
 } from "../core/agent.ts";
 import { copyJson, type Json } from "../core/data/data.ts";
 import { type Whereabouts, whereaboutsType } from "../core/doors.ts";
+import { eventType, subscribedType } from "../core/events.ts";
 import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { readJson } from "../core/data/json.ts";
@@ -28,6 +30,8 @@ import { Lane } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
 import { ClientLink, withAddress } from "./link.ts";
 import { errorOfFailure, formatPlain, formatTagged, kindOf, type Question } from "./question.ts";
+import type { SubscribeOptions, Subscription } from "./subscription.ts";
+import { Subscriptions } from "./subscriptions.ts";
 
 /**
  * A type of agent, or its protocol.
@@ -71,6 +75,9 @@ export type AgentQuestion<P extends Protocol, K extends string> = string extends
 export type AgentAnswer<P extends Protocol, K extends string> = string extends keyof P ? AnyMessage
   : K extends keyof Declared<P> ? Received<P, Declared<P>[K] & keyof P>
   : { [A in Exclude<Numbered<P>, K>]: Received<P, A> }[Exclude<Numbered<P>, K>];
+
+/** An event of an agent with protocol `P`: any of its messages. */
+export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage : DirectMessage<P>;
 
 /** The options of a client. */
 export interface AgentClientOptions {
@@ -140,6 +147,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #served = new Map<number, Served>();
   readonly #head: string;
   readonly #questions = new ById<Question>();
+  readonly #subscriptions: Subscriptions;
   /** One for each shard, and the field that divides them, once a box has told. */
   #lanes: Lane<Question>[];
   #by: string | undefined;
@@ -169,6 +177,13 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
         wake: (at) => this.#wake(at),
       }),
     ];
+    this.#subscriptions = new Subscriptions({
+      agent,
+      boxes,
+      problems: this.#problems,
+      placeOf: (shard) => (this.#lanes[shard] ?? this.#lanes[0])?.place,
+      send: (place, message) => this.#links[place]?.send({ from: this.id, to: self, message }),
+    });
     this.#links = boxes.map((address, place) => {
       this.#problems.set(place, `${address} does not answer`);
       return new ClientLink({
@@ -185,7 +200,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
             this.#followAgent(message as AnyMessage & Whereabouts, place);
           }
         },
-        up: (box, { serves }) => {
+        up: (box, { serves, subscribes }) => {
           this.#served.set(place, readServed(serves));
           for (const question of this.#questions.all()) {
             const problem = question.sent === 0 ? this.#validateKeyed(question) : undefined;
@@ -193,6 +208,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
           }
           this.#places.set(box, place);
           this.#problems.delete(place);
+          // First, so that a subscription hears what the questions after it cause.
+          this.#subscriptions.linked(place, subscribes);
           this.#linksChanged();
         },
         down: (reason) => {
@@ -218,10 +235,34 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }) as Promise<AgentAnswer<ProtocolOf<A>, K>>;
   }
 
-  /** Ends the client; unanswered questions fail. */
+  /**
+   * Subscribes to what the agent, or one of its entities, publishes from now on. The subscription follows the agent from
+   * box to box, and keeps the program running until it is closed.
+   *
+   * @example
+   * ```ts ignore
+   * const events = client.subscribe({ key: "o1" });
+   * await events.started();
+   * show(await client.ask({ type: "get", order: "o1" }));
+   * for await (const event of events) {
+   *   show(event.type === "ovid.missed" ? await client.ask({ type: "get", order: "o1" }) : event);
+   * }
+   * ```
+   *
+   * @throws {OperationError} if the client is closed.
+   */
+  subscribe(options: SubscribeOptions = {}): Subscription<AgentEvent<ProtocolOf<A>>> {
+    if (this.#closed) throw new OperationError(true, "The client is closed");
+    const deadlineMs = options.deadlineMs ?? this.#options.deadlineMs ?? 10_000;
+    const subscription = this.#subscriptions.open({ ...options, deadlineMs });
+    return subscription as Subscription<AgentEvent<ProtocolOf<A>>>;
+  }
+
+  /** Ends the client; unanswered questions fail, and the loops of subscriptions end. */
   async close(): Promise<void> {
     this.#closed = true;
     clearTimeout(this.#timer);
+    this.#subscriptions.close();
     // Without lanes, the end of one question cannot release the next.
     this.#lanes = [];
     for (const question of this.#questions.all()) {
@@ -344,6 +385,9 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #takeAnswer(message: AnyMessage, place: number): void {
     const number = message[answerField];
     if (number !== undefined) return this.#answered(number, place)?.answer(withoutTags(message));
+    if (message.type === eventType || message.type === subscribedType) {
+      return this.#subscriptions.hear(message);
+    }
     const isReceipt = message.type === receiptType;
     const id = isReceipt ? message.asked : message.id;
     const question = typeof id === "number" ? this.#questions.get(id) : undefined;

@@ -8,6 +8,7 @@ export {
   type AgentAnswer,
   AgentClient,
   type AgentClientOptions,
+  type AgentEvent,
   type AgentQuestion,
   type QuestionOptions,
 } from "./agent_client.ts";
@@ -36,6 +37,8 @@ export {
   type ReconfigureOptions,
 } from "./group_client.ts";
 export { OperationError, type OperationErrorCode } from "./operation_error.ts";
+export type { SubscribeOptions, Subscription } from "./subscription.ts";
+export type { Missed } from "../core/events.ts";
 export { KvClient } from "./kv.ts";
 export type {
   Comparison,

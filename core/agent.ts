@@ -219,6 +219,13 @@ export interface Context<
    * Changes the durable state by `apply`, at once. The record is on disk before any send or output of this step leaves.
    */
   append(record: DeepReadonly<Rec>): void;
+  /**
+   * Sends a message of the protocol to the subscribers of this agent, and to those of the entity that the handler acts
+   * for, once this step is committed. It is not stored: a subscriber that may have missed it is told so.
+   *
+   * @throws {TypeError} if the protocol refuses it, or the handler serves a query.
+   */
+  publish(event: DirectMessage<P>): void;
   /** Gives a command to a device, once all earlier appends are durable. */
   output<K extends Dev>(device: K, output: DeviceOutputs[K]): void;
   /** Notes an event, for the log, for transcripts, and for the counts of simulations. */

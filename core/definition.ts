@@ -137,6 +137,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~relay"?: (state: object, message: unknown, ctx: unknown) => Done;
+  /**
+   * Takes subscriptions in place of the host, for an agent that stands for another one.
+   *
+   * @internal
+   */
+  readonly "~subscribe"?: (state: object, subscription: unknown, ctx: unknown) => Done;
   /** See {@linkcode Agent.onTimer}. */
   readonly onTimer?: Readonly<
     Record<string, (state: object, ctx: unknown, key: string | undefined) => Done>

@@ -8,6 +8,7 @@ import type { Copy } from "../../core/data/copy.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Outgoing, Output } from "../../core/envelope.ts";
 import type { Grid } from "../../core/grid.ts";
+import type { Audience } from "../../core/host/audience.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupProtocol } from "../group/protocol.ts";
@@ -81,6 +82,8 @@ export interface Actor {
   /** Until when another actor counts as busy. */
   waitsUntil: number;
   host: Host | undefined;
+  /** The subscribers of the agent. They outlast a host if no other actor has run the agent since, as after a fault. */
+  readonly audiences: Map<AgentId, Audience>;
   held: Held[];
   /** Whether the held steps wait for more mail, which the box is about to deliver. */
   gathers: boolean;
@@ -137,6 +140,7 @@ export function newActor(): Actor {
     busyAt: undefined,
     waitsUntil: 0,
     host: undefined,
+    audiences: new Map(),
     held: [],
     gathers: false,
     committing: undefined,

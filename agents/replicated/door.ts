@@ -9,6 +9,7 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { passTo } from "../../core/host/context.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { KnownActor } from "../../core/doors.ts";
+import { eventProtocol, type Subscribe } from "../../core/events.ts";
 import { failureType } from "../../core/failure.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
@@ -77,7 +78,7 @@ interface Mail {
 const parts = { attrs: doorAttrs, protocol: doorProtocol, timers: ["ask"] } as const;
 
 /** What the host of an agent sends beside the agent's protocol. */
-const ofHosts = { [failureType]: z.object({}), [receiptType]: z.object({}) };
+const ofHosts = { [failureType]: z.object({}), [receiptType]: z.object({}), ...eventProtocol };
 
 type Returned = Omit<Mail, "number"> & { readonly number?: number; readonly term?: number };
 
@@ -117,6 +118,7 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
     protocol: { ...inner.protocol, ...doorProtocol, ...ofHosts },
     ...inner.fromClients && { fromClients: inner.fromClients },
     ...inner.asks && { "~failed": toAll },
+    "~subscribe": passSubscription,
     init: ({ actors }: z.infer<typeof doorAttrs>): Doors => actors.map(newDoor),
     on: {
       ...Object.fromEntries(taken.map((type) => [type, forward])),
@@ -145,6 +147,15 @@ function newDoor(): Door {
     lastSender: undefined,
     lastReceiver: undefined,
   };
+}
+
+/** A subscriber learns from its first answer how many shards there are. Until then it speaks to all of them. */
+function passSubscription(state: Doors, wish: Subscribe, ctx: DoorContext): void {
+  const shards = state.length;
+  for (const [shard, door] of state.entries()) {
+    if (wish.shards === shards && wish.shard !== shard) continue;
+    admitMail(door, { ...wish, shard, shards }, ctx);
+  }
 }
 
 function onActing(state: Doors, { term }: { term: number }, ctx: DoorContext): void {

@@ -38,6 +38,7 @@ export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep
     isGuest: (id) => !agents.has(id),
     wallNow: () => state.wallNow,
     checks: internalsOf(ctx).checks,
+    audiences: state.audiences,
     needsCopies: true,
     handlerLengthMax: stepLengthMax,
     ...shardingOf(grid, ctx.self),

@@ -11,4 +11,6 @@ export const actorRules = {
   mayReturn: (isCertain: boolean) => isCertain,
   /** Whether an actor may go on, and append records, by its own term and that of the group. */
   isLatest: (own: number, latest: number | undefined) => own === latest,
+  /** Whether an actor keeps the agent's subscribers, by its last term and the one that it begins. */
+  keepsFeeds: (last: number, next: number) => next === last + 1,
 };

@@ -98,6 +98,8 @@ export function onTakeoverResult(step: ActorStep, latest: number | undefined): v
     // The client answers in order, so an answer to what this actor wanted to commit before is lost.
     state.committing = undefined;
     giveBack(step);
+    // Their feeds would go on without a gap, though the actor of a term between may have published events.
+    if (!rules.keepsFeeds(state.term, latest)) state.audiences.clear();
     state.term = latest;
     state.reads = 0;
     state.busyAt = undefined;

@@ -13,6 +13,7 @@ import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
 import { runActivity } from "./activities.ts";
 import { clearAlarm, setAlarm } from "./alarms.ts";
+import { type Audience, type Published, publishedOf, sendEvent } from "./audience.ts";
 import { askDurably, takeDurableAnswer, takeDurableFailure } from "./durable_questions.ts";
 import {
   enterEntity,
@@ -69,6 +70,8 @@ export class RecordingContext implements HostingContext, Step {
   /** The number of the question that the handler serves; undefined if it serves none. */
   asked: number | undefined;
   scope: Scope | undefined;
+  /** What the handler has published; undefined if nothing. It is numbered and sent once the handler cannot throw. */
+  published: Published[] | undefined;
   readonly #effects: Effects;
 
   constructor(instance: AgentInstance, effects: Effects) {
@@ -85,7 +88,7 @@ export class RecordingContext implements HostingContext, Step {
 
   close(): void {
     this.#open = false;
-    this.asked = this.scope = undefined;
+    this.asked = this.scope = this.published = undefined;
   }
 
   get from(): AgentId {
@@ -251,6 +254,11 @@ export class RecordingContext implements HostingContext, Step {
     if (isStored) this.#effects.append(this.instance, [key]);
   }
 
+  publish(event: AnyMessage): void {
+    this.#requireWritable("publish");
+    (this.published ??= []).push(publishedOf(this, event));
+  }
+
   output(device: DeviceName, output: Json): void {
     this.#requireOpen();
     if (!this.instance.definition.devices?.includes(device)) {
@@ -313,8 +321,19 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.shard;
   }
 
+  get audiences(): Map<AgentId, Audience> {
+    return this.#effects.audiences;
+  }
+
   get hasWallClock(): boolean {
     return this.#effects.hasWallClock;
+  }
+
+  sendPublished(observer: ((published: Published) => void) | undefined): void {
+    for (const published of this.published ?? []) {
+      observer?.(published);
+      sendEvent(this, published);
+    }
   }
 
   isClient(agent: AgentId): boolean {

@@ -2,6 +2,7 @@
 // the batch of the current step, and takes them back when a handler throws.
 
 import type { AnyMessage } from "../agent.ts";
+import type { Audience } from "./audience.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { listedLength } from "../data/lengths.ts";
@@ -52,6 +53,7 @@ export interface EffectsOptions {
   readonly box: BoxId;
   readonly router: Router;
   readonly timers: Timers;
+  readonly audiences: Map<AgentId, Audience>;
   readonly counters: HostCounters;
   /** The definition of an agent of any box, if this host has it. */
   readonly definitionOf: (agent: AgentId) => AgentDefinition | undefined;
@@ -167,6 +169,10 @@ export class Effects {
 
   get checks(): boolean {
     return this.#options.checks;
+  }
+
+  get audiences(): Map<AgentId, Audience> {
+    return this.#options.audiences;
   }
 
   get shard(): number | undefined {

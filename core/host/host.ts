@@ -91,6 +91,7 @@ export class Host {
       box: options.box,
       router: new Router(options.grid, options.box),
       timers: this.#timers,
+      audiences: options.audiences ?? new Map(),
       counters: this.counters,
       definitionOf: (agent) => {
         const entry = options.grid.agents.get(agent);
@@ -468,6 +469,7 @@ export class Host {
       if (instance.hasApplied && (checks || needsCopies)) {
         instance.requireStorable(checks ? checkingBudget : servingBudget);
       }
+      if (context.published !== undefined) context.sendPublished(this.#options.published);
       if (instance.stopping) {
         this.#end(instance);
         this.#effects.ending(instance.entry.id);

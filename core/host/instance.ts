@@ -8,10 +8,12 @@ import type { DurableImage } from "../envelope.ts";
 import { fieldsOf } from "../data/record.ts";
 import { validateEntityKey } from "../entities.ts";
 import { messageOf } from "../error.ts";
+import { eventProtocol, subscribeType } from "../events.ts";
 import { failureSchema, failureType } from "../failure.ts";
 import type { AgentEntry } from "../grid.ts";
 import { type QuickCheck, QuickChecks } from "../quick_check.ts";
 import type { Random } from "../random.ts";
+import { takeSubscription } from "./audience.ts";
 import {
   applyToLedger,
   type Ledger,
@@ -148,10 +150,7 @@ export class AgentInstance {
   #findIntake(type: string): Intake | undefined {
     const known = this.#intakes.get(type);
     if (known !== undefined) return known;
-    const { on, protocol } = this.definition;
-    const takeFailure = type === failureType ? this.definition["~failed"] : undefined;
-    const handler = takeFailure ?? (Object.hasOwn(on, type) ? on[type] : undefined);
-    const schema = takeFailure === undefined ? protocol[type] : failureSchema;
+    const [handler, schema] = this.#takerOf(type);
     if (handler === undefined || schema === undefined) {
       const relay = this.definition["~relay"];
       return relay && { handler: relay, schema: anything, quick: isAnything };
@@ -169,10 +168,19 @@ export class AgentInstance {
     return intake;
   }
 
+  /** The handler and the schema of a type of message. No protocol has failures and subscriptions. */
+  #takerOf(type: string): [Intake["handler"] | undefined, Schema<unknown> | undefined] {
+    const { on, protocol, "~failed": failed, "~subscribe": subscribe } = this.definition;
+    if (type === failureType && failed !== undefined) return [failed, failureSchema];
+    if (type === subscribeType) return [subscribe ?? takeSubscription, eventProtocol[type]];
+    return [Object.hasOwn(on, type) ? on[type] : undefined, protocol[type]];
+  }
+
   /** The field that a message of this type must have. An answer or a failure goes to the entity that has asked. */
   #keyedBy(type: string): string | undefined {
     const { keyedBy, asks = {} } = this.definition;
-    return type === failureType || Object.values(asks).includes(type) ? undefined : keyedBy;
+    const isOfHost = type === failureType || type === subscribeType;
+    return isOfHost || Object.values(asks).includes(type) ? undefined : keyedBy;
   }
 
   /** The full check of a message that the quick one has not accepted: what is wrong with it, or undefined. */
@@ -223,20 +231,20 @@ export class AgentInstance {
   }
 
   /** @throws {TypeError} if a message that the agent sends is not in its own protocol. */
-  requireOwn(message: AnyMessage): void {
+  requireOwn(message: AnyMessage, act = "send"): void {
     const { type, protocol } = this.definition;
     const schema = Object.hasOwn(protocol, message.type) ? protocol[message.type] : undefined;
     if (schema === undefined) {
       const sent = JSON.stringify(message.type) ?? "a message without a type";
       const known = Object.keys(protocol).join(", ");
-      throw new TypeError(`Cannot send ${sent}: the protocol of ${type} has ${known}`);
+      throw new TypeError(`Cannot ${act} ${sent}: the protocol of ${type} has ${known}`);
     }
     // Text gets its port from its route.
     if (message.type === "text" || this.#quick.of(schema)(message)) return;
     const problem = describeMismatch(schema, copyJson(withoutTags(message)));
     if (problem === undefined) return;
     throw new TypeError(
-      `Cannot send ${message.type}: the protocol of ${type} refuses it: ${problem}`,
+      `Cannot ${act} ${message.type}: the protocol of ${type} refuses it: ${problem}`,
     );
   }
 

@@ -5,6 +5,7 @@ import type { AgentDefinition } from "../define.ts";
 import type { Grid } from "../grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import type { Random } from "../random.ts";
+import type { Audience, Published } from "./audience.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -41,6 +42,18 @@ export interface HostOptions {
   readonly handlerLengthMax?: number;
   /** The number of the shard that its one agent is, for the addresses of answers; default: there are no shards. */
   readonly shard?: number | undefined;
+  /**
+   * The subscribers of its agents, to take over from an earlier host of which no event is missing; default: none.
+   *
+   * @internal
+   */
+  readonly audiences?: Map<AgentId, Audience>;
+  /**
+   * Is told of each event when its handler has returned, which is before the commit.
+   *
+   * @internal
+   */
+  readonly published?: (published: Published) => void;
   /** The time of day in milliseconds; default: the monotonic time of the step. */
   readonly wallNow?: () => number;
   /**

@@ -7,6 +7,7 @@ import { encodeData, type Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DeviceEvent, HttpOutput, ProcessOutput } from "../../core/devices.ts";
 import type { Batch, Input, Note } from "../../core/envelope.ts";
+import type { Published } from "../../core/host/audience.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { readJson } from "../../core/data/json.ts";
@@ -101,6 +102,8 @@ export interface Effects {
   readonly appended: Json[];
   /** What it noted, and what its host noted about it. */
   readonly notes: Note[];
+  /** The events that it published; missing if there were none. */
+  published?: Published[];
 }
 
 const stepsMax = 100_000;
@@ -212,6 +215,7 @@ export class Rig {
         checks: true,
         takesTyped: (box) => !textBoxes.has(box),
         wallNow: () => this.wallNow,
+        published: (each) => void (this.#effects.published ??= []).push(each),
       });
     this.#host = this.#makeHost(this.#life);
     const verdict = validate(definition.attrs, attrs);
@@ -406,6 +410,11 @@ export class Rig {
   /** What it sent since the last {@linkcode take}. */
   get sent(): readonly Sent[] {
     return this.#effects.sent;
+  }
+
+  /** The events that it published since the last {@linkcode take}. */
+  get published(): readonly Published[] {
+    return this.#effects.published ?? [];
   }
 
   /** The lines that it printed since the last {@linkcode take}. */

@@ -1,4 +1,4 @@
-// An agent that uses requests, entities, alarms, durable questions and activities as it is told. Each entity has a diary
+// An agent that uses requests, entities, alarms, durable questions, activities and events as it is told. Each entity has a diary
 // of what has taken effect for it.
 
 import { z } from "zod";
@@ -27,6 +27,10 @@ const parts = {
     read: keyed,
     /** A query that appends. */
     scribble: keyed,
+    /** A query that publishes. */
+    blurt: keyed,
+    /** An event: a line was written, or pending work has ended. */
+    noted: z.object({ line: z.string() }),
     diary: z.object({ of: z.string(), lines: z.array(z.string()), version: z.int() }),
   },
   requests: {
@@ -39,7 +43,7 @@ const parts = {
     consult: "diary",
     work: "diary",
   },
-  queries: { read: "diary", scribble: "diary" },
+  queries: { read: "diary", scribble: "diary", blurt: "diary" },
   asks: { defer: "diary", refuse: "diary" },
   activities: {
     job: { input: z.object({}), output: z.string(), attempts: Infinity, retryMsMax: 100 },
@@ -59,6 +63,7 @@ function answer({ durable: { lines, version } }: State, ctx: Context, request?: 
 /** The end of pending work. It throws while the diary says "jammed", and not yet "mended". */
 function complete(state: State, ctx: Context, line: string): void {
   ctx.append({ line });
+  ctx.publish({ type: "noted", line });
   const { lines } = state.durable;
   if (lines.includes("jammed") && !lines.includes("mended")) {
     throw new Error(`${ctx.key} is jammed`);
@@ -82,6 +87,7 @@ export const clerkOf = (version: number) =>
     on: {
       write(state, { line, after }, ctx) {
         if (after === undefined || state.durable.lines.includes(after)) ctx.append({ line });
+        ctx.publish({ type: "noted", line });
         answer(state, ctx);
       },
       defer: (_state, _, ctx) => ctx.append({ line: "deferred", request: ctx.request }),
@@ -91,6 +97,7 @@ export const clerkOf = (version: number) =>
         answer(state, ctx);
       },
       refuse(_state, _, ctx) {
+        ctx.publish({ type: "noted", line: "refused" });
         throw new Error(`${ctx.key} refuses`);
       },
       drop(state, _, ctx) {
@@ -112,6 +119,7 @@ export const clerkOf = (version: number) =>
       work: (_state, _, ctx) => ctx.append({ line: `began ${ctx.run("job", {})}` }),
       read: (state, _, ctx) => answer(state, ctx),
       scribble: (_state, _, ctx) => ctx.append({ line: "scribbled" }),
+      blurt: (_state, _, ctx) => ctx.publish({ type: "noted", line: "blurted" }),
     },
     onAnswer: {
       defer: (state, [{ of }], ctx) => complete(state, ctx, `${of} answered`),

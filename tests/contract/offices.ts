@@ -12,11 +12,21 @@ import type { ActivityContext } from "../../core/activity.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { type EventMail, eventType, subscribedType, subscribeType } from "../../core/events.ts";
 import { failureType } from "../../core/failure.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
 import { seededRandom } from "../../core/random.ts";
 import { shardOf } from "../../core/shard.ts";
+import {
+  hearAgent,
+  newSubscriber,
+  subscribe,
+  type SubscriberPorts,
+  tickMs,
+  tickSubscriber,
+  type Topic,
+} from "../../core/subscriber.ts";
 import { answerField, requestField, requestTagOf, type TagOptions } from "../../core/tags.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "../../sim/grid/asker.ts";
 import { World } from "../../sim/world/world.ts";
@@ -38,7 +48,12 @@ function programOf(home: object, version: number, more = {}) {
   for (const { type, attrs } of grid.agents.values()) {
     if (roleOf(type) === "replica") Object.assign(attrs, { checkpointOperations });
   }
-  const asker = makeAsker("asker", clerkTakes, ["diary", failureType]);
+  const asker = makeAsker("asker", [...clerkTakes, subscribeType], [
+    "diary",
+    failureType,
+    subscribedType,
+    eventType,
+  ]);
   const types: AgentDefinition[] = [clerkOf(version), vrClient, asker];
   const definitions = withParts(new Map(types.map((each) => [each.type, each])), grid);
   return { grid: asNew(grid, definitions), laterGrid: grid, definitions };
@@ -49,6 +64,13 @@ export interface Attempt {
   readonly key: string | undefined;
   readonly idempotencyKey: string;
   /** How many disks had its idempotency key when it started. */
+  readonly disks: number;
+}
+
+/** An event of the clerk, or `ovid.missed`. */
+export interface Heard {
+  readonly line: string;
+  /** How many disks had the line when the event came. */
   readonly disks: number;
 }
 
@@ -77,19 +99,38 @@ export class Office implements AsyncDisposable {
   readonly #answers = new Map<unknown, AnyMessage>();
   readonly #ground: Ground;
   #number = 0;
+  readonly #subscriber = newSubscriber("office");
+  #tickAt = 0;
+  readonly #heard = new Map<Topic, Heard[]>();
+  readonly #started = new Set<Topic>();
+  readonly #ports: SubscriberPorts = {
+    send: (message) => this.#ground.send(message),
+    started: (topic) => void this.#started.add(topic),
+    deliver: (topic, { type, line = type }) =>
+      void this.#heard.get(topic)?.push({ line: `${line}`, disks: this.disksWith(`${line}`) }),
+    refused: (_topic, why) => assert(false, why),
+  };
 
-  private constructor(ground: (office: Office) => Ground) {
+  private constructor(ground: (office: Office) => Ground, readonly isReal: boolean) {
     this.#ground = ground(this);
   }
 
   static async open(kind: "simulated" | "real", home: object): Promise<Office> {
-    const office = new Office((self) => (kind === "real" ? real : simulated)(home, self));
+    const office = new Office(
+      (self) => (kind === "real" ? real : simulated)(home, self),
+      kind === "real",
+    );
     await Promise.all(office.#ground.boxes.map((box) => office.#ground.start(box)));
     return office;
   }
 
   get boxes(): number {
     return this.#ground.boxes.length;
+  }
+
+  /** Whether the agent may move by itself, as it does on real boxes when the machine is busy. */
+  get mayMove(): boolean {
+    return this.isReal && this.boxes > 1;
   }
 
   /** Gives a message a new identity. It acknowledges nothing, so that it can be repeated. */
@@ -121,11 +162,29 @@ export class Office implements AsyncDisposable {
     return (await this.ask({ type: "read", key }))["lines"] as string[];
   }
 
+  /** Subscribes, and returns the list to which the events are added. */
+  async subscribe(topic: Topic): Promise<readonly Heard[]> {
+    const heard: Heard[] = [];
+    this.#heard.set(topic, heard);
+    subscribe(this.#subscriber, topic, this.#ports);
+    await this.until(`a subscription to ${topic}`, () => this.#started.has(topic));
+    return heard;
+  }
+
+  /** Lets time pass. */
+  async wait(ms: number): Promise<void> {
+    const end = this.#ground.wallNow() + ms;
+    await this.until(`${ms} ms`, () => this.#ground.wallNow() >= end);
+  }
+
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     const end = this.#ground.wallNow() + 60_000;
     while (!await condition()) {
       assert(this.#ground.wallNow() < end, `Not within 60 s: ${what}`);
       await this.#ground.pass(2);
+      if (this.#ground.wallNow() < this.#tickAt) continue;
+      this.#tickAt = this.#ground.wallNow() + tickMs;
+      tickSubscriber(this.#subscriber, this.#ports);
     }
   }
 
@@ -174,6 +233,9 @@ export class Office implements AsyncDisposable {
 
   /** For the ground: a message of the clerk has come. */
   receive(message: AnyMessage): void {
+    if (message.type === eventType || message.type === subscribedType) {
+      return hearAgent(this.#subscriber, message as EventMail, this.#ports);
+    }
     const { [answerField]: number, ...body } = message;
     this.#answers.set(number, body as AnyMessage);
   }

@@ -1,0 +1,180 @@
+// The subscriptions of an `AgentClient`. They share one subscriber (core/subscriber.ts), to which this file adds a
+// timer, and the choice of a box.
+
+import type { AnyMessage } from "../core/agent.ts";
+import type { Json } from "../core/data/data.ts";
+import { entityKeyOf } from "../core/entities.ts";
+import {
+  describeRefusal,
+  type EventMail,
+  type Subscribe,
+  type Subscribed,
+} from "../core/events.ts";
+import {
+  hearAgent,
+  newSubscriber,
+  renewFeeds,
+  subscribe,
+  type SubscriberPorts,
+  tickMs,
+  tickSubscriber,
+  type Topic,
+  unsubscribe,
+} from "../core/subscriber.ts";
+import { possibleMs } from "./gobby_channel.ts";
+import { OperationError } from "./operation_error.ts";
+import { Inbox, type SubscribeOptions } from "./subscription.ts";
+
+/** The links of a client, by the place of their box in `boxes`. */
+export interface SubscriptionWays {
+  readonly agent: string;
+  readonly boxes: readonly string[];
+  /** Why each box without a link has none. */
+  readonly problems: ReadonlyMap<number, string>;
+  /** The box that the questions for a shard go through. */
+  placeOf(shard: number): number | undefined;
+  send(place: number, message: AnyMessage): void;
+}
+
+/** The subscriptions of one topic. */
+interface Readers {
+  hasStarted: boolean;
+  /** Each with the timer of its deadline. */
+  readonly inboxes: Map<Inbox, ReturnType<typeof setTimeout> | undefined>;
+}
+
+export class Subscriptions {
+  readonly #ways: SubscriptionWays;
+  // A client's name is new, so it needs no session of its own.
+  readonly #subscriber = newSubscriber("");
+  readonly #topics = new Map<Topic, Readers>();
+  /** Why each box that takes no subscription takes none, as its latest hello has told. */
+  readonly #refusals = new Map<number, string>();
+  #timer: ReturnType<typeof setInterval> | undefined;
+  readonly #ports: SubscriberPorts = {
+    send: (wish, attempt) => this.#send(wish, attempt),
+    started: (topic) => this.#start(topic),
+    deliver: (topic, event) => {
+      for (const inbox of this.#topics.get(topic)?.inboxes.keys() ?? []) inbox.push(event);
+    },
+    refused: (topic, why) => {
+      const readers = this.#topics.get(topic);
+      this.#topics.delete(topic);
+      this.#fail(readers, describeRefusal(this.#ways.agent, why));
+    },
+  };
+
+  constructor(ways: SubscriptionWays) {
+    this.#ways = ways;
+  }
+
+  /** @throws {TypeError | RangeError} if an option is invalid. */
+  open(options: SubscribeOptions & { readonly deadlineMs: number }): Inbox {
+    const { key, signal, deadlineMs, bufferMax = 10_000 } = options;
+    const topic = key === undefined ? null : entityKeyOf(key);
+    if (topic === undefined) {
+      throw new TypeError(
+        `Cannot subscribe to key ${JSON.stringify(key)}, expected a string or a number`,
+      );
+    }
+    if (!(bufferMax >= 1)) {
+      throw new RangeError(`Cannot subscribe with bufferMax ${bufferMax}, expected at least 1`);
+    }
+    const abort = () => inbox.close();
+    const inbox: Inbox = new Inbox(bufferMax, () => {
+      signal?.removeEventListener("abort", abort);
+      this.#leave(topic, readers, inbox);
+    });
+    const known = this.#topics.get(topic);
+    const readers: Readers = known ?? { hasStarted: false, inboxes: new Map() };
+    const late = () => inbox.fail(this.#late());
+    const deadline = readers.hasStarted ? undefined : setTimeout(late, possibleMs(deadlineMs));
+    readers.inboxes.set(inbox, deadline);
+    if (readers.hasStarted) inbox.start();
+    if (known === undefined) {
+      this.#topics.set(topic, readers);
+      this.#timer ??= setInterval(() => this.#tick(), tickMs);
+      subscribe(this.#subscriber, topic, this.#ports);
+    }
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted) abort();
+    return inbox;
+  }
+
+  /** Takes an event, or the answer to a subscription. */
+  hear(message: AnyMessage): void {
+    hearAgent(this.#subscriber, message as Subscribed | EventMail, this.#ports);
+  }
+
+  /** A link is up. `subscribes` is from the hello of its box. */
+  linked(place: number, subscribes: Json | undefined): void {
+    const box = this.#ways.boxes[place];
+    if (subscribes === true) this.#refusals.delete(place);
+    else if (subscribes === false) {
+      this.#refusals.set(place, `${box} has no agent of that name that takes mail from clients`);
+    } else this.#refusals.set(place, `${box} runs a version of Ovid without events: upgrade it`);
+    renewFeeds(this.#subscriber, this.#ports);
+  }
+
+  close(): void {
+    for (const { inboxes } of this.#topics.values()) {
+      for (const each of inboxes.keys()) each.close();
+    }
+  }
+
+  #tick(): void {
+    tickSubscriber(this.#subscriber, this.#ports);
+    if (this.#refusals.size < this.#ways.boxes.length) return;
+    const why = [...this.#refusals.values()].join("; ");
+    for (const readers of this.#topics.values()) if (!readers.hasStarted) this.#fail(readers, why);
+  }
+
+  /** Goes the way of the questions, and with each repetition through the next box, since one may be cut off. */
+  #send(wish: Subscribe, attempt: number): void {
+    const { boxes, problems, placeOf, send } = this.#ways;
+    const first = placeOf(wish.shard) ?? 0;
+    const places = boxes.map((_, step) => (first + step) % boxes.length)
+      .filter((place) => !problems.has(place) && !this.#refusals.has(place));
+    const place = places[attempt % places.length];
+    if (place !== undefined) send(place, wish);
+  }
+
+  #start(topic: Topic): void {
+    const readers = this.#topics.get(topic);
+    if (readers === undefined) return;
+    readers.hasStarted = true;
+    for (const [inbox, deadline] of readers.inboxes) {
+      clearTimeout(deadline);
+      inbox.start();
+    }
+  }
+
+  #leave(topic: Topic, { inboxes }: Readers, inbox: Inbox): void {
+    clearTimeout(inboxes.get(inbox));
+    inboxes.delete(inbox);
+    if (inboxes.size > 0) return;
+    if (this.#topics.delete(topic)) unsubscribe(this.#subscriber, topic, this.#ports);
+    if (this.#topics.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #fail(readers: Readers | undefined, why: string): void {
+    const error = new OperationError(true, `Cannot subscribe to ${this.#ways.agent}: ${why}`);
+    for (const inbox of readers?.inboxes.keys() ?? []) inbox.fail(error);
+  }
+
+  #late(): OperationError {
+    const { agent, problems } = this.#ways;
+    const reasons = [
+      "there was no answer in time",
+      ...problems.values(),
+      ...this.#refusals.values(),
+    ];
+    return new OperationError(
+      true,
+      `Cannot subscribe to ${agent}: ${reasons.join("; ")}`,
+      "timeout",
+    );
+  }
+}
