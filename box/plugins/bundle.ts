@@ -1,12 +1,25 @@
-// Bundles a plugin's file with everything it imports by relative paths. Reloads need this because the runtime never
-// reads an imported module again, and sandboxes because they cannot read files. The host's own modules are left out, so
-// that there is only one instance of them.
+// Bundles a plugin's file with what it imports. Reloads need this because the runtime never reads an imported module
+// again, and sandboxes because they cannot read files. The host's own modules are left out, so that there is only one
+// instance of them. So are packages, wherever the runtime can import them.
 
-import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
-import type { BuildOptions, Loader, Message, OnLoadResult, OnResolveResult, Plugin } from "esbuild";
+import { dirname, join, resolve, toFileUrl } from "@std/path";
+import type {
+  BuildOptions,
+  Loader,
+  Message,
+  OnLoadResult,
+  OnResolveArgs,
+  OnResolveResult,
+  Plugin,
+} from "esbuild";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
+import { ifThere } from "../if_there.ts";
 import { hostModules } from "./api.ts";
+import { included, leftOut, loadModules, notFound, resolveImport } from "./bundled_imports.ts";
+import { jsrUrl } from "./deno_cache.ts";
+import { foldersAbove } from "./project.ts";
+import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
 
 /**
@@ -22,14 +35,16 @@ export interface PluginBundle {
   readonly map: string;
   /** The files that it was built from, absolute. */
   readonly inputs: readonly string[];
+  /** The URLs of the modules of packages that it leaves to the runtime. */
+  readonly packages?: readonly string[];
 }
 
 /** What a plugin may import. */
 export interface BundleOptions {
   /**
    * The exports of each host module. With this option the bundle takes these modules from the global that {@linkcode
-   * hostModules} names, and may import only them and scripts below the plugin's folder. Default: all imports except
-   * relative paths are left to the runtime.
+   * hostModules} names, and may import only them, scripts below the plugin's folder, and installed packages.
+   * Default: the host's modules and packages are left to the runtime.
    */
   readonly confined?: ReadonlyMap<string, readonly string[]>;
 }
@@ -52,6 +67,7 @@ const scripts: Readonly<Record<string, Loader>> = {
   ".tsx": "tsx",
   ".js": "js",
   ".mjs": "js",
+  ".cjs": "js",
   ".jsx": "jsx",
 };
 
@@ -71,18 +87,21 @@ export function bundlePlugin(file: string, options: BundleOptions = {}): Promise
 
 async function build(file: string, { confined }: BundleOptions): Promise<PluginBundle> {
   const inputs = new Set<string>();
+  const packages = new Set<string>();
+  const resolver = new Resolver();
   const esbuild = await import("esbuild");
   try {
     const { outputFiles = [] } = await esbuild.build({
-      ...settings(file),
-      plugins: [importsOf(file, inputs, confined)],
+      ...settings(file, confined !== undefined),
+      plugins: [importsOf({ file, resolver, inputs, packages, modules: confined })],
     });
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
-    return { file, code: text(".js"), map: text(".map"), inputs: [...inputs] };
+    const [code, map] = [text(".js"), text(".map")];
+    return { file, code, map, inputs: [...inputs], packages: [...packages] };
   } catch (error) {
-    throw new BundleError(describeBuildError(error, dirname(file)), [
-      ...new Set([file, ...inputs]),
-    ]);
+    // Installing a missing package changes one of the project's files.
+    const read = new Set([file, ...inputs, ...resolver.projects.files]);
+    throw new BundleError(describeBuildError(error, dirname(file)), [...read]);
   } finally {
     await esbuild.stop();
   }
@@ -92,7 +111,7 @@ async function build(file: string, { confined }: BundleOptions): Promise<PluginB
 const metaName = "ovidImportMeta";
 const metaModule = "ovid.meta:";
 
-function settings(file: string): BuildOptions {
+function settings(file: string, isConfined: boolean): BuildOptions {
   return {
     entryPoints: [file],
     bundle: true,
@@ -105,32 +124,48 @@ function settings(file: string): BuildOptions {
     absWorkingDir: dirname(file),
     sourcemap: "external",
     sourcesContent: false,
-    define: { "import.meta": metaName },
+    // Many packages look for a setting in the environment, which a sandbox may not read.
+    define: { "import.meta": metaName, ...isConfined && { "process.env": "{}" } },
     // Ignore any tsconfig.json nearby, as Deno does.
     tsconfigRaw: {},
     logLevel: "silent",
   };
 }
 
-// We read all files ourselves: the bundler's own resolution finds files that Deno's does not, and its browser build
-// cannot read files.
-function importsOf(file: string, inputs: Set<string>, modules: BundleOptions["confined"]): Plugin {
-  const loaders = modules === undefined ? { ...scripts, ".json": "json" } as const : scripts;
+/** One run of the bundler. */
+interface Bundling {
+  readonly file: string;
+  readonly resolver: Resolver;
+  readonly modules: BundleOptions["confined"];
+  /** Collects the files that are read. */
+  readonly inputs: Set<string>;
+  /** Collects the URLs of packages that are left out. */
+  readonly packages: Set<string>;
+}
+
+// We read all files ourselves: the bundler's browser build cannot.
+function importsOf(bundling: Bundling): Plugin {
+  const { resolver, modules, inputs } = bundling;
   return {
     name: "plugin",
     setup(build) {
-      build.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult> => {
-        const { path, resolveDir, importer } = args;
+      loadModules(build);
+      build.onResolve({ filter: /.*/ }, (args): OnResolveResult => {
+        const { path, kind } = args;
+        if (kind === "entry-point" && modules === undefined) return { path };
         if (path.startsWith(metaModule)) {
           return { path: path.slice(metaModule.length), namespace: "meta" };
         }
-        if (modules !== undefined) return await confine(path, resolveDir, dirname(file), modules);
-        return fileOf(path, resolveDir) ??
-          { path: shortcut(path, importer) ?? path, external: true };
+        try {
+          return modules === undefined ? follow(args, bundling) : confine(args, bundling, modules);
+        } catch (error) {
+          return notFound(args, error);
+        }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
-        const isText = type === "text" && modules === undefined;
-        return read(path, inputs, isText ? { [extensionOf(path)]: "text" } : loaders);
+        if (modules !== undefined && !resolver.isPackaged(path)) return read(path, inputs, scripts);
+        const others = type === "text" ? { [extensionOf(path)]: "text" } as const : {};
+        return read(path, inputs, { ...scripts, ".json": "json", ...others });
       });
       build.onLoad({ filter: /.*/, namespace: "meta" }, ({ path }) => ({
         contents: metaOf(path),
@@ -144,35 +179,58 @@ function importsOf(file: string, inputs: Set<string>, modules: BundleOptions["co
   };
 }
 
+/** Where a plugin finds what it imports. */
+function follow(args: OnResolveArgs, { resolver, packages }: Bundling): OnResolveResult {
+  const { module, external } = resolveImport(resolver, args, "node");
+  if (module === undefined) return leftOut(args, shortcut(external, args.importer) ?? external);
+  // An executable made by `deno compile` cannot import files from outside.
+  const isKept = Deno.build.standalone || args.kind === "require-call";
+  if (isKept || !resolver.isPackaged(module)) return included(resolver, args, module);
+  packages.add(urlOf(module));
+  return { path: urlOf(module), external: true };
+}
+
 /** Where a confined plugin finds what it imports, if it may import that. */
-async function confine(
-  path: string,
-  from: string,
-  folder: string,
+function confine(
+  args: OnResolveArgs,
+  { file, resolver }: Bundling,
   modules: ReadonlyMap<string, readonly string[]>,
-): Promise<OnResolveResult> {
-  if (modules.has(path)) return { path, namespace: "host" };
-  // Node's modules are allowed, since their side effects need permissions.
-  if (path.startsWith("node:")) return { path, external: true };
-  const found = fileOf(path, from);
-  if (found !== undefined && await isBelow(folder, found.path)) return found;
+): OnResolveResult {
+  const folder = dirname(file);
   const names = [...modules.keys()].map((name) => JSON.stringify(name)).join(", ");
-  const wanted = `expected ${names}, or a script below ${folder}`;
-  return { errors: [{ text: `Cannot import ${JSON.stringify(path)}, ${wanted}` }] };
-}
-
-function fileOf(path: string, folder: string): { path: string } | undefined {
-  if (path.startsWith("file:")) return { path: fromFileUrl(path) };
-  return /^\.{0,2}\//.test(path) ? { path: resolve(folder, path) } : undefined;
-}
-
-// A link that leads out of the folder would at least leak the contents of forbidden files through error messages.
-async function isBelow(folder: string, path: string): Promise<boolean> {
+  const wanted = `expected ${names}, a script below ${folder}, or an installed package`;
   try {
-    return (await Deno.realPath(path)).startsWith(`${await Deno.realPath(folder)}/`);
-  } catch {
-    return path.startsWith(`${folder}/`);
+    const { module, external } = resolveImport(resolver, {
+      ...args,
+      importer: args.importer || file,
+    }, "node");
+    if (external !== undefined && modules.has(external)) {
+      return { path: external, namespace: "host" };
+    }
+    // Node's modules are allowed, since their side effects need permissions.
+    if (external?.startsWith("node:")) return leftOut(args, external);
+    if (module !== undefined && mayRead(folder, module, resolver)) {
+      return included(resolver, args, module);
+    }
+  } catch (error) {
+    // Other reasons could quote a forbidden file, such as the one that a link named package.json leads to.
+    if (error instanceof MissingPackage) throw error;
   }
+  throw new Error(`Cannot import ${JSON.stringify(args.path)}, ${wanted}`);
+}
+
+/** Whether a module lies below `folder`, or in a package that is installed there, above, or in Deno's cache. */
+function mayRead(folder: string, module: string, resolver: Resolver): boolean {
+  if (isRemote(module)) return module.startsWith(jsrUrl());
+  // A link that leads elsewhere would at least leak the contents of forbidden files through error messages.
+  const path = ifThere(() => Deno.realPathSync(module));
+  if (path === undefined) return module.startsWith(`${folder}/`);
+  const home = Deno.realPathSync(folder);
+  if (path.startsWith(`${home}/`) || resolver.isCached(path)) return true;
+  // Hidden folders hold the caches of tools, except where they hold another node_modules, as those of pnpm do.
+  const isHidden = path.split("/node_modules/").at(-1)?.startsWith(".");
+  return !isHidden &&
+    foldersAbove(home).some((above) => path.startsWith(join(above, "node_modules/")));
 }
 
 async function read(
@@ -221,14 +279,16 @@ function takeFromHost(module: string, names: readonly string[]): string {
   return [`const host = globalThis[Symbol.for(${symbol})][${key}];`, ...lines].join("\n");
 }
 
-function describeBuildError(error: unknown, folder: string): string {
+/** What the bundler threw, with a line for each problem; it names files relative to `folder`. */
+export function describeBuildError(error: unknown, folder: string): string {
   const { errors } = fieldsOf(error) as { errors?: readonly Message[] };
   if (errors === undefined || errors.length === 0) return messageOf(error);
   return errors.map(({ text, location }) => {
     if (location === null) return text;
     const { file, line, column, lineText } = location;
     // The bundler counts columns from 0; everyone else counts from 1.
+    const place = `${resolve(folder, file)}:${line}:${column + 1}`;
     const caret = `${" ".repeat(column)}^`;
-    return `${text} at ${resolve(folder, file)}:${line}:${column + 1}\n  ${lineText}\n  ${caret}`;
+    return `${withPlace(text, place)}\n  ${lineText}\n  ${caret}`;
   }).join("\n");
 }

@@ -1,10 +1,11 @@
 // Runs a plugin's code and takes its default export, a definition made by `defineAgent`.
 
+import { stripAnsiCode } from "@std/fmt/colors";
 import { basename } from "@std/path";
 import { type AgentDefinition, isAgentDefinition, validateDefinition } from "../../core/define.ts";
 import { exists } from "../if_there.ts";
-import { bundlePlugin, type PluginBundle } from "./bundle.ts";
-import { importWithShortcut } from "./shortcut.ts";
+import type { PluginBundle } from "./bundle.ts";
+import { importFromProject } from "./import.ts";
 import { PluginSource } from "./source.ts";
 
 /** A plugin that has been run. */
@@ -76,8 +77,11 @@ export async function importFile(
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
   return await naming(what, source, async () => {
-    if (bundled) return await importBundle(await bundlePlugin(file), what);
-    const module: { default?: unknown } = await importWithShortcut(file);
+    if (bundled) {
+      const { bundlePlugin } = await import("./bundle.ts");
+      return await importBundle(await bundlePlugin(file), what);
+    }
+    const module: { default?: unknown } = await importFromProject(file);
     return { value: module.default, source };
   });
 }
@@ -88,6 +92,7 @@ export async function importBundle(bundle: PluginBundle, what: string): Promise<
   const source = new PluginSource(bundle.file, { url, bundle });
   return await naming(what, source, async () => {
     try {
+      for (const url of bundle.packages ?? []) (await import("./hooks.ts")).resolveInProject(url);
       const module: { default?: unknown } = await import(url);
       return { value: module.default, source, bundle };
     } finally {
@@ -108,6 +113,11 @@ function missing(file: string): string {
   return `there is no such file${other === undefined ? "" : `, but ${basename(other)}`}`;
 }
 
+// The runtime colours its messages, and names the class of what a hook has thrown.
+function plain(message: string): string {
+  return stripAnsiCode(message).replace(/^(?:Type)?Error: /, "");
+}
+
 async function naming(
   what: string,
   source: PluginSource,
@@ -117,7 +127,7 @@ async function naming(
     return await work();
   } catch (error) {
     if (error instanceof LoadError) throw error;
-    const why = exists(source.file) ? source.messageOf(error) : missing(source.file);
+    const why = exists(source.file) ? plain(source.messageOf(error)) : missing(source.file);
     const hint = /(?:'ovid|\/(?:mod|essentials)\.[jt]s)' does not provide an export/.test(why)
       ? `; other names are in ${entryPoints}`
       : "";

@@ -141,7 +141,7 @@ test("bundlePlugin() confined refuses every other import, and what a link leads 
   Deno.symlinkSync(join(folder.path, "secret.ts"), join(folder.path, "own/link.ts"));
   const specifiers = [
     ...["../secret.ts", "./link.ts", join(folder.path, "secret.ts"), "./data.json", "./text.txt"],
-    ...[`file://${join(folder.path, "secret.ts")}`, "npm:zod", "jsr:@std/path", "esbuild"],
+    ...[`file://${join(folder.path, "secret.ts")}`, "npm:nothing", "jsr:@std/path", "esbuild"],
     ...["https://127.0.0.1/x.ts", "data:text/javascript,1", "ovid/client"],
   ];
   for (const specifier of specifiers) {

@@ -1,14 +1,13 @@
 // Gives a plugin's files `ovid` without its deprecated names, unless they ask for one. These names bring in the
 // scenarios and every built-in agent, which would add a tenth of a second to the start of each box.
 //
-// A resolve hook of the runtime makes the choice. Hooks need Node's library, which takes 30 ms to load. So the import map
-// of the executable leads to essentials.ts, and there the hook is only installed for a plugin that may need more.
-
-import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
+// A resolve hook of the runtime makes the choice. The import map of the executable leads to essentials.ts, so there the
+// hook is only installed for a plugin that may need more.
 
 /** The URL of `ovid` with all its names. */
 export const whole: string = new URL("../../mod.ts", import.meta.url).href;
-const essentials = new URL("../../essentials.ts", import.meta.url).href;
+/** The URL of `ovid` without its deprecated names. */
+export const essentials: string = new URL("../../essentials.ts", import.meta.url).href;
 
 /** The values that essentials.ts exports. */
 export const essentialNames: readonly string[] = [
@@ -25,7 +24,6 @@ export const essentialNames: readonly string[] = [
 ];
 
 const namedImport = /^import\s*(type\s*)?\{([\w\s,$]*)\}\s*from\s*(["'])ovid\3/gm;
-const fileImport = /\b(?:from|import)\s*(["'])((?:\.{0,2}\/|file:).*?)\1/g;
 
 /** Whether a module's text surely takes no deprecated value from `ovid`. Any mention but a named import may. */
 export function needsOnlyEssentials(text: string): boolean {
@@ -44,32 +42,8 @@ export function shortcut(specifier: string, importer: string | undefined): strin
   return text !== undefined && needsOnlyEssentials(text) ? essentials : whole;
 }
 
-/** Imports a file. It and the files that it imports get what {@linkcode shortcut} says. */
-export async function importWithShortcut(file: string): Promise<{ default?: unknown }> {
-  const url = toFileUrl(file).href;
-  const usual = mapped();
-  if (usual === undefined || usual === (allNeedOnlyEssentials(file) ? essentials : whole)) {
-    return await import(url);
-  }
-  const { registerHooks } = await import("node:module");
-  const hooks = registerHooks({
-    resolve(specifier, context, next) {
-      const { parentURL = "" } = context;
-      const importer = parentURL.startsWith("file:") ? fromFileUrl(parentURL) : undefined;
-      const url = shortcut(specifier, importer);
-      return url === undefined ? next(specifier, context) : { url, shortCircuit: true };
-    },
-  });
-  try {
-    return await import(url);
-  } finally {
-    // Otherwise it stays, for what the plugin imports later.
-    if (usual === whole) hooks.deregister();
-  }
-}
-
 /** What the import map makes of `ovid`; undefined in a program that has another one, or does not have it. */
-function mapped(): string | undefined {
+export function mapped(): string | undefined {
   try {
     const url = import.meta.resolve("ovid");
     return [whole, essentials].find((own) => own === url);
@@ -78,21 +52,8 @@ function mapped(): string | undefined {
   }
 }
 
-function allNeedOnlyEssentials(first: string): boolean {
-  const files = new Set([first]);
-  for (const file of files) {
-    const text = textOf(file);
-    if (text === undefined || !needsOnlyEssentials(text)) return false;
-    for (const [, , path = ""] of text.matchAll(fileImport)) {
-      if (path.startsWith("file:")) return false;
-      files.add(resolve(dirname(file), path));
-    }
-  }
-  return true;
-}
-
-// The runtime reports a file that cannot be read, with the place of its import.
-function textOf(file: string): string | undefined {
+/** The text of a file; undefined if it cannot be read, which the runtime reports with the place of its import. */
+export function textOf(file: string): string | undefined {
   try {
     return Deno.readTextFileSync(file);
   } catch {

@@ -4,6 +4,7 @@ import type { SourceMap } from "node:module";
 import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
 import { messageOf, stackOf } from "../../core/error.ts";
 import type { PluginBundle } from "./bundle.ts";
+import { isInstalled } from "./project.ts";
 
 const sending = /\b(?:send|sendTo|reply)\(|\btype\b/;
 
@@ -73,11 +74,12 @@ export class PluginSource {
     }).join("");
   }
 
-  // The first frame in the plugin's folder: the plugin itself, or a file that it imports.
+  // The first frame in the plugin's folder: the plugin itself, or a file of its author that it imports.
   #placeIn(stack: string): string | undefined {
     for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
       const file = pathOf(url);
-      if (file?.startsWith(`${this.#folder}/`)) return file + position;
+      if (!file?.startsWith(`${this.#folder}/`)) continue;
+      if (!isInstalled(file.slice(this.#folder.length))) return file + position;
     }
   }
 }

@@ -1,8 +1,9 @@
-// `ovid test`: runs the tests of a user's own agents. All modules that they may import are included, so there is
+// `ovid test`: runs the tests of a user's own agents. Ovid, zod and the assertions are included, so there is
 // nothing to install.
 
-import { join, resolve } from "@std/path";
+import { dirname, join, resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
+import { needsOf } from "../../box/plugins/import.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { describeFileError } from "../shell/files.ts";
@@ -16,8 +17,9 @@ export const command: Command = {
   synopsis: "[FILE|FOLDER...]",
   doc:
     `Runs the tests in these files, and in every NAME_test.ts in and below these folders; by default in this folder. Tests
-may import "ovid", "ovid/sim", Ovid's other entry points, "zod", "@std/assert" and files beside them. There is nothing
-to install, and no deno.json is read. A test that leaves a timer or a file open fails. Exit code 1 if a test fails.`,
+may import "ovid", "ovid/sim", Ovid's other entry points, "zod", "@std/assert", other files, and the packages of your
+project. A test that leaves a file open fails; so does one that leaves a timer, unless tests import packages. Exit code 1
+if a test fails.`,
   operands: [0, 1000],
   flags: {
     "--check": "Check types first, which takes some seconds",
@@ -41,13 +43,16 @@ to install, and no deno.json is read. A test that leaves a timer or a file open 
       const code = await runTool(checkCommand(paths));
       if (code !== 0) return exitCodes.failure;
     }
-    if ((await findTests(paths)).length === 0) {
+    const files = await findTests(paths);
+    if (files.length === 0) {
       const found = `no test in ${paths.join(", ")}, expected a file NAME_test.ts`;
       printError(call.has("check") ? `All types are right; ${found}` : `Found ${found}`);
       return call.has("check") ? exitCodes.fine : exitCodes.failure;
     }
     const flags = filter === undefined ? [] : [`--filter=${filter}`];
-    const code = await runTool(testCommand([...flags, ...paths]));
+    const code = files.some((file) => needsOf(resolve(file)).packages)
+      ? await runInProject(files, flags)
+      : await runTool(testCommand([...flags, ...paths]));
     return code === 0 ? exitCodes.fine : exitCodes.failure;
   },
 };
@@ -66,10 +71,38 @@ async function runAlone(paths: readonly string[], call: Call): Promise<number> {
   return fine ? exitCodes.fine : exitCodes.failure;
 }
 
-async function runTool({ command, args, env }: ToolCommand): Promise<number> {
+/**
+ * Runs tests that import packages. Deno's runner would refuse their imports before any hook can resolve them. So it gets
+ * a module for each that loads it as a plugin is loaded, under the same path in another folder: it prints that path.
+ */
+async function runInProject(files: readonly string[], flags: readonly string[]): Promise<number> {
+  const mirror = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-test-" }));
+  const loader = new URL("../../box/plugins/import.ts", import.meta.url);
+  try {
+    const cwd = join(mirror, Deno.cwd());
+    await Deno.mkdir(cwd, { recursive: true });
+    const modules = files.map((file) => join(mirror, resolve(file)).replace(/\.c([jt]s)$/, ".m$1"));
+    for (const [index, module] of modules.entries()) {
+      await Deno.mkdir(dirname(module), { recursive: true });
+      await Deno.writeTextFile(
+        module,
+        `import { importFromProject } from ${JSON.stringify(loader)};
+Deno.chdir(${JSON.stringify(Deno.cwd())});
+${Deno.env.has("DENO_DIR") ? "" : 'Deno.env.delete("DENO_DIR"); // Packages are in the usual one.'}
+Deno.test.sanitizer({ ops: false }); // The runtime's hooks look like a leak.
+await importFromProject(${JSON.stringify(resolve(files[index] ?? ""))});`,
+      );
+    }
+    return await runTool(testCommand([...flags, ...modules]), cwd);
+  } finally {
+    await Deno.remove(mirror, { recursive: true });
+  }
+}
+
+async function runTool({ command, args, env }: ToolCommand, cwd = "."): Promise<number> {
   // The compiler colours its errors in files and pipes, too.
   const plain = wantsColour(Deno.stderr) ? {} : { NO_COLOR: "1" };
-  const child = new Deno.Command(command, { args, env: { ...env, ...plain } }).spawn();
+  const child = new Deno.Command(command, { args, cwd, env: { ...env, ...plain } }).spawn();
   using _signals = onStopSignals(() => child.kill("SIGTERM"));
   return (await child.status).code;
 }

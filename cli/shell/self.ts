@@ -47,7 +47,8 @@ export interface ToolCommand extends SelfCommand {
 
 /** The command that runs tests with the modules that they may import; `args` are flags and paths. */
 export function testCommand(args: readonly string[]): ToolCommand {
-  const run = ["test", "--allow-all", "--quiet", "--no-prompt", "--no-check"];
+  // With --quiet, the runner would swallow what tests print.
+  const run = ["test", "--allow-all", "--no-prompt", "--no-check"];
   if (!isBuilt) return toolCommand([...run, "--config", configFile(), ...args]);
   const settings = ["--no-config", "--no-lock", "--no-npm", "--no-remote"];
   const sanitizers = ["--sanitize-ops", "--sanitize-resources"];

@@ -1,7 +1,7 @@
 // `ovid play`: a page in which a simulated grid runs, and in which one can kill its boxes by hand.
 
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
-import { shortcut } from "../../box/plugins/shortcut.ts";
+import { importsForPage } from "../../box/plugins/bundled_imports.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../sim/viewer/page.ts";
 import { type Call, type Command, exitCodes, readSeed } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
@@ -91,7 +91,8 @@ export async function playProgram(shown: readonly Shown[], call: Call): Promise<
     );
   }
   const play = source.import("play", programs.play);
-  return await bundleForBrowser(`${source.imports}${play}([${shows.join(", ")}]);`, shortcut);
+  const program = `${source.imports}${play}([${shows.join(", ")}]);`;
+  return await bundleForBrowser(program, [importsForPage(source.usersFiles)]);
 }
 
 /** The expression for a show. */
@@ -101,7 +102,7 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
   if (builtInScenarios.has(name) || caseScenarios.has(name)) {
     return `${source.import("builtInShow", shows)}(${quoted})`;
   }
-  const fromFile = (path: string) => source.import("default", toFileUrl(resolve(path)));
+  const fromFile = (path: string) => source.importDefault(resolve(path));
   if (!name.endsWith(".json")) {
     return `${source.import("scenarioShow", shows)}(${quoted}, ${fromFile(name)})`;
   }
@@ -126,7 +127,13 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
 /** Collects the imports of a source, and gives each a name. */
 class Source {
   imports = "";
+  readonly usersFiles: string[] = [];
   #count = 0;
+
+  importDefault(usersFile: string): string {
+    this.usersFiles.push(usersFile);
+    return this.import("default", toFileUrl(usersFile));
+  }
 
   import(name: string, from: URL): string {
     const local = `import${this.#count++}`;

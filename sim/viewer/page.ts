@@ -86,15 +86,13 @@ const missing = `Map.prototype.getOrInsertComputed ??= function (key, make) {
   return this.get(key);
 };`;
 
-/** The URL of another module than the one that the runtime would give the file `importer`, if any. */
-type Redirect = (specifier: string, importer: string) => string | undefined;
-
 /**
  * Bundles a module's source with all that it imports, as a script.
  *
+ * @param plugins Resolve what users' files import.
  * @throws {Error} that says what is wrong, and where.
  */
-export async function bundleForBrowser(source: string, redirect?: Redirect): Promise<string> {
+export async function bundleForBrowser(source: string, plugins: Plugin[] = []): Promise<string> {
   const esbuild = await import("esbuild");
   try {
     const { outputFiles: [script] } = await esbuild.build({
@@ -111,7 +109,7 @@ export async function bundleForBrowser(source: string, redirect?: Redirect): Pro
       define: { "import.meta.url": '"file:///ovid/program.js"', "import.meta.main": "false" },
       tsconfigRaw: {},
       logLevel: "silent",
-      plugins: [ownFiles(redirect)],
+      plugins: [...plugins, ownFiles],
     });
     return script?.text ?? "";
   } finally {
@@ -120,14 +118,14 @@ export async function bundleForBrowser(source: string, redirect?: Redirect): Pro
 }
 
 // Finds modules as the runtime does, and reads them itself: an executable can have them inside.
-const ownFiles = (redirect: Redirect | undefined): Plugin => ({
+const ownFiles: Plugin = {
   name: "own files",
   setup(build) {
-    build.onResolve({ filter: /.*/ }, ({ path, resolveDir, importer }) => {
+    build.onResolve({ filter: /.*/ }, ({ path, resolveDir }) => {
       if (path.startsWith("node:")) return { path, namespace: "node" };
       const url = /^(\.{0,2}\/|file:)/.test(path)
         ? new URL(path, toFileUrl(`${resolveDir}/`)).href
-        : redirect?.(path, importer) ?? import.meta.resolve(path);
+        : import.meta.resolve(path);
       if (url.startsWith("file:")) return { path: fromFileUrl(url) };
       // Only modules of users' own name their origin.
       const text = `Cannot put ${path} into a page, expected a file`;
@@ -149,4 +147,4 @@ const ownFiles = (redirect: Redirect | undefined): Plugin => ({
       };
     });
   },
-});
+};

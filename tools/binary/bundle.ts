@@ -27,7 +27,7 @@ const OFFERED: Readonly<Record<string, string>> = {
 export const MAIN = "main.js";
 /** The import map for a plugin's bare names, relative to itself. Its `ovid` is explained in box/plugins/shortcut.ts. */
 export const IMPORT_MAP = "import_map.json";
-/** The same for `ovid test`, which does not go through that file. */
+/** The same for `ovid test`, where `ovid` has all its names from the start. */
 const TEST_IMPORT_MAP = "test_import_map.json";
 
 /** Files by name, below the program's folder. */
@@ -238,6 +238,6 @@ async function addFiles(
     for (const [name, bytes] of await bundlerFiles()) files.set(name, bytes);
   }
   files.set(IMPORT_MAP, new TextEncoder().encode(importMap({ ovid: "./essentials.js" })));
-  files.set(TEST_IMPORT_MAP, new TextEncoder().encode(importMap({})));
+  files.set(TEST_IMPORT_MAP, new TextEncoder().encode(importMap({ ovid: "./mod.js" })));
   return files;
 }

@@ -1,0 +1,100 @@
+// Makes the bundler follow a user's imports as the runtime does. Its own resolution knows no deno.json, and would bundle
+// an installed copy of Ovid.
+
+import { fromFileUrl } from "@std/path";
+import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from "esbuild";
+import { messageOf } from "../../core/error.ts";
+import { cachedText } from "./deno_cache.ts";
+import { isRemote, type Resolved, Resolver } from "./resolver.ts";
+import { shortcut } from "./shortcut.ts";
+
+/** Where code runs, as packages name it in their `exports`. */
+export type Platform = "node" | "browser";
+
+/**
+ * What an import that the bundler has met means.
+ *
+ * @throws {Error} that says what is missing.
+ */
+export function resolveImport(resolver: Resolver, args: OnResolveArgs, on: Platform): Resolved {
+  const how = args.kind === "require-call" ? "require" : "import";
+  return resolver.resolve(args.path, args.importer, [on, how]);
+}
+
+/** The bundler's answer for an import that was not found. */
+export function notFound({ kind }: OnResolveArgs, error: unknown): OnResolveResult {
+  // Packages try optional dependencies with `require`, so that fails only when it runs.
+  if (kind === "require-call") return { path: messageOf(error), namespace: "missing" };
+  return { errors: [{ text: messageOf(error) }] };
+}
+
+/** The bundler's answer for a module that goes into the bundle. */
+export function included(resolver: Resolver, args: OnResolveArgs, path: string): OnResolveResult {
+  if (isRemote(path)) return { path, namespace: "remote" };
+  const isImported = args.kind !== "require-call" && args.kind !== "entry-point";
+  if (isImported && resolver.isCommonJs(path)) return { path, namespace: "commonjs" };
+  if (!resolver.isPackaged(path)) return { path };
+  const [manifest = ""] = resolver.projects.above(path, "package.json");
+  return { path, sideEffects: resolver.projects.read(manifest)?.sideEffects !== false };
+}
+
+/** The bundler's answer for a module of the runtime. A bundle has no `require`, so it imports what is required. */
+export function leftOut({ kind }: OnResolveArgs, path: string): OnResolveResult {
+  return kind === "require-call" ? { path, namespace: "required" } : { path, external: true };
+}
+
+/** Teaches the bundler the modules that the answers above name. Call it first. */
+export function loadModules(build: PluginBuild): void {
+  const all = /.*/;
+  build.onResolve({ filter: all, namespace: "commonjs" }, ({ path }) => ({ path }));
+  // As in Node, the default export is all of `module.exports`. The bundler would follow Babel's rule.
+  build.onLoad({ filter: all, namespace: "commonjs" }, ({ path }) => ({
+    contents: `const all = require(${JSON.stringify(path)});
+module.exports = all?.__esModule && typeof all === "object" ? { ...all, __esModule: false } : all;`,
+  }));
+  build.onResolve({ filter: all, namespace: "required" }, ({ path }) => ({ path, external: true }));
+  build.onLoad({ filter: all, namespace: "required" }, ({ path }) => ({
+    contents: path.startsWith("node:")
+      ? `module.exports = globalThis.process.getBuiltinModule(${JSON.stringify(path)});`
+      : `export * from ${JSON.stringify(path)};`,
+  }));
+  build.onLoad({ filter: all, namespace: "remote" }, ({ path }) => ({
+    contents: cachedText(path) ?? "",
+    loader: path.endsWith(".json") ? "json" : /\.m?js$/.test(path) ? "js" : "ts",
+  }));
+  build.onLoad({ filter: all, namespace: "missing" }, ({ path }) => ({
+    contents: `throw Object.assign(new Error(${
+      JSON.stringify(path)
+    }), { code: "MODULE_NOT_FOUND" });
+module.exports = {};`,
+  }));
+}
+
+/** Resolves the imports of a user's `files` for a page. Ovid's own modules are left to the next plugin. */
+export function importsForPage(files: readonly string[]): Plugin {
+  const resolver = new Resolver();
+  const known = new Set(files);
+  const resolve = (build: PluginBuild, args: OnResolveArgs) => {
+    const { module, external } = resolveImport(resolver, args, "browser");
+    if (module !== undefined) {
+      known.add(module);
+      return included(resolver, args, module);
+    }
+    const url = shortcut(external, args.importer);
+    if (url !== undefined) return { path: fromFileUrl(url) };
+    return build.resolve(external, { kind: args.kind });
+  };
+  return {
+    name: "project",
+    setup(build) {
+      loadModules(build);
+      build.onResolve({ filter: /.*/ }, (args) => {
+        try {
+          return known.has(args.importer) ? resolve(build, args) : undefined;
+        } catch (error) {
+          return notFound(args, error);
+        }
+      });
+    },
+  };
+}

@@ -1,0 +1,126 @@
+// Lets the runtime import a project's packages, through its module hooks. Packages run from their own files, not from a
+// bundle: so they find their data and native addons, and each has one instance, whichever of the user's files imports it.
+
+import { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
+import { fromFileUrl } from "@std/path";
+import { messageOf } from "../../core/error.ts";
+import { exists } from "../if_there.ts";
+import { cachedText } from "./deno_cache.ts";
+import { isPath, positionIn } from "./project.ts";
+import { isOvids, isRemote, type Resolved, Resolver, urlOf, withPlace } from "./resolver.ts";
+import { shortcut } from "./shortcut.ts";
+
+// The runtime has one list of modules for the whole process, and so have we.
+const resolver = new Resolver();
+/** The URLs of the users' modules and of their packages. Ovid's own imports pass the hooks unchanged. */
+const known = new Set<string>();
+
+/** From now on, what the module at `url` imports comes from its project. The hooks stay, for later imports. */
+export function resolveInProject(url: string): void {
+  if (known.size === 0) register();
+  known.add(url);
+}
+
+function register(): void {
+  registerHooks({
+    resolve(specifier, context, next) {
+      const { parentURL = "" } = context;
+      // A bundle names its packages by their URLs.
+      if (isRemote(specifier) && known.has(specifier)) return found(specifier);
+      if (!known.has(parentURL)) return next(specifier, context);
+      const importer = isRemote(parentURL) ? parentURL : fromFileUrl(parentURL);
+      if (!context.conditions.includes("require")) return found(imported(specifier, importer));
+      if (isOvids(specifier)) return found(ownUrl(specifier, undefined));
+      const { url } = required(specifier, importer) ?? next(specifier, context);
+      if (url.startsWith("file:")) known.add(url);
+      return found(url);
+    },
+    load(url, context, next) {
+      if (context.conditions?.includes("require")) {
+        const [kind] = /\.(?:json|node)$/.exec(url) ?? [];
+        if (kind === undefined) return next(url, context);
+        // Once there is a hook, Deno 2.9.5 would run JSON and native addons as JavaScript.
+        const source = `require.extensions["${kind}"](module, __filename);`;
+        return { format: "commonjs", source, shortCircuit: true };
+      }
+      const isScript = known.has(url) && context.importAttributes?.type === undefined;
+      const source = isScript ? sourceOf(url) : undefined;
+      if (source === undefined) return next(url, context);
+      return { format: "module", source, shortCircuit: true };
+    },
+  });
+}
+
+function found(url: string): { url: string; shortCircuit: true } {
+  return { url, shortCircuit: true };
+}
+
+function ownUrl(specifier: string, importer: string | undefined): string {
+  return shortcut(specifier, importer) ?? import.meta.resolve(specifier);
+}
+
+function imported(specifier: string, importer: string): string {
+  const { module, external } = resolveOrThrow(specifier, importer);
+  if (module === undefined) return ownUrl(external, importer);
+  // A query makes another instance of a module.
+  const query = isPath(specifier) ? /[?#].*/.exec(specifier)?.[0] ?? "" : "";
+  const url = urlOf(module) + query;
+  known.add(url);
+  return url;
+}
+
+function resolveOrThrow(specifier: string, importer: string): Resolved {
+  try {
+    const resolved = resolver.resolve(specifier, importer, ["node", "import"]);
+    const { module } = resolved;
+    if (module === undefined || isRemote(module) || exists(module)) return resolved;
+    throw new Error(`Cannot read ${module}: there is no such file`);
+  } catch (error) {
+    throw new Error(withPlace(messageOf(error), placeOf(specifier, importer)));
+  }
+}
+
+// The runtime's own `require` does not know the cache of another project, and prefers ES modules.
+function required(specifier: string, importer: string): { url: string } | undefined {
+  if (isPath(specifier)) return undefined;
+  try {
+    const { module } = resolver.resolve(specifier, importer, ["node", "require"]);
+    return module === undefined ? undefined : { url: urlOf(module) };
+  } catch {
+    // Packages try optional dependencies, and expect the runtime's error.
+    return undefined;
+  }
+}
+
+/** Where `importer` names `specifier`; hooks are not told. */
+function placeOf(specifier: string, importer: string): string {
+  const text = isRemote(importer) ? cachedText(importer) : Deno.readTextFileSync(importer);
+  const name = RegExp.escape(specifier);
+  const offset = text?.search(new RegExp(`(?<=\\b(?:from|import)[\\s(]*)["'\`]${name}["'\`]`)) ??
+    -1;
+  return offset < 0 ? importer : `${importer}:${positionIn(text ?? "", offset)}`;
+}
+
+/** The source of a module that the runtime cannot import as it is. */
+function sourceOf(url: string): string | undefined {
+  if (isRemote(url)) {
+    const text = cachedText(url) ?? "";
+    return /\.m?ts$/.test(url) ? stripTypeScriptTypes(text, { mode: "transform" }) : text;
+  }
+  const file = fromFileUrl(url);
+  return resolver.isCommonJs(file) ? commonJsSource(file) : undefined;
+}
+
+/** A module that exports what a CommonJS file does. Only running the file tells all the names. */
+function commonJsSource(file: string): string {
+  const names = Object.keys(createRequire(file)(file) ?? {}).filter((name) => name !== "default");
+  const path = JSON.stringify(file);
+  return [
+    'import { createRequire } from "node:module";',
+    `const all = createRequire(${path})(${path});`,
+    "export default all;",
+    ...names.map((name) => JSON.stringify(name)).map((name, index) =>
+      `const v${index} = all[${name}]; export { v${index} as ${name} };`
+    ),
+  ].join("\n");
+}

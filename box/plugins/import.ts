@@ -1,0 +1,59 @@
+// Imports a user's file by the cheapest way that will do. The runtime's hooks need Node's library, which takes 30 ms to
+// load, so a look at the text comes first: most plugins import only Ovid, zod and each other.
+
+import { fromFileUrl, toFileUrl } from "@std/path";
+import { isPath, Projects } from "./project.ts";
+import { essentials, mapped, needsOnlyEssentials, shortcut, textOf, whole } from "./shortcut.ts";
+
+const anyImport = /(?<![\w"'`.])(?:from|import)\s*(?:\(\s*)?(["'])(.*?)\1/g;
+const unreadableImport = /\bimport\(\s*[^\s"')]|\brequire\(["']|\bmodule\.exports\b/;
+const lineComment = /^\s*\/\/.*/gm;
+const alwaysThere = /^(?:ovid(?:\/\w+)?|@std\/assert|node:.*)$/;
+
+/** Imports a user's file. It and its imports get the project's packages, and what {@linkcode shortcut} says. */
+export async function importFromProject(file: string): Promise<{ default?: unknown }> {
+  const url = toFileUrl(file).href;
+  const usual = mapped();
+  // Another program's runtime has that program's configuration, and finds its packages by itself.
+  if (usual === undefined) return await import(url);
+  const { packages, allOfOvid } = needsOf(file);
+  if (packages) (await import("./hooks.ts")).resolveInProject(url);
+  if (packages || usual === (allOfOvid ? whole : essentials)) return await import(url);
+  const { registerHooks } = await import("node:module");
+  const hooks = registerHooks({
+    resolve(specifier, context, next) {
+      const { parentURL = "" } = context;
+      const importer = parentURL.startsWith("file:") ? fromFileUrl(parentURL) : undefined;
+      const url = shortcut(specifier, importer);
+      return url === undefined ? next(specifier, context) : { url, shortCircuit: true };
+    },
+  });
+  try {
+    return await import(url);
+  } finally {
+    // Otherwise it stays, for what the plugin imports later.
+    if (usual === whole) hooks.deregister();
+  }
+}
+
+/** What a file and those that it imports may need. Their text is only searched, so in doubt they need more. */
+export function needsOf(first: string): { packages: boolean; allOfOvid: boolean } {
+  const projects = new Projects();
+  const files = new Set([first]);
+  let allOfOvid = false;
+  for (const file of files) {
+    const text = textOf(file);
+    // Such as ./lib, which means ./lib.ts.
+    if (text === undefined) return { packages: file !== first, allOfOvid: true };
+    if (!/\.[cm]?[jt]sx?$/.test(file)) continue;
+    if (unreadableImport.test(text)) return { packages: true, allOfOvid: true };
+    allOfOvid ||= !needsOnlyEssentials(text);
+    for (const [, , name = ""] of text.replaceAll(lineComment, "").matchAll(anyImport)) {
+      if (isPath(name)) files.add(fromFileUrl(new URL(name, toFileUrl(file))));
+      else if (name === "zod" ? projects.mayHaveOwnZod(file) : !alwaysThere.test(name)) {
+        return { packages: true, allOfOvid: true };
+      }
+    }
+  }
+  return { packages: false, allOfOvid };
+}

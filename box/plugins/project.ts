@@ -1,0 +1,131 @@
+// Reads what the project around a user's file says about imports: its node_modules, package.json and deno.json. Every
+// start of a box with a plugin comes here, so this file does without Node's library.
+
+import { dirname, join, toFileUrl } from "@std/path";
+import { parse, type ParseError, printParseErrorCode } from "jsonc-parser";
+import { fieldsOf } from "../../core/data/record.ts";
+import { ifThere, isFolder } from "../if_there.ts";
+
+/** The version of the zod that Ovid contains. */
+export const zodVersion = "4.6.7";
+
+/** The fields of a JSON object. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** What an import map makes of a specifier. */
+export interface Mapping {
+  /** An absolute URL, such as `file:///own/lib.ts` or `npm:valibot@1`. */
+  readonly target: string;
+  /** The deno.json that says so. */
+  readonly config: string;
+}
+
+/** The folder of a file, and each folder above it. */
+export function foldersAbove(file: string): string[] {
+  const folder = dirname(file);
+  return folder === file ? [] : [folder, ...foldersAbove(folder)];
+}
+
+/** Whether a file belongs to an installed package. */
+export function isInstalled(file: string): boolean {
+  return file.includes("/node_modules/");
+}
+
+/** Whether a specifier names a file by its path or URL. */
+export function isPath(specifier: string): boolean {
+  return /^(?:\.{0,2}\/|\.{1,2}$|file:)/.test(specifier);
+}
+
+/** The files that describe projects. Each is read once, so a new instance sees what has changed. */
+export class Projects {
+  readonly #read = new Map<string, Fields | undefined>();
+
+  /**
+   * The object in a file of JSON with comments; undefined if there is no such file.
+   *
+   * @throws {SyntaxError} that names the file and the line.
+   */
+  read(file: string): Fields | undefined {
+    if (!this.#read.has(file)) this.#read.set(file, readObject(file));
+    return this.#read.get(file);
+  }
+
+  /** The files that were found so far. */
+  get files(): string[] {
+    return [...this.#read].flatMap(([file, fields]) => fields === undefined ? [] : [file]);
+  }
+
+  /** The files with these names beside `file` and above it, the nearest first. */
+  above(file: string, ...names: string[]): string[] {
+    return foldersAbove(file).flatMap((folder) => names.map((name) => join(folder, name)))
+      .filter((path) => this.read(path) !== undefined);
+  }
+
+  /** The folder of a package, where Node would find it for `importer`. */
+  installed(name: string, importer: string): string | undefined {
+    return foldersAbove(importer).map((folder) => join(folder, "node_modules", name))
+      .find(isFolder);
+  }
+
+  /** The package.json of a package's folder; empty if it has none. */
+  manifest(folder: string): Fields {
+    return this.read(join(folder, "package.json")) ?? {};
+  }
+
+  /** Looks a specifier up in the nearest deno.json, and then in those above it, as in a workspace. */
+  map(specifier: string, importer: string): Mapping | undefined {
+    for (const config of this.above(importer, "deno.json", "deno.jsonc")) {
+      const { importMap } = this.read(config) ?? {};
+      const file = typeof importMap === "string" ? join(dirname(config), importMap) : config;
+      const { imports, scopes } = this.read(file) ?? {};
+      const base = toFileUrl(file);
+      const scoped = Object.entries(fieldsOf(scopes))
+        .map(([scope, map]) => ({ scope: new URL(scope, base).href, map }))
+        .filter(({ scope }) => covers(scope, toFileUrl(importer).href))
+        .sort((a, b) => b.scope.length - a.scope.length);
+      for (const map of [...scoped.map(({ map }) => map), imports]) {
+        const target = lookUp(specifier, fieldsOf(map));
+        if (target !== undefined) return { target: new URL(target, base).href, config };
+      }
+    }
+  }
+
+  /** Whether `importer` may have another zod than Ovid's. */
+  mayHaveOwnZod(importer: string): boolean {
+    const mapping = this.map("zod", importer);
+    if (mapping !== undefined) return mapping.target !== `npm:zod@${zodVersion}`;
+    const folder = this.installed("zod", importer);
+    return folder !== undefined && this.manifest(folder).version !== zodVersion;
+  }
+}
+
+function covers(key: string, specifier: string): boolean {
+  return key === specifier || (key.endsWith("/") && specifier.startsWith(key));
+}
+
+/** The target of the longest key that fits. In a deno.json, the entry of a package also covers its subpaths. */
+function lookUp(specifier: string, map: Fields): string | undefined {
+  for (const key of Object.keys(map).sort((a, b) => b.length - a.length)) {
+    const target = map[key];
+    if (typeof target !== "string") continue;
+    const isSubpath = /^(?:npm|jsr):/.test(target) && specifier.startsWith(`${key}/`);
+    if (isSubpath || covers(key, specifier)) return target + specifier.slice(key.length);
+  }
+}
+
+function readObject(file: string): Fields | undefined {
+  const text = ifThere(() => Deno.readTextFileSync(file))?.replace(/^\ufeff/, "");
+  if (text === undefined) return undefined;
+  const errors: ParseError[] = [];
+  const value = parse(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
+  const [first] = errors;
+  if (first === undefined) return fieldsOf(value);
+  const problem = printParseErrorCode(first.error).replaceAll(/\B[A-Z]/g, " $&").toLowerCase();
+  throw new SyntaxError(`Cannot read ${file}:${positionIn(text, first.offset)}: ${problem}`);
+}
+
+/** The line and column of an offset, as in `3:14`. */
+export function positionIn(text: string, offset: number): string {
+  const lines = text.slice(0, offset).split("\n");
+  return `${lines.length}:${(lines.at(-1)?.length ?? 0) + 1}`;
+}

@@ -1,0 +1,296 @@
+// Finds the module that an import in a user's file means, by the rules of Node and of a deno.json. The runtime cannot:
+// it has Ovid's configuration, not the project's. Plain imports and all bundles ask here, so they agree. Nothing is
+// ever downloaded.
+
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, fromFileUrl, join, toFileUrl } from "@std/path";
+import { moduleResolve } from "import-meta-resolve";
+import { fieldsOf } from "../../core/data/record.ts";
+import { messageOf } from "../../core/error.ts";
+import { exists, ifThere, isFolder } from "../if_there.ts";
+import {
+  cachedJsrModule,
+  cachedPackage,
+  cachedText,
+  lockedDependency,
+  lockedVersion,
+  mayFit,
+  type PackageRequest,
+  parseRequest,
+} from "./deno_cache.ts";
+import { type Fields, foldersAbove, isInstalled, isPath, Projects, zodVersion } from "./project.ts";
+
+/** What an import means. */
+export type Resolved =
+  /** A file's absolute path, or the URL of a module in Deno's cache. */
+  | { readonly module: string; readonly external?: undefined }
+  /** What to ask the runtime for: one of Ovid's modules, or of Node's. */
+  | { readonly external: string; readonly module?: undefined };
+
+/** The conditions by which a package's `exports` are chosen. */
+export type Conditions = readonly [platform: "node" | "browser", how: "import" | "require"];
+
+/** The error for a package that is not installed. */
+export class MissingPackage extends Error {}
+
+/** The commands that install packages, by the lock file that they write. */
+const installers = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn", "bun.lock": "bun" };
+
+/** The packages that were found in Deno's cache, by folder or URL, with the lock that names their dependencies. */
+const locksOfCached = new Map<string, Fields>();
+
+/** Resolves the imports of users' files, and of the packages that they import. */
+export class Resolver {
+  readonly projects: Projects = new Projects();
+
+  /**
+   * Resolves `specifier` for the module `importer`. A file that a path names need not exist.
+   *
+   * @throws {Error} that says what is missing, and how to get it.
+   */
+  resolve(specifier: string, importer: string, wanted: Conditions): Resolved {
+    const found = this.#resolve(specifier, importer, wanted);
+    const { module } = found;
+    const isReplaceable = wanted[0] === "browser" && module !== undefined && !isRemote(module);
+    return isReplaceable && this.isPackaged(module) ? this.#forBrowser(module) : found;
+  }
+
+  /** The file that a package's field `browser` puts in the place of another. */
+  #forBrowser(file: string): Resolved {
+    const [manifest = ""] = this.projects.above(file, "package.json");
+    const at = (path: string) => scriptAt(join(dirname(manifest), path));
+    const [, other = file] = Object.entries(fieldsOf(this.projects.read(manifest)?.browser))
+      .find(([path]) => at(path) === file) ?? [];
+    // Node's modules are empty in a page.
+    if (typeof other !== "string") return { external: "node:process" };
+    return { module: other === file ? file : at(other) };
+  }
+
+  #resolve(specifier: string, importer: string, wanted: Conditions): Resolved {
+    if (isOvids(specifier)) return { external: specifier };
+    if (isPath(specifier)) return this.#byUrl(new URL(specifier, urlOf(importer)), importer);
+    const isOwn = !this.isPackaged(importer);
+    if (isOwn && specifier === "@std/assert") return { external: specifier };
+    const mapping = isOwn ? this.projects.map(specifier, importer) : undefined;
+    // From the sources, Ovid's own deno.json is the project of its examples.
+    if (mapping !== undefined && mapping.target === runtimes(specifier)) {
+      return { external: specifier };
+    }
+    const target = mapping?.target ?? specifier;
+    if (isBuiltin(target)) return { external: target.replace(/^(node:)?/, "node:") };
+    if (target.startsWith("#")) return { module: exported(target, importer, wanted) };
+    const request = parseRequest(target);
+    if (request === undefined) {
+      if (!URL.canParse(target)) throw new Error(`${cannotImport(target)}: it names no package`);
+      return this.#byUrl(new URL(target), importer);
+    }
+    const found = this.#inPackage(request, importer, wanted);
+    if (found !== undefined) return found;
+    if (isZod(request)) return { external: "zod" };
+    if (mapping === undefined && request.registry === undefined && runtimes(specifier)) {
+      return { external: specifier };
+    }
+    const advice = this.#advice(request, importer, mapping);
+    throw new MissingPackage(`${cannotImport(specifier)}: ${advice}`);
+  }
+
+  /** Whether a module belongs to a package, and not to the user. */
+  isPackaged(module: string): boolean {
+    return isInstalled(module) || this.isCached(module);
+  }
+
+  /** Whether a module lies in Deno's cache. */
+  isCached(module: string): boolean {
+    return isRemote(module) || this.#cachedAround(module) !== undefined;
+  }
+
+  /** Whether a file is CommonJS. As in Node, its syntax decides if neither its name nor its package does. */
+  isCommonJs(file: string): boolean {
+    if (isRemote(file) || !file.endsWith(".js")) return file.endsWith(".cjs");
+    const [manifest] = this.projects.above(file, "package.json");
+    if (manifest !== undefined && this.projects.read(manifest)?.type === "module") return false;
+    const text = ifThere(() => Deno.readTextFileSync(file)) ?? "";
+    if (!this.isPackaged(file) && !/\b(?:require|exports)\b/.test(text)) return false;
+    try {
+      new Function(text.replace(/^#!/, "//"));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  #byUrl(url: URL, importer: string): Resolved {
+    if (url.protocol === "file:") return { module: scriptAt(fromFileUrl(url)) };
+    if (!isRemote(url.href)) return { external: url.href };
+    if (cachedText(url.href) === undefined) {
+      throw new Error(
+        `${cannotImport(url.href)}: Deno has not downloaded it; ` +
+          `run \`deno cache ${importer}\``,
+      );
+    }
+    locksOfCached.set(url.href, this.#lockOf(importer));
+    return { module: url.href };
+  }
+
+  #inPackage(request: PackageRequest, importer: string, wanted: Conditions): Resolved | undefined {
+    const lock = request.registry === undefined ? {} : this.#lockOf(importer);
+    const version = lockedVersion(lock, request);
+    if (isZod(request) && (version ?? request.range) === zodVersion) return { external: "zod" };
+    const folder = this.#installed(request, importer, version) ??
+      this.#inCache(request, importer, version);
+    if (folder === undefined) {
+      const url = request.registry === "jsr" && version && cachedJsrModule(request, version);
+      return url ? this.#byUrl(new URL(url), importer) : undefined;
+    }
+    const manifest = this.projects.manifest(folder);
+    // The same code, and already loaded.
+    if (isZod(request) && manifest.version === zodVersion) return { external: "zod" };
+    return { module: moduleIn(folder, manifest, request.subpath, wanted) };
+  }
+
+  #installed(request: PackageRequest, importer: string, locked?: string): string | undefined {
+    if (isRemote(importer)) return undefined;
+    const { projects } = this;
+    const { registry, name, range } = request;
+    // A package may import itself by its name.
+    const [own] = registry === undefined ? projects.above(importer, "package.json") : [];
+    const manifest = own === undefined ? {} : projects.read(own) ?? {};
+    if (own !== undefined && manifest.name === name && manifest.exports) return dirname(own);
+    const names = [
+      name,
+      ...registry === "jsr" ? [`@jsr/${name.slice(1).replace("/", "__")}`] : [],
+      ...locked ? [`.deno/${name.replace("/", "+")}@${locked}/node_modules/${name}`] : [],
+    ];
+    return names.flatMap((each) => projects.installed(each, importer) ?? []).find((folder) => {
+      const version = String(projects.manifest(folder).version);
+      return locked === undefined ? mayFit(version, range) : version === locked;
+    });
+  }
+
+  #inCache(request: PackageRequest, importer: string, version?: string): string | undefined {
+    const lock = this.#lockOf(importer);
+    const user = this.#cachedAround(importer);
+    const manifest = user === undefined || isRemote(user) ? {} : this.projects.manifest(user);
+    const found = request.registry === "npm" && version !== undefined
+      ? { name: request.name, version }
+      : typeof manifest.name === "string" && typeof manifest.version === "string"
+      ? lockedDependency(lock, { name: manifest.name, version: manifest.version }, request.name)
+      : undefined;
+    const cached = found && cachedPackage(found.name, found.version);
+    if (cached === undefined) return undefined;
+    const folder = Deno.realPathSync(cached);
+    locksOfCached.set(folder, lock);
+    return folder;
+  }
+
+  #cachedAround(module: string): string | undefined {
+    if (locksOfCached.size === 0) return undefined;
+    return [module, ...foldersAbove(module)].find((place) => locksOfCached.has(place));
+  }
+
+  #lockOf(importer: string): Fields {
+    const cached = this.#cachedAround(importer);
+    if (cached !== undefined) return locksOfCached.get(cached) ?? {};
+    const [file] = this.projects.above(importer, "deno.lock");
+    return file === undefined ? {} : this.projects.read(file) ?? {};
+  }
+
+  /** What is wrong with a package that was not found, and the command that installs it in this project. */
+  #advice(request: PackageRequest, importer: string, mapping?: { config: string }): string {
+    const { registry = "npm", name, range } = request;
+    const missing = `the package ${name}${range === "*" ? "" : `@${range}`} is not installed`;
+    if (this.isPackaged(importer)) return `${missing}; install the project's packages again`;
+    const run = (command: string, file: string) =>
+      `${missing}; run \`${command}\` in ${dirname(file)}`;
+    if (mapping !== undefined) return run("deno install", mapping.config);
+    const wanted = range === "*" ? name : `${name}@${range}`;
+    const [file = importer] = this.projects.above(
+      importer,
+      "package.json",
+      "deno.json",
+      "deno.jsonc",
+    );
+    if (/\/deno\.jsonc?$/.test(file)) return run(`deno add ${registry}:${wanted}`, file);
+    if (registry === "jsr") return run(`npx jsr add ${wanted}`, file);
+    const [, tool = "npm"] = Object.entries(installers)
+      .find(([lock]) => foldersAbove(file).some((folder) => exists(join(folder, lock)))) ?? [];
+    const { dependencies, devDependencies } = file === importer
+      ? {}
+      : this.projects.read(file) ?? {};
+    const isListed = [dependencies, devDependencies].some((list) => name in fieldsOf(list));
+    if (isListed && range === "*") return run(`${tool} install`, file);
+    return run(`${tool} ${tool === "npm" ? "install" : "add"} ${wanted}`, file);
+  }
+}
+
+/** Whether a specifier names the running Ovid, whatever a project has installed. */
+export function isOvids(specifier: string): boolean {
+  return /^ovid(?:\/(?:client|grid|replicate|sim))?$/.test(specifier);
+}
+
+export function isRemote(module: string): boolean {
+  return /^https?:/.test(module);
+}
+
+export function urlOf(module: string): string {
+  return isRemote(module) ? module : toFileUrl(module).href;
+}
+
+function isZod({ name, subpath }: PackageRequest): boolean {
+  return name === "zod" && (subpath === "" || subpath === "/v4");
+}
+
+/** A message with the place of the import that it is about. */
+export function withPlace(message: string, place: string): string {
+  const [head] = /^Cannot import "[^"]*"(?=:)/.exec(message) ?? [message];
+  return `${head} at ${place}${message.slice(head.length)}`;
+}
+
+function cannotImport(specifier: string): string {
+  return `Cannot import ${JSON.stringify(specifier)}`;
+}
+
+/** What Ovid's own import map makes of a bare name, if it has it. */
+function runtimes(specifier: string): string | undefined {
+  try {
+    const url = import.meta.resolve(specifier);
+    // Once there are hooks, the runtime takes an unknown name for a path.
+    return url === new URL(specifier, import.meta.url).href ? undefined : url;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The file that a path means. TypeScript projects write `./lib.js` or `./lib` for `./lib.ts`. */
+function scriptAt(path: string): string {
+  const own = isInstalled(path) ? [] : [".ts", ".tsx", "/index.ts"];
+  const ends = [...own, ".js", ".json", "/index.js"];
+  return [path, path.replace(/\.([cm]?)js(x?)$/, ".$1ts$2"), ...ends.map((end) => path + end)]
+    .find((file) => exists(file) && !isFolder(file)) ?? path;
+}
+
+/** The real path of a module of the package in `folder`. */
+function moduleIn(folder: string, manifest: Fields, subpath: string, wanted: Conditions): string {
+  const inside = join(folder, "package.json");
+  const specifier = `${manifest.name}${subpath}`;
+  if (manifest.exports) return exported(specifier, inside, wanted);
+  const { browser } = manifest;
+  const isBrowsers = subpath === "" && wanted[0] === "browser" && typeof browser === "string";
+  try {
+    // Like bundlers, and unlike Node's `import`, this also finds `lodash/get`.
+    const path = isBrowsers ? join(folder, browser) : folder + (subpath || "/");
+    return Deno.realPathSync(createRequire(inside).resolve(path));
+  } catch {
+    throw new Error(`${cannotImport(specifier)}: there is no such module in ${folder}`);
+  }
+}
+
+/** Resolves by the `exports` or `imports` of the package.json around `importer`. */
+function exported(specifier: string, importer: string, wanted: Conditions): string {
+  try {
+    return fromFileUrl(moduleResolve(specifier, toFileUrl(importer), new Set(wanted), false));
+  } catch (error) {
+    const why = messageOf(error).replace(/ imported from .*/s, "");
+    throw new Error(`${cannotImport(specifier)}: ${why}`);
+  }
+}
