@@ -3,12 +3,12 @@
 import { basename } from "@std/path";
 import type { Draft } from "../../core/config/draft.ts";
 import type { Grid } from "../../core/grid.ts";
-import type { BoxId } from "../../core/id.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { isPartOf } from "../../core/parts.ts";
 import { type Call, type Command, exitCodes, UsageError, warnIgnored } from "../shell/command.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { graphMermaid } from "./mermaid.ts";
-import { graphOf, type GridGraph } from "./model.ts";
+import { graphOf, type GridGraph, type Spread } from "./model.ts";
 import { graphSvg, pictureLimits, tooLargeToDraw } from "./svg.ts";
 import { readGridFile, refused } from "../grid/file.ts";
 
@@ -17,7 +17,8 @@ export const command: Command = {
   synopsis: "GRID",
   doc:
     `Writes an SVG in black and white. A solid arrow is a route, with its name and port; a dashed arrow leads to an agent
-that is named in attrs. If many agents use a route of the same name, their arrows meet in a bar.
+that is named in attrs. If many agents use a route of the same name, their arrows meet in a bar. An agent with
+"boxes" is drawn as a stack.
 Plugins are not loaded, so none of their code runs.
 An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxes and ${pictureLimits.arrows} arrows; --mermaid and --json have no limit.`,
   operands: [1, 1],
@@ -57,16 +58,19 @@ async function readGraph(path: string, call: Call): Promise<GridGraph> {
   const open = { ...call, has: (flag: string) => flag === "insecure" || call.has(flag) };
   const { grid, draft, problems } = await readGridFile(path, open, false);
   if (grid === undefined) throw refused("draw", path, problems);
-  return graphOf(call.has("expand") ? grid : asWritten(grid, draft));
+  return call.has("expand") ? graphOf(grid) : graphAsWritten(grid, draft);
 }
 
 /** The grid with each service as one agent, in a frame that names all of its boxes. */
-function asWritten(grid: Grid, draft: Draft): Grid {
+function graphAsWritten(grid: Grid, draft: Draft): GridGraph {
   const agents = new Map(grid.agents);
-  for (const { id, type = "", boxes = [], routes } of draft.agents.values()) {
+  const spreads = new Map<AgentId, Spread>();
+  for (const { id, type = "", boxes = [], routes, shard } of draft.agents.values()) {
     if (boxes.length === 0) continue;
     for (const part of grid.agents.keys()) if (isPartOf(part, id)) agents.delete(part);
     agents.set(id, { id, type, box: boxes.join(", ") as BoxId, attrs: {}, routes });
+    spreads.set(id, { replicas: boxes.length, ...shard && { shard } });
   }
-  return { ...grid, agents, boxes: [...new Set(Array.from(agents.values(), ({ box }) => box))] };
+  const boxes = [...new Set(Array.from(agents.values(), ({ box }) => box))];
+  return graphOf({ ...grid, agents, boxes }, spreads);
 }

@@ -2,6 +2,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { Grid } from "../../core/grid.ts";
+import { agentId } from "../../core/id.ts";
 import { boldStretch, graphSvg, layOutGraph, nodeName, textWidth, tooLargeToDraw } from "./svg.ts";
 import { graphMermaid } from "./mermaid.ts";
 import { graphOf, type GridGraph } from "./model.ts";
@@ -204,6 +205,26 @@ Deno.test("graphMermaid: boxes are subgraphs, heads are at agents only, and quot
   );
   const text = graphMermaid(graphOf(gridOf({ 'a"];#': { ...at(5000), type: "<b>" } })));
   assertStringIncludes(text, "<b>a#34;]#59;#35;</b><br/>#60;b#62;");
+});
+
+Deno.test("an agent with boxes is drawn as a stack, and says how it is spread", async () => {
+  const spread = { replicas: 3, shard: { by: "order", into: 2 } };
+  const graph = graphOf(
+    gridOf({ orders: at(1), web: at(2) }),
+    new Map([[agentId("orders"), spread]]),
+  );
+  const svg = await graphSvg(graph, "shop");
+  const frames = svg.split("<g>").slice(1).map((agent) =>
+    agent.split("</g>")[0]?.match(/<rect/g)?.length
+  );
+  assertEquals(frames, [3, 1]);
+  for (const words of [">replicated on 3 boxes<", ">2 shards, by order<", ">Replicated: each of"]) {
+    assertStringIncludes(svg, words);
+  }
+  assertStringIncludes(
+    graphMermaid(graph),
+    "dummy<br/>replicated on 3 boxes<br/>2 shards, by order",
+  );
 });
 
 const ringOf = (agents: number, boxes: number) =>

@@ -1,7 +1,7 @@
 // Draws a grid as a Mermaid flowchart: text that web pages and editors render themselves.
 
 import { drawnName } from "./svg.ts";
-import type { GraphLink, GridGraph } from "./model.ts";
+import { detailsOf, type GraphLink, type GridGraph } from "./model.ts";
 
 /** A grid as a Mermaid flowchart. Equal graphs give equal text. */
 export function graphMermaid(graph: GridGraph): string {
@@ -9,10 +9,11 @@ export function graphMermaid(graph: GridGraph): string {
   const names = new Map<string, string>();
   for (const [index, { box, agents }] of graph.boxes.entries()) {
     lines.push(`  subgraph box${index}["${quoted(box)}"]`);
-    for (const { id, type } of agents) {
+    for (const agent of agents) {
       const name = `agent${names.size}`;
-      names.set(id, name);
-      lines.push(`    ${name}["<b>${quoted(id)}</b><br/>${quoted(type)}"]`);
+      names.set(agent.id, name);
+      const details = detailsOf(agent).map(quoted).join("<br/>");
+      lines.push(`    ${name}["<b>${quoted(agent.id)}</b><br/>${details}"]`);
     }
     lines.push("  end");
   }

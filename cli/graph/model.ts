@@ -4,6 +4,8 @@
 import type { Json } from "../../core/data/data.ts";
 import type { AgentEntry, Grid, Target } from "../../core/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
+import type { Sharding } from "../../core/shard.ts";
+import { plural } from "../../core/config/wording.ts";
 
 /** The origin of a link: a route, or the attrs of one agent that name the other. */
 export type LinkKind = "route" | "attrs";
@@ -26,11 +28,35 @@ export interface GraphHub {
   readonly box: BoxId | undefined;
 }
 
+/** How an agent with `boxes` is spread over them. */
+export interface Spread {
+  /** On how many boxes it is replicated. */
+  readonly replicas?: number;
+  readonly shard?: Sharding;
+}
+
+/** An agent as a picture shows it. */
+export interface GraphAgent extends Spread {
+  readonly id: AgentId;
+  readonly type: string;
+}
+
+/** The lines below the name of an agent: its type, and how it is spread. */
+export function detailsOf({ type, replicas, shard }: GraphAgent): string[] {
+  return [
+    type,
+    ...replicas === undefined
+      ? []
+      : [`replicated on ${replicas} ${replicas === 1 ? "box" : "boxes"}`],
+    ...shard === undefined ? [] : [`${plural(shard.into, "shard")}, by ${shard.by}`],
+  ];
+}
+
 /** A grid as a picture shows it. */
 export interface GridGraph {
   readonly boxes: readonly {
     readonly box: BoxId;
-    readonly agents: readonly { readonly id: AgentId; readonly type: string }[];
+    readonly agents: readonly GraphAgent[];
   }[];
   readonly hubs: readonly GraphHub[];
   readonly links: readonly GraphLink[];
@@ -44,7 +70,8 @@ interface Naming {
   readonly targets: readonly AgentId[];
 }
 
-export function graphOf(grid: Grid): GridGraph {
+/** @param spreads Of the agents that stand for several parts. */
+export function graphOf(grid: Grid, spreads?: ReadonlyMap<AgentId, Spread>): GridGraph {
   const namings = [...grid.agents.values()].flatMap((entry) => namingsOf(entry, grid));
   const hubs: GraphHub[] = [];
   const links: GraphLink[] = [];
@@ -59,7 +86,7 @@ export function graphOf(grid: Grid): GridGraph {
   const byBox = Map.groupBy(grid.agents.values(), ({ box }) => box);
   const boxes = grid.boxes.map((box) => ({
     box,
-    agents: (byBox.get(box) ?? []).map(({ id, type }) => ({ id, type })),
+    agents: (byBox.get(box) ?? []).map(({ id, type }) => ({ id, type, ...spreads?.get(id) })),
   }));
   return { boxes, hubs, links: pair(links) };
 }

@@ -1,7 +1,7 @@
 // Draws a grid as an SVG document in black and white, for the screen, for print, or for a paper.
 
 import { escapeXml } from "../../core/xml.ts";
-import type { GraphLink, GridGraph } from "./model.ts";
+import { detailsOf, type GraphAgent, type GraphLink, type GridGraph } from "./model.ts";
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from "elkjs";
 import { shorten } from "../../sim/diagram/mermaid.ts";
 
@@ -30,7 +30,11 @@ export interface GraphLayout {
 
 export const fontSizes = { agent: 13, type: 11, box: 11, label: 10 } as const;
 
+/** The height of an agent with one line below its name, and of each such line. */
 const agentHeight = 40;
+const detailHeight = 15;
+/** How far the frames of a replicated agent are apart. */
+const stackOffset = 3;
 const endHeight = 8;
 const labelledEndHeight = 18;
 const agentWidthMin = 56;
@@ -123,10 +127,10 @@ export async function layOutGraph(graph: GridGraph): Promise<GraphLayout> {
           "elk.padding": `[top=30,left=${boxPadding},bottom=14,right=${boxPadding}]`,
         },
         children: [
-          ...agents.map(({ id, type }) => ({
-            id: nodeName("agent", id),
-            width: widthOf(id, type, box),
-            height: heightOf(graph, id),
+          ...agents.map((agent) => ({
+            id: nodeName("agent", agent.id),
+            width: widthOf(agent, box),
+            height: heightOf(graph, agent),
           })),
           ...hubNodes(graph, box),
         ],
@@ -146,19 +150,24 @@ export async function layOutGraph(graph: GridGraph): Promise<GraphLayout> {
 }
 
 // Each agent is wide enough for its box to have room for the box's name.
-function widthOf(id: string, type: string, box: string): number {
+function widthOf(agent: GraphAgent, box: string): number {
   const wide = Math.max(
-    textWidth(drawnName(id), fontSizes.agent * boldStretch),
-    textWidth(drawnName(type), fontSizes.type),
-  ) + 16;
+    textWidth(drawnName(agent.id), fontSizes.agent * boldStretch),
+    ...detailsOf(agent).map((line) => textWidth(drawnName(line), fontSizes.type)),
+  ) + 16 + depthOf(agent);
   return Math.max(agentWidthMin, wide, textWidth(box, fontSizes.box) - boxPadding);
 }
 
+/** What the frames behind that of a replicated agent add to its width and height. */
+const depthOf = ({ replicas }: GraphAgent) => replicas === undefined ? 0 : 2 * stackOffset;
+
 // The ends of links need space between them, and more if they have labels.
-function heightOf({ links }: GridGraph, id: string): number {
+function heightOf({ links }: GridGraph, agent: GraphAgent): number {
+  const { id } = agent;
+  const written = agentHeight + (detailsOf(agent).length - 1) * detailHeight + depthOf(agent);
   const own = links.filter(({ from, to }) => from === id || to === id);
   const labelled = own.filter(({ label, back = label }) => back !== label);
-  return Math.max(agentHeight, own.length * endHeight, (labelled.length + 1) * labelledEndHeight);
+  return Math.max(written, own.length * endHeight, (labelled.length + 1) * labelledEndHeight);
 }
 
 function hubNodes(graph: GridGraph, box: string | undefined): ElkNode[] {
@@ -271,15 +280,31 @@ function boxLines(box: string, layout: GraphLayout): string {
     text(box, area.x + 10, area.y + 18, `font-size="${fontSizes.box}" fill="#333"`);
 }
 
-function agentLines({ id, type }: { id: string; type: string }, layout: GraphLayout): string {
+function agentLines(agent: GraphAgent, layout: GraphLayout): string {
+  const { id, type } = agent;
   const area = areaOf(layout, nodeName("agent", id));
+  const [depth, details] = [depthOf(agent), detailsOf(agent)];
   const middle = `text-anchor="middle" font-size=`;
-  const x = area.x + area.width / 2;
-  const y = area.y + area.height / 2;
-  return `<g><title>${escapeXml(`${id}: ${type}`)}</title>` +
-    `<rect ${placeOf(area)} rx="3" fill="#fff" stroke="#000"/>` +
-    text(drawnName(id), x, y - 3, `${middle}"${fontSizes.agent}" font-weight="bold"`) +
-    text(drawnName(type), x, y + 12, `${middle}"${fontSizes.type}"`) + "</g>";
+  const x = area.x + (area.width - depth) / 2;
+  const y = area.y + (area.height + depth - (details.length - 1) * detailHeight) / 2 - 3;
+  return `<g><title>${escapeXml(`${id}: ${type}`)}</title>${frames(area, depth)}` +
+    text(drawnName(id), x, y, `${middle}"${fontSizes.agent}" font-weight="bold"`) +
+    details.map((line, index) =>
+      text(drawnName(line), x, y + (index + 1) * detailHeight, `${middle}"${fontSizes.type}"`)
+    ).join("") + "</g>";
+}
+
+/** A frame, or a stack of them that fills the area. */
+function frames({ x, y, width, height }: Area, depth: number): string {
+  return (depth === 0 ? [0] : [depth, depth / 2, 0]).map((behind) => {
+    const area = {
+      x: x + behind,
+      y: y + depth - behind,
+      width: width - depth,
+      height: height - depth,
+    };
+    return `<rect ${placeOf(area)} rx="3" fill="#fff" stroke="#000"/>`;
+  }).join("");
 }
 
 function hubLines({ name, label }: { name: string; label: string }, layout: GraphLayout): string {
@@ -313,21 +338,30 @@ function haloed(content: string, x: number, y: number, style: string): string {
   return text(content, x, y, `${style} stroke="#fff" stroke-width="3" paint-order="stroke"`);
 }
 
-/** The legend for the kinds of lines, unless there is only the plain kind. */
+/** The legend, unless there are only plain agents and routes. */
 function legendOf(
   graph: GridGraph,
   top: number,
 ): { width: number; height: number; lines: string[] } {
   const kinds = new Set(graph.links.map(({ kind }) => kind));
-  if (!kinds.has("attrs") && graph.hubs.length === 0) return { width: 0, height: 0, lines: [] };
+  const hasStacks = graph.boxes.some(({ agents }) => agents.some((agent) => depthOf(agent) > 0));
+  if (!kinds.has("attrs") && graph.hubs.length === 0 && !hasStacks) {
+    return { width: 0, height: 0, lines: [] };
+  }
+  const stack = (x: number, y: number) => frames({ x: x + 4, y: y - 6, width: 24, height: 12 }, 4);
   const line = (kind: string) => (x: number, y: number) =>
     `<path d="M${x},${y} H${x + 32}" stroke="#000"${dashes(kind)} marker-end="url(#end)"/>`;
   const bar = (x: number, y: number) =>
     `<rect x="${x + 14}" y="${round(y - 6)}" width="5" height="12" rx="2"/>`;
   const entries: [draw: (x: number, y: number) => string, content: string][] = [];
-  if (kinds.has("route")) entries.push([line("route"), "sends by a route"]);
-  if (kinds.has("attrs")) entries.push([line("attrs"), "names in its attrs"]);
-  if (graph.hubs.length > 0) entries.push([bar, "from all at it to all with an arrow"]);
+  if (kinds.has("route")) {
+    entries.push([line("route"), "Sends messages to this agent by a route"]);
+  }
+  if (kinds.has("attrs")) entries.push([line("attrs"), "Names this agent in its attrs"]);
+  if (graph.hubs.length > 0) {
+    entries.push([bar, "Every agent on this bar sends to every agent that it points to"]);
+  }
+  if (hasStacks) entries.push([stack, "Replicated: each of its boxes has a copy of its data"]);
   const lines = entries.map(([draw, content], index) => {
     const y = top + 6 + index * legendLineHeight;
     return draw(16, y) + text(content, 56, y + 3.5, `font-size="${fontSizes.label}" fill="#333"`);
