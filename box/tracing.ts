@@ -7,6 +7,7 @@ import type { Envelope } from "../core/envelope.ts";
 import { isLoopback, readBox } from "../core/config/address.ts";
 import { crc32c } from "../core/data/crc.ts";
 import type { Host } from "../core/host/host.ts";
+import { ownViewOf } from "../core/host/own_view.ts";
 import type { AgentId } from "../core/id.ts";
 import { outline } from "../core/data/outline.ts";
 import { formatAddress } from "../transport/address.ts";
@@ -35,7 +36,7 @@ export const traceQueueMax = 1 << 18;
 const outlinesMax = 32;
 
 /** How much of a state a tracer gets. */
-const outlineRoom = { depthMax: 6, entriesMax: 30, parts: 400 };
+const outlineRoom = { depthMax: 6, entriesMax: 50, parts: 400 };
 
 /** What a tracer receives: one delivered message, or the number of messages it missed. */
 export type TraceMessage =
@@ -59,7 +60,13 @@ export type TraceMessage =
   /** For tracers that want states: the process of the box, before the first of them, and its {@linkcode processSpace}. */
   | { readonly type: "trace_box"; readonly process: number; readonly space: string }
   /** The state of an agent in outline, as JSON text, after a change; `null` if the agent is not running. */
-  | { readonly type: "trace_state"; readonly agent: string; readonly state: string };
+  | {
+    readonly type: "trace_state";
+    readonly agent: string;
+    readonly state: string;
+    /** The same for its {@linkcode ownViewOf}, if it has one. */
+    readonly own?: string | undefined;
+  };
 
 /**
  * Where the numbers of processes mean what they mean here. They are others on another machine, and in a container. Sending
@@ -167,12 +174,14 @@ export class Tracing {
     const { status, state: whole } = this.#options.host.inspect(agent) ?? {};
     const shown = status === "running" ? outline(whole, { ...outlineRoom }) : null;
     const state = JSON.stringify(shown);
-    const checksum = crc32c(new TextEncoder().encode(state));
+    const view = shown === null ? undefined : ownViewOf(whole);
+    const own = view && JSON.stringify({ ...view, state: outline(view.state, { ...outlineRoom }) });
+    const checksum = crc32c(new TextEncoder().encode(state + own));
     if (this.#known.get(agent) === checksum) return;
     this.#known.set(agent, checksum);
     for (const [id, tracer] of curious) {
-      if (this.#hasRoom(id, tracer)) this.#options.send(id, { type: "trace_state", agent, state });
-      else tracer.isUpToDate = false;
+      if (!this.#hasRoom(id, tracer)) tracer.isUpToDate = false;
+      else this.#options.send(id, { type: "trace_state", agent, state, ...own && { own } });
     }
   }
 

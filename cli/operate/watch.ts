@@ -6,6 +6,7 @@ import { processSpace } from "../../box/tracing.ts";
 import type { BoxId } from "../../core/id.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../sim/viewer/page.ts";
 import type { Told } from "../../sim/viewer/live.ts";
+import { homesOf } from "../../sim/viewer/trace.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, UsageError } from "../shell/command.ts";
@@ -27,7 +28,8 @@ export const command: Command = {
   synopsis: "GRID",
   doc:
     `Prints the address of a page on this machine. It shows the boxes of the grid, their messages as they are delivered, and
-the state of each agent. Boxes may start later, end and return. Boxes on other machines are shown if the grid has
+the state of each agent. An agent with "boxes" has its own name, state and messages; "Show internals" adds its replicas
+and their heartbeats. Boxes may start later, end and return. Boxes on other machines are shown if the grid has
 "security".
 
 With --control the page can also kill, pause and start boxes on this machine. It starts a box as ovid box GRID BOX does,
@@ -56,17 +58,12 @@ with the flags of this command. Such a box ends together with this command.`,
     const { grid, problems } = await readGridFile(path, call, false);
     if (grid === undefined) throw refused("watch", path, problems);
     const addresses = readAddresses(call, grid);
-    const boxes = Object.fromEntries(
-      grid.boxes.map((box) => [
-        box,
-        [...grid.agents.values()].filter((agent) => agent.box === box).map(({ id }) => id),
-      ]),
-    );
+    const homes = homesOf(grid);
     const program = await bundleForBrowser(`import ${JSON.stringify(programs.watch.href)}`);
     const page = htmlPage({
       title: `${path} - ovid watch`,
       without: `\`ovid trace ${path}\` prints the messages of the grid as text.`,
-      script: `const ovidWatch = ${JSON.stringify({ grid: path, boxes, mayControl })};\n${program}`,
+      script: `const ovidWatch = ${JSON.stringify({ grid: path, homes, mayControl })};\n${program}`,
     });
     const transport = provingSecret(await openClientTransport(grid, call), grid, call);
     await using supervisor = new BoxSupervisor(path, call);
@@ -107,7 +104,8 @@ function follow(
     const tell = (told: Told) => {
       if (closing.disposed) return;
       controller.enqueue(encoder.encode(`data: ${JSON.stringify(told)}\n\n`));
-      if ((controller.desiredSize ?? 0) > 0) return;
+      // Writing to a page that is gone cancels the stream at once.
+      if (closing.disposed || (controller.desiredSize ?? 0) > 0) return;
       controller.close();
       closing.disposeAsync();
     };
@@ -125,14 +123,15 @@ function follow(
           tell({ kind: "down", box, at: Date.now(), why });
         },
         receive(message) {
-          const { type, agent, state, process, space } = message;
+          const { type, agent, state, own, process, space } = message;
           const traced = readTraced(message);
           if (traced !== undefined) return tell({ at: Date.now(), ...traced, box });
           if (type === "trace_box" && typeof process === "number" && space === processSpace()) {
             supervisor.came(box, process);
           }
           if (type !== "trace_state" || typeof agent !== "string") return;
-          tell({ kind: "state", box, at: Date.now(), agent, state: String(state) });
+          const states = { state: String(state), own: typeof own === "string" ? own : undefined };
+          tell({ kind: "state", box, at: Date.now(), agent, ...states });
         },
       });
       closing.defer(() => link.close());

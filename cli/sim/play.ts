@@ -113,12 +113,16 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
     file === undefined ? [] : `${JSON.stringify(type)}: ${fromFile(file)}`
   );
   const kept = invariants.map(({ name }) => `${JSON.stringify(name)}: ${own(name)}`);
+  const standIns = Object.entries(simulation.activities ?? {}).map(([agent, path]) =>
+    `${JSON.stringify(agent)}: ${own(path)}`
+  );
   return `${source.import("gridShow", shows)}(${quoted}, {
     name: ${JSON.stringify(parts.name)},
     grid: ${JSON.stringify(encodeData(grid))},
     simulation: ${JSON.stringify(simulation)},
     types: { ${types.join(", ")} },
     invariants: { ${kept.join(", ")} },
+    ${standIns.length === 0 ? "" : `standIns: { ${standIns.join(", ")} },`}
     ${workload === undefined ? "" : `workload: ${own(simulation.workload)},`}
     ${model === undefined ? "" : `model: ${own(simulation.model)},`}
   })`;

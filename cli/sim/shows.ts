@@ -12,13 +12,16 @@ import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Invariant } from "../../sim/grid/invariant.ts";
 import type { Model } from "../../sim/checker/model.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { StandIns } from "../../sim/world/stand_in.ts";
 import type { Workload } from "../../sim/grid/workload.ts";
 
 /** The show of a built-in scenario, or of a case. */
 export function builtInShow(name: string): Show[] {
   const suite = suites.find(({ scenario }) => scenario.name === name);
   const scenario = suite?.scenario ?? caseScenarios.get(name);
-  return scenario === undefined ? [] : [{ ...scenarioShow(name, scenario), ...suite?.show }];
+  return scenario === undefined
+    ? []
+    : [{ ...scenarioShow(name, scenario), showsInternals: true, ...suite?.show }];
 }
 
 export function scenarioShow(name: string, scenario: Scenario): Show {
@@ -34,6 +37,7 @@ export interface GridParts {
   readonly types: { readonly [type: string]: AgentDefinition };
   readonly workload?: Workload;
   readonly model?: Model<unknown>;
+  readonly standIns?: StandIns;
   readonly invariants: { readonly [path: string]: Invariant };
 }
 

@@ -432,7 +432,10 @@ async function writeReport(
       };
     }
   }
-  await writeOutput(path, await reportPage({ trace, command }, other, against !== undefined));
+  await writeOutput(
+    path,
+    await reportPage({ trace, command }, { other, isBeside: against !== undefined }),
+  );
 }
 
 async function writeHistory(

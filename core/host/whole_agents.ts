@@ -2,14 +2,12 @@
 // theirs. Whatever shows a grid to people asks this file for the agent's own name, mail and state.
 
 import type { AnyMessage } from "../agent.ts";
-import { fieldsOf } from "../data/record.ts";
 import type { Envelope } from "../envelope.ts";
 import { failureType } from "../failure.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { nameOfDoor } from "../parts.ts";
 import { withoutTags } from "../tags.ts";
 import type { Host } from "./host.ts";
-import { ledgerField } from "./ledger.ts";
 
 /**
  * Where mail is watched. A message to an agent with `boxes` is delivered to a door on the sender's box, and then crosses
@@ -93,11 +91,11 @@ export function agentIn(state: ActorState) {
 }
 
 /**
- * The state of an agent as its handlers know it, without the ledger. With `keyedBy`, `durable` maps each key to the
+ * The state of an agent as its handlers know it, without the ledger and what else its host keeps in it. With `keyedBy`, `durable` maps each key to the
  * state of its entity. For an actor, pass the state that {@linkcode agentIn} finds.
  */
 export function ownState(state: object): object {
-  if (!(ledgerField in state)) return state;
-  const { [ledgerField]: _ledger, ...own } = fieldsOf(state);
-  return own;
+  const fields = Object.entries(state);
+  const own = fields.filter(([field]) => !field.startsWith("ovid."));
+  return own.length === fields.length ? state : Object.fromEntries(own);
 }

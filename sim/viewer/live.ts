@@ -5,10 +5,17 @@ import type { Json } from "../../core/data/data.ts";
 import { type Change, followState } from "./changes.ts";
 import { spansIn } from "../diagram/layout.ts";
 import { States } from "./replay.ts";
-import { readRun, type Run, stepMin } from "./run.ts";
-import type { TraceEvent, TraceHead } from "./trace.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import { doorOn } from "../../core/parts.ts";
+import { readRun, replicaLinks, type Run, stepMin } from "./run.ts";
+import type { Homes, StateChanges, TraceEvent, TraceHead } from "./trace.ts";
+import { ownHead } from "./own.ts";
+import { readBody } from "./words.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import type { AgentId } from "../../core/id.ts";
+import { fieldIn, groupOf } from "../../core/parts.ts";
+import { shardOf } from "../../core/shard.ts";
+import { askingShardOf } from "../../core/tags.ts";
 
 /** What `ovid watch` tells its page of a box. Times are milliseconds since 1970. */
 export type Told =
@@ -17,7 +24,12 @@ export type Told =
     | { readonly kind: "up" | "pause" | "resume" }
     | { readonly kind: "down"; readonly why: string }
     | { readonly kind: "missed"; readonly count: number }
-    | { readonly kind: "state"; readonly agent: string; readonly state: string }
+    | {
+      readonly kind: "state";
+      readonly agent: string;
+      readonly state: string;
+      readonly own?: string | undefined;
+    }
     | {
       readonly kind: "mail";
       readonly from: string;
@@ -36,12 +48,18 @@ const outside = "clients";
 const eventsMax = 6000;
 const eventsKept = 3000;
 
+/** The width of a column without heartbeats: there are few messages, and their labels have values. */
+const wideStep = 60;
+
 /** How many types of messages are known. */
 const typesMax = 40;
 
-type Changes = { readonly [agent: string]: readonly Change[] };
+type ToldMail = Extract<Told, { readonly kind: "mail" }>;
 
-/** The last events of a running grid. */
+/** The two kinds of states that events carry. */
+type Field = "changes" | "ownChanges";
+
+/** The last events of a running grid. Without internals it is a trace of its own, since heartbeats would crowd out all else. */
 export class LiveTrace {
   /** How many events are no longer in the trace. */
   forgotten = 0;
@@ -53,35 +71,43 @@ export class LiveTrace {
   readonly types = new Map<string, boolean>();
   readonly #head: TraceHead;
   readonly #homes: ReadonlyMap<string, string>;
+  readonly #wholes: WholeAgents;
   readonly #beganAt: number;
   #events: TraceEvent[] = [];
   readonly #down: Set<string>;
+  /** The boxes that have neither answered nor refused yet. They count as down, but have not crashed. */
+  readonly #unheard: Set<string>;
   readonly #paused = new Set<string>();
   readonly #links = new Map<string, readonly [string, string]>();
   /** The state of each agent, as far as it is known. */
-  readonly #states = new Map<string, Json>();
+  readonly #states = { changes: new Map<string, Json>(), ownChanges: new Map<string, Json>() };
   /** The number of each message since the trace began, by its id. */
   readonly #mails = new Map<string, number>();
+  /** The last message that an actor gave to a door, and the box of that actor. */
+  #handed: { readonly id: string; readonly box: string | undefined } | undefined;
 
   /** @param beganAt When it begins, in milliseconds since 1970. */
-  constructor(name: string, boxes: TraceHead["boxes"], beganAt: number) {
-    this.#head = {
+  constructor(name: string, homes: Homes, beganAt: number, hidesInternals = false) {
+    const { boxes } = homes;
+    const head: TraceHead = {
       ovid: "trace",
       version: 1,
       scenario: name,
       seed: "",
       hash: "",
       verdict: "fine",
-      boxes,
+      ...homes,
     };
+    this.#head = hidesInternals ? ownHead(head) : head;
     this.#homes = new Map(
       Object.entries(boxes).flatMap(([box, agents]) => agents.map((agent) => [agent, box])),
     );
+    this.#wholes = new WholeAgents(Array.from(this.#homes, ([id, box]) => ({ id, box })));
+    for (const link of replicaLinks(homes)) this.#links.set(JSON.stringify(link), link);
     this.#beganAt = beganAt;
     this.#down = new Set(Object.keys(boxes));
-    for (const box of this.#down) {
-      this.#add({ kind: "crash", atUs: 0, box, text: `${box} has not answered yet` });
-    }
+    this.#unheard = new Set(this.#down);
+    this.#add({ kind: "note", atUs: 0, box: "", text: "The page begins to watch" });
   }
 
   /** Whether a box is not linked, or stands still because somebody has paused it. */
@@ -94,20 +120,22 @@ export class LiveTrace {
     const atUs = Math.max(1000 * (at - this.#beganAt), this.#events.at(-1)?.atUs ?? 0);
     switch (kind) {
       case "up":
+        this.#unheard.delete(box);
         if (this.#down.delete(box)) {
           this.#add({ kind: "start", atUs, box, text: `${box} is up` });
         }
         return;
       case "down":
         // A box that stands still does not answer.
-        if (this.stateOf(box) !== undefined) return;
+        if (this.#paused.has(box) || (this.#down.has(box) && !this.#unheard.delete(box))) return;
         this.#down.add(box);
         return this.#add({
           kind: "crash",
           atUs,
           box,
           text: `${box} is down: ${told.why}`,
-          changes: this.#forgetStates(box),
+          changes: this.#forgetStates(box, "changes"),
+          ownChanges: this.#forgetStates(box, "ownChanges"),
         });
       case "pause":
         this.#paused.add(box);
@@ -123,9 +151,9 @@ export class LiveTrace {
           text: `${box} *  ${told.count} messages are missing here: there were too many`,
         });
       case "state":
-        return this.#recordState(box, atUs, told.agent, JSON.parse(told.state));
+        return this.#recordStates(told, atUs);
       case "mail":
-        return this.#deliver(told, atUs);
+        return this.#head.hidesInternals ? this.#deliverOwn(told, atUs) : this.#deliver(told, atUs);
     }
   }
 
@@ -134,6 +162,7 @@ export class LiveTrace {
     const run = readRun({ head: this.#head, calls: [], events: this.#events }, "");
     const links = [...this.#links.values()];
     const boxes = Object.keys(this.#head.boxes);
+    const hasServices = this.#head.hidesInternals === true && this.#wholes.names.size > 0;
     const hasClients = links.some((link) => link.includes(outside));
     return {
       ...run,
@@ -141,26 +170,84 @@ export class LiveTrace {
       boxes: hasClients ? [...boxes, outside] : boxes,
       people: new Set([outside]),
       links,
-      step: stepMin,
+      step: hasServices ? wideStep : stepMin,
+      ...hasServices && { byAgents: this.#byAgents(run) },
       beganAt: this.#beganAt,
+      unheard: new Set(this.#unheard),
     };
   }
 
-  #deliver(told: Extract<Told, { readonly kind: "mail" }>, atUs: number): void {
-    const { box, from, to, mail, body, id } = told;
+  /** An agent with `boxes` has one lane, wherever it runs. A box has one only if it has failed. */
+  #byAgents({ events: all, spans }: Run): NonNullable<Run["byAgents"]> {
+    const laneOf = (name = "") =>
+      this.#homes.has(name) || this.#wholes.names.has(name) ? name : outside;
+    const lanes = new Set<string>();
+    const events = all.map((event): TraceEvent => {
+      const [sender, arrow, receiver] = event.text.split(" ", 3);
+      if (arrow !== "->") return event;
+      const { box: _box, ...rest } = event;
+      const [from, to] = [laneOf(sender), laneOf(receiver)];
+      lanes.add(from).add(to);
+      return from === to ? { ...rest, kind: "note", box: to } : { ...rest, kind: "mail", from, to };
+    });
+    const { names } = this.#wholes;
+    const others = [...lanes].filter((lane) => !names.has(lane)).sort();
+    const failed = new Set(spans.map(({ about }) => about).sort());
+    return { events, boxes: [...others, ...names, ...failed] };
+  }
+
+  #deliverOwn(told: ToldMail, atUs: number): void {
+    const message: AnyMessage = { ...fieldsOf(readBody(told.body)), type: told.mail };
+    const envelope = { from: told.from as AgentId, to: told.to as AgentId, message };
+    const own = this.#wholes.ownMail(envelope, "deliveries");
+    if (own === undefined) return this.#passOver(told);
+    const body = own.message === message ? told.body : JSON.stringify(own.message);
+    const sender = this.#handed?.id === told.cause ? this.#handed?.box : undefined;
+    this.#deliver({ ...told, body }, atUs, sender, this.#runnerOf(told.to, message));
+  }
+
+  /** What follows from an internal message has that message's own cause. */
+  #passOver({ id, from, mail, cause = "" }: ToldMail): void {
+    if (mail === "ovid.hand") this.#handed = { id, box: this.#homes.get(from) };
+    const number = this.#mails.get(cause);
+    if (number !== undefined) this.#mails.set(id, number);
+  }
+
+  /** The box that runs the agent with `boxes`, or the shard of it, that a message is for. */
+  #runnerOf(agent: string, message: AnyMessage): string | undefined {
+    const actors = Object.keys(this.#head.actors?.[agent] ?? {});
+    const shards = [...Map.groupBy(actors, groupOf)];
+    const by = fieldIn(shards[0]?.[0] ?? "", agent);
+    const shard = by === undefined
+      ? 0
+      : askingShardOf(message) ?? shardOf(message[by], shards.length);
+    const termOf = (actor: string) =>
+      Number(fieldsOf(this.#states.ownChanges.get(actor)).term ?? 0);
+    const [runner = ""] = (shards[shard]?.[1] ?? []).filter((actor) => termOf(actor) > 0)
+      .sort((a, b) => termOf(b) - termOf(a));
+    return this.#homes.get(runner);
+  }
+
+  #deliver(
+    told: ToldMail,
+    atUs: number,
+    sender = this.#homeOf(told.from, told.box),
+    receiver = this.#homeOf(told.to, told.box),
+  ): void {
+    const { from, to, mail, body, id } = told;
     if (this.types.get(mail) === true) return;
     if (this.types.size < typesMax) this.types.set(mail, false);
-    const [sender, receiver] = [this.#homeOf(from, box), this.#homeOf(to, box)];
     const cause = this.#mails.get(told.cause ?? "");
     const isLocal = sender === receiver;
     if (!isLocal) {
       const link = [sender, receiver].sort() as [string, string];
       this.#links.set(JSON.stringify(link), link);
     }
-    // The type stands in front.
-    const rest = body.replace(/^\{"type":"(?:[^"\\]|\\.)*",?/, "{");
+    // The type stands in front. A body that was cut short cannot be read.
+    const { type, ...others } = fieldsOf(readBody(body));
+    const rest = type === undefined ? body : JSON.stringify(others);
     this.#add({
-      ...isLocal ? { kind: "note", box } : { kind: "mail", from: sender, to: receiver },
+      ...isLocal ? { kind: "note", box: receiver } : { kind: "mail", from: sender, to: receiver },
       atUs,
       text: `${from} -> ${to}  ${mail} ${rest}`,
       ...cause === undefined ? {} : { cause: cause - this.forgotten },
@@ -170,28 +257,40 @@ export class LiveTrace {
 
   /** An agent on several boxes has its own name on each of them. */
   #homeOf(name: string, box: string): string {
-    return this.#homes.get(name) ??
-      (this.#homes.has(doorOn(box as BoxId, name as AgentId)) ? box : outside);
+    return this.#homes.get(name) ?? (this.#wholes.names.has(name) ? box : outside);
+  }
+
+  #recordStates(told: Extract<Told, { readonly kind: "state" }>, atUs: number): void {
+    const { box, agent, state, own } = told;
+    const isHidden = this.#head.hidesInternals && (own !== undefined || this.#wholes.isPart(agent));
+    this.#recordState("changes", box, atUs, agent, isHidden ? null : JSON.parse(state));
+    if (!this.#head.hidesInternals) return;
+    this.#recordState("ownChanges", box, atUs, agent, JSON.parse(own ?? "null"));
   }
 
   /** States come now and then, between events, and belong to the last one. */
-  #recordState(box: string, atUs: number, agent: string, state: Json): void {
+  #recordState(field: Field, box: string, atUs: number, agent: string, state: Json): void {
     const found: Change[] = [];
-    this.#states.set(agent, followState(this.#states.get(agent), state, found));
+    const states = this.#states[field];
+    states.set(agent, followState(states.get(agent) ?? null, state, found));
     if (found.length === 0) return;
     const last = this.#events.at(-1);
-    const changes: Changes = { ...last?.changes, [agent]: found };
-    if (last === undefined || Object.hasOwn(last.changes ?? {}, agent)) {
-      this.#add({ kind: "wake", atUs, box, text: `${box} wakes`, changes: { [agent]: found } });
+    if (last === undefined || Object.hasOwn(last[field] ?? {}, agent)) {
+      const name = this.#head.hidesInternals ? this.#wholes.nameOf(agent) : agent;
+      const text = `${name} *  has a new state`;
+      this.#add({ kind: "note", atUs, box, text, [field]: { [agent]: found } });
     } else {
-      this.#events[this.#events.length - 1] = { ...last, changes };
+      const changes = { ...last[field], [agent]: found };
+      this.#events[this.#events.length - 1] = { ...last, [field]: changes };
       this.version++;
     }
   }
 
-  #forgetStates(box: string): Changes {
-    const gone = (this.#head.boxes[box] ?? []).filter((agent) => this.#states.delete(agent));
-    return Object.fromEntries(gone.map((agent) => [agent, [[[], null]]]));
+  #forgetStates(box: string, field: Field): StateChanges {
+    const gone = [...this.#homes].filter(([agent, home]) =>
+      home === box && this.#states[field].delete(agent)
+    );
+    return Object.fromEntries(gone.map(([agent]) => [agent, [[[], null]]]));
   }
 
   #add(event: TraceEvent): void {
@@ -206,18 +305,20 @@ export class LiveTrace {
     const count = this.#events.length - eventsKept;
     const old = this.#events.slice(0, count);
     const atUs = old.at(-1)?.atUs ?? 0;
-    const states = new States(old);
-    const known = states.agents.map((agent): [string, Change[]] => [
-      agent,
-      [[[], states.at(agent, count)?.state ?? null]],
-    ]);
+    const known = (field: Field): StateChanges => {
+      const states = new States(old, field);
+      return Object.fromEntries(
+        states.agents.map((agent) => [agent, [[[], states.at(agent, count)?.state ?? null]]]),
+      );
+    };
     const opening: TraceEvent[] = [
       {
         kind: "note",
         box: "",
         atUs,
         text: "Older events are forgotten",
-        changes: Object.fromEntries(known),
+        changes: known("changes"),
+        ownChanges: known("ownChanges"),
       },
       ...spansIn(old).filter(({ to }) => to === count).map(({ about: box, what }): TraceEvent => ({
         kind: what === "down" ? "crash" : "pause",

@@ -9,7 +9,7 @@ function rig() {
   let at = 1000;
   const live = new LiveTrace(
     "grid.json",
-    { [a]: ["ann"], [b]: ["bob", "desk/at/127.0.0.1:2"] },
+    { boxes: { [a]: ["ann"], [b]: ["bob", "desk/at/127.0.0.1:2"] } },
     at,
   );
   const tell = (told: Omit<Told, "at">) => live.add({ ...told, at: ++at } as Told);

@@ -15,22 +15,26 @@ export interface Reported {
   readonly command: string;
 }
 
-/**
- * The report of a run, as an HTML document.
- *
- * @param other Another run to compare it with.
- * @param isBeside Whether the page opens with both of them.
- */
+/** How a report opens. */
+export interface ReportOptions {
+  /** Another run to compare it with. */
+  readonly other?: Reported | undefined;
+  /** Whether it opens with both runs; default false. */
+  readonly isBeside?: boolean;
+  /** Whether it opens with the parts of agents with `boxes` shown; default false. */
+  readonly showsInternals?: boolean;
+}
+
+/** The report of a run, as an HTML document. */
 export async function reportPage(
   reported: Reported,
-  other?: Reported,
-  isBeside = false,
+  { other, isBeside = false, showsInternals = false }: ReportOptions = {},
 ): Promise<string> {
   const { trace: { head: { scenario, seed } }, command } = reported;
   viewer ??= bundleForBrowser(`import ${JSON.stringify(programs.report.href)}`);
   const runs = [reported, ...other === undefined ? [] : [other]];
   const texts = runs.map(({ trace, command }) => ({ trace: traceLines(trace).join(""), command }));
-  const data = JSON.stringify({ runs: texts, isBeside });
+  const data = JSON.stringify({ runs: texts, isBeside, showsInternals });
   return htmlPage({
     title: `${scenario} ${seed}`,
     without: `\`${command}\` prints the run as text.`,

@@ -2,13 +2,17 @@
 
 import { type ComponentChild, h } from "preact";
 import type { Json } from "../../core/data/data.ts";
+import { count } from "../../core/config/wording.ts";
+import { runningAt, shardCountOf } from "./own.ts";
+import { isObject } from "../checker/history.ts";
 import { firstIndex } from "./replay.ts";
-import { eventAt, isLost, ms, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
-import { bandAt } from "./stage.ts";
-import { typeOf } from "./timeline.ts";
+import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
+import { bandAt, chosenBoxOf } from "./stage.ts";
+import type { TraceEvent } from "./trace.ts";
 import { type ActKind, button, type View } from "./view.ts";
+import { typeOf } from "./words.ts";
 
-const partsMax = 30;
+const partsMax = 50;
 
 /** A state as a nested list; parts on a path that has just changed are marked. */
 function tree(value: Json, paths: readonly (readonly (string | number)[])[]): ComponentChild {
@@ -22,36 +26,55 @@ function tree(value: Json, paths: readonly (readonly (string | number)[])[]): Co
     hidden > 0 && h("li", null, `${hidden} more before`),
     entries.slice(hidden).map(([key, part = null]) => {
       const inner = paths.filter(([first]) => String(first) === key).map(([, ...rest]) => rest);
-      const isNew = inner.some((path) => path.length === 0);
+      const isNew = inner.some((path) => path.length === 0 || isSmall(part));
       return h(
         "li",
         { class: isNew ? "new" : "" },
         h("b", null, key),
         " ",
-        isSmall(part) ? h("code", null, JSON.stringify(part)) : tree(part, inner),
+        isSmall(part) ? h("code", null, inLine(part)) : tree(part, inner),
       );
     }),
   );
 }
 
+/** A small value, with fewer quotation marks than JSON has: `{ value: 5 }`. */
+function inLine(value: Json | undefined): string {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(inLine).join(", ")}]`;
+  const fields = Object.entries(value).map(([key, part]) => `${key}: ${inLine(part)}`);
+  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
+}
+
 const isSmall = (value: Json): boolean => JSON.stringify(value).length < 60;
 
-/** The agent that is shown: the chosen one, or the first where the event is. */
+/** The agent that is shown: the chosen one, or the one that the event is about. At a client, the one that it heard from. */
 function agentOf({ run, cursor, agent }: View): string {
+  if (agent !== undefined) return agent;
+  const boxOf = (event?: TraceEvent) => event?.box ?? event?.to ?? "";
+  const serving = (box = "") => run.people.has(box) ? [] : run.head.boxes[box] ?? [];
   const event = run.events[cursor];
-  return agent ?? run.head.boxes[event?.box ?? event?.to ?? ""]?.[0] ?? "";
+  const cause = run.events[event?.cause ?? -1];
+  const near = [boxOf(event), event?.from, cause?.from, ...run.boxes].flatMap(serving);
+  const namedIn = ({ text = "" }: Partial<TraceEvent> = {}) => text.split(/ +/, 3).reverse();
+  return [event, cause].flatMap(namedIn).find((word) => near.includes(word)) ?? near[0] ?? "";
 }
+
+/** The box that the buttons and keys act on. */
+export const homeOf = (view: View): string | undefined =>
+  chosenBoxOf({ ...view, agent: agentOf(view) });
 
 /** The state of an agent, and what a crash would take of it. */
 export function statePanel(view: View): ComponentChild {
   const { run, cursor } = view;
   const agent = agentOf(view);
-  const moment = run.states.at(agent, cursor);
-  const home = run.boxes.find((name) => run.head.boxes[name]?.includes(agent));
+  const home = homeOf(view);
   const waiting = unsyncedOf(run, home, cursor);
+  const names = new Set(Object.values(run.head.boxes).flat());
   return h(
     "section",
     { "aria-label": "State" },
+    view.hands !== undefined && home !== undefined && actButtons(view, home),
     h(
       "label",
       null,
@@ -66,23 +89,51 @@ export function statePanel(view: View): ComponentChild {
         h(
           "option",
           { value: "" },
-          `${view.agent === undefined ? agent : "the agent"}, where this event is`,
+          `${view.agent === undefined ? agent : "the agent"}, at this event`,
         ),
-        Object.values(run.head.boxes).flat().map((name) => h("option", { value: name }, name)),
+        Array.from(names, (name) => h("option", { value: name }, name)),
       ),
     ),
-    view.hands !== undefined && home !== undefined && actButtons(view, home),
     waiting.length > 0 && h(
       "div",
       { class: "unsynced" },
       "A crash now would take back:",
       h("ul", null, waiting.map((text) => h("li", null, text))),
     ),
-    moment === undefined || moment.state === null ? h("p", null, "It is not running.") : tree(
-      moment.state,
-      moment.index === cursor ? moment.changes.map(([path]) => path) : [],
-    ),
+    stateOf(view, agent),
   );
+}
+
+const dateOf = (ms: number) => new Date(ms).toJSON()?.replace(/T(.*)\..*/, " $1 UTC") ?? "never";
+
+/** The state of an agent, or of each of its shards. */
+function stateOf({ run, cursor }: View, agent: string): ComponentChild {
+  const running = runningAt(run, agent, cursor);
+  const shards = run.head.hidesInternals ? shardCountOf(run.head, agent) : 0;
+  const missing = Math.max(1, shards) - running.length;
+  const absent = shards === 0
+    ? "It is not running."
+    : `No box runs ${running.length === 0 ? "it" : count(missing, "shard")} at this moment.`;
+  return [
+    missing > 0 && h("p", null, absent),
+    running.map(({ group, box, state, changed, pending }) => [
+      box !== undefined && h(
+        "p",
+        { class: "where" },
+        shards === 1 ? "Runs" : `Shard ${group.replace(/.*\/(\d+)of/, "$1 of ")},`,
+        ` on ${nameOf(run, box)}`,
+      ),
+      // Most agents have only a durable state.
+      run.head.hidesInternals && isObject(state) && Object.keys(state).join() === "durable"
+        ? tree(state.durable ?? null, changed.map((path) => path.slice(1)))
+        : tree(state, changed),
+      pending.length > 0 && h(
+        "ul",
+        { class: "pending", "aria-label": "Pending" },
+        pending.map(({ text, dueAt }) => h("li", null, text, dueAt && `, due ${dateOf(dueAt)}`)),
+      ),
+    ]),
+  ];
 }
 
 /** What can be done to a box: the name of each act, what it does, and its key. */
@@ -118,7 +169,12 @@ export function actsFor(view: View, box: string) {
         ? ["Restart", "It starts with what its disk holds", "k"]
         : acts[kind];
       const isOn = kind !== cause && hands.isOn(kind, box);
-      return { kind, name: isOn ? endings[kind] ?? name : name, title, key, isOn };
+      const act = () => {
+        // An agent with `boxes` moves away from a box that is struck; the buttons stay with the box.
+        view.choose(agentOf(view), box);
+        hands.toggle(kind, box);
+      };
+      return { name: isOn ? endings[kind] ?? name : name, title, key, isOn, act };
     });
 }
 
@@ -133,8 +189,9 @@ function actButtons(view: View, box: string): ComponentChild {
   return h(
     "div",
     { class: "acts" },
-    possible.map(({ kind, name, title, key, isOn }) =>
-      button(name, () => hands?.toggle(kind, box), {
+    h("b", null, `Box ${nameOf(run, box)}`),
+    possible.map(({ name, title, key, isOn, act }) =>
+      button(name, act, {
         title: `${title} (${key})`,
         "aria-pressed": isOn,
       })
@@ -160,73 +217,15 @@ function actButtons(view: View, box: string): ComponentChild {
   );
 }
 
-/** Leads to the moment at which the failure became inevitable. */
-export function inevitableButton({ run, goTo }: View): ComponentChild {
-  const { inevitableUs } = run.head;
-  if (inevitableUs === undefined) return undefined;
-  const moment = eventAt(run, inevitableUs + 1) - 1;
-  return button(`Inevitable since ${ms(inevitableUs)} ms`, () => goTo(moment), {
-    title: "With the same faults, it fails from here on whatever else happens",
-  });
-}
-
-/** How the odds of failing grew: a curve from the beginning to the failure, and the moment at which they grew most. */
-export function oddsCurve({ run, cursor, goTo }: View): ComponentChild {
-  const { odds } = run.head;
-  if (odds === undefined || odds.length < 2) return undefined;
-  const [width, height] = [1000, 40];
-  const end = eventAt(run, odds.at(-1)?.atUs ?? 0) + 1;
-  const xOf = (event: number) => (event + 0.5) / end * width;
-  const points = odds.map(({ atUs, share }) => ({ atUs, share, event: eventAt(run, atUs) }));
-  const steps = points.slice(1).map((point, index) => ({
-    from: points[index]?.share ?? 0,
-    to: point.share,
-    event: eventAt(run, (points[index]?.atUs ?? 0) + 1) - 1,
-  }));
-  const steepest = steps.reduce((a, b) => b.to - b.from > a.to - a.from ? b : a);
-  const line = [
-    `M0 ${height * (1 - (points[0]?.share ?? 0))}`,
-    ...steps.map(({ event, to }) => `H${xOf(event)}V${height * (1 - to)}`),
-    `H${width}`,
-  ].join("");
-  const percent = (share: number) => `${Math.round(100 * share)} %`;
-  return h(
-    "figure",
-    { class: "odds" },
-    h(
-      "svg",
-      {
-        viewBox: `0 0 ${width} ${height}`,
-        preserveAspectRatio: "none",
-        "aria-hidden": true,
-        onClick: ({ offsetX, currentTarget }: MouseEvent) =>
-          goTo(Math.floor(offsetX / (currentTarget as Element).clientWidth * end)),
-      },
-      h("path", { d: `${line}V${height}H0z` }),
-      h("line", { class: "cursor", x1: xOf(cursor), x2: xOf(cursor), y1: 0, y2: height }),
-    ),
-    h(
-      "figcaption",
-      null,
-      "How many runs fail if chance decides anew from a moment on. ",
-      button(
-        `Grew most at ${timeOf(run, steepest.event)}, from ${percent(steepest.from)} to ${
-          percent(steepest.to)
-        }`,
-        () => goTo(steepest.event),
-      ),
-    ),
-  );
-}
-
 /** The events around the cursor: of those that were chosen, or of all. */
 export function eventList(view: View, chosen: ReadonlySet<number> | undefined): ComponentChild {
   const { run, cursor, traced, other, goTo } = view;
   const sorted = chosen ? [...chosen].sort((a, b) => a - b) : [...run.events.keys()];
-  const [before, most] = chosen ? [30, 60] : [5, 30];
+  const [before, most] = chosen ? [30, 60] : [view.isLive ? 29 : 5, 30];
   const at = firstIndex(sorted.length, (index) => (sorted[index] ?? 0) >= cursor);
   const first = Math.max(0, Math.min(at - before, sorted.length - most));
   const indexes = sorted.slice(first, first + most);
+  if (view.isLive && !chosen) indexes.reverse();
   return h(
     "section",
     { "aria-label": "Events" },
@@ -254,13 +253,13 @@ export function eventList(view: View, chosen: ReadonlySet<number> | undefined): 
   );
 }
 
-function headingOf({ run, traced, query, other }: View, count: number): string {
+function headingOf({ run, traced, query, other, isLive }: View, found: number): string {
   if (traced.length > 0) return "How this came about";
   if (query !== "") {
-    return count === 0
+    return found === 0
       ? `No events with "${query}"`
       : `Events with "${query}", and what did not arrive`;
   }
-  if (other === undefined) return "Events";
+  if (other === undefined) return isLive ? "Events, latest first" : "Events";
   return run === other.run ? "The other run" : "This run";
 }

@@ -15,11 +15,21 @@ import { repeatCommand } from "../runs/repeat_command.ts";
 import { findInevitable, type Inevitable } from "../runs/inevitable.ts";
 import { runScenario } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
-import { inevitableButton, oddsCurve } from "./panels.ts";
+import { inevitableButton, oddsChart } from "./odds.ts";
 import { eventAt, failureOf, momentsUntilFailure, ms, named, readRun, type Run } from "./run.ts";
+import { hasInternals, ownTrace } from "./own.ts";
 import { rolesOf } from "./stage.ts";
 import { type Trace, traceRun } from "./trace.ts";
-import { type ActKind, actKinds, button, type Hands, type View } from "./view.ts";
+import {
+  type ActKind,
+  actKinds,
+  button,
+  formatInternals,
+  type Hands,
+  type Internals,
+  readInternals,
+  type View,
+} from "./view.ts";
 import { Viewer } from "./viewer.ts";
 
 export interface Show {
@@ -37,6 +47,8 @@ export interface Show {
   readonly sizes?: { readonly [size: string]: number };
   /** Where it begins, as `readAddress` reads it; default: seed 1, without faults of its own. */
   readonly start?: string;
+  /** Whether it begins with the parts of agents with `boxes` shown, since it is about them; default false. */
+  readonly showsInternals?: boolean;
 }
 
 /** A moment of a run, as its address has it: `#vr/1&faults&script=kill@12.000=b1&event=30`. */
@@ -46,6 +58,7 @@ interface Address {
   /** Whether the faults and sizes are those that the seed draws, as in `ovid sim`. */
   readonly hasFaults: boolean;
   readonly script: readonly ScriptStep[];
+  readonly showsInternals: boolean;
 }
 
 /** Shows the one that the address names, or a list of all. */
@@ -97,14 +110,17 @@ function readAddress(shows: readonly Show[], hash: string): Address | undefined 
     seed: String(parseSeed(seed ?? "1")),
     hasFaults: rest.includes("faults"),
     script: parseScript(script),
+    showsInternals: readInternals(hash) ?? show.showsInternals ?? false,
   };
 }
 
-function formatAddress({ show, seed, hasFaults, script }: Address, event?: number): string {
+function formatAddress(address: Address, event?: number): string {
+  const { show, seed, hasFaults, script, showsInternals } = address;
   const parts = [
     `${show.name}/${seed}`,
     ...hasFaults ? ["faults"] : [],
     ...script.length === 0 ? [] : [`script=${formatScript(script)}`],
+    ...formatInternals(showsInternals, show.showsInternals),
     ...event === undefined ? [] : [`event=${event}`],
   ];
   return `#${encodeURI(parts.join("&"))}`;
@@ -121,6 +137,8 @@ class Player implements Hands {
   readonly kinds = actKinds;
   untilUs = 0;
   #address: Address;
+  /** The run with all its internals. */
+  #whole: Run;
   /** Whether another run is being simulated. */
   #isSimulating = false;
   /** Whether it looks for the moment at which the failure became inevitable. */
@@ -133,8 +151,10 @@ class Player implements Hands {
     this.#shows = shows;
     this.#signal = signal;
     this.#address = address;
-    this.#viewer = new Viewer(this.#simulate(), {
+    this.#whole = this.#simulate();
+    this.#viewer = new Viewer(this.#shown(), {
       hands: this,
+      internals: () => this.#internals(),
       signal,
       header: (view) => this.#header(view),
       address: (event) => formatAddress(this.#address, event),
@@ -161,6 +181,22 @@ class Player implements Hands {
   get #simulated(): Task {
     const { show: { name }, seed } = this.#address;
     return { name, seed, changes: this.#changes };
+  }
+
+  /** The run as the reader wants to see it. */
+  #shown(): Run {
+    const whole = this.#whole;
+    const isAsItIs = this.#address.showsInternals || !hasInternals(whole);
+    return isAsItIs ? whole : readRun(ownTrace(whole), whole.command);
+  }
+
+  #internals(): Internals | undefined {
+    const areShown = this.#address.showsInternals;
+    const toggle = () => {
+      this.#address = { ...this.#address, showsInternals: !areShown };
+      this.#viewer.exchange(this.#shown());
+    };
+    return hasInternals(this.#whole) ? { areShown, toggle } : undefined;
   }
 
   /** The first run. Nothing else is on the page yet. */
@@ -194,7 +230,8 @@ class Player implements Hands {
       .finally(() => this.#isSimulating = false);
     // The page may show something else by now.
     if (this.#signal.aborted) return;
-    const run = readRun(trace, repeatCommand(name, seed, changes));
+    this.#whole = readRun(trace, repeatCommand(name, seed, changes));
+    const run = this.#shown();
     viewer.replace(run, eventAt(run, atUs + 1) - 1 - before);
     if (wasPlaying || before > 0) viewer.play();
   }
@@ -264,7 +301,7 @@ class Player implements Hands {
   }
 
   async #findInevitable(): Promise<void> {
-    const { run } = this.#viewer;
+    const run = this.#whole;
     this.#isSearching = true;
     this.#viewer.show();
     const task = { ...this.#simulated, moments: momentsUntilFailure(run) };
@@ -272,11 +309,9 @@ class Player implements Hands {
     this.#isSearching = false;
     // The page may show something else by now.
     if (this.#signal.aborted) return;
-    if (this.#viewer.run !== run) return this.#viewer.show();
-    this.#viewer.replace(
-      { ...run, head: { ...run.head, inevitableUs, odds } },
-      this.#viewer.cursor,
-    );
+    if (this.#whole !== run) return this.#viewer.show();
+    this.#whole = { ...run, head: { ...run.head, inevitableUs, odds } };
+    this.#viewer.replace(this.#shown(), this.#viewer.cursor);
   }
 
   #header(view: View): ComponentChild {
@@ -313,7 +348,7 @@ class Player implements Hands {
           })
         ),
       ),
-      isWrong && oddsCurve(view),
+      isWrong && oddsChart(view),
       this.#aboutRun(view),
     );
   }

@@ -70,8 +70,8 @@ interface Followed {
 export class States {
   readonly #agents = new Map<string, Followed>();
 
-  constructor(events: readonly TraceEvent[]) {
-    for (const [index, { changes = {} }] of events.entries()) {
+  constructor(events: readonly TraceEvent[], field: "changes" | "ownChanges" = "changes") {
+    for (const [index, { [field]: changes = {} }] of events.entries()) {
       for (const [agent, mine] of Object.entries(changes)) {
         const nothing = () => ({ steps: [], state: null, count: 0 });
         this.#agents.getOrInsertComputed(agent, nothing).steps.push({ index, changes: mine });
@@ -119,7 +119,8 @@ export function briefly({ operation, result }: TraceCall): string {
   return `${valuesOf(operation).join(" ")} → ${told.at(-1) ?? type ?? "nothing"}`;
 }
 
-const valuesOf = (value: Json | undefined): string[] =>
+/** The numbers, texts and other plain values in a value, in order. */
+export const valuesOf = (value: Json | undefined): string[] =>
   typeof value === "object" && value !== null
     ? Object.values(value).flatMap((part) => valuesOf(part))
     : [String(value)];

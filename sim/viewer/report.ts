@@ -3,10 +3,11 @@
 /// <reference lib="dom" />
 
 import { type ComponentChild, h } from "preact";
-import { inevitableButton, oddsCurve } from "./panels.ts";
+import { inevitableButton, oddsChart } from "./odds.ts";
+import { hasInternals, ownTrace } from "./own.ts";
 import { readTrace } from "./replay.ts";
-import { differenceOf, ms, readRun, stepOf } from "./run.ts";
-import { button, type Other, type View } from "./view.ts";
+import { differenceOf, ms, readRun, type Run } from "./run.ts";
+import { button, formatInternals, type Other, readInternals, type View } from "./view.ts";
 import { readPlace, Viewer } from "./viewer.ts";
 
 interface Reported {
@@ -20,19 +21,42 @@ declare const ovidReport: {
   readonly runs: readonly [Reported, Reported?];
   /** Whether both are shown at first. */
   readonly isBeside: boolean;
+  readonly showsInternals: boolean;
 };
 
-const read = ({ trace, command }: Reported) => readRun(readTrace(trace), command);
-const { runs: [reported, compared], isBeside } = ovidReport;
-const [whole, beside] = [read(reported), compared && read(compared)];
-// The columns of both are equally wide.
-const step = stepOf(Math.max(whole.events.length, beside?.events.length ?? 0));
-const run = { ...whole, step };
-const other = beside && { run: { ...beside, step }, difference: differenceOf(run, beside) };
+const traces = ovidReport.runs.flatMap((each) =>
+  each === undefined ? [] : { ...readTrace(each.trace), command: each.command }
+);
+const canHide = traces.some(hasInternals);
+const { isBeside, showsInternals: byDefault } = ovidReport;
+let showsInternals = readInternals(location.hash) ?? byDefault;
+
+/** The run and the one to compare it with, as the reader wants to see them. */
+function readRuns(): { readonly run: Run; readonly other: Other | undefined } {
+  const runs = traces.map((trace) =>
+    readRun(showsInternals || !canHide ? trace : ownTrace(trace), trace.command)
+  );
+  // The columns of both are equally wide.
+  const step = Math.min(...runs.map(({ step }) => step));
+  const [run, beside] = runs.map((run) => ({ ...run, step }));
+  if (run === undefined) throw new TypeError("Cannot show a report without a run");
+  return { run, other: beside && { run: beside, difference: differenceOf(run, beside) } };
+}
+
+let { run, other } = readRuns();
 const [first = "", ...more] = (run.head.failure ?? "The run was fine.").split("\n");
 
-const viewer = new Viewer(run, {
-  address: (event) => `#event=${event}`,
+function toggleInternals(): void {
+  showsInternals = !showsInternals;
+  ({ run, other } = readRuns());
+  viewer.other &&= other;
+  viewer.exchange(run);
+}
+
+const viewer: Viewer = new Viewer(run, {
+  address: (event) =>
+    `#${[...formatInternals(showsInternals, byDefault), `event=${event}`].join("&")}`,
+  internals: () => canHide ? { areShown: showsInternals, toggle: toggleInternals } : undefined,
   header: (view) =>
     h(
       "header",
@@ -45,13 +69,17 @@ const viewer = new Viewer(run, {
       ),
       h("p", null, "Again with ", h("code", null, run.command)),
       h("p", { class: "did" }, inevitableButton(view), other && comparison(view, other)),
-      oddsCurve(view),
+      oddsChart(view),
     ),
 });
 const place = readPlace(run);
 viewer.open();
 if (other !== undefined && isBeside) compare(place ?? other.difference);
-addEventListener("hashchange", () => viewer.goTo(readPlace(run) ?? viewer.cursor));
+addEventListener("hashchange", ({ newURL }) => {
+  const { hash } = new URL(newURL);
+  if (canHide && (readInternals(hash) ?? byDefault) !== showsInternals) toggleInternals();
+  viewer.goTo(readPlace(run, hash) ?? viewer.cursor);
+});
 
 /** Shows the other run, too. */
 function compare(event: number): void {

@@ -4,7 +4,7 @@ import type { Json } from "../../core/data/data.ts";
 import { isObject } from "../checker/history.ts";
 import { type Span, spansIn } from "../diagram/layout.ts";
 import { firstIndex, States } from "./replay.ts";
-import type { Trace, TraceCall, TraceEvent } from "./trace.ts";
+import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
 
 export interface Run extends Trace {
   /** The boxes that somebody writes to, or that write. */
@@ -17,29 +17,38 @@ export interface Run extends Trace {
   /** When boxes were down or paused, and links were cut. */
   readonly spans: readonly Span[];
   readonly states: States;
+  /** The `OwnView` of those that have one. */
+  readonly ownStates: States;
   /** The command that repeats the run. */
   readonly command: string;
   /** The width of an event's column in the picture. */
   readonly step: number;
   /** When it began, in milliseconds since 1970, if its times are real. */
   readonly beganAt?: number;
+  /** The boxes of a running grid of which nothing is known yet. */
+  readonly unheard?: ReadonlySet<string>;
+  /** What the timeline draws in place of the boxes: the same events, between the lanes of their agents. */
+  readonly byAgents?: Pick<Run, "boxes" | "events">;
 }
 
-/** The width of an event's column in a long run. */
-export const stepMin = 14;
+/** The width of an event's column in a long run, with room for the labels of messages. */
+export const stepMin = 26;
 
 /** The width of an event's column; short runs fill the page. */
-export const stepOf = (events: number): number =>
-  Math.max(stepMin, Math.min(90, Math.floor(1000 / events)));
+function stepOf(events: Trace["events"]): number {
+  const least = events.some(({ kind }) => kind === "mail") ? stepMin : 16;
+  return Math.max(least, Math.min(90, Math.floor(1000 / events.length)));
+}
 
 /** @param command The command that repeats the run. */
 export function readRun({ head, calls, events }: Trace, command: string): Run {
-  const typedAt = new Set(events.flatMap(({ kind, box = "" }) => kind === "input" ? box : []));
-  const pairs = new Set(
-    events.flatMap(({ kind, from = "", to = "" }) =>
+  const typedAt = new Set(events.flatMap((event) => isTyped(event) ? event.box ?? "" : []));
+  const pairs = new Set([
+    ...events.flatMap(({ kind, from = "", to = "" }) =>
       kind === "mail" ? JSON.stringify([from, to].sort()) : []
     ),
-  );
+    ...replicaLinks(head).map((link) => JSON.stringify(link)),
+  ]);
   const links = [...pairs].sort().map((pair): [string, string] => JSON.parse(pair));
   const wrote = new Set(links.flat());
   const all = Object.keys(head.boxes);
@@ -47,8 +56,7 @@ export function readRun({ head, calls, events }: Trace, command: string): Run {
   const boxes = busy.length > 0 ? busy : all;
   return {
     head,
-    // What is drawn last covers the rest.
-    calls: [...calls].sort((a, b) => Number(a.clash ?? false) - Number(b.clash ?? false)),
+    calls,
     events,
     boxes,
     clients: [...new Set(calls.map(personOf))].sort(),
@@ -56,10 +64,22 @@ export function readRun({ head, calls, events }: Trace, command: string): Run {
     links,
     spans: spansIn(events),
     states: new States(events),
+    ownStates: new States(events, "ownChanges"),
     command,
-    step: stepOf(events.length),
+    step: stepOf(events),
   };
 }
+
+/** The boxes of an agent are linked, even if all that they send each other is hidden. */
+export function replicaLinks({ actors = {} }: Homes): (readonly [string, string])[] {
+  return Object.values(actors).flatMap((places) => {
+    const boxes = [...new Set(Object.values(places))].sort();
+    return boxes.flatMap((a, index) => boxes.slice(index + 1).map((b) => [a, b] as const));
+  });
+}
+
+/** The end of an attempt of an activity is input, too; its text begins with the number of the activity. */
+const isTyped = ({ kind, text }: TraceEvent) => kind === "input" && !/^\S+ < {2}#/.test(text);
 
 /** A client that gives up a request goes on under another name, `ann.1` after `ann.0`. */
 export const personOf = ({ client }: TraceCall): string => client.replace(/\.\d+$/, "");
@@ -70,7 +90,10 @@ export function nameOf({ head, clients }: Run, box: string): string {
   const client = clients.find((each) => each === box || agents.includes(each));
   if (client !== undefined) return client;
   if (box.startsWith("box_")) return box.slice("box_".length);
-  return agents.length > 0 && agents.length < 3 ? agents.join(", ") : box;
+  const isShared = agents.some((agent) =>
+    Object.hasOwn(head.actors ?? {}, agent) || agent.includes("/")
+  );
+  return agents.length > 0 && agents.length < 3 && !isShared ? agents.join(", ") : box;
 }
 
 /** A text with the names that people know boxes by. */
@@ -109,7 +132,10 @@ export function eventAt({ events }: Run, us: number): number {
 export function sentIn(run: Run, index: number): number {
   const { kind, cause, sentUs } = run.events[index] ?? {};
   if (kind !== "mail") return index;
-  return cause ?? (sentUs === undefined ? index : Math.min(index, eventAt(run, sentUs + 1) - 1));
+  if (sentUs === undefined) return cause ?? index;
+  // Where internals are hidden, the cause can be long before.
+  if (cause !== undefined && run.events[cause]?.atUs === sentUs) return cause;
+  return Math.max(0, Math.min(index, eventAt(run, sentUs + 1) - 1));
 }
 
 /** The fate of a message that was on its way when the run failed. */

@@ -1,8 +1,12 @@
-// The boxes of a run at one moment, with the messages that are on their way. Positions are shares of the stage, so that
-// nothing has to be measured.
+// The boxes of a run at one moment, with the messages that are on their way. Positions are shares of the stage; only the
+// labels of messages need to know where the boxes have ended up.
+
+/// <reference lib="dom" />
 
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../diagram/layout.ts";
+import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
+import { runningAt, shardCountOf } from "./own.ts";
 import { briefly } from "./replay.ts";
 import {
   isLost,
@@ -14,9 +18,9 @@ import {
   sentIn,
   unsyncedOf,
 } from "./run.ts";
-import { typeOf } from "./timeline.ts";
 import type { TraceCall, TraceEvent } from "./trace.ts";
 import type { View } from "./view.ts";
+import { mailWords } from "./words.ts";
 
 interface Place {
   readonly x: number;
@@ -45,17 +49,22 @@ function placesOf({ boxes, people }: Run): ReadonlyMap<string, Place> {
   for (const [index, box] of asking.entries()) {
     const share = 100 * (index + 0.5) / asking.length;
     const row = asking.length > 3 ? 6 + 11 * (index % 2) : 8;
-    places.set(box, narrow ? { x: share, y: row } : { x: 11, y: share });
+    places.set(
+      box,
+      narrow ? { x: share, y: row } : { x: 11, y: asking.length > 3 ? share : 2 + 0.8 * share },
+    );
   }
   const serving = boxes.filter((box) => !people.has(box));
-  const [left, top] = asking.length === 0 ? [0, 0] : narrow ? [0, 20] : [22, 0];
-  const center = { x: (100 + left) / 2, y: (100 + top) / 2 };
-  const [width, height] = serving.length === 1 ? [0, 0] : [narrow ? 32 : 28, (100 - top) / 2 - 13];
+  const [left, top] = asking.length === 0 ? [0, 0] : narrow ? [0, 20] : [23, 0];
+  const ring = serving.map((_, index) => 2 * Math.PI * index / serving.length - Math.PI / 2);
+  // An odd ring has no box at its bottom, and is stretched to fill the stage.
+  const lowest = Math.max(...ring.map(Math.sin));
   for (const [index, box] of serving.entries()) {
-    const angle = 2 * Math.PI * index / serving.length - Math.PI / 2;
+    const angle = ring[index] ?? 0;
+    const down = serving.length === 1 ? 0.5 : (Math.sin(angle) + 1) / (lowest + 1);
     places.set(box, {
-      x: center.x + width * Math.cos(angle),
-      y: center.y + height * Math.sin(angle),
+      x: (100 + left) / 2 + (narrow ? 31 : 26) * Math.cos(angle),
+      y: top + 15 + (70 - top) * down,
     });
   }
   return places;
@@ -101,14 +110,14 @@ export const bandAt = ({ spans }: Run, box: string, cursor: number): Span["what"
   spans.find((span) => span.about === box && isAt(span, cursor))?.what;
 
 function boxShape(view: View, box: string, place: Place | undefined): ComponentChild {
-  const { run, cursor, agent } = view;
+  const { run, cursor } = view;
   const event = run.events[cursor];
   const band = bandAt(run, box, cursor);
   const isPerson = run.people.has(box);
-  const [role] = rolesOf(run, box, cursor);
+  const roles = rolesOf(run, box, cursor);
+  const role = roles.find(({ leads }) => leads) ?? roles[0];
   const waiting = unsyncedOf(run, box, cursor).length;
-  const agents = run.head.boxes[box] ?? [];
-  const isChosen = agent !== undefined && agents.includes(agent);
+  const isChosen = chosenBoxOf(view) === box;
   const classes = {
     person: isPerson,
     leads: role?.leads && band === undefined,
@@ -116,7 +125,11 @@ function boxShape(view: View, box: string, place: Place | undefined): ComponentC
     chosen: isChosen,
     [band ?? "up"]: true,
   };
-  const said = band ?? role?.text ?? (callText(run, box, cursor) || printedAt(run, box, cursor));
+  const said = run.unheard?.has(box)
+    ? "no answer yet"
+    : band ?? role?.text ?? (callText(run, box, cursor) || printedAt(run, box, cursor));
+  const idle = view.isLive ? "outside the grid" : "idle";
+  const quiet = isPerson ? idle : "up";
   return h(
     "button",
     {
@@ -124,11 +137,11 @@ function boxShape(view: View, box: string, place: Place | undefined): ComponentC
       class: `box ${Object.entries(classes).flatMap(([name, has]) => has ? name : []).join(" ")}`,
       style: { left: isPerson && !isNarrow() ? "14px" : `${place?.x}%`, top: `${place?.y}%` },
       "aria-pressed": isChosen,
-      title: box,
-      onClick: () => view.choose(isChosen ? undefined : agents[0]),
+      title: `${box}: ${run.head.boxes[box]?.join(", ") ?? "programs that are not agents"}`,
+      onClick: () => isChosen && !view.isLive ? view.choose(undefined) : chooseBox(view, box),
     },
     h("b", null, nameOf(run, box)),
-    (isPerson || said !== "") && h("small", null, said),
+    h("small", null, said || quiet),
     waiting > 0 && h(
       "i",
       { title: `${waiting} records are not on its disk yet` },
@@ -137,13 +150,41 @@ function boxShape(view: View, box: string, place: Place | undefined): ComponentC
   );
 }
 
+/** The box that the reader has chosen, or that of the chosen agent: where it runs, if it has several. */
+export function chosenBoxOf({ run, cursor, agent, box }: View): string | undefined {
+  if (box !== undefined || agent === undefined) return box;
+  return runningAt(run, agent, cursor)[0]?.box ??
+    run.boxes.find((each) => run.head.boxes[each]?.includes(agent));
+}
+
+/** Chooses a box, and its first agent unless it has the chosen one. */
+export function chooseBox({ run, agent, choose }: View, box: string): void {
+  const agents = run.head.boxes[box];
+  if (agents !== undefined) {
+    choose(agents.find((each) => each === agent) ?? agents[0] ?? agent, box);
+  }
+}
+
+/** Which agents a box runs at a moment, if it has any with `boxes`. */
+function dutyOf(run: Run, box: string, cursor: number): Role[] {
+  const agents = run.head.boxes[box] ?? [];
+  const isWhole = (agent: string) => shardCountOf(run.head, agent) > 0;
+  if (!agents.some(isWhole)) return [];
+  const here = agents.filter((agent) =>
+    !isWhole(agent) || runningAt(run, agent, cursor).some((running) => running.box === box)
+  );
+  const text = here.length > 0 ? `runs ${here.join(", ")}` : "keeps a copy";
+  return [{ text, leads: here.some(isWhole) }];
+}
+
 /** What the agents of a box are at a moment. */
 export function rolesOf(run: Run, box: string, cursor: number): Role[] {
-  return (run.head.boxes[box] ?? []).flatMap((agent) => {
+  const roles = (run.head.boxes[box] ?? []).flatMap((agent) => {
     const state = run.states.at(agent, cursor)?.state ?? null;
     const role = roleOf(agent, state);
     return role === undefined || role.text === "" ? [] : role;
   });
+  return [...dutyOf(run, box, cursor), ...roles];
 }
 
 /** What a box has printed last, not long ago. */
@@ -168,8 +209,19 @@ function callText(run: Run, box: string, cursor: number): string {
   return isOpen ? briefly(latest).replace(/→.*/s, "…") : briefly(latest);
 }
 
-/** The messages that are on their way, drawn anew for each frame. */
-export function flyingMail({ run, cursor, part, pace, isPlaying }: View): ComponentChild {
+/** The messages that are on their way across the stage, drawn anew for each frame. */
+export function flyingMail(view: View, stage: Element): ComponentChild {
+  const { run, cursor, part, pace, isPlaying } = view;
+  const frame = stage.getBoundingClientRect();
+  const areas = Array.from(stage.querySelectorAll(".box"), (box): Area => {
+    const { x, y, width, height } = box.getBoundingClientRect();
+    return { x: x - frame.x - 4, y: y - frame.y - 4, width: width + 8, height: height + 8 };
+  });
+  const room = new Room({ x: 0, y: 0, width: frame.width, height: frame.height }, areas);
+  const spotOf = (box = "") => {
+    const place = places.get(box);
+    return place && { x: place.x * frame.width / 100, y: place.y * frame.height / 100 };
+  };
   const places = placesOf(run);
   const at = cursor + part;
   const shown: ComponentChild[] = [];
@@ -181,34 +233,31 @@ export function flyingMail({ run, cursor, part, pace, isPlaying }: View): Compon
     const from = Math.min(sentIn(run, index), index - flight);
     if (event.kind !== "mail" || from > at) continue;
     const to = isLost(event) ? Math.max(index, from + lossEvents) : index;
-    if (at < to) shown.push(mailShape(event, index, places, (at - from) / (to - from)));
+    const [start, end] = [spotOf(event.from), spotOf(event.to)];
+    if (at >= to || start === undefined || end === undefined) continue;
+    shown.push(mailShape(event, [start, end], (at - from) / (to - from), room));
   }
   return shown;
 }
 
+/** A dot on its link, with a label beside it where there is room. */
 function mailShape(
   event: TraceEvent,
-  key: number,
-  places: ReadonlyMap<string, Place>,
+  [from, to]: readonly [Place, Place],
   share: number,
+  room: Room,
 ): ComponentChild {
-  const [from, to] = [places.get(event.from ?? ""), places.get(event.to ?? "")];
-  if (from === undefined || to === undefined) return undefined;
-  const lost = isLost(event);
-  const way = lost ? Math.min(share, lossReach) : share;
-  // Those that go the other way pass on the other side.
-  const side = from.x < to.x || (from.x === to.x && from.y < to.y) ? -1 : 1;
-  return h(
-    "span",
-    {
-      key,
-      class: lost && share > lossReach ? "lost" : "",
-      style: {
-        left: `${from.x + (to.x - from.x) * way}%`,
-        top: `${from.y + (to.y - from.y) * way}%`,
-        marginTop: `${6 * side}px`,
-      },
-    },
-    typeOf(event),
-  );
+  const way = isLost(event) ? Math.min(share, lossReach) : share;
+  const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
+  const text = mailWords(event, 24);
+  const width = widthOf(text);
+  const [above, below] = [y - labelHeight - 5, y + 5];
+  // Those that go the other way have their labels on the other side.
+  const rows = from.x < to.x ? [above, below] : [below, above];
+  const area = room.take(width, rows.map((y) => ({ x: x - width / 2, y })));
+  const name = isLost(event) && share > lossReach ? "lost" : "";
+  return [
+    h("i", { class: name, style: { left: `${x}px`, top: `${y}px` } }),
+    area && h("span", { class: name, style: { left: `${area.x}px`, top: `${area.y}px` } }, text),
+  ];
 }

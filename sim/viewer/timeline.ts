@@ -2,13 +2,19 @@
 
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../diagram/layout.ts";
+import { shorten } from "../diagram/mermaid.ts";
+import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
 import { briefly } from "./replay.ts";
+import { mailWords, typeOf } from "./words.ts";
 import { eventAt, isLost, nameOf, personOf, type Run, sentIn, timeOf } from "./run.ts";
 import type { TraceCall, TraceEvent } from "./trace.ts";
 import type { View } from "./view.ts";
 
 /** How many columns a call without an answer has: it may have taken effect at any later time. */
 const unansweredColumns = 6;
+
+/** The empty columns after the last event, for its label. */
+const marginColumns = 3;
 
 /** Between the pictures of two runs. */
 const apartHeight = 30;
@@ -21,7 +27,7 @@ export function timeline(
 ): ComponentChild {
   const { run, other } = view;
   const runs = other === undefined ? [run] : [run, other.run];
-  const columns = Math.max(...runs.map(({ events }) => events.length)) + 1;
+  const columns = Math.max(...runs.map(({ events }) => events.length)) + marginColumns;
   return h(
     "div",
     { id: "timeline" },
@@ -46,23 +52,26 @@ export function timeline(
 
 const height = (px: number) => ({ style: { height: `${px}px` } });
 
+const laneName = (name: string, px: number) =>
+  h("div", { ...height(px), title: name }, h("span", null, name));
+
 const labelsOf = (run: Run): ComponentChild => [
-  run.clients.map((client) => h("div", height(callHeight), client)),
+  run.clients.map((client) => laneName(`${client} calls`, callHeight)),
   h("div", height(gapHeight)),
-  run.boxes.map((box) => h("div", { ...height(boxHeightOf(run)), title: box }, nameOf(run, box))),
+  run.boxes.map((box) => laneName(nameOf(run, box), boxHeightOf(run))),
 ];
 
 function picture(view: View, causes: ReadonlySet<number> | undefined): ComponentChild {
-  const { run, first, last, cursor, other } = view;
+  const { run, first, cursor, other } = view;
   const scale = scaleOf(view);
-  const { height, x, lineOf } = scale;
+  const { bounds: { width, height }, x, lineOf } = scale;
   const { step, head: { inevitableUs } } = run;
   const across = (name: string, at: number) =>
     h("line", { class: name, x1: at, x2: at, y1: 0, y2: height });
   return h(
     "svg",
     {
-      width: (last - first + 2) * step,
+      width,
       height,
       style: { left: `${first * step}px` },
       role: "img",
@@ -73,12 +82,11 @@ function picture(view: View, causes: ReadonlySet<number> | undefined): Component
     run.boxes.map((box) =>
       h("line", { class: "life", x1: 0, x2: "100%", y1: lineOf(box), y2: lineOf(box) })
     ),
-    run.calls.map((call) => callShape(scale, call)),
-    run.calls.map((call) => clashLabel(scale, call)),
     inevitableUs !== undefined &&
       across("inevitable", x(eventAt(run, inevitableUs + 1) - 0.5)),
     other && across("difference", x(other.difference - 0.5)),
     across("cursor", x(cursor)),
+    callShapes(scale),
     marks(scale, causes),
   );
 }
@@ -97,59 +105,49 @@ function bandShape(scale: Scale, { about: box, what, from, to }: Span): Componen
   }, h("title", null, `${box} is ${what}`));
 }
 
-function callShape({ view, x, isInSight }: Scale, call: TraceCall): ComponentChild {
-  const { run, first, last, goTo } = view;
-  const { client, clash, operation, result, invokeUs, returnUs } = call;
+/** Whether a call was answered, and whether its answer contradicts others. */
+export const callStateOf = ({ clash, returnUs }: TraceCall): "clash" | "unknown" | "ok" =>
+  clash ? "clash" : returnUs === undefined ? "unknown" : "ok";
+
+/** The calls in sight. Those that the failure names are labelled first, and drawn on top. */
+function callShapes(scale: Scale): ComponentChild {
+  const { run: { calls, events }, first, last } = scale.view;
+  const [fromUs, toUs] = [events[first]?.atUs ?? 0, events[last]?.atUs ?? Infinity];
+  const rank = ({ clash, named }: TraceCall) => clash ? 0 : named ? 1 : 2;
+  const room = new Room(scale.bounds);
   // Most calls of a long run are out of sight.
-  if (invokeUs > (run.events[last]?.atUs ?? Infinity)) return undefined;
-  if ((returnUs ?? Infinity) < (run.events[first]?.atUs ?? 0)) return undefined;
+  return calls.filter(({ invokeUs, returnUs = Infinity }) => invokeUs <= toUs && returnUs >= fromUs)
+    .sort((a, b) => rank(a) - rank(b)).map((call) => callShape(scale, call, room)).reverse();
+}
+
+function callShape({ view, x, isInSight }: Scale, call: TraceCall, room: Room): ComponentChild {
+  const { run, first, last, goTo } = view;
+  const { client, clash, named, operation, result, invokeUs, returnUs } = call;
   const from = eventAt(run, invokeUs);
   const to = returnUs === undefined ? from + unansweredColumns : eventAt(run, returnUs);
   if (!isInSight(from, to)) return undefined;
-  const left = x(Math.max(from, first - 1));
-  const y = run.clients.indexOf(personOf(call)) * callHeight + 2;
+  const [left, right] = [x(Math.max(from, first)) - 4, x(Math.min(to, last + 1)) + 4];
+  const y = run.clients.indexOf(personOf(call)) * callHeight;
+  const words = briefly(call);
+  const text = shorten(returnUs === undefined ? words.replace(/→.*/s, "→ no answer") : words, 48);
+  const width = widthOf(text);
+  // The page opens at the end of a call that the failure names.
+  const lefts = clash || named
+    ? [Math.max(left, right - width), right - width, left, left - width, right]
+    : [left, right - width];
+  const area = room.take(width, lefts.map((x) => ({ x, y })));
   const answer = returnUs === undefined ? "no answer" : JSON.stringify(result);
-  const state = clash ? "clash" : returnUs === undefined ? "unknown" : "ok";
   return h(
     "g",
-    { class: `call ${state}`, onClick: () => goTo(to) },
-    h("rect", {
-      x: left - 4,
-      y,
-      rx: 3,
-      height: callHeight - 4,
-      width: Math.max(8, x(Math.min(to, last + 1)) - left + 8),
-    }),
-    call.named && h(
-      "text",
-      { x: left, y: y + 8 },
-      returnUs === undefined ? briefly(call).replace(/→.*/s, "→ no answer") : briefly(call),
-    ),
+    { class: `call ${callStateOf(call)}`, onClick: () => goTo(to) },
+    h("rect", { x: left, y: y + labelHeight, rx: 3, height: 6, width: right - left }),
+    area && label(area, text),
     h("title", null, `${client}: ${JSON.stringify(operation)} → ${answer}`),
   );
 }
 
-/** The words beside a call that contradicts others. They cover the calls behind them. */
-function clashLabel({ view: { run }, x, isInSight }: Scale, call: TraceCall): ComponentChild {
-  if (!call.clash) return undefined;
-  const at = eventAt(run, call.returnUs ?? 0);
-  if (!isInSight(at, at)) return undefined;
-  const text = briefly(call);
-  const width = text.length * 6.7 + 6;
-  const y = run.clients.indexOf(personOf(call)) * callHeight;
-  // Behind the call, or before it if another one of these follows at once.
-  const isCrowded = run.calls.some((other) =>
-    other.clash && personOf(other) === personOf(call) && other.invokeUs > call.invokeUs &&
-    x(eventAt(run, other.invokeUs)) < x(at) + width
-  );
-  const left = isCrowded ? x(eventAt(run, call.invokeUs)) - width - 8 : x(at) + 8;
-  return h(
-    "g",
-    { class: "clash" },
-    h("rect", { x: left, y, width, height: callHeight }),
-    h("text", { x: left + 3, y: y + 11 }, text),
-  );
-}
+const label = ({ x, y }: Area, text: string) =>
+  h("text", { class: "label", x: x + 3, y: y + 11 }, text);
 
 const arrowHead = h(
   "marker",
@@ -159,25 +157,29 @@ const arrowHead = h(
     refX: 8,
     refY: 4,
     orient: "auto",
-    markerWidth: 7,
-    markerHeight: 7,
+    markerUnits: "userSpaceOnUse",
+    markerWidth: 8,
+    markerHeight: 8,
   },
   h("path", { d: "M0 0 8 4 0 8z", fill: "context-stroke" }),
 );
 
 /** The height of a client's line. */
-export const callHeight = 14;
+const callHeight = 22;
 /** Between the calls of the clients and the boxes. */
-export const gapHeight = 16;
+const gapHeight = 8;
 
 /** With many boxes, their lines are closer together. */
-export const boxHeightOf = ({ boxes }: Run): number =>
-  Math.max(22, Math.min(40, Math.round(360 / boxes.length)));
+const boxHeightOf = ({ boxes }: Run): number => boxes.length > 6 ? 32 : 46;
+
+/** The height of the marks on a box's line, which no label covers. */
+const markHeight = 18;
 
 /** Where things are in the picture. */
-export interface Scale {
+interface Scale {
   readonly view: View;
-  readonly height: number;
+  /** The part that is drawn. */
+  readonly bounds: Area;
   /** The middle of an event's column. */
   x(index: number): number;
   /** The height of a box's line. */
@@ -186,21 +188,23 @@ export interface Scale {
 }
 
 /** The scale of the part that is in sight. */
-export function scaleOf(view: View): Scale {
+function scaleOf(view: View): Scale {
   const { run, first, last } = view;
   const boxHeight = boxHeightOf(run);
   const top = run.clients.length * callHeight + gapHeight;
   return {
     view,
-    height: top + run.boxes.length * boxHeight,
+    bounds: {
+      x: 0,
+      y: 0,
+      width: (last - first + marginColumns) * run.step,
+      height: top + run.boxes.length * boxHeight + gapHeight,
+    },
     x: (index) => (index - first + 0.5) * run.step,
     lineOf: (box = "") => top + (run.boxes.indexOf(box) + 0.5) * boxHeight,
     isInSight: (from, to) => to >= first && from <= last,
   };
 }
-
-/** So many messages of a story can have their names beside them. */
-const namedMax = 40;
 
 /** In a run as short as this everything can be seen at once, and nothing is faded. */
 const fewEvents = 80;
@@ -208,58 +212,95 @@ const fewEvents = 80;
 /** How many events before and after those in sight may have to do with a message in sight. */
 const flightMax = 400;
 
-/** The marks in sight; all but `causes` are faded. */
-export function marks(scale: Scale, causes: ReadonlySet<number> | undefined): ComponentChild {
-  const { view: { run, first, last }, isInSight } = scale;
+/** The marks in sight; all but `causes` are faded, and have no labels. */
+function marks(scale: Scale, causes: ReadonlySet<number> | undefined): ComponentChild {
+  const { view: { run, first, last }, bounds, isInSight, lineOf } = scale;
   const start = Math.max(0, first - flightMax);
-  return run.events.slice(start, last + flightMax).map((event, offset) => {
+  const shown = run.events.slice(start, last + flightMax).flatMap((event, offset) => {
     const index = start + offset;
-    const from = sentIn(run, index);
-    if (!isInSight(from, index) || !run.boxes.includes(event.box ?? event.to ?? "")) {
-      return undefined;
-    }
-    const names = causes?.has(index) === true && causes.size <= namedMax;
-    return mark(scale, event, index, causes?.has(index) === false, [
-      event.kind === "mail" ? arrow(scale, event, from, index) : shapeOf(scale, event, index),
-      event.kind === "mail" && names && arrowLabel(scale, event, from, index),
-    ]);
+    const isDrawn = isInSight(sentIn(run, index), index) &&
+      run.boxes.includes(event.box ?? event.to ?? "");
+    return isDrawn ? { event, index, isOther: causes?.has(index) === false } : [];
   });
+  const room = new Room(bounds, [
+    { ...bounds, height: run.clients.length * callHeight },
+    ...run.boxes.map((box) => ({ ...bounds, y: lineOf(box) - markHeight / 2, height: markHeight })),
+  ]);
+  const fades = run.events.length > fewEvents;
+  const rank = ({ event, isOther }: typeof shown[number]) =>
+    (isOther ? 2 : 0) + (event.kind === "mail" ? 0 : 1);
+  const labels = new Map(
+    shown.filter(({ isOther }) => !(isOther && fades)).sort((a, b) => rank(a) - rank(b))
+      .map(({ event, index }) => [index, markLabel(scale, event, index, room)]),
+  );
+  return shown.map(({ event, index, isOther }) =>
+    mark(scale, event, index, isOther && fades, labels.get(index))
+  );
 }
 
 function mark(
-  { view, x, lineOf }: Scale,
+  scale: Scale,
   event: TraceEvent,
   index: number,
-  isOther: boolean,
-  shape: ComponentChild,
+  isFaded: boolean,
+  words: ComponentChild,
 ): ComponentChild {
-  const { run, cursor, hands, isLive, goTo } = view;
+  const { run, cursor, hands, isLive, goTo } = scale.view;
   const classes = [
     "mark",
     event.kind,
     event.fate,
-    isOther && run.events.length > fewEvents && "faded",
+    isFaded && "faded",
     hands !== undefined && !isLive && index > cursor && "future",
     index === cursor && "chosen",
   ];
-  const y = lineOf(event.box ?? event.to) + (index % 2 ? 18 : -12);
   return h(
     "g",
     { class: classes.filter(Boolean).join(" "), onClick: () => goTo(index, [index]) },
-    shape,
-    run.step > 50 && h(
-      "text",
-      { class: "label", x: x(index), y },
-      event.text.replace(/^\S+ (->|[<>x!*])? ?/, "").slice(0, Math.floor(run.step / 3.6)),
-    ),
+    event.kind === "mail" ? arrow(scale, event, index) : shapeOf(scale, event, index),
+    words,
     h("title", null, `${timeOf(run, index)}  ${event.text}`),
   );
 }
 
+/** Events other than messages have labels only in columns as wide as this. */
+const labelledStepMin = 50;
+
+/** The words for an event: on its arrow, as near to the tip as there is room, or above or below its mark. */
+function markLabel(scale: Scale, event: TraceEvent, index: number, room: Room): ComponentChild {
+  const { view: { run }, x, lineOf } = scale;
+  const columnsMax = Math.floor(run.step / 2.4);
+  const isMessage = typeOf(event) !== "";
+  if (!isMessage && (run.step < labelledStepMin || event.box === undefined)) return undefined;
+  const texts = isMessage ? [mailWords(event, columnsMax), shorten(typeOf(event), 24)] : [
+    shorten(event.text.replace(/^\S+ ([<>!*] +)?/, ""), columnsMax),
+  ];
+  const rows = run.boxes.flatMap((box) =>
+    [-markHeight / 2 - labelHeight, markHeight / 2].map((offset) => lineOf(box) + offset)
+  );
+  const { x1, y1, x2, y2 } = event.kind === "mail" ? flight(scale, event, index) : {
+    x1: x(index),
+    y1: lineOf(event.box) + markHeight,
+    x2: x(index),
+    y2: lineOf(event.box) - markHeight,
+  };
+  const crossed = rows.map((y) => ({ y, share: (y + labelHeight / 2 - y1) / (y2 - y1) }))
+    .filter(({ share }) => share > 0 && share < 1).sort((a, b) => b.share - a.share);
+  for (const text of texts) {
+    const width = widthOf(text);
+    const spots = [0.5, 0.1, 0.9].flatMap((side) =>
+      crossed.map(({ y, share }) => ({ x: x1 + (x2 - x1) * share - side * width, y }))
+    );
+    const area = room.take(width, spots);
+    if (area !== undefined) return label(area, text);
+  }
+  return undefined;
+}
+
 /** From where a message was sent to where it arrived, or a part of the way if it was lost. */
-function flight({ x, lineOf }: Scale, { from, to, fate }: TraceEvent, sent: number, index: number) {
+function flight({ view, x, lineOf }: Scale, { from, to, fate }: TraceEvent, index: number) {
   const reach = fate === undefined ? 1 : 0.6;
-  const [x1, y1] = [x(sent), lineOf(from)];
+  const [x1, y1] = [x(sentIn(view.run, index)), lineOf(from)];
   return { x1, y1, x2: x1 + (x(index) - x1) * reach, y2: y1 + (lineOf(to) - y1) * reach };
 }
 
@@ -269,25 +310,15 @@ function curve({ view: { run } }: Scale, { x1, y1, x2, y2 }: ReturnType<typeof f
   return `M${x1} ${y1}Q${(x1 + x2) / 2 - bend} ${(y1 + y2) / 2} ${x2} ${y2}`;
 }
 
-function arrow(scale: Scale, event: TraceEvent, sent: number, index: number): ComponentChild {
-  const ends = flight(scale, event, sent, index);
+function arrow(scale: Scale, event: TraceEvent, index: number): ComponentChild {
+  const ends = flight(scale, event, index);
   const lost = isLost(event);
   return [
     h("line", { class: "wide", ...ends }),
     h("path", { d: curve(scale, ends), "marker-end": lost ? undefined : "url(#tip)" }),
-    lost && h("text", { x: ends.x2, y: ends.y2 + 4, "text-anchor": "middle" }, "×"),
+    lost && h("path", { class: "end", d: `M${ends.x2 - 3} ${ends.y2 - 3}l6 6m0-6l-6 6` }),
   ];
 }
-
-function arrowLabel(scale: Scale, event: TraceEvent, sent: number, index: number): ComponentChild {
-  const { x1, y1, x2, y2 } = flight(scale, event, sent, index);
-  // Nearer to the sender, so that it does not cover that of the answer.
-  const at = (from: number, to: number) => from + 0.35 * (to - from);
-  return h("text", { class: "label", x: at(x1, x2) + 4, y: at(y1, y2) + 4 }, typeOf(event));
-}
-
-export const typeOf = ({ text }: TraceEvent): string =>
-  /^\S+ (?:->|x ) \S+ {2}(\S+)/.exec(text)?.[1] ?? "";
 
 const letters: Partial<Record<TraceEvent["kind"], string>> = {
   crash: "✕",
@@ -303,15 +334,15 @@ function shapeOf({ x, lineOf }: Scale, event: TraceEvent, index: number): Compon
   const { kind, box, from, to } = event;
   const at = x(index);
   if (box === undefined) return h("line", { x1: at, x2: at, y1: lineOf(from), y2: lineOf(to) });
-  const y = lineOf(box);
-  const letter = letters[kind];
-  if (letter !== undefined) return h("text", { x: at, y: y + 5, "text-anchor": "middle" }, letter);
-  if (kind === "append" || kind === "sync") {
-    return h("rect", { x: at - 3, y: y - 3, width: 6, height: 6 });
-  }
-  return h("circle", { cx: at, cy: y, r: 3 });
+  return markAt(kind, at, lineOf(box));
 }
 
-/** What the marks mean. */
-export const legend =
-  "▲ starts  ✕ crashes  □ writes a record  ■ has it on disk  ● is typed, printed or noted  × lost on the way  ┊ link cut  │ link healed";
+/** The mark for a kind of event that happens to one box. */
+export function markAt(kind: TraceEvent["kind"], x: number, y: number): ComponentChild {
+  const letter = letters[kind];
+  if (letter !== undefined) return h("text", { x, y: y + 4.5, "text-anchor": "middle" }, letter);
+  if (kind === "append" || kind === "sync") {
+    return h("rect", { x: x - 3, y: y - 3, width: 6, height: 6 });
+  }
+  return h("circle", { cx: x, cy: y, r: 3 });
+}

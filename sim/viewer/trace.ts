@@ -5,7 +5,11 @@ import type { Odds } from "../runs/inevitable.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { type Grid, ownNameOf } from "../../core/grid.ts";
+import { ownViewOf } from "../../core/host/own_view.ts";
 import type { AgentId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
+import { OwnEvents } from "../diagram/own_events.ts";
 import { Causes, causesOf } from "../runs/causes.ts";
 import type { Call } from "../checker/history.ts";
 import { type Result, runScenario } from "../runs/run.ts";
@@ -37,7 +41,17 @@ export interface TraceHead {
   readonly odds?: readonly Odds[];
   /** The agents of each box. */
   readonly boxes: { readonly [box: string]: readonly string[] };
+  /** For each agent with `boxes`, the parts that can run it, and their boxes. Missing if there is no such agent. */
+  readonly actors?: { readonly [agent: string]: { readonly [actor: string]: string } };
+  /** Set in the trace that a page derives from this one; see own.ts. */
+  readonly hidesInternals?: true;
 }
+
+/** Where the agents of a grid live. */
+export type Homes = Pick<TraceHead, "boxes" | "actors">;
+
+/** How the states of some agents have changed. */
+export type StateChanges = { readonly [agent: string]: readonly Change[] };
 
 /** A call of a client. Times are virtual microseconds. */
 export interface TraceCall {
@@ -74,7 +88,13 @@ export interface TraceEvent {
   /** The number of the event that caused it, counted from 0. */
   readonly cause?: number;
   /** How the states of agents on its box have changed since the event before. */
-  readonly changes?: { readonly [agent: string]: readonly Change[] };
+  readonly changes?: StateChanges;
+  /** The same for the agents that actors run, and for those with a ledger: each as an `OwnView`. */
+  readonly ownChanges?: StateChanges;
+  /** Whether only Ovid's own parts have to do with it. */
+  readonly internal?: true;
+  /** What differs if internals are hidden. */
+  readonly own?: Pick<TraceEvent, "text" | "records">;
 }
 
 /** The lines of a trace, each with its line end. */
@@ -92,7 +112,7 @@ export interface Trace {
 /** Runs a scenario and records everything. */
 export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Trace {
   const events: WorldEvent[] = [];
-  const states = new Map<number, TraceEvent["changes"]>();
+  const states = new Map<number, Changed | undefined>();
   const touched = new Set<unknown>();
   let world: World | undefined;
   let calls: TraceCall[] = [];
@@ -126,6 +146,7 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
   recordStates();
   const agents = world?.grid.agents;
   const boxOf = (agent: string) => agents?.get(agent as AgentId)?.box;
+  const own = new OwnEvents(agents?.values() ?? []);
   const causes = new Causes(events, boxOf);
   const story = new Set(causesOf(...failing, events, boxOf));
   return {
@@ -140,19 +161,26 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
       ...story.size === 0
         ? {}
         : { story: events.flatMap((event, index) => story.has(event) ? index : []) },
-      boxes: boxesOf(world),
+      ...homesOf(world?.grid ?? { agents: new Map() }),
     },
     calls,
-    events: events.map((event, index) =>
-      eventLine(event, causes.before(index).at(-1), states.get(index))
-    ),
+    events: events.map((event, index) => ({
+      ...eventLine(event, own.of(event), causes.before(index).at(-1)),
+      ...states.get(index),
+    })),
   };
 }
 
-function boxesOf(world: World | undefined): TraceHead["boxes"] {
+/** Where the agents of a grid live. */
+export function homesOf({ agents }: Pick<Grid, "agents">): Homes {
   const boxes: { [box: string]: string[] } = Object.create(null);
-  for (const { id, box } of world?.grid.agents.values() ?? []) (boxes[box] ??= []).push(id);
-  return boxes;
+  const actors: { [agent: string]: { [actor: string]: string } } = Object.create(null);
+  for (const entry of agents.values()) {
+    const { id, box, type } = entry;
+    (boxes[box] ??= []).push(id);
+    if (roleOf(type) === "actor") (actors[ownNameOf(entry)] ??= {})[id] = box;
+  }
+  return Object.keys(actors).length === 0 ? { boxes } : { boxes, actors };
 }
 
 const callLine = ({ client, operation, result, invokeUs, returnUs }: Call): TraceCall => ({
@@ -166,23 +194,30 @@ const callLine = ({ client, operation, result, invokeUs, returnUs }: Call): Trac
 
 function eventLine(
   event: WorldEvent,
+  own: WorldEvent | undefined,
   cause: number | undefined,
-  changes: TraceEvent["changes"],
 ): TraceEvent {
   const { kind, atUs } = event;
   const place = "box" in event ? { box: event.box } : { from: event.from, to: event.to };
+  const words = wordsOf(event);
+  const ownWords = own === undefined || own === event ? words : wordsOf(own);
   return {
     kind,
     atUs,
     ...place,
     ...kind === "mail" ? { sentUs: event.sentAtUs } : {},
     ...kind === "mail" && event.fate !== "delivered" ? { fate: event.fate } : {},
-    ...kind === "sync" ? { records: event.records } : {},
-    text: formatEvent(event).trimStart().replace(/^\S+ {2}/, ""),
+    ...words,
     ...cause === undefined ? {} : { cause },
-    ...changes === undefined ? {} : { changes },
+    ...own === undefined ? { internal: true } : {},
+    ...ownWords.text === words.text ? {} : { own: ownWords },
   };
 }
+
+const wordsOf = (event: WorldEvent): NonNullable<TraceEvent["own"]> => ({
+  ...event.kind === "sync" ? { records: event.records } : {},
+  text: formatEvent(event).trimStart().replace(/^\S+ {2}/, ""),
+});
 
 /** Events that tell what a step did, and change nothing themselves. */
 const echoes: ReadonlySet<WorldEvent["kind"]> = new Set([
@@ -226,6 +261,8 @@ function noticing(scenario: Scenario, touched: Set<unknown>): Scenario {
   };
 }
 
+type Changed = Pick<TraceEvent, "changes" | "ownChanges">;
+
 /** Notices how the states of agents change. */
 class StateWatch {
   readonly #world: World;
@@ -233,21 +270,23 @@ class StateWatch {
   readonly #states = new Map<string, unknown>();
   readonly #agents: TraceHead["boxes"];
   readonly #seen = new Map<string, Json>();
+  readonly #seenOwn = new Map<string, Json>();
 
   /** @param touched The states that may have changed. */
   constructor(world: World, touched: Set<unknown>) {
     this.#world = world;
     this.#touched = touched;
-    this.#agents = boxesOf(world);
+    this.#agents = homesOf(world.grid).boxes;
   }
 
-  changesAfter(event: WorldEvent | undefined): TraceEvent["changes"] {
+  changesAfter(event: WorldEvent | undefined): Changed | undefined {
     if (event === undefined || !("box" in event || event.kind === "mail")) return undefined;
     if (echoes.has(event.kind) || (event.kind === "mail" && event.fate !== "delivered")) {
       return undefined;
     }
     const box = "box" in event ? event.box : event.to;
     const changes: { [agent: string]: readonly Change[] } = Object.create(null);
+    const ownChanges: typeof changes = Object.create(null);
     for (const agent of this.#agents[box] ?? []) {
       const { state } = this.#world.inspect(agent) ?? {};
       const isOld = this.#states.get(agent) === state;
@@ -260,7 +299,14 @@ class StateWatch {
       const found: Change[] = [];
       this.#seen.set(agent, followState(before, shown, found));
       if (found.length > 0) changes[agent] = found;
+      const own: Change[] = [];
+      const view = ownViewOf(state) ?? null;
+      this.#seenOwn.set(agent, followState(this.#seenOwn.get(agent) ?? null, view, own));
+      if (own.length > 0) ownChanges[agent] = own;
     }
-    return Object.keys(changes).length === 0 ? undefined : changes;
+    return {
+      ...Object.keys(changes).length === 0 ? {} : { changes },
+      ...Object.keys(ownChanges).length === 0 ? {} : { ownChanges },
+    };
   }
 }

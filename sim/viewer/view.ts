@@ -15,6 +15,8 @@ export interface View {
   traced: readonly number[];
   /** The agent whose state is shown; undefined for that of the event. */
   agent: string | undefined;
+  /** The box that was chosen; undefined for the one that runs that agent. */
+  box: string | undefined;
   isPlaying: boolean;
   /** Events a second. */
   pace: number;
@@ -26,8 +28,24 @@ export interface View {
   readonly hands: Hands | undefined;
   goTo(event: number, traced?: readonly number[]): void;
   /** Shows the state of an agent; undefined for that of the event. */
-  choose(agent: string | undefined): void;
+  choose(agent: string | undefined, box?: string): void;
 }
+
+/** The switch between a grid as it was written, and all that Ovid makes of it. */
+export interface Internals {
+  readonly areShown: boolean;
+  toggle(): void;
+}
+
+/** Whether an address asks for internals; undefined if it does not say. */
+export function readInternals(hash: string): boolean | undefined {
+  const [, value] = /[#&]internals=(on|off)(&|$)/.exec(hash) ?? [];
+  return value === undefined ? undefined : value === "on";
+}
+
+/** The parts of an address that say so, unless it is what the page shows anyway. */
+export const formatInternals = (areShown: boolean, byDefault = false): string[] =>
+  areShown === byDefault ? [] : [`internals=${areShown ? "on" : "off"}`];
 
 /** A run to compare another one with. */
 export interface Other {

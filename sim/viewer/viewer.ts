@@ -4,9 +4,13 @@
 /// <reference lib="dom.iterable" />
 
 import { type ComponentChild, h, render } from "preact";
-import { actsFor, eventList, statePanel } from "./panels.ts";
+import { isPartOf } from "../../core/parts.ts";
+import { runningAt } from "./own.ts";
+import { legend } from "./legend.ts";
+import { actsFor, eventList, homeOf, statePanel } from "./panels.ts";
 import {
   causesOf,
+  eventAt,
   eventsBehindFailure,
   eventsWith,
   failureOf,
@@ -15,9 +19,9 @@ import {
   subjectOf,
   timeOf,
 } from "./run.ts";
-import { flyingMail, stage } from "./stage.ts";
-import { legend, timeline } from "./timeline.ts";
-import { button, type Hands, type Other, type View } from "./view.ts";
+import { chooseBox, flyingMail, stage } from "./stage.ts";
+import { timeline } from "./timeline.ts";
+import { button, type Hands, type Internals, type Other, type View } from "./view.ts";
 
 /** What differs between a report, a run that is played, and a running grid. */
 export interface ViewerOptions {
@@ -25,7 +29,8 @@ export interface ViewerOptions {
   /** The address of a moment, from its `#` on. Default: moments have none. */
   readonly address?: (event: number) => string;
   readonly hands?: Hands;
-  readonly other?: Other;
+  /** Undefined while there is nothing to hide. */
+  readonly internals?: () => Internals | undefined;
   /** Whether the run goes on: see {@linkcode Viewer.extend}. */
   readonly isLive?: boolean;
   /** Ends it, before the page shows something else. */
@@ -36,8 +41,8 @@ export interface ViewerOptions {
 const lagMax = 300;
 
 /** The event that an address names. */
-export function readPlace({ events }: Run): number | undefined {
-  const [, place] = /\bevent=(\d+)/.exec(location.hash) ?? [];
+export function readPlace({ events }: Run, hash = location.hash): number | undefined {
+  const [, place] = /\bevent=(\d+)/.exec(hash) ?? [];
   return place === undefined ? undefined : Math.min(Number(place), events.length - 1);
 }
 
@@ -48,6 +53,7 @@ export class Viewer implements View {
   part = 0;
   traced: readonly number[];
   agent: string | undefined;
+  box: string | undefined;
   isPlaying = false;
   pace = 8;
   query = "";
@@ -68,7 +74,6 @@ export class Viewer implements View {
     this.run = run;
     this.#options = options;
     this.hands = options.hands;
-    this.other = options.other;
     this.isLive = options.isLive ?? false;
     const place = readPlace(run);
     this.cursor = place ?? (this.#isReport ? failureOf(run) : firstAnswerOf(run));
@@ -87,7 +92,9 @@ export class Viewer implements View {
     addEventListener("resize", () => this.#lookAnew(), until);
     // Space plays on after a click, instead of pressing the button again.
     addEventListener("click", ({ detail, target }) => {
-      if (detail > 0 && target instanceof HTMLElement) target.closest("button")?.blur();
+      if (detail > 0 && target instanceof HTMLElement) {
+        target.closest<HTMLElement>("button, [type=checkbox]")?.blur();
+      }
     }, until);
     this.#show();
     this.#keepInSight();
@@ -101,6 +108,22 @@ export class Viewer implements View {
     this.#lookAnew();
   }
 
+  /** Shows the same run with or without its internals, at the same time, and with the same agent as far as it has one. */
+  exchange(run: Run): void {
+    const { agent, cursor, run: before } = this;
+    const agents = Object.values(run.head.boxes).flat();
+    if (agent !== undefined && !agents.includes(agent)) {
+      const [{ box = this.box ?? "" } = {}] = runningAt(before, agent, cursor);
+      const isKin = (other: string) => isPartOf(other, agent) || isPartOf(agent, other);
+      this.agent = [...run.head.boxes[box] ?? [], ...agents].find(isKin);
+    }
+    const isAtFailure = before.head.verdict !== "fine" && cursor === failureOf(before);
+    const atUs = this.isLive ? Infinity : before.events[cursor]?.atUs ?? 0;
+    this.replace(run, isAtFailure ? failureOf(run) : eventAt(run, atUs + 1) - 1);
+    if (isAtFailure) this.goTo(this.cursor, eventsBehindFailure(run));
+    this.#writeAddress();
+  }
+
   /** Follows a running grid. The first events of the run before, `gone` of them, are no longer in this one. */
   extend(run: Run, gone: number): void {
     this.replace(run, Math.max(this.cursor - gone, run.events.length - lagMax));
@@ -110,8 +133,9 @@ export class Viewer implements View {
   /** Draws the page anew. */
   readonly show = (): void => this.#show();
 
-  readonly choose = (agent: string | undefined): void => {
+  readonly choose = (agent: string | undefined, box?: string): void => {
     this.agent = agent;
+    this.box = box;
     this.#show();
   };
 
@@ -137,7 +161,11 @@ export class Viewer implements View {
     if (this.isPlaying) {
       if (this.cursor === this.run.events.length - 1 && !this.isLive) this.#move(0);
       this.#startMoving();
-    } else this.#writeAddress();
+    } else {
+      // It stops at an event, which is all that an address can say.
+      this.part = 0;
+      this.#writeAddress();
+    }
     this.#show();
   };
 
@@ -189,6 +217,7 @@ export class Viewer implements View {
   #show(): void {
     const causes = this.#chosen();
     const other = this.other && { ...this, run: this.other.run };
+    const drawn = { ...this, run: { ...this.run, ...this.run.byAgents } };
     const page = [
       this.#options.header(this),
       other === undefined && stage(this),
@@ -197,20 +226,21 @@ export class Viewer implements View {
       h(
         "div",
         { id: "time" },
-        timeline(this, causes, () => requestAnimationFrame(() => this.#lookAround())),
-        h("p", { class: "legend" }, legend),
+        timeline(drawn, causes, () => requestAnimationFrame(() => this.#lookAround())),
+        legend(this),
       ),
       eventList(this, causes),
       other && h("div", { id: "other" }, eventList(other, undefined), statePanel(other)),
     ];
-    const kind = other === undefined ? this.#isReport ? "report" : "play" : "compared";
+    const alone = this.#isReport ? "report" : this.isLive ? "play live" : "play";
+    const kind = other === undefined ? alone : "compared";
     render(h("main", { class: kind }, page), document.body);
     this.#drawMail();
   }
 
   #drawMail(): void {
     const mail = document.getElementById("mail");
-    if (mail !== null) render(flyingMail(this), mail);
+    if (mail?.parentElement) render(flyingMail(this, mail.parentElement), mail);
   }
 
   #writeAddress(): void {
@@ -223,6 +253,7 @@ export class Viewer implements View {
   #controls(): ComponentChild {
     const { run, cursor } = this;
     const last = run.events.length - 1;
+    const internals = this.#options.internals?.();
     const labelled = (label: string, title: string, act: () => void) =>
       button(label, act, { title, "aria-label": title });
     return h(
@@ -230,7 +261,7 @@ export class Viewer implements View {
       null,
       labelled("«", "First event", () => this.goTo(0)),
       labelled("‹", "Previous event (left arrow)", () => this.goTo(cursor - 1)),
-      labelled(this.isPlaying ? "Pause" : "Play", "Play (space)", this.play),
+      button(this.isPlaying ? "Stop" : "Play", this.play, { title: "Play or stop (space)" }),
       labelled("›", "Next event (right arrow)", () => this.goTo(cursor + 1)),
       labelled("»", "Last event", () => this.goTo(last)),
       this.isLive
@@ -272,6 +303,19 @@ export class Viewer implements View {
           key.stopPropagation();
         },
       }),
+      internals && h(
+        "label",
+        {
+          title:
+            "Replicas, their heartbeats and records, and all else that Ovid adds to your agents",
+        },
+        h("input", {
+          type: "checkbox",
+          checked: internals.areShown,
+          onChange: () => internals.toggle(),
+        }),
+        " Show internals",
+      ),
       h(
         "output",
         { "aria-live": this.isPlaying ? "off" : "polite" },
@@ -307,8 +351,10 @@ export class Viewer implements View {
     };
     const act = acts[event.key] ?? this.#actOf(event.key);
     const { target } = event;
-    const isControl = target instanceof HTMLElement && target.matches("input, select");
-    const isPressed = target instanceof HTMLButtonElement && /^( |Enter)$/.test(event.key);
+    const isControl = target instanceof HTMLElement &&
+      target.matches("input:not([type=checkbox]), select");
+    const isPressed = target instanceof HTMLElement && target.matches("button, input") &&
+      /^( |Enter)$/.test(event.key);
     if (act === undefined || isControl || isPressed || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     act();
@@ -316,7 +362,7 @@ export class Viewer implements View {
 
   /** A digit chooses a box, and a letter does something to it. */
   #actOf(key: string): (() => void) | undefined {
-    const { run, hands, agent } = this;
+    const { run, hands } = this;
     if (hands === undefined) return undefined;
     const event = run.events[this.cursor];
     if (event?.kind === "mail" && event.fate === undefined) {
@@ -324,10 +370,11 @@ export class Viewer implements View {
       if (key === "d") return () => hands.delay?.();
     }
     const box = run.boxes.filter((each) => !run.people.has(each))[Number(key) - 1];
-    if (box !== undefined) return () => this.choose(run.head.boxes[box]?.[0]);
-    const home = run.boxes.find((each) => run.head.boxes[each]?.includes(agent ?? ""));
-    const act = home && actsFor(this, home).find((each) => each.key === key);
-    return home && act ? () => hands.toggle(act.kind, home) : undefined;
+    if (box !== undefined) return () => chooseBox(this, box);
+    const home = this.agent === undefined ? undefined : homeOf(this);
+    return home === undefined
+      ? undefined
+      : actsFor(this, home).find((each) => each.key === key)?.act;
   }
 
   #lookAnew(): void {
@@ -354,7 +401,8 @@ export class Viewer implements View {
     if (scroll === null) return;
     const x = (this.cursor + 0.5) * this.run.step;
     if (x < scroll.scrollLeft + 40 || x > scroll.scrollLeft + scroll.clientWidth - 40) {
-      scroll.scrollLeft = x - scroll.clientWidth / 2;
+      // What matters is what has led here, unless the future plays.
+      scroll.scrollLeft = x - scroll.clientWidth * (this.#isReport || this.isLive ? 0.85 : 0.5);
     }
   }
 }

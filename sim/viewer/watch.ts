@@ -4,29 +4,56 @@
 
 import { type ComponentChild, h } from "preact";
 import { count } from "../../core/config/wording.ts";
+import { isPartOf } from "../../core/parts.ts";
 import { LiveTrace } from "./live.ts";
-import type { TraceHead } from "./trace.ts";
-import { type ActKind, button, type Hands } from "./view.ts";
+import type { Run } from "./run.ts";
+import type { Homes } from "./trace.ts";
+import { type ActKind, button, formatInternals, type Hands, readInternals } from "./view.ts";
 import { Viewer } from "./viewer.ts";
 
 /** What the server has put in front of this program. */
 declare const ovidWatch: {
   readonly grid: string;
-  readonly boxes: TraceHead["boxes"];
+  readonly homes: Homes;
   readonly mayControl: boolean;
 };
 
 /** How often the page takes in what has happened. */
 const lookMs = 200;
 
-const { grid, boxes, mayControl } = ovidWatch;
-const live = new LiveTrace(grid, boxes, Date.now());
+const { grid, homes, mayControl } = ovidWatch;
+const whole = new LiveTrace(grid, homes, Date.now());
+const own = new LiveTrace(grid, homes, Date.now(), true);
+let live = readInternals(location.hash) ? whole : own;
 /** How much of the trace the page shows. */
 let [shown, forgotten, version] = [0, 0, 0];
 let trouble = "";
-// The address remembers them.
-for (const type of decodeURIComponent(location.hash.slice(1)).split(",")) {
-  if (type !== "") live.types.set(type, true);
+
+const leftOut = () => [...live.types].flatMap(([type, isLeftOut]) => isLeftOut ? type : []);
+
+function leaveOut(type: string, isLeftOut: boolean): void {
+  for (const each of [whole, own]) each.types.set(type, isLeftOut);
+}
+
+for (const type of new URLSearchParams(location.hash.slice(1)).getAll("without")) {
+  leaveOut(type, true);
+}
+
+function writeAddress(): void {
+  const without = leftOut().map((type) => `without=${encodeURIComponent(type)}`);
+  history.replaceState(null, "", `#${[...formatInternals(live === whole), ...without].join("&")}`);
+}
+
+/** The present trace, which the page is about to show. */
+function readLive(): Run {
+  [shown, forgotten, version] = [live.told, live.forgotten, live.version];
+  return live.read();
+}
+
+function toggleInternals(): void {
+  live = live === whole ? own : whole;
+  viewer.exchange(readLive());
+  writeAddress();
 }
 
 const say = (text: string) => {
@@ -51,7 +78,7 @@ const hands: Hands = {
 };
 
 function header(): ComponentChild {
-  const names = Object.keys(boxes);
+  const names = Object.keys(homes.boxes);
   const up = names.filter((box) => live.stateOf(box) === undefined);
   const held = live.told - shown;
   return h(
@@ -67,31 +94,41 @@ function header(): ComponentChild {
       held > 0 && !viewer.isPlaying && ` ${count(held, "event")} since.`,
     ),
     trouble !== "" && h("p", { role: "alert" }, trouble),
-    live.types.size > 0 && h("p", { class: "did" }, "Leave out ", typeButtons()),
+    h(
+      "details",
+      null,
+      h("summary", null, `Leave out ${leftOut().join(", ") || "messages by type"}`),
+      h("p", { class: "did" }, live.types.size === 0 ? "No messages yet." : typeButtons()),
+    ),
   );
 }
 
-/** Heartbeats would cover what matters. */
 const typeButtons = () =>
   Array.from(live.types, ([type, isLeftOut]) =>
     button(type, () => {
-      live.types.set(type, !isLeftOut);
-      const left = [...live.types].filter(([, isOut]) => isOut).map(([name]) => name);
-      history.replaceState(null, "", `#${encodeURIComponent(left.join())}`);
+      leaveOut(type, !isLeftOut);
+      writeAddress();
       viewer.show();
     }, { "aria-pressed": isLeftOut }));
 
 const viewer: Viewer = new Viewer(live.read(), {
   isLive: true,
   header: () => header(),
+  internals: () => ({ areShown: live === whole, toggle: toggleInternals }),
   ...mayControl ? { hands } : {},
 });
-viewer.agent = Object.values(boxes)[0]?.[0];
+// The state of a service says more than that of a gateway or a terminal in front of it.
+const agents = Object.values(viewer.run.head.boxes).flat();
+const [service = ""] = Object.keys(homes.actors ?? {});
+viewer.agent = agents.find((agent) => agent === service || isPartOf(agent, service)) ?? agents[0];
 viewer.open();
 viewer.play();
 
 const source = new EventSource("events");
-source.onmessage = ({ data }) => live.add(JSON.parse(data));
+source.onmessage = ({ data }) => {
+  const told = JSON.parse(data);
+  for (const each of [whole, own]) each.add(told);
+};
 source.onopen = () => say("");
 source.onerror = () => say("The connection to ovid watch is lost. Is it still running?");
 
@@ -99,6 +136,5 @@ setInterval(() => {
   if (live.version === version) return;
   if (!viewer.isPlaying) return viewer.show();
   const gone = live.forgotten - forgotten;
-  [shown, forgotten, version] = [live.told, live.forgotten, live.version];
-  viewer.extend(live.read(), gone);
+  viewer.extend(readLive(), gone);
 }, lookMs);

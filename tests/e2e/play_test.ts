@@ -1,6 +1,12 @@
 // The page in which one breaks distributed systems, in a real browser. Without Chromium these tests are skipped.
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertNotMatch,
+  assertStringIncludes,
+} from "@std/assert";
 import { fromFileUrl, toFileUrl } from "@std/path";
 import type { Page } from "playwright-core";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
@@ -8,6 +14,7 @@ import { runScenario } from "../../sim/runs/run.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { shown, sitePage } from "../../tools/site.ts";
 import { browserTest as test, withPage } from "./browser.ts";
+import { assertReadable, overlapsOn } from "./overlaps.ts";
 
 const root = fromFileUrl(new URL("../..", import.meta.url));
 const seeds = 5;
@@ -71,6 +78,18 @@ test("a primary is killed, and the others choose a new one, by keyboard alone", 
     await page.waitForSelector(".box.down", { state: "detached" });
     await page.getByTitle("Undo").click();
     await page.waitForSelector('[title="Undo"]', { state: "detached" });
+  });
+});
+
+test("while a run plays, messages have labels that cover nothing, and no two buttons have one name", async () => {
+  await withSite("#vr/1", async (page) => {
+    await page.keyboard.press(" ");
+    for (const type of ["request", "prepare", "reply"]) {
+      await page.waitForSelector(`#mail span:has-text("${type}")`);
+      assertEquals(await overlapsOn(page), []);
+    }
+    assert((await page.locator(".mail .label").allTextContents()).includes("prepareOk"));
+    await assertReadable(page, "vr");
   });
 });
 
@@ -192,6 +211,28 @@ test("ovid play serves the page of a grid, with the user's own agents", async ()
       assertMatch(await page.textContent("h1") ?? "", /^The history is not linearizable/);
       await page.getByRole("button", { name: "Since when was it inevitable?" }).click();
       await page.waitForSelector('button:has-text("Inevitable since")');
+    }));
+});
+
+test("ovid play shows a service with shards and activities as its user wrote it", async () => {
+  await withServer(["examples/shop/grid.json"], (url) =>
+    withPage(url, async (page) => {
+      const state = page.locator('[aria-label="State"]');
+      await state.locator("select").selectOption("orders");
+      await state.getByText(/status: "held"/).waitFor();
+      assertMatch(
+        await state.textContent() ?? "",
+        /Shard 1 of 2.*Shard 2 of 2.*alarm expire of key/,
+      );
+      assertNotMatch(await page.textContent("main") ?? "", /prepare|ovid\.|orders\//);
+      await assertReadable(page, "the shop");
+
+      // The buttons stay with the box, while its shards move to the others.
+      await state.getByRole("button", { name: "Kill" }).click();
+      await state.getByRole("button", { name: "Restart" }).waitFor();
+      await page.getByLabel("Show internals").check();
+      await page.waitForURL(/script=kill@.*&internals=on&event=\d+$/);
+      assertMatch(await state.locator("select").inputValue(), /^orders\//);
     }));
 });
 

@@ -1,6 +1,12 @@
 // The page that `ovid sim --report` writes, in a real browser. Without Chromium these tests are skipped.
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertNotMatch,
+  assertStringIncludes,
+} from "@std/assert";
 import { join, toFileUrl } from "@std/path";
 import type { Page } from "playwright-core";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
@@ -9,7 +15,8 @@ import { traceRun } from "../../sim/viewer/trace.ts";
 import { repeat } from "../rigs/long_trace.ts";
 import { assertInTime } from "../rigs/real_time.ts";
 import { browserTest as test, withPage } from "./browser.ts";
-import { ovid } from "./support.ts";
+import { assertReadable, overlapsOn } from "./overlaps.ts";
+import { ovid, projectPath, Workspace } from "./support.ts";
 
 /** Opens the report of a run, and closes everything afterwards. */
 async function withReport(
@@ -99,6 +106,85 @@ test("ovid sim --report: a failure can be understood from its page", async () =>
     // Nothing is wider than a small screen.
     await page.setViewportSize({ width: 360, height: 640 });
     assertEquals(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  });
+});
+
+/** How each chapter of the guide fails. */
+const guideRuns = {
+  "01_echo": ["3"],
+  "02_ping": ["22"],
+  "03_counter": ["2"],
+  "04_small_world": ["3"],
+  "05_two_copies": staleRead.slice(1),
+  "06_majorities": ["387"],
+  "07_log": ["3"],
+  "08_two_phase_commit": ["2"],
+  "09_three_phase_commit": ["469", "--set=transactions=2"],
+  "10_one_word": ["1"],
+  "11_upgrade": ["3", "--from=examples/guide/11_upgrade/old.json"],
+};
+
+test("ovid sim --report: no labels overlap in the reports of the guide", async () => {
+  const chapters = [...Deno.readDirSync(projectPath("examples", "guide"))]
+    .filter(({ isDirectory }) => isDirectory).map(({ name }) => name);
+  assertEquals(Object.keys(guideRuns), chapters.sort());
+  using workspace = new Workspace();
+  const urlOf = (chapter: string) => toFileUrl(workspace.file(`${chapter}.html`)).href;
+  await Promise.all(
+    Object.entries(guideRuns).map(([chapter, args]) => {
+      const report = `--report=${workspace.file(`${chapter}.html`)}`;
+      return ovid(["sim", `examples/guide/${chapter}/broken.json`, ...args, report]);
+    }),
+  );
+  await withPage(urlOf("03_counter"), async (page) => {
+    for (const chapter of chapters) {
+      await page.goto(urlOf(chapter));
+      await page.waitForSelector("header.failed");
+      await assertReadable(page, chapter);
+    }
+
+    await page.goto(urlOf("03_counter"));
+    await page.waitForSelector(".odds svg");
+    const axes = await page.locator(".odds text").allTextContents();
+    assertEquals(axes, ["0 %", "50 %", "100 %", "0 ms", "1000 ms", "2000 ms"]);
+    assertMatch(await page.textContent(".legend") ?? "", /box is down.*box is paused/);
+
+    // Canaries: a label is moved onto another one, and a label under a box.
+    await page.evaluate(() => {
+      const [one, other] = document.querySelectorAll(".clash .label");
+      other?.setAttribute("x", String(Number(one?.getAttribute("x")) + 20));
+      const label = Object.assign(document.createElement("span"), { textContent: "hidden" });
+      label.style.cssText = "left: calc(50% - 56px); top: 50%; width: 8px; overflow: hidden";
+      document.getElementById("mail")?.append(label);
+    });
+    const found = (await overlapsOn(page)).join("\n");
+    assertMatch(found, /^add \d → \d \| add \d → \d$/m);
+    assertMatch(found, /^hidden \| counter/m);
+  });
+});
+
+test("ovid sim --report: an agent with boxes has its own name, state and messages", async () => {
+  await withReport(["examples/survivor/grid.json", "3"], async (page) => {
+    const agents = () => page.locator('[aria-label="State"] option').allTextContents();
+    const internal = /prepare|commit|ovid\.|counter\//;
+    await page.keyboard.press("End");
+    await page.selectOption('[aria-label="State"] select', "counter");
+    const [, total] = /total \{"value":(\d+)\}[^]*$/.exec(
+      (await texts(page)).findLast((text) => /counter -> \S+ +total/.test(text)) ?? "",
+    ) ?? [];
+    assertStringIncludes(await page.textContent('[aria-label="State"] ul') ?? "", `value ${total}`);
+    assertNotMatch(await page.textContent("main") ?? "", internal);
+    await assertReadable(page, "without internals");
+
+    await page.getByLabel("Show internals").check();
+    await page.waitForURL(/#internals=on&event=\d+$/);
+    const moment = await place(page);
+    await page.reload();
+    await page.waitForSelector("output");
+    assertEquals(await place(page), moment);
+    assert((await agents()).includes("counter/r1of3"));
+    assertMatch(await page.textContent("#timeline") ?? "", /prepareOk/);
+    await assertReadable(page, "with internals");
   });
 });
 

@@ -1,0 +1,48 @@
+// What a page shows of an agent whose state is not simply its own: one with a ledger, or one that an actor runs.
+
+import { Host } from "./host.ts";
+import { agentIn, ownState } from "./whole_agents.ts";
+import { type Ledger, ledgerField, type Work } from "./ledger.ts";
+
+/** An agent as its author knows it. */
+export interface OwnView {
+  /** The term of its actor, if it has one: of two actors in a group, the one with the higher term runs the agent. */
+  readonly term: number;
+  readonly state: object;
+  /** Its oldest alarms, activities and durable questions. */
+  readonly pending: readonly Pending[];
+}
+
+/** Some pending work in words, and for an alarm the time of day at which it is due. */
+export type Pending = { readonly text: string; readonly dueAt?: number };
+
+const pendingMax = 10;
+
+/** Undefined for a state that is neither that of an actor that runs its agent, nor has fields of its host. */
+export function ownViewOf(whole: object = {}): OwnView | undefined {
+  // An agent's state may have any fields, but only that of an actor has a host.
+  const inner = "host" in whole && whole.host instanceof Host
+    ? agentIn(whole as object)
+    : undefined;
+  const { term = 0, state = whole } = inner ?? {};
+  const { [ledgerField]: ledger } = state as { readonly [ledgerField]?: Ledger };
+  const own = ownState(state);
+  if (inner === undefined && own === state) return undefined;
+  const pending = ledger?.work.values().take(pendingMax).map(describePending).toArray() ?? [];
+  const more = (ledger?.work.size ?? 0) - pending.length;
+  return {
+    term,
+    state: own,
+    pending: more > 0 ? [...pending, { text: `${more} more` }] : pending,
+  };
+}
+
+function describePending(work: Work): Pending {
+  const of = work.origin.entity === undefined ? "" : ` of ${work.origin.entity}`;
+  const what = work.kind === "question"
+    ? `${work.message.type}${of} to ${work.to}`
+    : `${work.name}${of}`;
+  const error = work.error === undefined ? "" : `, last error: ${work.error}`;
+  const text = `${work.kind} ${what}${error}`;
+  return work.kind === "alarm" ? { text, dueAt: work.at } : { text };
+}

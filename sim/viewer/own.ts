@@ -1,0 +1,106 @@
+// A run without its internals. An agent with `boxes` then has its own name, messages and state, as if it were one agent
+// that moves between its boxes.
+
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Pending } from "../../core/host/own_view.ts";
+import { groupOf, isPartOf } from "../../core/parts.ts";
+import type { Run } from "./run.ts";
+import type { StateChanges, Trace, TraceEvent, TraceHead } from "./trace.ts";
+
+/** Whether a trace looks any different without its internals. */
+export const hasInternals = ({ head, events }: Trace): boolean =>
+  head.actors !== undefined || events.some(({ internal, ownChanges }) => internal || ownChanges);
+
+/** The agent with `boxes` that a part belongs to. */
+const wholeOf = ({ actors = {} }: TraceHead, id: string) =>
+  Object.keys(actors).find((name) => isPartOf(id, name));
+
+/** The head of a trace without internals: each box has the agents that the grid file gives it. */
+export function ownHead(head: TraceHead): TraceHead {
+  const ownOn = (box: string, ids: readonly string[]) =>
+    ids.flatMap((id) => {
+      const whole = wholeOf(head, id);
+      return whole === undefined ? id : head.actors?.[whole]?.[id] === box ? whole : [];
+    });
+  const boxes = Object.entries(head.boxes).map((
+    [box, ids],
+  ) => [box, [...new Set(ownOn(box, ids))]]);
+  return { ...head, boxes: Object.fromEntries(boxes), hidesInternals: true };
+}
+
+type Gathered = { [agent: string]: NonNullable<StateChanges[string]>[number][] };
+
+/** The trace without internal events. What they change counts for the next event that is left, or for the last one. */
+export function ownTrace({ head, calls, events: all }: Trace): Trace {
+  const events: TraceEvent[] = [];
+  /** For each event its new number; for an internal one, that of its nearest cause that is left. */
+  const numbers: (number | undefined)[] = [];
+  const nothing = (): [Gathered, Gathered] => [Object.create(null), Object.create(null)];
+  let [changes, ownChanges] = nothing();
+  const gather = (into: Gathered, from: StateChanges = {}, takesParts = true) => {
+    for (const [agent, some] of Object.entries(from)) {
+      if (!takesParts && wholeOf(head, agent) !== undefined) continue;
+      into[agent] ??= [];
+      for (const change of some) into[agent].push(change);
+    }
+  };
+  const last = all.findLastIndex(({ internal }) => !internal);
+  for (const [index, { internal, own, cause: before = -1, ...event }] of all.entries()) {
+    gather(changes, event.changes, false);
+    gather(ownChanges, event.ownChanges);
+    const cause = numbers[before];
+    numbers.push(internal ? cause : events.length);
+    if (internal) continue;
+    events.push({ ...event, ...own, ...cause === undefined ? {} : { cause }, changes, ownChanges });
+    if (index < last) [changes, ownChanges] = nothing();
+  }
+  const { story, ...rest } = ownHead(head);
+  const told = story?.flatMap((index) => all[index]?.internal ? [] : numbers[index] ?? []) ?? [];
+  return { head: told.length === 0 ? rest : { ...rest, story: told }, calls, events };
+}
+
+/** An agent, or one of its shards, at a moment. */
+export interface Running {
+  /** The agent's name, or that of its shard. */
+  readonly group: string;
+  /** For an agent with `boxes`, the box that runs it. */
+  readonly box?: string;
+  readonly state: Json;
+  readonly pending: readonly Pending[];
+  /** The paths in the state that the event of this moment has changed. */
+  readonly changed: readonly (readonly (string | number)[])[];
+}
+
+/** Where an agent runs at a moment, and its state: one entry for each shard, and none if it is not running. */
+export function runningAt(run: Run, agent: string, cursor: number): Running[] {
+  const { actors = {}, hidesInternals } = run.head;
+  const places = hidesInternals && Object.hasOwn(actors, agent) ? actors[agent] : undefined;
+  const views = (places ? Object.keys(places) : hidesInternals ? [agent] : []).flatMap((id) => {
+    const moment = run.ownStates.at(id, cursor);
+    if (moment === undefined || moment.state === null) return [];
+    const { term = 0, state, pending } = moment.state as unknown as {
+      readonly term?: number;
+    } & Pick<Running, "state" | "pending">;
+    const changed = moment.index < cursor
+      ? []
+      : moment.changes.flatMap(([[field, ...path]]) => field === "state" ? [path] : []);
+    const place = places ? { group: groupOf(id), box: places[id] ?? "" } : { group: id };
+    return { ...place, term, state, pending, changed };
+  });
+  if (places === undefined && views.length === 0) {
+    const { state = null, index, changes = [] } = run.states.at(agent, cursor) ?? {};
+    const changed = index === cursor ? changes.map(([path]) => path) : [];
+    return state === null ? [] : [{ group: agent, state, pending: [], changed }];
+  }
+  // An actor that is cut off may not know yet that another has taken over.
+  const latest = new Map(views.sort((a, b) => a.term - b.term).map((view) => [view.group, view]));
+  return [...latest.values()].sort((a, b) =>
+    a.group.localeCompare(b.group, "en", { numeric: true })
+  );
+}
+
+/** How many shards an agent with `boxes` has; 1 if it is not divided, and 0 for other agents. */
+export function shardCountOf({ actors = {} }: TraceHead, agent: string): number {
+  return new Set(Object.keys(fieldsOf(actors[agent])).map(groupOf)).size;
+}
