@@ -99,6 +99,10 @@ export const groupOf = (id: string): string => id.slice(0, Math.max(0, id.lastIn
 /** The agent of a group, which may be one of its shards. */
 export const agentOfGroup = (group: string): string => group.replace(shardPattern, "");
 
+/** A group as people know it: `votes`, or `votes (shard 2 of 4)`. */
+export const describeGroup = (group: string): string =>
+  group.replace(/\/[^/]+\/(\d+)of(\d+)$/, " (shard $1 of $2)");
+
 /** Whether an agent is one of those that the entry `name` of a grid file stands for. */
 export const isPartOf = (id: string, name: string): boolean => id.startsWith(`${name}/`);
 

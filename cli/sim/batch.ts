@@ -31,6 +31,8 @@ export interface Batch {
   readonly jobs: number;
   readonly changes: Changes;
   readonly twice: boolean;
+  /** See `Named.showsParts`. */
+  readonly showsParts?: boolean;
   /** Chooses runs besides the new seeds; default: there are only those. */
   readonly guide?: Guide | undefined;
   /** Ends the batch early. */

@@ -198,8 +198,11 @@ function describe(
   const measured = `${name}, ${faults}: ${plural(states, "state")}, depth ${depth}, ` +
     `${seconds.toFixed(1)} s`;
   if (violation !== undefined) {
-    const { what, steps, story } = violation;
-    return [...story, "", `After ${plural(steps, "step")}: ${what}`, measured];
+    const { what, expected, seen, steps, story } = violation;
+    const mismatch = expected === undefined
+      ? []
+      : [`  expected: ${expected}`, `  seen:     ${seen}`];
+    return [...story, "", `After ${plural(steps, "step")}: ${what}`, ...mismatch, measured];
   }
   if (complete) return [measured, "Complete: within these bounds nothing goes wrong"];
   if (stopCode !== undefined) {

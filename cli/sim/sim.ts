@@ -34,6 +34,7 @@ import { refuseSandbox } from "../grid/sandbox.ts";
 import { changeFlags, findScenario, readChanges, requirePlan } from "./call.ts";
 import { Interruption } from "../shell/signals.ts";
 import {
+  type CountOptions,
   formatFailure,
   formatHeadline,
   formatMissed,
@@ -107,6 +108,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     "--jobs N": "Number of processes; default: one per processor",
     "--shrink": "Shorten a failure as far as possible; another seed may show it in a shorter run",
     "--check-determinism": "Run each seed twice, and show the first step that differs",
+    "--counts": "Print all counts, not only those that fit on a screen",
+    "--parts": "Show the parts of agents with boxes: their messages in a story, and all counts",
     "--trace FILE": "Write every event of the run to FILE",
     "--history FILE": "Write the clients' calls and answers to FILE, as JSON lines",
     "--diagram FILE":
@@ -188,7 +191,15 @@ function readBatch(
     changes,
     guide: call.has("guided") ? new Guide(scenario, { seed: first, changes }) : undefined,
     twice: call.has("check-determinism"),
+    showsParts: call.has("parts"),
     interruption,
+  };
+}
+
+function countOptions({ scenario }: Batch, call: Call): CountOptions {
+  return {
+    scenario,
+    askForAll: call.has("counts") || call.has("parts") ? undefined : "add --counts",
   };
 }
 
@@ -200,6 +211,8 @@ const notCompared = [
   "jobs",
   "shrink",
   "check-determinism",
+  "counts",
+  "parts",
   "trace",
   "history",
   "diagram",
@@ -244,12 +257,13 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   if (result === undefined) return exitCodes.failure;
   if (call.has("json")) print(JSON.stringify(result));
   else if (result.verdict !== "fine") {
+    const failed = result;
     say(
       call.has("shrink")
         ? formatHeadline(batch, result, changes)
-        : formatFailure(batch, result, changes),
+        : await quietly(() => formatFailure(batch, failed, changes)),
     );
-  } else if (!mermaid) say(formatRun(result));
+  } else if (!mermaid) say(formatRun(result, countOptions(batch, call)));
   const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
   await draw(call, scenario, shrunk?.seed ?? seed, shrunk?.changes ?? changes);
   const report = call.value("report");
@@ -294,9 +308,9 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
     const more = failures.length - listedFailuresMax;
     if (more > 0) print(`and ${more} more`);
     if (failure !== undefined && !shrinks) {
-      print(`\n${formatFailure(batch, failure, changesOf(failure))}\n`);
+      print(`\n${await quietly(() => formatFailure(batch, failure, changesOf(failure)))}\n`);
     }
-    print(formatSummary(summary, progress.seconds, guide?.reached));
+    print(formatSummary(summary, progress.seconds, countOptions(batch, call), guide?.reached));
     if (unjudged.length > 0) {
       const listed = unjudged.slice(0, listedFailuresMax);
       const commands = listed.map((each) => repeatCommand(name, each.seed, changesOf(each), from));
@@ -361,7 +375,7 @@ async function tellShrunk(
   if (shrunk.seed !== seed) {
     say(`Seed ${shrunk.seed} fails in the same way as seed ${seed}, in a shorter run.\n`);
   }
-  say(formatFailure(batch, result, shrunk.changes, true));
+  say(await quietly(() => formatFailure(batch, result, shrunk.changes, true)));
   return shrunk;
 }
 

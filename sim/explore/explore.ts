@@ -1,6 +1,7 @@
 // Explores a small grid exhaustively, within bounds: every order in which messages arrive or are lost, timers fire, and
 // boxes crash and restart. The search is breadth first, so it finds the shortest counterexample.
 
+import type { Mismatch } from "../checker/expected.ts";
 import { encodeData } from "../../core/data/data.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
 import { messageOf } from "../../core/error.ts";
@@ -98,7 +99,7 @@ export interface Subject<S = unknown> {
   judge(
     seen: S,
     step: BoxStep,
-    violated: (what: string) => never,
+    violated: (what: string, mismatch?: Mismatch) => never,
     boxes?: readonly BoxState[],
   ): S;
   /**
@@ -121,7 +122,7 @@ export interface Exploration {
   /** Whether agents have drawn random numbers. */
   readonly hasDrawn: boolean;
   /** A violation, and the shortest way to it. */
-  readonly violation?: { readonly what: string } & Counterexample;
+  readonly violation?: { readonly what: string } & Partial<Mismatch> & Counterexample;
 }
 
 /** The shortest way to a violation. */
@@ -133,7 +134,11 @@ export interface Counterexample {
   readonly events: readonly WorldEvent[];
 }
 
-class Violation extends Error {}
+class Violation extends Error {
+  constructor(what: string, readonly mismatch?: Mismatch) {
+    super(what);
+  }
+}
 
 /** What may happen next, or what somebody may do. */
 type Move = Choice | { readonly kind: "act"; readonly act: Act<unknown> };
@@ -242,7 +247,7 @@ class Explorer {
       if (!(error instanceof Violation)) throw error;
       return {
         ...report(false),
-        violation: { what: error.message, ...this.#replayCounterexample(way) },
+        violation: { what: error.message, ...error.mismatch, ...this.#replayCounterexample(way) },
       };
     }
   }
@@ -425,8 +430,8 @@ class Explorer {
   }
 
   #judgeStep(seen: Seen, step: BoxStep): Seen {
-    const violated = (what: string): never => {
-      throw new Violation(what);
+    const violated = (what: string, mismatch?: Mismatch): never => {
+      throw new Violation(what, mismatch);
     };
     const [fault] = step.faults;
     if (fault !== undefined) violated(`${fault.agent} faults: ${messageOf(fault.error)}`);

@@ -16,6 +16,7 @@ import {
   withAskers,
   workloadOf,
 } from "../grid/scenario.ts";
+import { findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import type { Call } from "../checker/history.ts";
 import { InvariantWatch, type Watched } from "../grid/invariant.ts";
 import { checkLinearizable } from "../checker/linearizable.ts";
@@ -164,7 +165,7 @@ function gridJudge(
     const calls = callsAfter(script, homes, seen.calls, step);
     if (model !== undefined && calls !== seen.calls) {
       const problem = validateHistory(historyOf(script, calls), model);
-      if (problem !== undefined) violated(problem);
+      if (problem !== undefined) violated(...problem);
     }
     const outside = attemptsAfter(seen.outside, step);
     if (kept.length === 0) return { ...seen, calls, outside };
@@ -178,7 +179,10 @@ function gridJudge(
 }
 
 /** The calls that the model cannot explain; undefined if it explains all. */
-function validateHistory(history: readonly Call[], model: Model<unknown>): string | undefined {
+function validateHistory(
+  history: readonly Call[],
+  model: Model<unknown>,
+): [what: string, mismatch?: Mismatch] | undefined {
   const verdict = checkLinearizable(history, model);
   if (verdict.kind !== "not linearizable") return undefined;
   const { clash, others } = verdict;
@@ -190,7 +194,9 @@ function validateHistory(history: readonly Call[], model: Model<unknown>): strin
       result === undefined ? "no answer" : JSON.stringify(result)
     }`
   );
-  return ["No order of these calls gives these answers:", ...lines].join("\n");
+  const wrong = findWrongAnswer(history, model, clash);
+  const what = ["No order of these calls gives these answers:", ...lines].join("\n");
+  return wrong === undefined ? [what] : [what, { expected: wrong.expected, seen: wrong.seen }];
 }
 
 /** The calls after a step of a box: some may have ended. */

@@ -1,14 +1,16 @@
 // What must always be true of a simulated grid: a user's own checks on the states of agents, run after
 // every event. They only read.
 
-import { agentIn } from "../../core/host/whole_agents.ts";
+import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/agent.ts";
-import type { DeepReadonly } from "../../core/data/data.ts";
+import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/parts.ts";
+import type { Mismatch } from "../checker/expected.ts";
+import { statesToShow } from "./shown_states.ts";
 import type { StandIn } from "../world/stand_in.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
@@ -136,12 +138,17 @@ export type Watched =
 /** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
 export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
 
+/** Wraps a state before others get it. */
+type Guard = (state: object | undefined, definition: AgentDefinition) => unknown;
+
 /** Checks the invariants of one run. */
 export class InvariantWatch {
   shown: Shown = (_definition, state) => state;
+  /** The invariant that was broken, or not true yet, at the last look. */
+  broken: Mismatch | undefined;
   readonly #world: Watched;
   readonly #grid: Grid;
-  readonly #violated: (what: string) => never;
+  readonly #violated: (what: string, mismatch?: Mismatch) => never;
   readonly #kept: readonly (NamedInvariant & { readonly memory: unknown })[];
   readonly #readOnly = new ReadOnly();
   /** The latest term of each agent on several boxes, by shard. An actor of an earlier one may not know that it is over. */
@@ -156,7 +163,7 @@ export class InvariantWatch {
   constructor(
     world: Watched,
     invariants: readonly NamedInvariant[],
-    violated: (what: string) => never,
+    violated: (what: string, mismatch?: Mismatch) => never,
     grid: Grid = world.grid,
     memories: readonly unknown[] = invariants.map(({ invariant }) => invariant.memory?.()),
   ) {
@@ -184,21 +191,39 @@ export class InvariantWatch {
     const view = this.#view();
     for (const { name, invariant, memory } of this.#kept) {
       if (invariant.eventually === undefined) continue;
-      const found = this.#run(name, () => invariant.eventually?.(view, memory));
-      if (found !== true) return `${name}: ${typeof found === "string" ? found : invariant.doc}`;
+      const found = this.#run({ name, invariant }, () => invariant.eventually?.(view, memory));
+      if (found === true) continue;
+      const missing = typeof found === "string" ? found : undefined;
+      this.broken = { expected: invariant.doc, seen: missing ?? "it never came true" };
+      return `${name}: ${missing ?? invariant.doc}`;
     }
     return undefined;
   }
 
+  /** The states of the agents and stand-ins, for a failure that has seen this. */
+  states(seen: string): { [name: string]: Json } {
+    const whole = new WholeAgents(this.#grid.agents.values());
+    const keyed = new Set<string>();
+    const views = this.#agents((state, { type, keyedBy }) => {
+      if (keyedBy !== undefined) keyed.add(type);
+      return state;
+    }).filter(({ id }) => !whole.isPart(id)).map((view) => ({
+      ...view,
+      isKeyed: keyed.has(view.type),
+    }));
+    return statesToShow(views, this.#world.activities.states, seen);
+  }
+
   #checkAll(when: "always" | "atEnd"): void {
     if (this.#kept.length === 0) return;
+    this.broken = undefined;
     const view = this.#view();
     for (const { name, invariant, memory } of this.#kept) {
-      this.#run(name, () => invariant[when]?.(view, memory));
+      this.#run({ name, invariant }, () => invariant[when]?.(view, memory));
     }
   }
 
-  #run(name: string, look: () => unknown): unknown {
+  #run({ name, invariant }: NamedInvariant, look: () => unknown): unknown {
     let broken: string;
     try {
       const answer = look();
@@ -211,13 +236,14 @@ export class InvariantWatch {
         ? `${error.name}: ${error.message}`
         : messageOf(error);
     }
-    return this.#violated(`Invariant ${name} is broken: ${broken}`);
+    this.broken = { expected: invariant.doc, seen: broken };
+    return this.#violated(`Invariant ${name} is broken: ${broken}`, this.broken);
   }
 
   #view(): View {
     const world = this.#world;
     let agents: readonly AgentView<unknown>[] | undefined;
-    const all = () => agents ??= this.#agents();
+    const all = () => agents ??= this.#agents((state) => this.#readOnly.show(state));
     const view: View = {
       now: world.now + (world.skippedMs ?? 0),
       wallNow: world.wallNow,
@@ -250,19 +276,19 @@ export class InvariantWatch {
     return view;
   }
 
-  #agents(): AgentView<unknown>[] {
+  #agents(guard: Guard): AgentView<unknown>[] {
     const views: AgentView<unknown>[] = [];
     for (const { id, type, box } of this.#grid.agents.values()) {
       // The data that an agent has left on its old box have its type, but never change.
       if (roleOf(type) === "former") continue;
-      const view = this.#agent(id, box);
+      const view = this.#agent(id, box, guard);
       if (view !== undefined) views.push(view);
     }
-    return [...views, ...this.#replicated()];
+    return [...views, ...this.#replicated(guard)];
   }
 
   /** The agents that live on several boxes, by their own names, as the latest actor of each shard has them. */
-  #replicated(): AgentView<unknown>[] {
+  #replicated(guard: Guard): AgentView<unknown>[] {
     const views = new Map<string, AgentView<unknown>>();
     for (const { id: actor, type, box } of this.#grid.agents.values()) {
       const state = roleOf(type) === "actor" ? this.#world.inspect(actor)?.state : undefined;
@@ -270,7 +296,7 @@ export class InvariantWatch {
       const shard = groupOf(actor);
       if (running === undefined || (this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, definition, isCommitted: synced } = running;
-      const shown = this.#readOnly.show(this.shown(definition, running.state));
+      const shown = guard(this.shown(definition, running.state), definition);
       this.#terms.set(shard, term);
       if (shown === undefined) views.delete(shard);
       else views.set(shard, { id, box, type: definition.type, state: shown, synced });
@@ -278,7 +304,7 @@ export class InvariantWatch {
     return [...views.values()];
   }
 
-  #agent(id: AgentId, box: string): AgentView<unknown> | undefined {
+  #agent(id: AgentId, box: string, guard: Guard): AgentView<unknown> | undefined {
     const inspected = this.#world.inspect(id);
     if (inspected?.status !== "running") return undefined;
     const shown = this.shown(inspected.definition, inspected.state);
@@ -286,7 +312,7 @@ export class InvariantWatch {
       id,
       box,
       type: inspected.definition.type,
-      state: this.#readOnly.show(shown),
+      state: guard(shown, inspected.definition),
       synced: (this.#unsynced.get(box) ?? 0) === 0,
     };
   }

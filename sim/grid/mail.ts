@@ -8,7 +8,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { randomInteger } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
 import { equalJson } from "../checker/model.ts";
-import type { PlainAgent } from "../world/plain_grid.ts";
+import { askerType, type PlainAgent } from "../world/plain_grid.ts";
 import type { Sizes, Stage } from "../runs/scenario.ts";
 import { usualShare } from "../runs/summary.ts";
 import { paceOf } from "./typist.ts";
@@ -37,8 +37,6 @@ const retryMsDefault = 250;
 
 /** The codes of failures after which a request may have taken effect. */
 const unknownOutcomes: readonly unknown[] = ["tooOld", "later"];
-
-const askerType = "simulation/asker";
 
 interface Request {
   readonly message: { readonly type: string; readonly [field: string]: unknown };

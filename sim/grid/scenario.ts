@@ -198,6 +198,8 @@ function watched(
       pending.heal(healed, play);
     },
     pending: () => pending.waitsFor(),
+    broken: () => watch.broken,
+    states: (seen) => watch.states(seen),
     skipToAlarm: (beforeMs) => pending.skipToAlarm(beforeMs),
     mayLose: (box) => (play.mayLose?.(box) ?? true) && replicated.mayLose(box),
     converged() {

@@ -3,9 +3,13 @@
 import { type Changes, makePlan } from "./plan.ts";
 import { closerLook, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { formatCount, plural } from "../../core/config/wording.ts";
+import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/schedule.ts";
+import { shorten } from "../diagram/mermaid.ts";
+import { countTable } from "./count_table.ts";
+import { ownEventsOf } from "./own_story.ts";
+import { tellBriefly } from "./short_story.ts";
 import type { Result } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Summary } from "./summary.ts";
@@ -16,7 +20,16 @@ export interface Named {
   readonly name: string;
   /** The old grid of a rehearsal. */
   readonly from?: string | undefined;
+  /** Whether stories show the parts of agents with `boxes`; default false. */
+  readonly showsParts?: boolean;
 }
+
+/** How many states a failure shows, and how long the line of each may be. */
+const statesMax = 12;
+const stateLengthMax = 160;
+
+/** The size of a screen, less the line with the first seed. */
+const screen = { lines: 23, columns: 100 };
 
 /** The options that the scenario derived from the seed. */
 export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
@@ -72,13 +85,33 @@ function sparing({ counters }: Result): string[] {
   return [`  It had these faults: ${struck.join(", ")}. To leave out one: ${spares}`];
 }
 
+/** The failure of a wrong answer says both already. */
+function mismatchLines({ expected, seen, call, states = {} }: Result): string[] {
+  if (expected === undefined || call?.returnUs !== undefined) return [];
+  const rows = Object.entries(states).map(([name, state]) => [
+    `    ${name}`,
+    shorten(JSON.stringify(state), stateLengthMax),
+  ]);
+  return [
+    `  expected: ${expected}`,
+    `  seen:     ${seen}`,
+    ...rows.length === 0 ? [] : ["  in this state:", ...inColumns(rows.slice(0, statesMax))],
+    ...rows.length > statesMax ? [`    and ${rows.length - statesMax} more`] : [],
+  ];
+}
+
+/** If an agent has `boxes`, this repeats the run for its story. */
 export function formatFailure(
-  { scenario, name, from }: Named,
+  { scenario, name, from, showsParts = false }: Named,
   result: Result,
   changes: Changes,
   isShrunk = false,
 ): string {
   const { seed, verdict, failure = "", story = [], storyTitle, virtualMs, events } = result;
+  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
+  const told = own === undefined
+    ? [`${storyTitle ?? `The last ${plural(story.length, "event")}`}:`, ...story]
+    : tellBriefly(own, result);
   const command = repeatCommand(name, seed, changes, from);
   // The long list of faults comes first, so that a terminal shows the rest.
   return [
@@ -87,10 +120,10 @@ export function formatFailure(
     "",
     `${describeVerdict[verdict]}`,
     `  ${failure.replaceAll("\n", "\n  ")}`,
+    ...mismatchLines(result),
     ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
     "",
-    `${storyTitle ?? `The last ${plural(story.length, "event")}`}:`,
-    ...story,
+    ...told,
     "",
     "Again with:",
     `  ${command}`,
@@ -98,13 +131,26 @@ export function formatFailure(
   ].join("\n");
 }
 
+/** Which counts a summary has. */
+export interface CountOptions {
+  readonly scenario: Scenario;
+  /** How to ask for all counts, such as a flag. Without it, all are shown. */
+  readonly askForAll?: string | undefined;
+}
+
+/** @param otherLines How many lines the summary has beside the rows of its table. */
+function countsShown({ askForAll }: CountOptions, otherLines: number) {
+  const rowsMax = screen.lines - otherLines;
+  return askForAll === undefined ? "all" : { rowsMax, askForAll: `: ${askForAll}` };
+}
+
 /** The result of a single run without a failure. */
-export function formatRun(result: Result): string {
+export function formatRun(result: Result, options: CountOptions): string {
   return [
     `fine: ${
       plural(result.events, "event")
     } in ${result.virtualMs} virtual ms, hash ${result.hash}`,
-    ...Object.entries(result.counters).map(([mark, count]) => `  ${mark.padEnd(32)} ${count}`),
+    ...countTable(Object.entries(result.counters), [], options.scenario, countsShown(options, 2)),
   ].join("\n");
 }
 
@@ -124,7 +170,12 @@ export function formatUnjudged(runs: number, commands: readonly string[]): strin
 }
 
 /** @param moments How many different ones a guided search has reached. */
-export function formatSummary(summary: Summary, seconds: number, moments?: number): string {
+export function formatSummary(
+  summary: Summary,
+  seconds: number,
+  options: CountOptions,
+  moments?: number,
+): string {
   const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
   const lines = [
     `${plural(runs, moments === undefined ? "seed" : "run")} in ${seconds.toFixed(1)} s: ${
@@ -138,14 +189,27 @@ export function formatSummary(summary: Summary, seconds: number, moments?: numbe
     (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
     (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
     "",
-    `  ${"reached".padEnd(36)} ${"times".padStart(10)} ${"in runs".padStart(10)}`,
-    ...[...tallies].map(([mark, { count, runs }]) =>
-      `  ${mark.padEnd(36)} ${String(count).padStart(10)} ${String(runs).padStart(10)}`
-    ),
   ];
   const rare = unreached.filter(({ runsMin }) => runs < runsMin)
     .map(({ mark, runsMin }) => `${mark} (in ${runsMin} seeds)`);
-  if (missed.length > 0) lines.push("", `  ${formatMissed(missed)}`);
-  if (rare.length > 0) lines.push("", `  to be reached by larger batches: ${rare.join(", ")}`);
-  return lines.join("\n");
+  const columns = options.askForAll === undefined ? Infinity : screen.columns - 2;
+  const remarks = [
+    ...missed.length > 0 ? ["", `  ${formatMissed(missed)}`] : [],
+    ...rare.length > 0
+      ? ["", `  ${listWithin("to be reached by larger batches:", rare, columns)}`]
+      : [],
+  ];
+  const rows = Array.from(tallies, ([mark, { count, runs }]) => [mark, count, runs] as const);
+  const shown = countsShown(options, lines.length + remarks.length + 2);
+  const table = countTable(rows, ["reached", "times", "in runs"], options.scenario, shown);
+  return [...lines, ...table, ...remarks].join("\n");
+}
+
+/** A line with as many items as fit, and the number of the others. */
+function listWithin(start: string, items: readonly string[], columns: number): string {
+  for (let count = items.length;; count--) {
+    const more = count === items.length ? "" : ` and ${items.length - count} more`;
+    const line = `${start} ${items.slice(0, count).join(", ")}${more}`;
+    if (line.length <= columns || count <= 1) return line;
+  }
 }

@@ -3,6 +3,7 @@
 import { standingByNotes } from "../../agents/new_group.ts";
 import { stopMsMax } from "../../core/agent.ts";
 import { activityFaults } from "../../core/config/fault_kinds.ts";
+import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Note } from "../../core/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
@@ -11,6 +12,7 @@ import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core
 import { AmbientError } from "../world/ambient.ts";
 import { causesOf } from "./causes.ts";
 import { strokeAt } from "../diagram/layout.ts";
+import { describeWrongAnswer, findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import { type Call, History } from "../checker/history.ts";
 import { ColdStart } from "../faults/cold_start.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
@@ -24,6 +26,7 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
+import { describeStandingBy, unansweredIn } from "./liveness.ts";
 import type { Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
@@ -61,6 +64,17 @@ export interface Result {
   readonly counters: { readonly [mark: string]: number };
   /** What was wrong, in a line or a few; undefined if the run was fine. */
   readonly failure?: string;
+  /**
+   * For a wrong answer, an invariant, and whatever never finished: what should have happened, in words that complete
+   * "expected", such as `total to be at least 6`.
+   */
+  readonly expected?: string;
+  /** What happened instead, such as `4`. */
+  readonly seen?: string;
+  /** The call that got a wrong answer, or none. */
+  readonly call?: Call;
+  /** For an invariant, and for liveness: the states of the grid's agents and entities at the end, shortened. */
+  readonly states?: { readonly [name: string]: Json };
   readonly storyTitle?: string;
   /** The events that led to a failure: the last ones, or those behind contradictory answers. */
   readonly story?: readonly string[];
@@ -153,7 +167,7 @@ function explainClash(clash: readonly Call[], others: readonly Call[], run: Run)
 }
 
 /** The last events, a line each. What happened to several links at once is one line. */
-function lastLines(events: readonly WorldEvent[], linesMax: number): string[] {
+export function lastLines(events: readonly WorldEvent[], linesMax: number): string[] {
   const lines = events.flatMap((event, index) => {
     if (!isLink(event)) return storyLine(event);
     const stroke = strokeAt(events, index);
@@ -185,8 +199,12 @@ class Run {
   readonly #limits: CheckLimits;
   readonly #random: Random;
   readonly #counters = new Map<string, number>();
-  /** For each box whose replica may not act since it started, a note for the failure. */
-  readonly #standingBy = new Map<string, string>();
+  /** The replicas that have stood by at some time. */
+  readonly #standingBy = new Set<string>();
+  readonly #isBrief: boolean;
+  #play: Play | undefined;
+  /** What to say if the run fails now. */
+  #mismatch: () => Pick<Result, keyof Mismatch | "call"> | undefined = () => undefined;
   /** Every story shows them, however long ago they were. */
   readonly #upgrades: WorldEvent[] = [];
 
@@ -194,6 +212,7 @@ class Run {
     this.#scenario = scenario;
     this.#plan = plan;
     this.storyLines = storyLines;
+    this.#isBrief = brief;
     this.#limits = brief ? { ...checkLimits, shrinkStepsMax: 0 } : checkLimits;
     const { seed, sizes, weather: { network, disk } } = plan;
     this.#random = seededRandom(deriveSeed(seed, "run"));
@@ -223,7 +242,7 @@ class Run {
       verdict = verdictOf(error);
       failure = whatOf(error);
       if (lacksUpgrade(error)) failure += `\n${upgradeAdvice}`;
-      if (verdict === "liveness") failure += [...this.#standingBy.values()].join("");
+      if (verdict === "liveness") failure += describeStandingBy(this.world, this.#standingBy);
       if (verdict === "safety" && this.calls.length === 0) {
         this.flying = this.world.flying().slice(-flyingMax);
       }
@@ -246,8 +265,16 @@ class Run {
       virtualMs: world.now,
       hash: world.transcript.hash,
       counters: Object.fromEntries([...this.#counters].sort(([a], [b]) => a < b ? -1 : 1)),
-      ...failure === undefined ? {} : { failure, story: story() },
+      ...failure === undefined ? {} : { failure, ...this.#details(verdict), story: story() },
     };
+  }
+
+  #details(verdict: Verdict): Partial<Result> {
+    if (this.#isBrief || (verdict !== "safety" && verdict !== "liveness")) return {};
+    if (this.clash.length > 0) return { ...this.#mismatch() };
+    const mismatch = verdict === "liveness" ? this.#mismatch() : this.#play?.broken?.();
+    const states = mismatch && this.#play?.states?.(mismatch.seen ?? "");
+    return { ...mismatch, ...states && { states } };
   }
 
   #perform(): void {
@@ -265,7 +292,7 @@ class Run {
       });
     }
     let unjudged: string | undefined;
-    const play = this.#scenario.play({
+    const play = this.#play = this.#scenario.play({
       world,
       sizes,
       safetyMs,
@@ -345,7 +372,12 @@ class Run {
     if (verdict.kind === "not linearizable") this.clash = verdict.clash;
     this.others = shownOthers(verdict);
     const code = verdict.kind === "unknown" ? "sim.unknown" : "sim.safety";
-    throw new OvidError(code, verdictLines(verdict).join("\n"));
+    const lines = verdictLines(verdict);
+    const wrong = this.#isBrief ? undefined : findWrongAnswer(this.calls, model, this.clash);
+    this.#mismatch = () =>
+      wrong && { expected: wrong.expected, seen: wrong.seen, call: wrong.call };
+    if (wrong !== undefined) lines.splice(1, 0, describeWrongAnswer(wrong));
+    throw new OvidError(code, lines.join("\n"));
   }
 
   #awaitAnswers(play: Play): void {
@@ -355,6 +387,14 @@ class Run {
       const why = [open, play.pending?.()].filter((each) => each !== undefined).join("; ");
       return `${what} after the last fault${why === "" ? "" : `: ${why}`}`;
     };
+    const inTime = `within ${withinMs / 1000} s of the last fault`;
+    this.#mismatch = () => {
+      const expected = `an answer to each call ${inTime}`;
+      return {
+        expected,
+        ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
+      };
+    };
     this.world.runUntil(() => play.done(), {
       withinMs,
       get what() {
@@ -362,6 +402,11 @@ class Run {
       },
     });
     if (play.committed() === 0) throw new OvidError("sim.liveness", "Nothing was ever answered");
+    this.#mismatch = () => {
+      const seen = play.pending?.();
+      if (seen === undefined) return play.broken?.();
+      return { expected: `all pending work to end ${inTime}`, seen };
+    };
     this.world.runUntil(() => play.converged?.() ?? true, {
       withinMs,
       get what() {
@@ -372,6 +417,7 @@ class Run {
         );
       },
     });
+    this.#mismatch = () => undefined;
   }
 
   /**
@@ -409,7 +455,7 @@ class Run {
   };
 
   #countEvent(event: WorldEvent): void {
-    if (event.kind === "note") this.#countNote(event.box, event.note);
+    if (event.kind === "note") this.#countNote(event.note);
     else if (event.kind === "mail" && event.fate !== "delivered") {
       const { type, message } = event.envelope.message;
       this.#count(`mail.${event.fate}.${type}`);
@@ -418,20 +464,16 @@ class Run {
       if (type.startsWith("ovid.") && typeof inner === "string") {
         this.#count(`mail.${event.fate}.${inner}`);
       }
-    } else if (event.kind === "start") {
-      this.#count("start");
-      this.#standingBy.delete(event.box);
-    } else if (event.kind === "snapshot") this.#count("compaction");
+    } else if (event.kind === "start") this.#count("start");
+    else if (event.kind === "snapshot") this.#count("compaction");
     else if (event.kind === "upgrade") this.#upgrades.push(event);
   }
 
-  #countNote(box: string, { event, agent, detail }: Note): void {
+  #countNote({ event, agent, detail }: Note): void {
     const isFault = activityFaults.some((kind) => event === `fault.${kind}`);
     this.#count(isFault ? event : `note.${event}`);
     if (event === "replicas.differ") violated(differ(agent, detail, this.#plan));
-    if (!standingByNotes.includes(event)) return;
-    const meaning = "it waits to be taken in, which only a group that runs can do";
-    this.#standingBy.set(box, `${this.#standingBy.get(box) ?? ""}\n${agent} stands by: ${meaning}`);
+    if (agent !== undefined && standingByNotes.includes(event)) this.#standingBy.add(agent);
   }
 
   #countDisks(): void {

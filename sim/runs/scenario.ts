@@ -2,10 +2,12 @@
 // faults; it only says which ones it does not promise to survive.
 
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
+import type { Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { isToken } from "../../core/id.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { Random } from "../../core/random.ts";
+import type { Mismatch } from "../checker/expected.ts";
 import type { History } from "../checker/history.ts";
 import type { Model } from "../checker/model.ts";
 import type { Count, Quorum } from "../faults/injector.ts";
@@ -78,6 +80,18 @@ export interface Play {
   waitsFor?(): string | undefined;
   /** The activities and durable questions that have not ended, for the same error; undefined if all have. */
   pending?(): string | undefined;
+  /**
+   * The invariant that is broken, or that the run still waits for.
+   *
+   * @internal
+   */
+  broken?(): Mismatch | undefined;
+  /**
+   * The states to show with a failure, which has seen this.
+   *
+   * @internal
+   */
+  states?(seen: string): { readonly [name: string]: Json };
   /** Called when the faults are over for `core`. For other boxes they never end: stop waiting for those. */
   healed?(core: readonly string[]): void;
   /** Whether a box may lose its disk now without losing data that the grid promises to keep; default: always. */

@@ -91,3 +91,6 @@ function isList(targets: PlainRoutes[string]): targets is readonly string[] {
 export function boxId(name: string): BoxId {
   return agentId(name) as string as BoxId;
 }
+
+/** The type of the agents that a simulation adds to a grid, through which its clients ask. */
+export const askerType = "simulation/asker";

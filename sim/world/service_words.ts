@@ -8,6 +8,9 @@ import { isLedgerRecord, parseLedgerRecord, type Work } from "../../core/host/le
 /** The note of time that passes for all boxes at once. */
 export const skipNote = "time.skipped";
 
+/** A note that only a story has. Its detail is the sentence. */
+export const remarkNote = "story.remark";
+
 /** The end of an idempotency key, which is enough to tell the activities of a story apart. */
 const shortId = (id: string) => `#${id.slice(-4)}`;
 
@@ -20,6 +23,9 @@ export function formatSpan(ms: number): string {
   const [unit, size] = units.find(([, size]) => ms >= 2 * size) ?? ["ms", 1];
   return `${(ms / size).toFixed(1)} ${unit}`;
 }
+
+/** The words of a line, among which the keys of entities are looked for. */
+export const wordsOf = (line: string): Set<string> => new Set(line.split(/[\s,;:"'()[\]{}]+/));
 
 /** Some pending work: `activity charge {"cents":5} of key1`. */
 export function describeWork(work: Work): string {
@@ -93,6 +99,7 @@ const attemptNotes: ReadonlyMap<string, string> = new Map([
 export function describeServiceNote({ agent, event, detail }: Note): string | undefined {
   const { name, id, ms } = fieldsOf(detail);
   if (event === skipNote && agent === undefined) return `${formatSpan(Number(ms))} pass`;
+  if (event === remarkNote) return String(detail);
   const words = attemptNotes.get(event);
   if (words === undefined || typeof id !== "string") return undefined;
   return `${agent} *  ${name} ${shortId(id)} ${words}`;

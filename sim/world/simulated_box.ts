@@ -119,7 +119,7 @@ export class SimulatedBox {
   }
 
   /** What checkers may see of the box's agents; undefined while the box is down. */
-  get agents(): Pick<Host, "inspect" | "stateOf" | "timers"> | undefined {
+  get agents(): Pick<Host, "inspect" | "stateOf" | "timers" | "observer"> | undefined {
     return this.#life?.host;
   }
 

@@ -408,7 +408,7 @@ export class World {
 
   /** The state of an agent, read-only; undefined while its box is down. */
   inspect(agent: string): ReturnType<Host["inspect"]> {
-    return this.#boxes.of(agent).agents?.inspect(agent as AgentId);
+    return this.hostOf(agent)?.inspect(agent as AgentId);
   }
 
   /** The state of an agent that is running, read-only; undefined if it has ended, or its box is down. */
@@ -428,7 +428,12 @@ export class World {
 
   /** @internal */
   timersOf(agent: string): Timer[] {
-    return this.#boxes.of(agent).agents?.timers.filter((each) => each.agent === agent) ?? [];
+    return this.hostOf(agent)?.timers.filter((each) => each.agent === agent) ?? [];
+  }
+
+  /** @internal */
+  hostOf(agent: string): SimulatedBox["agents"] {
+    return this.#boxes.of(agent).agents;
   }
 
   /** The box of an agent. */

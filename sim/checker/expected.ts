@@ -1,0 +1,197 @@
+// What a wrong answer should have been. The checker only proves that no order of the calls gives all answers. This file
+// follows every order at once, answer by answer, up to the first answer that none gives: what the model would have
+// answered there is what was expected. It needs nothing of a model but `apply`, so it holds for any.
+
+import type { Json } from "../../core/data/data.ts";
+import { anyResult, type Call, isObject } from "./history.ts";
+import { equalJson, type Model } from "./model.ts";
+
+/** What should have happened, and what did, in words. */
+export interface Mismatch {
+  /** Completes "expected": `total to be at least 6`. */
+  readonly expected: string;
+  /** Completes "got": `4`. */
+  readonly seen: string;
+}
+
+/** An answer that cannot follow those before it. */
+export interface WrongAnswer extends Mismatch {
+  readonly call: Call;
+  /** Every answer that could have; empty if there were too many orders to try. */
+  readonly possible: readonly Json[];
+}
+
+/** How often a model is asked at most: about a fifth of a second. */
+const stepsMaxDefault = 100_000;
+
+/** How many possible answers are listed, and how long each may be. */
+const listedMax = 4;
+const valueLengthMax = 120;
+
+/**
+ * The first wrong answer of a history that is not linearizable.
+ *
+ * @param clash The answers that the checker has found to contradict each other.
+ */
+export function findWrongAnswer<S>(
+  history: readonly Call[],
+  model: Model<S>,
+  clash: readonly Call[],
+  stepsMax = stepsMaxDefault,
+): WrongAnswer | undefined {
+  const last = byAnswer(clash).at(-1);
+  if (last === undefined) return undefined;
+  const partOf = ({ operation }: Call) => model.partition?.(operation);
+  const calls = history.filter((call) => partOf(call) === partOf(last));
+  const { call, possible } = new Orders(model, stepsMax).follow(calls) ??
+    { call: last, possible: [] };
+  return { call, possible, ...compareAnswers(possible, call.result ?? null) };
+}
+
+const byAnswer = (calls: readonly Call[]) =>
+  calls.filter(({ returnUs }) => returnUs !== undefined)
+    .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
+
+/** What some order of the calls so far has led to. */
+interface Order<S> {
+  readonly state: S;
+  /** The calls that have taken effect and get their answers later, by index, with what those must be. */
+  readonly owed: ReadonlyMap<number, Json>;
+  /** The calls that have taken effect and never get an answer: a bit for each index. */
+  readonly spent: bigint;
+}
+
+class Orders<S> {
+  readonly #model: Model<S>;
+  #stepsLeft: number;
+
+  constructor(model: Model<S>, stepsMax: number) {
+    this.#model = model;
+    this.#stepsLeft = stepsMax;
+  }
+
+  /** Undefined if the steps run out first. */
+  follow(calls: readonly Call[]): Pick<WrongAnswer, "call" | "possible"> | undefined {
+    const model = this.#model;
+    const waiting = calls.filter(({ returnUs, operation }) =>
+      returnUs !== undefined || model.isRead?.(operation) !== true
+    ).sort((a, b) => a.invokeUs - b.invokeUs);
+    const open = new Map<number, Call>();
+    let invoked = 0;
+    let orders: Order<S>[] = [{ state: model.initial(), owed: new Map(), spent: 0n }];
+    for (const call of byAnswer(waiting)) {
+      for (let next; (next = waiting[invoked]) && next.invokeUs <= (call.returnUs ?? 0);) {
+        open.set(invoked++, next);
+      }
+      const [index = 0] = [...open].find(([, each]) => each === call) ?? [];
+      const reached = this.#extend(orders, open, index);
+      if (reached === undefined) return undefined;
+      open.delete(index);
+      orders = reached
+        .filter(({ owed }) => call.result === anyResult || equalJson(owed.get(index), call.result))
+        .map((order) => ({ ...order, owed: without(order.owed, index) }));
+      if (orders.length > 0) continue;
+      const results = reached.map(({ owed }) => owed.get(index) ?? null);
+      return { call, possible: distinct(results) };
+    }
+    return undefined;
+  }
+
+  /** Lets open calls take effect in every order, until the one with this index has. */
+  #extend(
+    orders: readonly Order<S>[],
+    open: ReadonlyMap<number, Call>,
+    index: number,
+  ): Order<S>[] | undefined {
+    const known = new Map<string, bigint[]>();
+    const queue = orders.filter((order) => this.#isNew(order, known));
+    for (const order of queue) {
+      if (order.owed.has(index)) continue;
+      for (const [each, { operation, returnUs }] of open) {
+        const bit = 1n << BigInt(each);
+        if (order.owed.has(each) || (order.spent & bit) !== 0n) continue;
+        if (this.#stepsLeft-- <= 0) return undefined;
+        const { state, result } = this.#model.apply(order.state, operation);
+        const next = returnUs === undefined
+          ? { ...order, state, spent: order.spent | bit }
+          : { ...order, state, owed: new Map(order.owed).set(each, result) };
+        if (this.#isNew(next, known)) queue.push(next);
+      }
+    }
+    return queue.filter(({ owed }) => owed.has(index));
+  }
+
+  /** An order adds nothing if another has got as far with only some of its unanswered calls. Those may never happen. */
+  #isNew({ state, owed, spent }: Order<S>, known: Map<string, bigint[]>): boolean {
+    const key = JSON.stringify([this.#model.encode(state), [...owed].sort(([a], [b]) => a - b)]);
+    const others = known.getOrInsertComputed(key, () => []);
+    this.#stepsLeft -= others.length >> 5;
+    if (others.some((other) => (other & spent) === other)) return false;
+    others.push(spent);
+    return true;
+  }
+}
+
+function without(owed: ReadonlyMap<number, Json>, index: number): Map<number, Json> {
+  const rest = new Map(owed);
+  rest.delete(index);
+  return rest;
+}
+
+function distinct(values: readonly Json[]): Json[] {
+  return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
+}
+
+/** Names the one field in which an answer differs from all possible ones, if there is one. */
+export function compareAnswers(
+  possible: readonly Json[],
+  seen: Json,
+  path: readonly string[] = [],
+): Mismatch {
+  if (possible.length === 0) {
+    return { expected: "an answer that agrees with the other calls", seen: show(seen) };
+  }
+  if (isObject(seen) && possible.every(isObject)) {
+    const [field, ...others] = [...new Set([seen, ...possible].flatMap(Object.keys))]
+      .filter((field) => possible.some((each) => !equalJson(each[field], seen[field])));
+    const values = possible.map((each) => each[field ?? ""]).filter((each) => each !== undefined);
+    const value = seen[field ?? ""];
+    const isEverywhere = value !== undefined && values.length === possible.length;
+    if (field !== undefined && others.length === 0 && isEverywhere) {
+      return compareAnswers(distinct(values), value, [...path, field]);
+    }
+  }
+  const subject = path.length === 0 ? "" : `${path.join(".")} to be `;
+  return { expected: subject + describeValues(possible, seen), seen: show(seen) };
+}
+
+function describeValues(values: readonly Json[], seen: Json): string {
+  if (!values.every((value) => typeof value === "number")) return listValues(values);
+  const sorted = values.toSorted((a, b) => a - b);
+  const [least = 0, most = 0] = [sorted[0], sorted.at(-1)];
+  if (typeof seen !== "number" || least === most) return listValues(sorted);
+  if (seen < least) return `at least ${least}`;
+  if (seen > most) return `at most ${most}`;
+  if (sorted.length <= listedMax) return listValues(sorted);
+  const above = sorted.findIndex((value) => value > seen);
+  return `one of ${sorted.length} values, of which ${sorted[above - 1]} and ${
+    sorted[above]
+  } are nearest`;
+}
+
+function listValues(values: readonly Json[]): string {
+  const listed = values.slice(0, listedMax).map(show);
+  const more = values.length - listedMax;
+  const last = more > 1 ? `one of ${more} others` : more === 1 ? show(values.at(-1)) : listed.pop();
+  return listed.length === 0 ? `${last}` : `${listed.join(", ")} or ${last}`;
+}
+
+function show(value: Json | undefined): string {
+  const text = JSON.stringify(value);
+  return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}...` : text;
+}
+
+/** A wrong answer as a line. */
+export function describeWrongAnswer({ call, expected, seen }: WrongAnswer): string {
+  return `For ${show(call.operation)} of ${call.client}: expected ${expected}, got ${seen}`;
+}

@@ -1,0 +1,43 @@
+// What a run that has waited in vain can say of it: which calls got no answer and since when, and which replicas
+// stand by.
+
+import { plural } from "../../core/config/wording.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import type { Call } from "../checker/history.ts";
+import { formatMs } from "../world/event.ts";
+import type { World } from "../world/world.ts";
+
+/**
+ * The oldest call since which a client has had no answer; undefined if the last call of each has one. A client that
+ * gives up asks something else, so its latest call says little.
+ */
+export function unansweredIn(calls: readonly Call[]): { call: Call; seen: string } | undefined {
+  // A client gets a new number after the dot whenever it gives up.
+  const clients = Map.groupBy(calls, ({ client }) => client.replace(/\.\d+$/, ""));
+  const waiting = [...clients].flatMap(([client, calls]) => {
+    const [first, ...later] = calls.slice(calls.findLastIndex(isAnswered) + 1);
+    return first === undefined ? [] : [{ client, first, later }];
+  }).sort((a, b) => a.first.invokeUs - b.first.invokeUs);
+  if (waiting[0] === undefined) return undefined;
+  const { client, first: call, later } = waiting[0];
+  const { operation, invokeUs } = call;
+  const seen = [
+    `${client} has had none since it asked ${JSON.stringify(operation)} at ${
+      formatMs(invokeUs)
+    } ms`,
+    ...later.length === 0 ? [] : [`, nor to ${plural(later.length, "later call")}`],
+    ...waiting.length === 1 ? [] : [`; the same for ${plural(waiting.length - 1, "more client")}`],
+  ].join("");
+  return { call, seen };
+}
+
+const isAnswered = ({ returnUs }: Call) => returnUs !== undefined;
+
+/** A line for each of these replicas that has not been taken in since. Each begins with its line break. */
+export function describeStandingBy(world: World, replicas: Iterable<string>): string {
+  const whole = new WholeAgents(world.grid.agents.values());
+  return [...replicas].filter((id) => world.statusOf(id)?.member === false).map((id) => {
+    const name = whole.isPart(id) ? `The replica of ${whole.nameOf(id)} on ${world.boxOf(id)}` : id;
+    return `\n${name} stands by: it waits to be taken in, which only a group that runs can do`;
+  }).join("");
+}

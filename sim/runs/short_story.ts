@@ -1,0 +1,56 @@
+// Chooses the lines of a failure's story from all that the user's agents did: few enough for a screen.
+
+import { plural } from "../../core/config/wording.ts";
+import { formatEvent, type WorldEvent } from "../world/event.ts";
+import { remarkNote, wordsOf } from "../world/service_words.ts";
+import { lastLines, type Result } from "./run.ts";
+
+/** A story with more lines is cut. */
+const linesMax = 24;
+
+/** If a call never gets an answer: how many lines are shown before it, from it on, and of the end. */
+const around = { before: 4, after: 8, last: 4 };
+
+/** The story of a failure, with its title. */
+export function tellBriefly(all: readonly WorldEvent[], { call, seen = "", states = {} }: Result): string[] {
+  const events = all.filter(({ atUs }) => atUs <= (call?.returnUs ?? Infinity));
+  // Faults go on while the agents are idle.
+  events.length = events.findLastIndex(isOfAgent) + 1 || events.length;
+  const keys = Object.keys(states).flatMap((name) => / (.*)/.exec(name)?.[1] ?? [])
+    .filter((key) => wordsOf(seen).has(key));
+  const isFocused = keys.length > 0 && events.length > linesMax / 2;
+  const lines = lastLines(isFocused ? about(keys, events) : events, Infinity);
+  if (lines.length === 0) return ["No agent of the grid has done anything"];
+  const title = isFocused ? `What happened to ${keys.join(", ")}:` : "What happened:";
+  if (lines.length <= linesMax) return [title, ...lines];
+  const gap = (count: number) =>
+    count > 0 ? [`${"...".padStart(12)}  ${plural(count, "event")}`] : [];
+  if (call === undefined || call.returnUs !== undefined) {
+    return [title, ...gap(lines.length - linesMax), ...lines.slice(-linesMax)];
+  }
+  const asked = lastLines(events.filter(({ atUs }) => atUs < call.invokeUs), Infinity).length;
+  const [from, to] = [Math.max(0, asked - around.before), asked + around.after];
+  const last = Math.max(to, lines.length - around.last);
+  return [title, ...gap(from), ...lines.slice(from, to), ...gap(last - to), ...lines.slice(last)];
+}
+
+const isOfAgent = ({ kind }: WorldEvent) =>
+  ["mail", "append", "input", "output", "note", "fault", "end"].includes(kind);
+
+/** The events that name these entities or their activities, and what happened to whole boxes meanwhile. */
+function about(keys: readonly string[], events: readonly WorldEvent[]): WorldEvent[] {
+  const names = new Set(keys);
+  const kept: WorldEvent[] = [];
+  for (const [index, event] of events.entries()) {
+    const words = wordsOf(formatEvent(event));
+    const isNamed = !names.isDisjointFrom(words);
+    if (isNamed) { for (const word of words) if (/^#\w+$/.test(word)) names.add(word); }
+    const isOfAll = event.kind === "crash" ||
+      (event.kind === "note" && event.note.agent === undefined);
+    // A remark on records belongs to them.
+    const isOnOthers = event.kind === "note" && event.note.event === remarkNote &&
+      events[index - 1]?.kind === "append" && events[index - 1] !== kept.at(-1);
+    if (isNamed || (kept.length > 0 && isOfAll && !isOnOthers)) kept.push(event);
+  }
+  return kept;
+}

@@ -1,0 +1,87 @@
+// What `ovid sim` prints of agents with `boxes`: summaries that fit on a screen, and failures in their user's terms.
+
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { ovid, projectPath, Workspace } from "./support.ts";
+
+const ofParts = /ovid\.[a-z]|\/at\/|\/r\dof\d|\/c\d|vr\./;
+
+/** Runs `ovid sim` on an example, with one piece of text of one file replaced. */
+function broken(example: string, file: string, right: string, wrong: string) {
+  const workspace = new Workspace().copy("examples", example);
+  const text = Deno.readTextFileSync(workspace.file(file));
+  assert(text.includes(right));
+  Deno.writeTextFileSync(workspace.file(file), text.replace(right, wrong));
+  return {
+    sim: (...args: string[]) => ovid(["sim", "grid.json", "1", ...args], { cwd: workspace.path }),
+    [Symbol.dispose]: () => workspace[Symbol.dispose](),
+  };
+}
+
+const storyIn = (stdout: string) => /^What happened.*:\n([^]*?)\n\n/m.exec(stdout)?.[1] ?? "";
+const withoutTimes = (story: string) => story.replaceAll(/^ *[\d.]+ +| \(sent .*\)$/gm, "");
+
+Deno.test("ovid sim: a summary fits on a screen, and --counts has the rest", async () => {
+  const batch = ["1", "--runs", "4", "--jobs", "1"];
+  const shop = projectPath("examples", "shop", "grid.json");
+  for (const args of [[shop, ...batch], ["vr", ...batch], ["gobby", "1"]]) {
+    const { stdout } = await ovid(["sim", ...args]);
+    const lines = stdout.trimEnd().split("\n");
+    assert(lines.length <= 24 && lines.every(({ length }) => length <= 100), stdout);
+    assertMatch(stdout, /and \d+ more counts: add --counts/);
+    if (args[0] === shop) assertNotMatch(stdout, ofParts);
+    if (args[0] === "vr") assertMatch(stdout, /note\.vr\./);
+  }
+  const { stdout } = await ovid(["sim", "vr", "1", "--counts"]);
+  const { counters } = JSON.parse((await ovid(["sim", "vr", "1", "--json"])).stdout);
+  assertEquals(stdout.trimEnd().split("\n").length - 1, Object.keys(counters).length);
+});
+
+Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own messages", async () => {
+  using counter = broken("survivor", "counter.ts", "+= amount", "= amount");
+  const small = ["--set=clients=1,requests=2", "--without=all"];
+  const { code, stdout } = await counter.sim(...small);
+  assertEquals(code, 10);
+  const [a, b] = Array.from(storyIn(stdout).matchAll(/add \{"amount":(\d)/g), ([, n]) => Number(n));
+  assertMatch(stdout, new RegExp(`expected total to be ${a + b}, got ${b}\n`));
+  const call = (amount: number) => [
+    `client1 -> counter  add {"amount":${amount}}`,
+    `counter !  append {"amount":${amount}}`,
+    `counter -> client1  total {"value":${amount}}`,
+  ];
+  assertEquals(withoutTimes(storyIn(stdout)).split("\n"), [...call(a), ...call(b)]);
+  assertMatch((await counter.sim(...small, "--parts")).stdout, /counter\/r\dof3/);
+  const { expected, seen, story } = JSON.parse((await counter.sim(...small, "--json")).stdout);
+  assertEquals([expected, seen], [`total to be ${a + b}`, `${b}`]);
+  assertMatch(story.join("\n"), ofParts);
+});
+
+Deno.test("ovid sim: a call without an answer is named, with what its agent did last", async () => {
+  using counter = broken("survivor", "counter.ts", "ctx.answer(", "void (");
+  const { code, stdout } = await counter.sim("--set=clients=1", "--without=all");
+  assertEquals(code, 11);
+  assertMatch(stdout, /expected: an answer to each call within 60 s of the last fault\n/);
+  assertMatch(stdout, /seen: +client1 has had none since it asked \{.*\} at [\d.]+ ms/);
+  assertMatch(stdout, /in this state:\n +counter +\{"value":\d+\}\n/);
+  assertMatch(storyIn(stdout), /counter ! {2}append \{"amount":\d\}$/);
+  assert(storyIn(stdout).split("\n").length <= 18, stdout);
+  assertNotMatch(stdout, ofParts);
+  assertNotMatch(stdout, /stands by/);
+});
+
+Deno.test("ovid sim: a broken invariant shows the entity that it names, and its story", async () => {
+  using shop = broken(
+    "shop",
+    "stand_in.ts",
+    "(charges, idempotencyKey,",
+    "(charges, `${charges.size}`,",
+  );
+  const { code, stdout } = await shop.sim("--runs=100", "--until-failure", "--jobs=1");
+  assertEquals(code, 10);
+  const [, key] = /seen: +(\w+) was charged twice/.exec(stdout) ?? [];
+  assertMatch(stdout, /expected: No order is charged twice/);
+  assertMatch(stdout, new RegExp(`\n +orders ${key} +\\{"status":"paying"`));
+  assertMatch(stdout, /\n +bank +\{/);
+  assertEquals(new Set(storyIn(stdout).match(/key\d+/g)), new Set([key]));
+  assertMatch(storyIn(stdout), /charge #\w+ acts$/);
+  assertNotMatch(stdout, ofParts);
+});
