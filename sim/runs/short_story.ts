@@ -12,7 +12,10 @@ const linesMax = 24;
 const around = { before: 4, after: 8, last: 4 };
 
 /** The story of a failure, with its title. */
-export function tellBriefly(all: readonly WorldEvent[], { call, seen = "", states = {} }: Result): string[] {
+export function tellBriefly(
+  all: readonly WorldEvent[],
+  { call, seen = "", states = {} }: Result,
+): string[] {
   const events = all.filter(({ atUs }) => atUs <= (call?.returnUs ?? Infinity));
   // Faults go on while the agents are idle.
   events.length = events.findLastIndex(isOfAgent) + 1 || events.length;
