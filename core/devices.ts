@@ -211,15 +211,16 @@ export const deviceNames = Object.keys(outputFields) as readonly DeviceName[];
  */
 export function requireOutput(device: DeviceName, output: unknown): void {
   const types: { readonly [type: string]: Fields } = outputFields[device];
-  const { type, ...given } = fieldsOf(output);
+  const given = fieldsOf(output);
+  const { type } = given;
   const fields = typeof type === "string" && Object.hasOwn(types, type) ? types[type] : undefined;
-  const what = `Cannot send ${JSON.stringify(type)} to device ${device}`;
+  const what = () => `Cannot send ${JSON.stringify(type)} to device ${device}`;
   if (fields === undefined) {
-    throw new TypeError(`${what}, expected ${Object.keys(types).join(" or ")}`);
+    throw new TypeError(`${what()}, expected ${Object.keys(types).join(" or ")}`);
   }
-  for (const [name, isValid] of Object.entries(fields)) {
-    if (!isValid(given[name])) {
-      throw new TypeError(`${what}: its ${name} is ${JSON.stringify(given[name])}`);
+  for (const name in fields) {
+    if (!fields[name]?.(given[name])) {
+      throw new TypeError(`${what()}: its ${name} is ${JSON.stringify(given[name])}`);
     }
   }
 }
