@@ -29,7 +29,7 @@ Deno.test("docs/http.md: the webhook passes ovid check, and stores a delivery on
   const grid = blockOf(page, "json").replace("8080", "0");
   Deno.writeTextFileSync(join(cwd, "webhook.ts"), blockOf(page, "ts"));
   Deno.writeTextFileSync(join(cwd, "grid.json"), grid);
-  Deno.writeTextFileSync(join(cwd, "wrong.json"), grid.replace("change-this-token", "short"));
+  Deno.writeTextFileSync(join(cwd, "wrong.json"), grid.replace("change-this-secret", "short"));
   Deno.writeTextFileSync(join(cwd, "own.json"), grid.replace('"box"', '"sandbox": true, "box"'));
   const check = (...args: string[]) => ovid(["check", ...args], { cwd });
   const [fine, wrong, ...sandboxed] = await Promise.all(
@@ -38,7 +38,7 @@ Deno.test("docs/http.md: the webhook passes ovid check, and stores a delivery on
     ),
   );
   assertEquals([fine?.code, fine?.stderr, fine?.stdout.includes("not checked")], [0, "", false]);
-  assertStringIncludes(wrong?.stderr ?? "", "attrs.token");
+  assertStringIncludes(wrong?.stderr ?? "", "attrs.secret");
   for (const { stderr } of sandboxed) assertStringIncludes(stderr, 'it has the device "http"');
 
   for (const _life of [1, 2]) {
