@@ -23,6 +23,7 @@ export const parts = {
     pay: keyed,
     get: keyed,
     state: z.object({ status }),
+    changed: keyed.extend({ status }),
   },
   requests: { place: "state", pay: "state" },
   queries: { get: "state" },
@@ -45,10 +46,16 @@ function answer({ durable: { status } }: Order, ctx: Context): void {
   ctx.answer({ type: "state", status });
 }
 
+/** Records a change, and tells the subscribers of this order and of all orders. */
+function change(record: z.infer<typeof parts.record>, ctx: Context): void {
+  ctx.append(record);
+  ctx.publish({ type: "changed", order: ctx.key, status: record.status });
+}
+
 /** Ends the hold. The question is recorded with the status, so no crash can part the two. */
 function settle(order: Order, status: "paid" | "declined" | "expired", ctx: Context): void {
   const { item, units } = order.durable;
-  ctx.append({ status });
+  change({ status }, ctx);
   ctx.ask("stock", { type: "settle", item, units, isSold: status === "paid" }, { durable: true });
 }
 
@@ -59,12 +66,12 @@ export default defineAgent({
   on: {
     place(order, { item, units }, ctx) {
       if (order.durable.status !== "new") return answer(order, ctx);
-      ctx.append({ status: "placing", item, units });
+      change({ status: "placing", item, units }, ctx);
       ctx.ask("stock", { type: "hold", item, units }, { durable: true });
     },
     pay(order, _, ctx) {
       if (order.durable.status !== "held") return answer(order, ctx);
-      ctx.append({ status: "paying" });
+      change({ status: "paying" }, ctx);
       ctx.clearAlarm("expire");
       ctx.run("charge", { cents: order.durable.units * centsPerUnit });
     },
@@ -72,7 +79,7 @@ export default defineAgent({
   },
   onAnswer: {
     hold(order, [{ ok }], ctx) {
-      ctx.append({ status: ok ? "held" : "soldOut" });
+      change({ status: ok ? "held" : "soldOut" }, ctx);
       if (ok) ctx.setAlarm("expire", ctx.wallNow + holdMs);
       answer(order, ctx); // This answers `place`, perhaps from another box.
     },
@@ -81,7 +88,7 @@ export default defineAgent({
   onResult: {
     charge(order, result, ctx) {
       if (result.ok) settle(order, result.value ? "paid" : "declined", ctx);
-      else ctx.append({ status: "inDoubt" }); // The bank has answered nonsense: a person must look.
+      else change({ status: "inDoubt" }, ctx); // The bank has answered nonsense: a person must look.
       answer(order, ctx);
     },
   },
