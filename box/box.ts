@@ -240,6 +240,7 @@ export class Box {
       date: () => Date.now(),
       host: this.host,
       always: telemetry && ((envelope) => telemetry.mail(envelope)),
+      grid: this.#options.grid,
       watch: (saw) => this.host.observer = saw,
     });
   }

@@ -6,8 +6,10 @@ import { z } from "zod";
 import type { Envelope } from "../core/envelope.ts";
 import { isLoopback, readBox } from "../core/config/address.ts";
 import { crc32c } from "../core/data/crc.ts";
+import type { Grid } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import { ownViewOf } from "../core/host/own_view.ts";
+import { WholeAgents } from "../core/host/whole_agents.ts";
 import type { AgentId } from "../core/id.ts";
 import { outline } from "../core/data/outline.ts";
 import { formatAddress } from "../transport/address.ts";
@@ -94,6 +96,8 @@ export interface TracingOptions {
   readonly send: (tracer: AgentId, message: TraceMessage) => void;
   readonly date: () => number;
   readonly host: Pick<Host, "agents" | "inspect">;
+  /** The grid, which says what is a part; default: nothing is. */
+  readonly grid?: Pick<Grid, "agents">;
   /** Called for each delivered message, even without tracers. */
   readonly always?: Host["observer"];
   /** Sets the function to call for each delivered message; undefined removes it. */
@@ -102,6 +106,11 @@ export interface TracingOptions {
 
 interface Tracer {
   readonly filter: TraceFilter;
+  /**
+   * False for the mail of users' agents alone, without tags; a filter by type still finds any message. True if the agent
+   * of the filter stands for its parts too. Undefined for all mail by exact names.
+   */
+  readonly parts: boolean | undefined;
   readonly wantsStates: boolean;
   /** Whether it has every state that the others have. */
   isUpToDate: boolean;
@@ -117,6 +126,7 @@ export class Tracing {
   #nextAgent = 0;
   readonly #name = crypto.randomUUID().slice(0, 8);
   #watched = 0;
+  #whole: WholeAgents | undefined;
 
   constructor(options: TracingOptions) {
     this.#options = options;
@@ -127,12 +137,12 @@ export class Tracing {
   admit(guest: AgentId, caller: GuestCaller): string | undefined {
     const read = helloSchema().safeParse(caller.hello);
     if (!read.success) return "its trace is no filter";
-    const { trace: filter, states: wantsStates = false } = read.data;
+    const { trace: filter, parts, states: wantsStates = false } = read.data;
     if (filter === undefined) return undefined;
     const problem = validateReader(caller);
     if (problem !== undefined) return problem;
     if (this.#tracers.size >= tracersMax) return "too many programs trace this box";
-    this.#tracers.set(guest, { filter, wantsStates, isUpToDate: false, missed: 0 });
+    this.#tracers.set(guest, { filter, parts, wantsStates, isUpToDate: false, missed: 0 });
     const { always, watch } = this.#options;
     watch((envelope) => {
       const span = always?.(envelope) ?? this.#spanAfter(envelope.trace);
@@ -191,13 +201,20 @@ export class Tracing {
     return `00-${trace?.slice(3, 35) ?? id + id}-${id}-01`;
   }
 
-  #saw({ from, to, message, trace }: Envelope, own: string): void {
-    let body: string | undefined;
+  #saw(envelope: Envelope, own: string): void {
+    const { from, to, trace } = envelope;
+    const whole = this.#whole ??= new WholeAgents(this.#options.grid?.agents.values() ?? []);
+    let last: { readonly message: object; readonly body: string } | undefined;
     for (const [id, tracer] of this.#tracers) {
-      const { agent, type, text } = tracer.filter;
-      if (agent !== undefined && agent !== from && agent !== to) continue;
-      if (type !== undefined && type !== message.type) continue;
-      body ??= JSON.stringify(message);
+      const { parts, filter: { agent, type, text } } = tracer;
+      const isAgent = (name: string) => name === agent || (parts && whole.nameOf(name) === agent);
+      if (agent !== undefined && !isAgent(from) && !isAgent(to)) continue;
+      if (type !== undefined && type !== envelope.message.type) continue;
+      const shown = parts === false ? whole.ownMail(envelope, "deliveries") : envelope;
+      if (shown === undefined && type === undefined) continue;
+      const { message } = shown ?? envelope;
+      if (last?.message !== message) last = { message, body: JSON.stringify(message) };
+      const { body } = last;
       if (text !== undefined && !body.includes(text)) continue;
       if (!this.#hasRoom(id, tracer)) {
         tracer.missed++;
@@ -244,6 +261,7 @@ export function validateReader({ remote, identity, trusted }: GuestCaller): stri
 const makeHelloSchema = () =>
   z.object({
     trace: z.partialRecord(z.enum(["agent", "type", "text"]), z.string()).optional(),
+    parts: z.boolean().optional(),
     states: z.boolean().optional(),
   });
 let made: ReturnType<typeof makeHelloSchema> | undefined;

@@ -20,6 +20,7 @@ import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { type Reported, WholeStatus } from "./whole_status.ts";
 import { countPending, inSeconds, listPending } from "./pending.ts";
 
 const answerS = answerMsMax / 1000;
@@ -33,10 +34,11 @@ export const command: Command = {
   synopsis: "GRID [BOX]",
   doc:
     `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked and every group can serve, and with
-1 otherwise. A box that does not answer within ${answerS} s counts as down. For each replica it shows the leader,
-and how many operations it is behind. It names the boxes that an upgrade waits for, and exits with 1 if the states of
-two replicas differ. It counts the activities, durable questions and alarms that each agent has pending, and lists the
-oldest with their last errors.
+1 otherwise. A box that does not answer within ${answerS} s counts as down. An agent with boxes has one row, or one
+for each shard: where it runs, what it says of itself, and which of its replicas are down, behind or stand by. For other
+replicas it shows the leader, and how many operations each is behind. It names the boxes that an upgrade waits for, and
+exits with 1 if the states of two replicas differ. It counts the activities, durable questions and alarms that each agent
+has pending, and lists the oldest with their last errors.
 --live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good. They never wait for a quorum: if too few boxes are up
@@ -49,6 +51,8 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
   alternatives: [["live", "ready", "json"], ["live", "ready", "watch"]],
   flags: {
     "--json": "Print a JSON object for each box, one a line; its troubles are what is wrong there",
+    "--parts":
+      "Show the parts of agents with boxes, a row for each replica; --json always has them",
     "--watch": "Look again every second, until Ctrl-C",
     "--live": "Exit with 0 if BOX answers",
     "--ready": "Exit with 0 if BOX is ready, or waits only for boxes that are down",
@@ -83,7 +87,7 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
       printError(`ovid: ${describeProblem(warning)}`);
     }
     const show = (answers: readonly StatusAnswer[]) =>
-      call.has("json") ? asJson(answers, grid) : asText(answers, grid);
+      call.has("json") ? asJson(answers, grid) : asText(answers, grid, call.has("parts"));
     if (!call.has("watch")) {
       const isFine = (answers: readonly StatusAnswer[]) => troublesOf(answers).length === 0;
       const answers = await lookUntil(isFine, waitMs, () => askAll(transport, addresses));
@@ -225,7 +229,11 @@ function asJson(answers: readonly StatusAnswer[], grid: Grid): string {
 }
 
 /** What people read. */
-export function asText(answers: readonly StatusAnswer[], grid?: Pick<Grid, "agents">): string {
+export function asText(
+  answers: readonly StatusAnswer[],
+  grid?: Pick<Grid, "agents">,
+  showsParts = false,
+): string {
   const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
   const boxes = up.map(({ box, status }) => [
     box,
@@ -243,33 +251,23 @@ export function asText(answers: readonly StatusAnswer[], grid?: Pick<Grid, "agen
     status.statuses.map((each) => ({ box, ...each }))
   );
   const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
-  const agents = statuses.map(({ agent, box, life, says, needs }) => {
-    const { ready, leader, position, [pendingField]: _, ...rest } = says;
-    // A replica's remarks have lines of their own.
-    const isShown = (name: string) =>
-      position === undefined || (name !== "upgrade" && name !== "differsFrom");
-    const lead = positions.get(String(leader)) ?? NaN;
-    // The boxes answer at slightly different moments.
-    const behind = Math.max(0, lead - Number(position)) || 0;
-    const phrases = [
-      ...life === "running" ? [] : [life],
-      ...needs ? [`needs ${needs}`] : ready === false ? ["not ready"] : [],
-      ...leader === agent ? ["leads"] : typeof leader === "string" ? [`follows ${leader}`] : [],
-      ...behind === 0 ? [] : [`${behind} behind`],
-      ...position === undefined ? [] : [`position ${position}`],
-      ...Object.entries(rest).filter(([name]) => isShown(name)).map(([name, value]) => {
-        if (typeof value === "boolean") return value ? name : `not ${name}`;
-        return `${name} ${JSON.stringify(value)}`;
-      }),
-      ...countPending(says),
-    ];
-    return [agent, box, phrases.join(", ") || (ready ? "ready" : "running")];
-  });
+  const phrasesOf = (status: Reported) => describeStatus(status, positions);
+  const whole = new WholeStatus(showsParts ? noAgents : grid ?? noAgents, answers, statuses);
+  const agents = [
+    ...whole.rows(phrasesOf),
+    ...statuses.filter(({ agent }) => !whole.covers(agent)).map((status) => [
+      whole.reword(status.agent),
+      status.box,
+      phrasesOf(status).join(", ") || (status.says.ready ? "ready" : "running"),
+    ]),
+  ];
   const remarks = [
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
     ...troublesOf(answers).map((trouble) => `! ${trouble}`),
-  ];
-  const pending = listPending(statuses);
+  ].map((remark) => whole.reword(remark));
+  const pending = listPending(
+    statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) })),
+  );
   const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL SYNC LINKS PING".split(" ");
   return [
     ...inColumns(boxes.length === 0 ? [] : [columns, ...boxes]),
@@ -277,6 +275,35 @@ export function asText(answers: readonly StatusAnswer[], grid?: Pick<Grid, "agen
     ...pending.length === 0 ? [] : ["", ...pending],
     ...remarks.length === 0 ? [] : ["", ...remarks],
   ].join("\n").trimStart();
+}
+
+/** A grid in which nothing is a part. */
+const noAgents = { agents: new Map() };
+
+/** @param positions How far each replica has got. */
+function describeStatus(
+  { agent, life, says, needs }: Reported,
+  positions: ReadonlyMap<string, number>,
+): string[] {
+  const { ready, leader, position, [pendingField]: _, ...rest } = says;
+  // A replica's remarks have lines of their own.
+  const isShown = (name: string) =>
+    position === undefined || (name !== "upgrade" && name !== "differsFrom");
+  const lead = positions.get(String(leader)) ?? NaN;
+  // The boxes answer at slightly different moments.
+  const behind = Math.max(0, lead - Number(position)) || 0;
+  return [
+    ...life === "running" ? [] : [life],
+    ...needs ? [`needs ${needs}`] : ready === false ? ["not ready"] : [],
+    ...leader === agent ? ["leads"] : typeof leader === "string" ? [`follows ${leader}`] : [],
+    ...behind === 0 ? [] : [`${behind} behind`],
+    ...position === undefined ? [] : [`position ${position}`],
+    ...Object.entries(rest).filter(([name]) => isShown(name)).map(([name, value]) => {
+      if (typeof value === "boolean") return value ? name : `not ${name}`;
+      return `${name} ${JSON.stringify(value)}`;
+    }),
+    ...countPending(says),
+  ];
 }
 
 /** The longest round trip to another box. */

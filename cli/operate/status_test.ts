@@ -1,5 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { AgentStatus } from "../../core/agent.ts";
+import type { BoxStatus } from "../../box/status.ts";
+import { parseGrid } from "../../core/config/parse.ts";
 import type { BoxId } from "../../core/id.ts";
 import { asText } from "./status.ts";
 import type { StatusAnswer } from "../../box/admin/ask_status.ts";
@@ -82,4 +84,63 @@ Deno.test("ovid status counts pending work, and lists the oldest with its text a
     "orders  activity charge            a\\rb  1m 1s  3        no\\n! \\u001b[2Jluck",
     "orders  question reserve to stock  -     0s     -        -",
   ]);
+});
+
+const boxes = ["10.0.0.1:5000", "10.0.0.2:5000", "10.0.0.3:5000"] as BoxId[];
+const votes = { type: "./votes.ts", boxes, shard: { by: "topic", into: 2 } };
+const { grid } = parseGrid(JSON.stringify({ agents: { votes } }), "grid.json");
+
+/** The answer of a box whose replicas of both shards say this, beside a leader at position 9 on the first box. */
+function replicasOn(index: number, says: AgentStatus, awaits: string[] = []): StatusAnswer {
+  const statuses = [1, 2].flatMap((shard) => {
+    const group = `votes/topic/${shard}of2`;
+    const leader = says.member === false ? {} : { leader: `${group}/r1of3` };
+    return [
+      {
+        agent: `${group}/r${index + 1}of3`,
+        life: "running",
+        says: { ...leader, position: 9, ...says },
+      },
+      ...index === 0 ? [{ agent: group, life: "running", says: { entities: shard } }] : [],
+    ];
+  });
+  const { status } = answer("", {}) as { status: BoxStatus };
+  return { box: boxes[index] as BoxId, status: { ...status, statuses, awaits } };
+}
+
+const rowsOf = (text: string) =>
+  text.split("\n").filter((line) => line.startsWith("votes")).map((line) => line.split(/\s{2,}/));
+
+Deno.test("ovid status has a row for each shard of an agent with boxes, and its parts on request", () => {
+  const answers = boxes.map((_, index) => replicasOn(index, {}));
+  assertEquals(rowsOf(asText(answers, grid)), [
+    ["votes (shard 1 of 2)", "10.0.0.1:5000", "entities 1, 3 of 3 replicas up to date"],
+    ["votes (shard 2 of 2)", "10.0.0.1:5000", "entities 2, 3 of 3 replicas up to date"],
+  ]);
+  assertEquals(rowsOf(asText(answers, grid, true)).length, 8);
+  assertEquals(rowsOf(asText(answers.slice(1, 2), grid))[0], [
+    "votes (shard 1 of 2)",
+    "10.0.0.1:5000",
+    "its replica on 10.0.0.2:5000 takes part",
+  ]);
+});
+
+Deno.test("ovid status names a replica that is down, behind or stands by, by its box", () => {
+  const textWith = (second: StatusAnswer, third: StatusAnswer) =>
+    asText([replicasOn(0, {}), second, third], grid);
+  assertStringIncludes(
+    textWith(replicasOn(1, { position: 4 }), { box: boxes[2] as BoxId, fault: "refused" }),
+    "1 of 3 replicas up to date (10.0.0.2:5000 is 5 behind, 10.0.0.3:5000 is down)",
+  );
+  const awaits = [
+    "agent votes/topic/2of2/r3of3",
+    "agent votes/topic/1of2/3 (it needs to copy its state)",
+  ];
+  const text = textWith(replicasOn(1, { member: false }), replicasOn(2, {}, awaits));
+  assertStringIncludes(text, "2 of 3 replicas up to date (10.0.0.2:5000 stands by)");
+  assertStringIncludes(
+    text,
+    "! 10.0.0.3:5000 waits for the replica of votes (shard 2 of 2) on 10.0.0.3:5000, " +
+      "agent votes (shard 1 of 2) (it needs to copy its state)",
+  );
 });

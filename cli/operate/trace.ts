@@ -6,6 +6,7 @@ import { ClientLink, type ClientLinkOptions } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { printable } from "../../core/escape.ts";
 import type { Grid } from "../../core/grid.ts";
+import { isInternalType, WholeAgents } from "../../core/host/whole_agents.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
@@ -26,15 +27,18 @@ export const command: Command = {
     `Connects to each box of the grid and prints the messages that reach its agents and clients: the time (UTC), sender,
 receiver and type, and the fields as shortened JSON. Only messages that match all flags are printed. Boxes may start
 later. A box never waits for a tracer: one that reads too slowly misses messages and is told how many (up to ${queueKiB} KiB
-may wait for it). Boxes on other machines can be traced if the grid has "security", GoOvid boxes never.`,
+may wait for it). An agent with boxes has its own name and messages. The mail of its parts, such as heartbeats, is
+printed with --parts or --json, or if --agent names a part or --type its type.
+Boxes on other machines can be traced if the grid has "security", GoOvid boxes never.`,
   operands: [1, 1],
   flags: {
     "--agent AGENT": "Only messages from or to this agent",
     "--type TYPE": "Only messages of this type; plain text has the type text",
     "--text TEXT": "Only messages with this text in their JSON",
+    "--parts": "Also Ovid's own messages; --agent then includes the parts of that agent",
     "--count N": "Stop after N lines",
     "--json":
-      "Print JSON lines: whole messages, as far as boxes send them, with the id of what caused each",
+      "Print JSON lines of all messages, with the id of what caused each; Ovid's own are marked internal",
     ...clientFlags,
     ...gridFlags,
   },
@@ -71,14 +75,24 @@ function readFilter(agents: readonly AgentId[], call: Call): TraceFilter {
 
 async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<number> {
   let left = call.integer("count", 1, Number.MAX_SAFE_INTEGER) ?? Infinity;
-  const show = call.has("json") ? asJson : asLine;
+  const whole = new WholeAgents(grid.agents.values());
+  const isInternal = (traced: Traced) =>
+    traced.kind === "mail" &&
+    (whole.isPart(traced.from) || whole.isPart(traced.to) || isInternalType(traced.mail));
+  const hidesParts = !call.has("parts") && !call.has("json") && !whole.isPart(filter.agent ?? "");
+  const hello = {
+    trace: { ...filter },
+    ...(hidesParts || call.has("parts")) && { parts: !hidesParts },
+  };
   const addresses = readAddresses(call, grid);
   const ending = Promise.withResolvers<number>();
   using _signals = onStopSignals(ending.resolve);
   const printTraced = (box: BoxId, message: AnyMessage) => {
     const traced = readTraced(message);
     if (traced === undefined || left <= 0) return;
-    const text = show(box, traced);
+    // Boxes of earlier releases send all mail.
+    if (hidesParts && filter.type === undefined && isInternal(traced)) return;
+    const text = call.has("json") ? asJson(box, traced, isInternal(traced)) : asLine(traced);
     if (text !== undefined) printRawOn(text);
     if (traced.kind === "missed") printError(`ovid: missed ${traced.count} lines of ${box}`);
     else if (--left <= 0) ending.resolve(exitCodes.fine);
@@ -92,7 +106,7 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
       if (text !== state) printError(`ovid: ${text}`);
       state = text;
     };
-    return traceBox({ transport, address, boxes: addresses.values() }, { trace: { ...filter } }, {
+    return traceBox({ transport, address, boxes: addresses.values() }, hello, {
       receive: (message) => printTraced(box, message),
       up: () => say(`traces ${box}`),
       down: (reason) => isOver || say(`does not trace ${box} now: ${reason}`),
@@ -142,7 +156,7 @@ export function readTraced(message: { readonly [key: string]: unknown }): Traced
 
 const bodyColumnsMax = 160;
 
-function asLine(_box: BoxId, traced: Traced): string | undefined {
+function asLine(traced: Traced): string | undefined {
   if (traced.kind === "missed") return undefined;
   const { at, from, to, mail, body } = traced;
   const time = new Date(at).toISOString().slice(11, 23);
@@ -154,10 +168,22 @@ function asLine(_box: BoxId, traced: Traced): string | undefined {
   return `${grey(time)}  ${way}  ${blue(printable(mail))}${shown === "{}" ? "" : `  ${shown}`}`;
 }
 
-function asJson(box: BoxId, traced: Traced): string {
+function asJson(box: BoxId, traced: Traced, isInternal: boolean): string {
   if (traced.kind === "missed") return JSON.stringify({ box, missed: traced.count });
   const { at, from, to, mail: type, body, cut, id, cause } = traced;
   const message = cut ? { cut: body } : { message: JSON.parse(body) };
   const time = new Date(at).toISOString();
-  return printable(JSON.stringify({ at: time, box, from, to, type, id, cause, ...message }));
+  return printable(
+    JSON.stringify({
+      at: time,
+      box,
+      from,
+      to,
+      type,
+      id,
+      cause,
+      ...isInternal && { internal: true },
+      ...message,
+    }),
+  );
 }

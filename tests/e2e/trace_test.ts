@@ -68,18 +68,37 @@ Deno.test("ovid trace: waits for boxes that do not run yet", async () => {
   assertEquals((await tracer.end()).code, 0);
 });
 
-Deno.test("ovid trace --agent: an agent on several boxes goes by its own name", async () => {
-  using workspace = new Workspace().copy("tests", "rigs", "plain_counter");
+Deno.test("ovid trace: an agent on several boxes has its own name and mail, and parts on request", async () => {
+  using workspace = new Workspace().copy("examples", "survivor");
   const grid = workspace.file("grid.json");
   await using _box = new Running(["box", grid, "--new"]);
-  await using tracer = new Running(["trace", grid, "--agent", "counter", "--count", "2"]);
-  const up = () => tracer.stderr.split(": traces 127.0.0.1:").length === 4;
-  await eventually("all boxes are traced", up, waitMs);
+  await using own = new Running(["trace", grid]);
+  await using named = new Running(["trace", grid, "--agent", "counter", "--count", "1"]);
+  await using parts = new Running(["trace", grid, "--agent", "counter", "--parts"]);
+  await using part = new Running(["trace", grid, "--agent", "counter/r2of3", "--count", "1"]);
+  await using json = new Running(["trace", grid, "--json"]);
+  for (const tracer of [own, named, parts, json]) {
+    const up = () => tracer.stderr.split(": traces 127.0.0.1:").length === 4;
+    await eventually("all boxes are traced", up, waitMs);
+  }
   const message = '{"type":"add","amount":2}';
   const sent = await ovid(["send", grid, "counter", message, "--as", "ann", "--timeout", "60000"]);
   assertEquals(sent.stdout, 'total {"value":2}\n', sent.stderr);
-  assertEquals((await tracer.end()).code, 0);
-  assertMatch(tracer.stdout, /ann -> counter {2}add/);
+  await eventually("the answer", () => own.stdout.includes('{"value":2}\n'), waitMs);
+  // The client repeats its request if the answer takes long.
+  assertEquals(
+    new Set(own.stdout.split("\n").slice(0, -1).map((line) => line.slice(14))),
+    new Set(['ann -> counter  add  {"amount":2}', 'counter -> ann  total  {"value":2}']),
+  );
+  assertEquals([(await named.end()).code, (await part.end()).code], [0, 0]);
+  assertMatch(named.stdout, /ann -> counter {2}add/);
+  assertMatch(part.stdout, /counter\/r2of3/);
+  await eventually("heartbeats", () => /r\dof3 -> counter\/r/.test(parts.stdout), waitMs);
+  await eventually("all mail as JSON", () => {
+    const lines = json.stdout.split("\n").slice(0, -1).map((line) => JSON.parse(line));
+    return lines.some(({ type, internal }) => type === "ovid.mail" && internal) &&
+      lines.some(({ type, internal }) => type === "add" && internal === undefined);
+  }, waitMs);
 });
 
 Deno.test("ovid trace: an unknown agent suggests the nearest, and a bad grid is one", async () => {
