@@ -6,6 +6,7 @@ import type { AnyMessage } from "../core/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import { whereaboutsOf, whereaboutsType } from "../core/doors.ts";
+import { takesSubscribers } from "../core/events.ts";
 import type { Grid } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
@@ -38,7 +39,7 @@ export function welcomeFollower(
   const entry = agents.get(follows as AgentId) ?? agents.get(doorOn(box, follows as AgentId));
   const definition = entry && definitions.get(wholeType(entry.type));
   const serves = definition && servedBy(definition);
-  const subscribes = entry !== undefined && definition?.fromClients?.length !== 0;
+  const subscribes = entry !== undefined && takesSubscribers(definition ?? {});
   const isServing = serves !== undefined && serves.requests.length + serves.queries.length > 0;
   return { ...isServing && { serves }, subscribes };
 }

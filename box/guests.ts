@@ -5,7 +5,7 @@ import type { AnyMessage } from "../core/agent.ts";
 import { copyJson, isWithinDepth, messageDepthMax } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
-import { subscribeType } from "../core/events.ts";
+import { subscribeType, takesSubscribers } from "../core/events.ts";
 import { failureSender, failureType } from "../core/failure.ts";
 import { type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
@@ -114,7 +114,7 @@ export class Guests {
     if (receiver.isPart && this.#limited.has(from)) return "needs the right to control";
     const fromClients = this.#options.definitions.get(receiver.type)?.fromClients;
     if (fromClients === undefined || fromClients.includes(type)) return undefined;
-    if (type === subscribeType && fromClients.length > 0) return undefined;
+    if (type === subscribeType && takesSubscribers({ fromClients })) return undefined;
     return `takes ${type} only from agents`;
   }
 

@@ -13,7 +13,6 @@ import type {
 } from "../core/agent.ts";
 import { copyJson, type Json } from "../core/data/data.ts";
 import { type Whereabouts, whereaboutsType } from "../core/doors.ts";
-import { eventType, subscribedType } from "../core/events.ts";
 import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { readJson } from "../core/data/json.ts";
@@ -385,9 +384,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #takeAnswer(message: AnyMessage, place: number): void {
     const number = message[answerField];
     if (number !== undefined) return this.#answered(number, place)?.answer(withoutTags(message));
-    if (message.type === eventType || message.type === subscribedType) {
-      return this.#subscriptions.hear(message);
-    }
+    if (this.#subscriptions.hear(message)) return;
     const isReceipt = message.type === receiptType;
     const id = isReceipt ? message.asked : message.id;
     const question = typeof id === "number" ? this.#questions.get(id) : undefined;

@@ -4,12 +4,7 @@
 import type { AnyMessage } from "../core/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import { entityKeyOf } from "../core/entities.ts";
-import {
-  describeRefusal,
-  type EventMail,
-  type Subscribe,
-  type Subscribed,
-} from "../core/events.ts";
+import { describeRefusal, type Subscribe } from "../core/events.ts";
 import {
   hearAgent,
   newSubscriber,
@@ -101,9 +96,9 @@ export class Subscriptions {
     return inbox;
   }
 
-  /** Takes an event, or the answer to a subscription. */
-  hear(message: AnyMessage): void {
-    hearAgent(this.#subscriber, message as Subscribed | EventMail, this.#ports);
+  /** Takes mail of the agent. Returns whether it was about events. */
+  hear(message: AnyMessage): boolean {
+    return hearAgent(this.#subscriber, message, this.#ports);
   }
 
   /** A link is up. `subscribes` is from the hello of its box. */

@@ -12,6 +12,7 @@
 import type { AnyMessage } from "./agent.ts";
 import { fieldsOf } from "./data/record.ts";
 import { plainSchema, type Schema } from "./schema.ts";
+import { shardsMax } from "./shard.ts";
 
 export const subscribeType = "ovid.subscribe";
 export const subscribedType = "ovid.subscribed";
@@ -79,6 +80,11 @@ export type EventMail = {
   readonly event: AnyMessage;
 };
 
+/** Whether clients may subscribe to an agent, also through a gateway: unless it takes nothing from them. */
+export function takesSubscribers(agent: { readonly fromClients?: readonly string[] }): boolean {
+  return agent.fromClients?.length !== 0;
+}
+
 /** Whether a subscriber can name all these keys. */
 export function areFewKeys(keys: readonly string[]): boolean {
   return keys.length <= eventLimits.keys && keys.join("").length <= eventLimits.keysLength;
@@ -89,7 +95,8 @@ const isCount = (value: unknown) => Number.isSafeInteger(value) && Number(value)
 const isText = (value: unknown) => typeof value === "string";
 
 function isAddress({ session, number, shard, shards }: Readonly<Record<string, unknown>>): boolean {
-  return isText(session) && session.length <= 100 && [number, shard, shards].every(isCount);
+  return isText(session) && session.length <= 100 && [number, shard, shards].every(isCount) &&
+    Number(shards) <= shardsMax;
 }
 
 function schemaOf<T>(

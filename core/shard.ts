@@ -12,6 +12,9 @@ export interface Sharding {
   readonly into: number;
 }
 
+/** How many shards an agent may have. */
+export const shardsMax = 99;
+
 const encoder = new TextEncoder();
 
 /** The shard, from 0, for the value of the field. A message without the field has one, too. */

@@ -10,13 +10,16 @@ import {
   areFewKeys,
   eventLimits,
   type EventMail,
+  eventProtocol,
   eventType,
   missed,
   type Refusal,
   type Subscribe,
   type Subscribed,
+  subscribedType,
   subscribeType,
 } from "./events.ts";
+import { validate } from "./schema.ts";
 import { shardOf } from "./shard.ts";
 
 /** How often {@linkcode tickSubscriber} must be called while anything is wanted. */
@@ -38,7 +41,7 @@ const silentTicks = 20;
 /** The events of one key; null for all events of the agent. */
 export type Topic = string | null;
 
-/** What a subscriber needs, and whom it tells. None of these may call back into this file. */
+/** What a subscriber needs, and whom it tells. Only `refused` may call back into this file. */
 export interface SubscriberPorts {
   /** @param attempt How many messages to this shard in a row have had no answer. */
   send(message: Subscribe, attempt: number): void;
@@ -142,13 +145,23 @@ export function tickSubscriber(subscriber: Subscriber, ports: SubscriberPorts): 
   }
 }
 
-/** Takes mail of the agent. */
+/** Takes mail of the agent. Returns whether it was for the subscriber. */
 export function hearAgent(
   subscriber: Subscriber,
-  mail: Subscribed | EventMail,
+  mail: AnyMessage,
   ports: SubscriberPorts,
-): void {
-  if (mail.type !== eventType) return takeAnswer(subscriber, mail, ports);
+): boolean {
+  if (mail.type === eventType) {
+    const verdict = validate(eventProtocol[eventType], mail);
+    if (verdict.ok) takeEvent(subscriber, verdict.value, ports);
+  } else if (mail.type === subscribedType) {
+    const verdict = validate(eventProtocol[subscribedType], mail);
+    if (verdict.ok) takeAnswer(subscriber, verdict.value, ports);
+  } else return false;
+  return true;
+}
+
+function takeEvent(subscriber: Subscriber, mail: EventMail, ports: SubscriberPorts): void {
   const source = subscriber.sources[mail.shard];
   if (source === undefined || isIdle(source)) return;
   if (source.feed === undefined) {

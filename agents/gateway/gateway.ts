@@ -1,5 +1,5 @@
-// Serves the requests and queries of other agents by HTTP. This file is the wiring: routes.ts reads a request, calls.ts
-// asks the agent, and openapi.ts describes it all. ../http/ has what this gateway shares with Gobby's.
+// Serves the requests, queries and events of other agents by HTTP. This file is the wiring: routes.ts reads a request, calls.ts
+// asks the agent, streams.ts serves its events, and openapi.ts describes it all. ../http/ has what this gateway shares with Gobby's.
 
 import type { AnyMessage } from "../../core/agent.ts";
 import { defineAgent } from "../../core/define.ts";
@@ -11,13 +11,22 @@ import { guardAnswerOf } from "../http/guard.ts";
 import { listen } from "../http/port.ts";
 import { beginLife, dropCall, finishCalls, lookAtCalls, openCall, takeAnswer } from "./calls.ts";
 import { openApiOf } from "./openapi.ts";
-import { openApiPath, questionOf, targetOf, unknownPath } from "./routes.ts";
+import { isForEvents, openApiPath, questionOf, targetOf, unknownPath } from "./routes.ts";
 import { type Gateway, type GatewayContext, parts } from "./state.ts";
+import {
+  dropStream,
+  endStreams,
+  openStream,
+  takeEvent,
+  tickStreams,
+  writeStreams,
+} from "./streams.ts";
 
 /** What the agents send is in their protocols, which the gateway does not have. */
 const relaying = {
-  "~relay": (state: Gateway, message: AnyMessage, ctx: GatewayContext) =>
-    takeAnswer(state, ctx, message),
+  "~relay": (state: Gateway, message: AnyMessage, ctx: GatewayContext) => {
+    if (!takeEvent(state, ctx, message)) takeAnswer(state, ctx, message);
+  },
 };
 
 export const gateway = defineAgent({
@@ -25,14 +34,21 @@ export const gateway = defineAgent({
   ...relaying,
   type: gatewayType,
   doc:
-    "Serves the requests and queries of other agents by HTTP and JSON, with an OpenAPI document.",
+    "Serves the requests, queries and events of other agents by HTTP and JSON, with an OpenAPI document.",
   start(state, ctx) {
     beginLife(state, ctx);
     listen(ctx);
   },
   on: {},
-  onTimer: { look: lookAtCalls },
-  onStop: finishCalls,
+  onTimer: {
+    look: lookAtCalls,
+    tick: tickStreams,
+    write: (state, ctx) => writeStreams(state, ctx),
+  },
+  onStop(state, ctx) {
+    endStreams(state, ctx);
+    finishCalls(state, ctx);
+  },
   onDevice: {
     http(state, event, ctx) {
       switch (event.type) {
@@ -45,6 +61,7 @@ export const gateway = defineAgent({
           return answer && respond(ctx, event.id, answer, event.headers["origin"]);
         }
         case "closed":
+          dropStream(state, ctx, event.id);
           return dropCall(state, ctx, event.id);
       }
     },
@@ -63,6 +80,7 @@ function serve(
   if (request.path === openApiPath) return describe(request, ctx);
   const target = targetOf(request.path, ctx);
   if (target === undefined) return unknownPath(request.path, ctx);
+  if (isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   const question = questionOf(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);

@@ -2,10 +2,11 @@
 
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definition.ts";
+import { missed, takesSubscribers } from "../../core/events.ts";
 import { type Exposed, exposedBy } from "../../core/gateway.ts";
 import { type Schema, toJsonSchema } from "../../core/schema.ts";
 import { idempotencyKeyLengthMax } from "../../core/tags.ts";
-import { decoded, pathOf } from "./routes.ts";
+import { decoded, eventsName, pathOf } from "./routes.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -68,6 +69,12 @@ export function openApiOf(
       const post = { operationId, tags: [agent], ...operationOf(exposed, bodyOf, hasToken) };
       paths.set(pathOf(agent, exposed.type), { post });
     }
+    if (!takesSubscribers(definition)) continue;
+    const operationId = freeName(`${agent}_${eventsName}`, operationIds);
+    operationIds.add(operationId);
+    const get = { operationId, tags: [agent], ...streamOf(definition, hasToken) };
+    const path = pathOf(agent, eventsName);
+    paths.set(path, { ...fieldsOf(paths.get(path)), get });
   }
   const versions = Array.from(agents, ([agent, { version }]) => `${agent} ${version}`);
   return {
@@ -103,6 +110,34 @@ function operationOf(
     requestBody: { required: true, ...bodyOf(type) },
     responses: {
       200: { description: `The answer, ${answer}`, ...bodyOf(answer) },
+      ...Object.fromEntries(failures),
+    },
+  };
+}
+
+function streamOf({ keyedBy }: AgentDefinition, hasToken: boolean): Fields {
+  const parameter = (name: string, place: string, description: string) => (
+    { name, in: place, description, schema: { type: "string" } }
+  );
+  const failures = Object.entries({ ...errors, 400: "The query is invalid" })
+    .filter(([status]) => ["400", "403", "503"].includes(status) || (status === "401" && hasToken))
+    .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
+  return {
+    summary: eventsName,
+    description: "What the agent publishes from now on, as server-sent events.",
+    parameters: [
+      ...keyedBy === undefined
+        ? []
+        : [parameter("key", "query", `Only the events of this ${keyedBy}`)],
+      parameter("Last-Event-ID", "header", "The last id that an earlier stream has given"),
+    ],
+    responses: {
+      200: {
+        description: `The data of each event is a message with its type, or ${
+          JSON.stringify(missed)
+        } where some may be missing`,
+        content: { "text/event-stream": { schema: { type: "string" } } },
+      },
       ...Object.fromEntries(failures),
     },
   };

@@ -8,6 +8,7 @@ import type { AgentDefinition } from "../../core/definition.ts";
 import type { HttpRequest } from "../../core/devices.ts";
 import { validateEntityKey } from "../../core/entities.ts";
 import { messageOf } from "../../core/error.ts";
+import { takesSubscribers } from "../../core/events.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -36,6 +37,9 @@ export interface Question {
 
 export const openApiPath = "/openapi.json";
 
+/** The last part of the path of an agent's events. */
+export const eventsName = "events";
+
 /** How much of a schema's complaint an answer repeats. It may quote the body. */
 const problemLengthMax = 1000;
 
@@ -56,6 +60,12 @@ export function targetOf(path: string, ctx: GatewayContext): Target | undefined 
 export function unknownPath(path: string, { attrs: { expose } }: GatewayContext): GatewayAnswer {
   const known = [...expose.map((agent) => `${pathOf(agent, "")}...`), openApiPath];
   return notFound(path, known);
+}
+
+/** Whether a request is for a stream of events. The agent may have a request or a query of the same name. */
+export function isForEvents({ method }: HttpRequest, { definition, name }: Target): boolean {
+  return name === eventsName && takesSubscribers(definition) &&
+    (method !== "POST" || findExposed(definition, name) === undefined);
 }
 
 /** What a request asks of an agent, or the answer that refuses it. */

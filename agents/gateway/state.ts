@@ -5,13 +5,14 @@ import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import { httpLimits } from "../../core/devices.ts";
 import type { Exposed } from "../../core/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
+import type { Subscriber, Topic } from "../../core/subscriber.ts";
 import { answerMs } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
-    .describe("The agents whose requests and queries it serves"),
+    .describe("The agents whose requests, queries and events it serves"),
   ...portAttrs,
   token: portAttrs.token.optional()
     .describe(
@@ -46,12 +47,61 @@ export interface Session {
   readonly open: Map<number, Call>;
 }
 
+/** A request for events whose answer has not begun. */
+export interface Reader {
+  readonly origin: string | undefined;
+  /** Its `Last-Event-ID`. */
+  readonly lastId: string | undefined;
+  readonly endsAt: number;
+}
+
+/** The streams of one topic, by their exchanges. */
+export interface Channel {
+  readonly agent: AgentId;
+  readonly topic: Topic;
+  /** Until the subscription holds. */
+  readonly waiting: Map<number, Reader>;
+  readonly open: Set<number>;
+  /** The id of the last event before `unsent`; undefined until the subscription holds. */
+  id: string | undefined;
+  /** What the open streams get next, and the id that they have then. */
+  unsent: string;
+  latestId: string;
+}
+
+/** An agent whose events have been asked for. */
+export interface Publisher {
+  readonly agent: AgentId;
+  readonly subscriber: Subscriber;
+  readonly channels: Map<Topic, Channel>;
+}
+
+export interface Streams {
+  readonly publishers: Map<AgentId, Publisher>;
+  /** The channel of each exchange: as many as the device allows. */
+  readonly channels: Map<number, Channel>;
+  /** The channels whose subscriptions do not hold yet. */
+  readonly starting: Set<Channel>;
+  /** Those without streams, oldest first, and when each ends. */
+  readonly lingering: Map<Channel, number>;
+  /** Those with `unsent` text, oldest first. */
+  readonly due: Set<Channel>;
+  /** The text that is being written, and the streams that do not have it yet. */
+  writing: { readonly text: string; readonly exchanges: number[] };
+  /** How many ids it has given out. */
+  ids: number;
+  heartbeatAt: number;
+  /** Whether the timer `tick` is set. */
+  isTicking: boolean;
+}
+
 export interface Gateway {
   /** Tells this life of the gateway from all others. */
   life: string;
   readonly sessions: Map<AgentId, Session>;
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
   readonly calls: Map<number, Call>;
+  readonly streams: Streams;
   /** Whether the timer `look` is set. */
   isLooking: boolean;
   /** Whether its box is about to stop. */
@@ -62,12 +112,23 @@ export const parts = {
   attrs,
   protocol: {},
   fromClients: [],
-  timers: ["look"],
+  timers: ["look", "tick", "write"],
   devices: ["http"],
   init: (): Gateway => ({
     life: "",
     sessions: new Map(),
     calls: new Map(),
+    streams: {
+      publishers: new Map(),
+      channels: new Map(),
+      starting: new Set(),
+      lingering: new Map(),
+      due: new Set(),
+      writing: { text: "", exchanges: [] },
+      ids: 0,
+      heartbeatAt: 0,
+      isTicking: false,
+    },
     isLooking: false,
     isStopping: false,
   }),

@@ -1,6 +1,7 @@
 // The form of a grid file: the names and limits that the parser enforces and the JSON Schema states.
 
 import type { Consensus } from "../parts.ts";
+import { shardsMax } from "../shard.ts";
 
 /**
  * The keys of an agent. `type` and either `box` or `boxes` are required. `founders`, `consensus` and `shard` go with
@@ -50,7 +51,7 @@ export const gridLimits = {
   agentsMax: 100_000,
   /** The boxes of one entry. */
   boxesMax: 99,
-  shardsMax: 99,
+  shardsMax,
   /** Characters of a type or of a plugin's path. */
   nameLengthMax: 1024,
   /** Problems reported one by one; further ones are only counted. */

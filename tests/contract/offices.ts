@@ -12,7 +12,7 @@ import type { ActivityContext } from "../../core/activity.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import { type EventMail, eventType, subscribedType, subscribeType } from "../../core/events.ts";
+import { eventType, subscribedType, subscribeType } from "../../core/events.ts";
 import { failureType } from "../../core/failure.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
@@ -233,9 +233,7 @@ export class Office implements AsyncDisposable {
 
   /** For the ground: a message of the clerk has come. */
   receive(message: AnyMessage): void {
-    if (message.type === eventType || message.type === subscribedType) {
-      return hearAgent(this.#subscriber, message as EventMail, this.#ports);
-    }
+    if (hearAgent(this.#subscriber, message, this.#ports)) return;
     const { [answerField]: number, ...body } = message;
     this.#answers.set(number, body as AnyMessage);
   }

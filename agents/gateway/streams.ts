@@ -1,0 +1,271 @@
+// Server-sent events: `GET /AGENT/events`, and `?key=KEY` for one entity. The gateway is one subscriber of each agent
+// (core/subscriber.ts), however many streams it has.
+//
+// The answer begins only when the subscription holds, so a reader that has the headers misses nothing in silence. Events
+// are written to a few hundred streams in each step, and those that come meanwhile share the next write. So a large
+// audience delays its own events, and not the gateway's requests.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import type { HttpRequest } from "../../core/devices.ts";
+import { describeRefusal, missed, type Refusal } from "../../core/events.ts";
+import { internalsOf } from "../../core/host/context.ts";
+import type { AgentId } from "../../core/id.ts";
+import {
+  hearAgent,
+  newSubscriber,
+  subscribe,
+  type SubscriberPorts,
+  tickMs,
+  tickSubscriber,
+  type Topic,
+  unsubscribe,
+} from "../../core/subscriber.ts";
+import {
+  beginEvents,
+  errorAnswer,
+  type GatewayAnswer,
+  quote,
+  respond,
+  stoppingAnswer,
+  wrongMethod,
+} from "../http/answer.ts";
+import type { Channel, Gateway, GatewayContext, Publisher, Reader } from "./state.ts";
+
+/** How soon a reader that has lost its stream should come back. */
+const retryMs = 1000;
+
+/** How often each stream gets a comment, so that proxies keep it and a reader that has gone is noticed. */
+const heartbeatMs = 15_000;
+
+/** How long, and how many, channels without streams are kept, to tell a reader that comes back that it missed nothing. */
+const lingerMs = 10_000;
+const lingeringMax = 10_000;
+
+/** To how many streams one step writes. */
+const writesMax = 250;
+
+/** How many characters may wait for the streams of a channel. Beyond that they are missed. */
+const unsentMax = 1 << 20;
+
+/** JSON has no line ends, so no text of a user can end the line or begin a field. */
+const frameOf = (event: AnyMessage) => `data: ${JSON.stringify(event)}\n\n`;
+
+/** Takes a request for the events of an agent. Returns the answer that refuses it, if any. */
+export function openStream(
+  state: Gateway,
+  ctx: GatewayContext,
+  { id, method, query, headers }: HttpRequest,
+  agent: AgentId,
+): GatewayAnswer | undefined {
+  if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+  const [first, ...others] = new URLSearchParams(query);
+  // A misspelt name must not subscribe to all keys.
+  if (first !== undefined && (first[0] !== "key" || others.length > 0)) {
+    return errorAnswer(400, `The query is ${quote(query)}, expected key=KEY or none`, true);
+  }
+  const { streams } = state;
+  const channel = channelOf(state, ctx, agent, first?.[1] ?? null);
+  const lastId = headers["last-event-id"] || undefined;
+  const reader = { origin: headers["origin"], lastId, endsAt: ctx.now + ctx.attrs.timeoutMs };
+  streams.lingering.delete(channel);
+  streams.channels.set(id, channel);
+  if (channel.id === undefined) channel.waiting.set(id, reader);
+  else beginStream(ctx, channel, id, reader);
+}
+
+/** The reader has gone. */
+export function dropStream(state: Gateway, ctx: GatewayContext, exchange: number): void {
+  const { channels, lingering } = state.streams;
+  const channel = channels.get(exchange);
+  if (channel === undefined) return;
+  channels.delete(exchange);
+  channel.open.delete(exchange);
+  channel.waiting.delete(exchange);
+  if (channel.open.size + channel.waiting.size > 0) return;
+  if (channel.id === undefined) return closeChannel(state, ctx, channel);
+  lingering.set(channel, ctx.now + lingerMs);
+  const [oldest] = lingering.size > lingeringMax ? lingering.keys() : [];
+  if (oldest !== undefined) closeChannel(state, ctx, oldest);
+}
+
+/** Takes a message from any agent. Returns whether it was about events. */
+export function takeEvent(state: Gateway, ctx: GatewayContext, message: AnyMessage): boolean {
+  const publisher = state.streams.publishers.get(ctx.from);
+  return publisher !== undefined &&
+    hearAgent(publisher.subscriber, message, portsOf(state, ctx, publisher));
+}
+
+/** Does what is due, while there are channels. */
+export function tickStreams(state: Gateway, ctx: GatewayContext): void {
+  const { streams } = state;
+  for (const [channel, endsAt] of streams.lingering) {
+    if (endsAt > ctx.now) break;
+    closeChannel(state, ctx, channel);
+  }
+  for (const channel of streams.starting) {
+    for (const [id, reader] of channel.waiting) {
+      if (reader.endsAt <= ctx.now) turnAway(state, ctx, id, reader, lateAnswer(channel.agent));
+    }
+  }
+  const beats = ctx.now >= streams.heartbeatAt;
+  if (beats) streams.heartbeatAt = ctx.now + heartbeatMs;
+  streams.isTicking = false;
+  for (const publisher of streams.publishers.values()) {
+    tickSubscriber(publisher.subscriber, portsOf(state, ctx, publisher));
+    if (beats) {
+      for (const each of publisher.channels.values()) addText(state, ctx, each, ":\n\n");
+    }
+    streams.isTicking ||= publisher.channels.size > 0;
+  }
+  if (streams.isTicking) ctx.setTimer("tick", tickMs);
+}
+
+/** Writes to the next streams for which text waits. */
+export function writeStreams({ streams }: Gateway, ctx: GatewayContext, most = writesMax): void {
+  for (let writes = 0; writes < most; writes++) {
+    if (streams.writing.exchanges.length === 0) {
+      const [channel] = streams.due;
+      if (channel === undefined) return;
+      streams.due.delete(channel);
+      streams.writing = { text: channel.unsent, exchanges: [...channel.open] };
+      channel.id = channel.latestId;
+      channel.unsent = "";
+    }
+    const { text, exchanges } = streams.writing;
+    const id = exchanges.pop();
+    if (id !== undefined) ctx.output("http", { type: "chunk", id, text });
+  }
+  ctx.setTimer("write", 0);
+}
+
+/** The box stops. Readers come back by themselves, and are then told of the gap. */
+export function endStreams(state: Gateway, ctx: GatewayContext): void {
+  writeStreams(state, ctx, Infinity);
+  for (const [id, channel] of state.streams.channels) {
+    const reader = channel.waiting.get(id);
+    if (reader !== undefined) turnAway(state, ctx, id, reader, stoppingAnswer);
+    else {
+      ctx.output("http", { type: "end", id });
+      dropStream(state, ctx, id);
+    }
+  }
+  for (const channel of state.streams.lingering.keys()) closeChannel(state, ctx, channel);
+}
+
+function channelOf(state: Gateway, ctx: GatewayContext, agent: AgentId, topic: Topic): Channel {
+  const { streams } = state;
+  const publisher = streams.publishers.getOrInsertComputed(
+    agent,
+    () => ({ agent, subscriber: newSubscriber(state.life), channels: new Map() }),
+  );
+  const known = publisher.channels.get(topic);
+  if (known !== undefined) return known;
+  const channel: Channel = {
+    agent,
+    topic,
+    waiting: new Map(),
+    open: new Set(),
+    id: undefined,
+    unsent: "",
+    latestId: "",
+  };
+  publisher.channels.set(topic, channel);
+  streams.starting.add(channel);
+  subscribe(publisher.subscriber, topic, portsOf(state, ctx, publisher));
+  if (streams.isTicking) return channel;
+  streams.isTicking = true;
+  streams.heartbeatAt = ctx.now + heartbeatMs;
+  ctx.setTimer("tick", tickMs);
+  return channel;
+}
+
+function closeChannel(state: Gateway, ctx: GatewayContext, channel: Channel): void {
+  const { publishers, starting, lingering } = state.streams;
+  const publisher = publishers.get(channel.agent);
+  starting.delete(channel);
+  lingering.delete(channel);
+  if (!publisher?.channels.delete(channel.topic)) return;
+  unsubscribe(publisher.subscriber, channel.topic, portsOf(state, ctx, publisher));
+}
+
+function portsOf(
+  state: Gateway,
+  ctx: GatewayContext,
+  { agent, channels }: Publisher,
+): SubscriberPorts {
+  return {
+    send: (wish) => internalsOf(ctx).sendUnchecked(agent, wish),
+    started(topic) {
+      const channel = channels.get(topic);
+      if (channel === undefined) return;
+      state.streams.starting.delete(channel);
+      channel.id = channel.latestId = nextId(state);
+      for (const [id, reader] of channel.waiting) beginStream(ctx, channel, id, reader);
+      channel.waiting.clear();
+    },
+    deliver(topic, event) {
+      const channel = channels.get(topic);
+      if (channel?.id === undefined) return;
+      if (channel.unsent.length > unsentMax) channel.unsent = frameOf(missed);
+      channel.latestId = nextId(state);
+      addText(state, ctx, channel, `id: ${channel.latestId}\n${frameOf(event)}`);
+    },
+    refused(topic, why) {
+      for (const [id, { origin }] of channels.get(topic)?.waiting ?? []) {
+        respond(ctx, id, refusalAnswer(agent, why), origin);
+        dropStream(state, ctx, id);
+      }
+    },
+  };
+}
+
+/** No other channel, gateway or life has it, so only a reader that has all events of a channel knows its latest. */
+function nextId(state: Gateway): string {
+  return `${state.life}-${++state.streams.ids}`;
+}
+
+function addText({ streams }: Gateway, ctx: GatewayContext, channel: Channel, text: string): void {
+  if (channel.id === undefined) return;
+  if (channel.open.size === 0) {
+    channel.id = channel.latestId;
+    channel.unsent = "";
+    return;
+  }
+  channel.unsent += text;
+  if (streams.due.size === 0) ctx.setTimer("write", 0);
+  streams.due.add(channel);
+}
+
+/** The id and the word of a gap are one frame. Otherwise a reader that is cut off between them would never hear of it. */
+function beginStream(ctx: GatewayContext, channel: Channel, id: number, reader: Reader): void {
+  const isBehind = reader.lastId !== undefined && reader.lastId !== channel.id;
+  const text = `retry: ${retryMs}\nid: ${channel.id}\n${isBehind ? frameOf(missed) : "\n"}`;
+  beginEvents(ctx, id, reader.origin);
+  ctx.output("http", { type: "chunk", id, text });
+  channel.open.add(id);
+}
+
+/** `EventSource` gives up for good after an error. So a reader that comes back gets a short stream, and tries again. */
+function turnAway(
+  state: Gateway,
+  ctx: GatewayContext,
+  id: number,
+  { origin, lastId }: Reader,
+  answer: GatewayAnswer,
+): void {
+  dropStream(state, ctx, id);
+  if (lastId === undefined) return respond(ctx, id, answer, origin);
+  beginEvents(ctx, id, origin);
+  ctx.output("http", { type: "chunk", id, text: `retry: ${retryMs}\n${frameOf(missed)}` });
+  ctx.output("http", { type: "end", id });
+}
+
+function lateAnswer(agent: AgentId): GatewayAnswer {
+  const why = "it is down or cut off, or its box runs a version of Ovid without events";
+  const error = `${agent} has not answered the subscription in time: ${why}`;
+  return errorAnswer(503, error, true, { code: "timeout" });
+}
+
+function refusalAnswer(agent: AgentId, why: Refusal): GatewayAnswer {
+  return errorAnswer(why === "full" ? 503 : 400, describeRefusal(agent, why), true);
+}
