@@ -124,7 +124,7 @@ Deno.test("gateway tells a stream of an agent's restart, and goes on", () => {
   assertEquals(eventsOf(stream), [missed, said("a", 1)]);
 });
 
-Deno.test("gateway tells a reader that comes back of a gap, unless there certainly is none", () => {
+Deno.test("gateway tells a reader that comes back of a gap, unless it certainly has every event", () => {
   const { world, get, say, leave } = site();
   let stream = get("key=a");
   const comeBack = (meanwhile: () => void, query = "key=a") => {
