@@ -1,5 +1,6 @@
-// Serves the requests, queries and events of other agents by HTTP. This file is the wiring: routes.ts reads a request, calls.ts
-// asks the agent, streams.ts serves its events, and openapi.ts describes it all. ../http/ has what this gateway shares with Gobby's.
+// Serves the requests, queries and events of other agents by HTTP. This file is the wiring: routes.ts reads a request,
+// calls.ts asks the agent, streams.ts serves its events, and openapi.ts describes it all. ../http/ has what this gateway
+// shares with Gobby's.
 
 import type { AnyMessage } from "../../core/agent.ts";
 import { defineAgent } from "../../core/define.ts";
