@@ -31,7 +31,7 @@ import {
   withoutTags,
 } from "../../core/tags.ts";
 import { playAttempt, type StandIn, unplayed } from "../world/stand_in.ts";
-import { guardHandlers, inHandlers } from "../world/ambient.ts";
+import { inHandlers } from "../world/ambient.ts";
 import {
   boxId,
   type PlainAgent,
@@ -220,7 +220,6 @@ export class Rig {
     this.#host = this.#makeHost(this.#life);
     const verdict = validate(definition.attrs, attrs);
     this.#attrs = verdict.ok ? verdict.value : undefined;
-    guardHandlers();
     this.#carryOut(inHandlers(() => this.#host.boot(this.#nowMs)));
   }
 

@@ -1,6 +1,6 @@
 // Makes the real clock, randomness, timers, files, network and language throw inside simulated handlers. A handler that
 // used them would act differently in each run or on each machine, and no seed could repeat it. The error names what to
-// use instead.
+// use instead. The functions are only replaced for as long as needed, since a test runner shares them.
 
 import { fieldsOf } from "../../core/data/record.ts";
 
@@ -12,10 +12,18 @@ export class AmbientError extends TypeError {
 /** Whether a handler may be running. Outside handlers these functions work as usual. */
 let isHandling = false;
 
-/** Calls `act`, which runs handlers. Calls may nest, as when a box is started. */
+/**
+ * Calls `act`, which runs handlers. Calls may nest, as when a box is started. Guards that it has to put up stay until the
+ * caller awaits something: putting them up takes longer than a hundred steps.
+ */
 export function inHandlers<T>(act: () => T): T {
+  if (holders === 0) void Promise.resolve().then(guardHandlers());
+  return handling(true, act);
+}
+
+function handling<T>(value: boolean, act: () => T): T {
   const before = isHandling;
-  isHandling = true;
+  isHandling = value;
   try {
     return act();
   } finally {
@@ -64,21 +72,32 @@ const localized:
 // deno-lint-ignore ovid/virtual -- what is replaced here is what the rule forbids
 const surroundings: object = globalThis;
 
-let isGuarded = false;
+/** How many want the guards up. */
+let holders = 0;
+/** For each guard that is up, what takes it down. */
+const restorers: (() => void)[] = [];
+/** All guards. One may come back after it was taken down, from a test that had put a mock in its place. */
+const guards = new WeakSet<object>();
 
 /**
- * Replaces these functions, once for the whole program. Call it before plugins are loaded: a function that a module
- * took earlier is not guarded.
+ * Replaces these functions until the result is called. Call it before plugins are loaded: a function that a module took
+ * earlier is not guarded.
  */
-export function guardHandlers(): void {
-  if (isGuarded) return;
-  isGuarded = true;
+export function guardHandlers(): () => void {
+  if (holders++ === 0) putUpGuards();
+  return () => {
+    if (--holders > 0) return;
+    for (const restore of restorers.splice(0).reverse()) restore();
+  };
+}
+
+function putUpGuards(): void {
   for (const [path, names, instead] of forbidden) {
     const owner = ownerOf(path);
     if (owner === undefined) continue;
     for (const name of names === "rest" ? restOf(owner, path) : names) {
       const what = path === "" ? `${name}()` : `${path}.${name}()`;
-      replace(owner, name, (original) => new Proxy(original, refusing(what, instead)));
+      replace(owner, name, refusing(what, instead));
     }
   }
   for (const [path, names, index] of localized) {
@@ -87,13 +106,18 @@ export function guardHandlers(): void {
     for (const name of names === "rest" ? restOf(owner, path) : names) {
       const what = `${path === "Intl" ? "Intl." : ""}${name}() without one`;
       const trap = refusing(what, 'a locale such as "en"', (args) => args[index] !== undefined);
-      replace(owner, name, (original) => new Proxy(original, trap));
+      replace(owner, name, trap);
     }
   }
   // A date made from a given time is deterministic.
   const isGiven = (args: readonly unknown[], isNew: boolean) => isNew && args.length > 0;
   const trap = refusing("Date()", clock, isGiven);
-  replace(surroundings, "Date", (original) => new Proxy(original, trap));
+  replace(surroundings, "Date", trap);
+  // Node's console, and that of a test runner, use timers and clocks.
+  const outside: ProxyHandler<AnyFunction> = {
+    apply: (target, self, args) => handling(false, () => Reflect.apply(target, self, args)),
+  };
+  for (const name of restOf(console, "console")) replace(console, name, outside);
 }
 
 /** The functions of `owner` that are not listed under `path`. Only `Deno.inspect` needs nothing but its arguments. */
@@ -117,12 +141,19 @@ function ownerOf(path: string): object | undefined {
 type AnyFunction = Function;
 
 /** Skips functions that this runtime lacks or does not let us replace. */
-function replace(owner: object, name: string, guard: (original: AnyFunction) => unknown): void {
+function replace(owner: object, name: string, trap: ProxyHandler<AnyFunction>): void {
   const original: unknown = Reflect.get(owner, name);
-  if (typeof original !== "function") return;
-  const { enumerable = true } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
-  const value = guard(original);
+  if (typeof original !== "function" || guards.has(original)) return;
+  const before = Object.getOwnPropertyDescriptor(owner, name);
+  const { enumerable = true } = before ?? {};
+  const value = new Proxy(original, trap);
+  guards.add(value);
   Reflect.defineProperty(owner, name, { value, enumerable, writable: true, configurable: true });
+  restorers.push(() => {
+    if (Reflect.get(owner, name) !== value) return;
+    if (before === undefined) Reflect.deleteProperty(owner, name);
+    else Reflect.defineProperty(owner, name, before);
+  });
 }
 
 /** @param isFine Whether a call with these arguments is deterministic. */

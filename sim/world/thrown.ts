@@ -28,7 +28,7 @@ function placeIn(stack: string): string | undefined {
     // Compared as paths, since stacks do not percent-encode their URLs.
     const path = pathOf(url);
     // Frames from the host down are callers of the handler.
-    if (path === host || path === here) return undefined;
+    if (path === host) return undefined;
     if (called.some((own) => path.startsWith(own)) || packages.test(path)) continue;
     return path + position;
   }

@@ -13,7 +13,7 @@ import type { Timer } from "../../core/host/timers.ts";
 import { ownAgentsOf, requireStandIns, SimulatedActivities } from "./activities.ts";
 import type { Action, Due } from "./due.ts";
 import { skipNote } from "./service_words.ts";
-import { AmbientError, guardHandlers, inHandlers } from "./ambient.ts";
+import { AmbientError, inHandlers } from "./ambient.ts";
 import { Boxes, type OneWay } from "./boxes.ts";
 import { type Clock, driftPpmMax, firstWallMs } from "./clock.ts";
 import { definitionsOf, requireMessageType, typesIn } from "./definitions.ts";
@@ -100,7 +100,6 @@ export class World {
       throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
     }
     requireProbability(options.loss ?? 0, "loss");
-    guardHandlers();
     this.grid = grid;
     this.seed = seed;
     this.random = seededRandom(deriveSeed(seed, "test"));
