@@ -21,6 +21,11 @@ export function parseSeed(text: string): bigint {
   );
 }
 
+/** The seed `index` after `first`, wrapping around after the largest seed. */
+export function seedAfter(first: bigint, index: number): bigint {
+  return (first + BigInt(index)) & seedMax;
+}
+
 // splitmix64, Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators" (2014). It spreads a seed over
 // the state of the generator below. Its state is the seed, and grows by this much for each output.
 const gamma = 0x9e37_79b9_7f4a_7c15n;

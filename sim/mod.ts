@@ -1,10 +1,15 @@
 /**
- * Scenarios for `ovid sim`, with invariants, workloads and models, and the parts of a simulated world. `ovid` itself has
- * the world and the rig.
+ * Tests: {@linkcode rig} runs one agent, and {@linkcode simulate} a whole grid under faults. This module also has
+ * scenarios for `ovid sim`, with invariants, workloads and models, and the parts of a simulated world.
  *
  * @module
  */
 
+export { type Rig, rig } from "./stories/rig.ts";
+export { simulate } from "./simulate/simulate.ts";
+export type { SimulationSummary } from "./simulate/search.ts";
+export type { SimulateOptions } from "./simulate/options.ts";
+export { SimulationError } from "./simulate/error.ts";
 export type { PlainAgent, PlainRoutes } from "./world/plain_grid.ts";
 export type { Published } from "../core/host/audience.ts";
 export type { Effects, RigOptions, RigRequest, Sent, Written } from "./stories/rig.ts";

@@ -71,6 +71,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox"> {
   /** Whether plugins are loaded, which runs their code; otherwise their attrs are not checked. Default: true. */
   readonly runPlugins?: boolean;
   readonly sandbox?: LoaderOptions["sandbox"];
+  readonly importModule?: LoaderOptions["importModule"];
   /** Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
   readonly skipped?: Set<string> | undefined;
 }
@@ -195,9 +196,11 @@ function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefin
 
 function loaderOptions(
   builtIns: LoaderOptions["builtIns"],
-  { sandbox, skipped, bundled, pluginFolders = [], nameOption = asInCode }: ReadGridOptions,
+  options: ReadGridOptions,
 ): LoaderOptions {
+  const { sandbox, skipped, bundled, pluginFolders = [], nameOption = asInCode } = options;
   return {
+    importModule: options.importModule,
     builtIns,
     pluginFolders,
     nameOption,

@@ -25,6 +25,8 @@ export interface LoadOptions {
    * imports it, except where it cannot: a single executable cannot import files from outside.
    */
   readonly bundled?: boolean;
+  /** Imports a file that is not bundled, in a runtime that cannot import TypeScript itself. @ignore */
+  readonly importModule?: ((file: string) => Promise<{ default?: unknown }>) | undefined;
 }
 
 /**
@@ -33,8 +35,12 @@ export interface LoadOptions {
  * @param what How error messages refer to the file.
  * @throws {Error} that names the file, line and column, if it cannot be read, does not compile, or throws.
  */
-export async function importDefault(file: string, what: string): Promise<unknown> {
-  return (await importFile(file, what, {})).value;
+export async function importDefault(
+  file: string,
+  what: string,
+  options: LoadOptions = {},
+): Promise<unknown> {
+  return (await importFile(file, what, options)).value;
 }
 
 /**
@@ -73,7 +79,7 @@ export interface ImportedModule extends Omit<LoadedPlugin, "definition"> {
 export async function importFile(
   file: string,
   what: string,
-  { bundled = Deno.build.standalone }: LoadOptions,
+  { bundled = Deno.build.standalone, importModule = importFromProject }: LoadOptions,
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
   return await naming(what, source, async () => {
@@ -81,7 +87,7 @@ export async function importFile(
       const { bundlePlugin } = await import("./bundle.ts");
       return await importBundle(await bundlePlugin(file), what);
     }
-    const module: { default?: unknown } = await importFromProject(file);
+    const module: { default?: unknown } = await importModule(file);
     return { value: module.default, source };
   });
 }

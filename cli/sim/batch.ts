@@ -2,17 +2,18 @@
 // result does not depend on the process that ran it.
 
 import { messageOf } from "../../core/error.ts";
+import { seedAfter } from "../../core/random.ts";
 import { checkDeterminism, confirmFailure } from "../../sim/runs/determinism.ts";
 import { Coverage, type Guide, type Moment, type Trial } from "../../sim/runs/guide.ts";
 import type { Changes } from "../../sim/runs/plan.ts";
 import { formatChanges } from "../../sim/runs/repeat_command.ts";
 import { type Result, runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
+import { isFailure } from "../../sim/runs/summary.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { selfCommand } from "../shell/self.ts";
 import { type Interruption, isStopCode } from "../shell/signals.ts";
 import { readSeed } from "../shell/command.ts";
-import { seedAfter } from "./call.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";
 
 /** Which seeds to run, and how. */
@@ -47,10 +48,6 @@ const confirmedMax = 10;
 
 /** A result, and what a guide learns from the run. */
 type Covered = Result & { readonly moments?: readonly Moment[] };
-
-/** A history that is too hard to judge is not fine, but nothing in it is known to be wrong: the search goes on. */
-export const isFailure = ({ verdict }: Result): boolean =>
-  verdict !== "fine" && verdict !== "unknown";
 
 function runOne({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
   const run = twice ? checkDeterminism : runScenario;

@@ -4,7 +4,6 @@ import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { type AgentDefinition, isAgentDefinition } from "../../core/define.ts";
-import { seedMax } from "../../core/random.ts";
 import { type Changes, makePlan, requireScript } from "../../sim/runs/plan.ts";
 import { type Scenario, validateScenario } from "../../sim/runs/scenario.ts";
 import { parseScript, scriptActs } from "../../sim/faults/script.ts";
@@ -86,11 +85,6 @@ async function importModule(name: string) {
   const exported = await importDefault(resolve(name), "scenario").catch(blameUser);
   const definition = isAgentDefinition(exported) ? exported : undefined;
   return { exported, definition, variant: definition && scenarioOfVariant(definition) };
-}
-
-/** The seed `index` after `first`, wrapping around after the largest seed. */
-export function seedAfter(first: bigint, index: number): bigint {
-  return (first + BigInt(index)) & seedMax;
 }
 
 /**

@@ -1,12 +1,13 @@
 // `ovid sim compare`: a table of what protocols cost, with the same clients and the same faults.
 
+import { seedAfter } from "../../core/random.ts";
 import { comparedScenario, type Steps, stepsOf } from "../../sim/scenarios/group/compare.ts";
 import { comparable } from "../../sim/scenarios/registry.ts";
 import { measure, type Measured } from "../../sim/runs/measure.ts";
 import { type Changes, makePlan } from "../../sim/runs/plan.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { type Call, drawSeed, exitCodes, readSeed, UsageError } from "../shell/command.ts";
-import { findScenario, findVariant, readChanges, requirePlan, seedAfter } from "./call.ts";
+import { findScenario, findVariant, readChanges, requirePlan } from "./call.ts";
 import { Progress } from "../shell/progress.ts";
 import { print } from "../shell/output.ts";
 

@@ -17,8 +17,8 @@ import { findInevitable } from "../../sim/runs/inevitable.ts";
 import { type Result, runScenario, type Verdict } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
-import { shrink, type Shrunk } from "../../sim/runs/shrink.ts";
-import { sometimesRunsMin, Summary } from "../../sim/runs/summary.ts";
+import { shrink, type Shrunk, shrunkStoryLines } from "../../sim/runs/shrink.ts";
+import { isFailure, sometimesRunsMin, Summary } from "../../sim/runs/summary.ts";
 import {
   type Call,
   type Command,
@@ -29,7 +29,7 @@ import {
   warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
-import { type Batch, isFailure, runBatch, trialOf, work } from "./batch.ts";
+import { type Batch, runBatch, trialOf, work } from "./batch.ts";
 import { refuseSandbox } from "../grid/sandbox.ts";
 import { changeFlags, findScenario, readChanges, requirePlan } from "./call.ts";
 import { Interruption } from "../shell/signals.ts";
@@ -57,9 +57,6 @@ const verdictCodes: Readonly<Record<Verdict, number>> = {
 
 /** How many failures of a batch are listed, each with its command. */
 const listedFailuresMax = 10;
-
-/** How many events are shown of a shrunk run. */
-const shrunkStoryLines = 200;
 
 const scenarioList = inColumns(
   [...builtInScenarios.values()].map(({ name, doc }) => [`  ${name}`, doc]),

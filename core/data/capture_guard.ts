@@ -24,11 +24,11 @@ export function guardMap(map: Map<unknown, unknown>, save: (key: unknown) => voi
     },
     getOrInsert(key: unknown, value: unknown) {
       save(key);
-      return own.getOrInsert.call(this, key, value);
+      return own.has.call(this, key) ? own.get.call(this, key) : put(this, key, value);
     },
     getOrInsertComputed(key: unknown, make: (key: unknown) => unknown) {
       save(key);
-      return own.getOrInsertComputed.call(this, key, make);
+      return own.has.call(this, key) ? own.get.call(this, key) : put(this, key, make(key));
     },
     delete(key: unknown) {
       save(key);
@@ -73,4 +73,10 @@ export function isFreeMap(value: unknown): value is Map<unknown, unknown> {
 
 export function isChangeable(value: unknown): value is object {
   return typeof value === "object" && value !== null;
+}
+
+// Node 20 has no `getOrInsert` that a guard could call.
+function put(map: object, key: unknown, value: unknown): unknown {
+  Map.prototype.set.call(map, key, value);
+  return value;
 }

@@ -100,18 +100,27 @@ function mismatchLines({ expected, seen, call, states = {} }: Result): string[] 
   ];
 }
 
-/** If an agent has `boxes`, this repeats the run for its story. */
+/** The story of a failure: a title, and a line for each event. If an agent has `boxes`, this repeats the run. */
+export function tellStory(
+  { scenario, showsParts = false }: Named,
+  result: Result,
+  changes: Changes,
+): string[] {
+  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
+  if (own !== undefined) return tellBriefly(own, result);
+  const { story = [], storyTitle = `The last ${plural(story.length, "event")}` } = result;
+  return [`${storyTitle}:`, ...story];
+}
+
+/** A failure with its story, which may repeat the run, and the command that reproduces it. */
 export function formatFailure(
-  { scenario, name, from, showsParts = false }: Named,
+  named: Named,
   result: Result,
   changes: Changes,
   isShrunk = false,
 ): string {
-  const { seed, verdict, failure = "", story = [], storyTitle, virtualMs, events } = result;
-  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
-  const told = own === undefined
-    ? [`${storyTitle ?? `The last ${plural(story.length, "event")}`}:`, ...story]
-    : tellBriefly(own, result);
+  const { scenario, name, from } = named;
+  const { seed, verdict, failure = "", virtualMs, events } = result;
   const command = repeatCommand(name, seed, changes, from);
   // The long list of faults comes first, so that a terminal shows the rest.
   return [
@@ -123,7 +132,7 @@ export function formatFailure(
     ...mismatchLines(result),
     ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
     "",
-    ...told,
+    ...tellStory(named, result, changes),
     "",
     "Again with:",
     `  ${command}`,

@@ -51,6 +51,9 @@ export interface Screen {
   screen(candidates: readonly Candidate[]): Promise<boolean[]>;
 }
 
+/** How many events are shown of a shrunk run. */
+export const shrunkStoryLines = 200;
+
 /** How many grids of different sizes are kept. */
 const gridsMax = 1000;
 
@@ -293,8 +296,12 @@ class Shrinker {
  * place, would hide a rare bug behind a frequent one.
  */
 function bugOf({ verdict, failure = "" }: Result): string {
-  const place = / at (\/.*:\d+:\d+) \(seed /.exec(failure)?.[1];
-  return `${verdict} ${bugPattern.exec(failure)?.[0] ?? place ?? ""}`;
+  return `${verdict} ${bugPattern.exec(failure)?.[0] ?? placeOfFailure(failure) ?? ""}`;
+}
+
+/** Where an agent has thrown, if that is the failure. */
+export function placeOfFailure(failure: string): string | undefined {
+  return / at (\/.*:\d+:\d+) \(seed /.exec(failure)?.[1];
 }
 
 /** What a failure names before its details: an invariant, the answers, or what a run has waited for. */

@@ -26,6 +26,10 @@ export function runsToReach(share: number): number {
 /** The same for marks with the usual share. */
 export const sometimesRunsMin: number = runsToReach(usualShare);
 
+/** A history that is too hard to judge is not fine, but nothing in it is known to be wrong: the search goes on. */
+export const isFailure = ({ verdict }: Result): boolean =>
+  verdict !== "fine" && verdict !== "unknown";
+
 /** A mark that no run has reached. */
 export interface Unreached {
   readonly mark: string;

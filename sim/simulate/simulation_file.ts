@@ -4,7 +4,7 @@ import { basename, resolve } from "@std/path";
 import { gridError } from "../../box/admin/error.ts";
 import { type GridFile, refused } from "../../box/admin/grid_file.ts";
 import { findBelow } from "../../box/loader.ts";
-import { importDefault } from "../../box/plugins/load.ts";
+import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { modelNames, type Simulation } from "../../core/config/simulation.ts";
 import { type Path, quote } from "../../core/config/wording.ts";
@@ -55,10 +55,11 @@ export async function readSimulation(
   path: string,
   file: GridFile,
   runModules = true,
+  options: LoadOptions = {},
 ): Promise<SimulationFile> {
   const { simulation, problems } = checkSimulation(file.draft, file.source, file.lookUp);
   if (simulation === undefined) return { parts: undefined, problems, notRun: [] };
-  const modules = new Modules(resolve(path), file, runModules);
+  const modules = new Modules(resolve(path), file, runModules, options);
   const parts = await loadParts(simulation, modules);
   const ofWorkload = [
     ...validateOperations(simulation),
@@ -114,8 +115,10 @@ class Modules {
   readonly #gridFile: string;
   readonly #file: GridFile;
   readonly #run: boolean;
+  readonly #options: LoadOptions;
 
-  constructor(gridFile: string, file: GridFile, run: boolean) {
+  constructor(gridFile: string, file: GridFile, run: boolean, options: LoadOptions) {
+    this.#options = options;
     this.#run = run;
     this.#gridFile = gridFile;
     this.#file = file;
@@ -146,7 +149,7 @@ class Modules {
         this.notRun.push(path);
         return undefined;
       }
-      const loaded = await importDefault(module, kind);
+      const loaded = await importDefault(module, kind, this.#options);
       hint = loaded === undefined ? "it has no default export" : validateDefinition(loaded);
       hint ??= validateUse?.(loaded as Exports[K]);
       if (hint === undefined) return loaded as Exports[K];
@@ -170,8 +173,8 @@ class Modules {
  * @throws {OvidError} `grid.invalid` with all problems, one for each line, or with what to add to a grid without a
  * simulation.
  */
-export async function requireSimulation(path: string, file: GridFile) {
-  const { parts, problems } = await readSimulation(path, file);
+export async function requireSimulation(path: string, file: GridFile, options: LoadOptions = {}) {
+  const { parts, problems } = await readSimulation(path, file, true, options);
   const all = [...file.problems, ...problems].sort(compareProblems);
   const { grid, draft } = file;
   if (grid === undefined || problems.length > 0) throw refused("simulate", path, all);

@@ -1,0 +1,62 @@
+// The options of `simulate`. Tests in JavaScript have no compiler that would notice a misspelt one.
+
+import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
+import { oneOf, perhaps, show } from "../../core/config/wording.ts";
+import { parseSeed } from "../../core/random.ts";
+
+/** How {@linkcode simulate} searches. */
+export interface SimulateOptions {
+  /** How many seeds to run. Default: 100. */
+  readonly runs?: number | undefined;
+  /** The first seed, from which the others count up. Default: 1, so that a test does the same every time. */
+  readonly seed?: number | bigint | string | undefined;
+  /** Kinds of faults to leave out. Default: none. */
+  readonly without?: readonly FaultKind[] | "all" | undefined;
+  /** Whether to shorten the story of a failure, for at most 15 s. Default: true. */
+  readonly shrink?: boolean | undefined;
+  /** Ends the search after the current run. `simulate` then throws the signal's reason, or the failure that it has found. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The same, checked and with their defaults. */
+export interface Settings {
+  readonly runs: number;
+  readonly first: bigint;
+  readonly without: readonly FaultKind[];
+  readonly shrink: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+const names: readonly (keyof SimulateOptions)[] = ["runs", "seed", "without", "shrink", "signal"];
+
+/** @throws {TypeError} for an unknown option, or a value that cannot be used. */
+export function readOptions(options: SimulateOptions): Settings {
+  if (typeof options !== "object" || options === null) {
+    refuse("options", options, "an object such as { runs: 200 }");
+  }
+  for (const name of Object.keys(options)) requireKnown("option", name, names);
+  const { runs = 100, seed = 1, without = [], shrink = true, signal } = options;
+  if (!Number.isSafeInteger(runs) || runs < 1) refuse("runs", runs, "a whole number, at least 1");
+  if (typeof seed === "number" && seed > Number.MAX_SAFE_INTEGER) {
+    refuse("seed", seed, "a bigint or a string, since so large a number loses digits");
+  }
+  const kinds = without === "all" ? faultNames : without;
+  if (!Array.isArray(kinds)) refuse("without", without, 'a list of faults, or "all"');
+  for (const kind of kinds) requireKnown("fault", String(kind), faultNames);
+  if (typeof shrink !== "boolean") refuse("shrink", shrink, "true or false");
+  if (signal !== undefined && typeof signal?.throwIfAborted !== "function") {
+    refuse("signal", signal, "an AbortSignal");
+  }
+  return { runs, first: parseSeed(String(seed)), without: kinds, shrink, signal };
+}
+
+function refuse(name: string, value: unknown, wanted: string): never {
+  const found = typeof value === "bigint" ? `${value}n` : show(value);
+  throw new TypeError(`Cannot simulate: ${name} is ${found}, expected ${wanted}`);
+}
+
+function requireKnown(what: string, name: string, known: readonly string[]): void {
+  if (known.includes(name)) return;
+  const advice = perhaps(name, known) ?? `expected ${oneOf(known)}`;
+  throw new TypeError(`Cannot simulate: unknown ${what} ${show(name)}, ${advice}`);
+}

@@ -1,0 +1,156 @@
+// The work of `simulate`: loads a grid, runs its seeds, and turns the first failure into an error.
+
+import { fromFileUrl, relative } from "@std/path";
+import { inspectGrid } from "../../box/admin/grid_file.ts";
+import { sourcesOf } from "../../box/admin/load.ts";
+import { definitionsOf } from "../../box/loader.ts";
+import { plural, show } from "../../core/config/wording.ts";
+import { assert, OvidError } from "../../core/error.ts";
+import { seedAfter } from "../../core/random.ts";
+import { gridScenario } from "../grid/scenario.ts";
+import { checkDeterminism, confirmFailure } from "../runs/determinism.ts";
+import type { Changes } from "../runs/plan.ts";
+import { repeatCommand } from "../runs/repeat_command.ts";
+import { formatFailure, formatMissed, tellStory } from "../runs/report.ts";
+import { type Result, runScenario } from "../runs/run.ts";
+import type { Scenario } from "../runs/scenario.ts";
+import { placeOfFailure, shrink, shrunkStoryLines } from "../runs/shrink.ts";
+import { isFailure, Summary } from "../runs/summary.ts";
+import { guardHandlers } from "../world/ambient.ts";
+import { SimulationError } from "./error.ts";
+import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
+import { requireSimulation } from "./simulation_file.ts";
+import { Stretches } from "./stretches.ts";
+import { openUserModules, type UserModules } from "./user_modules.ts";
+
+/** What {@linkcode simulate} has run, all without a failure. */
+export interface SimulationSummary {
+  /** How many seeds. */
+  readonly runs: number;
+  /** The first of them, in decimal digits. */
+  readonly seed: string;
+  /** How many events all runs had together. */
+  readonly events: number;
+  /** How much virtual time they took together, in milliseconds. */
+  readonly virtualMs: number;
+  /** The hash that `ovid sim` prints for the same seeds, on every machine and in every runtime. */
+  readonly hash: string;
+  /** How often each mark was reached, such as `fault.kill`. */
+  readonly reached: { readonly [mark: string]: number };
+}
+
+/** A longer story is better than a test that times out without any. */
+const shrinkMsMax = 15_000;
+
+export async function search(
+  grid: string | URL,
+  options: SimulateOptions,
+): Promise<SimulationSummary> {
+  const settings = readOptions(options);
+  const { runs, first, without, signal } = settings;
+  const path = pathOf(grid);
+  using modules = openUserModules();
+  const scenario = await loadScenario(path, modules);
+  const changes = { without };
+  const summary = new Summary(scenario);
+  using stretches = new Stretches({ isMuted: runs > 1 });
+  let failed: Result | undefined;
+  for (let index = 0; index < runs && failed === undefined; index++) {
+    await stretches.next();
+    signal?.throwIfAborted();
+    const result = runScenario(scenario, seedAfter(first, index), { changes });
+    summary.add(result);
+    if (isFailure(result)) failed = inOwnFiles(result, modules);
+  }
+  stretches[Symbol.dispose]();
+  // Otherwise a run that was too hard to judge.
+  failed ??= summary.failures[0];
+  if (failed !== undefined) throw await explain(path, failed, settings);
+  if (summary.missed.length > 0) {
+    const message = `${plural(runs, "seed")} of ${path} ${formatMissed(summary.missed)}`;
+    throw new OvidError("sim.unreached", message);
+  }
+  const { events, virtualMs, hash, tallies } = summary;
+  const reached = Object.fromEntries(Array.from(tallies, ([mark, { count }]) => [mark, count]));
+  return { runs, seed: String(first), events, virtualMs, hash, reached };
+}
+
+/** The path for a command line. */
+function pathOf(grid: string | URL): string {
+  if (typeof grid === "string") return grid;
+  // The URL of a test that runs in a simulated browser is of another class.
+  if (String(grid).startsWith("file:")) return relative(Deno.cwd(), fromFileUrl(String(grid)));
+  throw new TypeError(`Cannot simulate ${show(grid)}, expected the path of a grid file`);
+}
+
+async function loadScenario(path: string, { importModule }: UserModules): Promise<Scenario> {
+  const release = guardHandlers();
+  try {
+    // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
+    const file = await inspectGrid(path, { insecure: true, sandbox: "ignored", importModule });
+    const { grid, parts } = await requireSimulation(path, file, { importModule });
+    const sources = sourcesOf(file.loaded.types);
+    return gridScenario({
+      ...parts,
+      grid,
+      definitions: definitionsOf(file.loaded),
+      stackOf: (type, error) => sources.get(type)?.stackOf(error),
+    });
+  } finally {
+    release();
+  }
+}
+
+/** Repeats a failure with modules that are loaded again, as its command would, and shortens it. */
+async function explain(path: string, failed: Result, settings: Settings): Promise<SimulationError> {
+  const { without, signal } = settings;
+  using modules = openUserModules();
+  const scenario = await loadScenario(path, modules);
+  using stretches = new Stretches({ isMuted: true });
+  const seed = BigInt(failed.seed);
+  let changes: Changes = { without };
+  await stretches.next();
+  let result = failed.verdict === "determinism"
+    ? failed
+    : confirmFailure(failed, inOwnFiles(checkDeterminism(scenario, seed, { changes }), modules));
+  let isShrunk = false;
+  if (settings.shrink && (result.verdict === "safety" || result.verdict === "liveness")) {
+    const enough = new AbortController();
+    const tried = async () => {
+      await stretches.next();
+      if (stretches.elapsedMs > shrinkMsMax || signal?.aborted) enough.abort();
+    };
+    // With no other seeds, so that the seed of the error is the one that has failed.
+    ({ changes } = await shrink(scenario, seed, changes, {
+      seedsMax: 0,
+      tried,
+      signal: enough.signal,
+    }));
+    isShrunk = !enough.signal.aborted;
+    result = runScenario(scenario, seed, { changes, storyLines: shrunkStoryLines });
+  }
+  const named = { scenario, name: path };
+  const { verdict, failure = "" } = inOwnFiles(result, modules);
+  assert(verdict !== "fine", "a shrunk run still fails");
+  const report = modules.inOwnFiles(formatFailure(named, result, changes, isShrunk));
+  const message = `${path} fails with seed ${seed}: ${failure.split("\n", 1)[0]}\n\n${report}`;
+  const story = tellStory(named, result, changes).slice(1).map(modules.inOwnFiles);
+  const command = repeatCommand(path, result.seed, changes);
+  return withPlace(
+    new SimulationError(message, { seed: result.seed, verdict, failure, story, command }),
+  );
+}
+
+function inOwnFiles(result: Result, modules: UserModules): Result {
+  const { failure } = result;
+  return failure === undefined ? result : { ...result, failure: modules.inOwnFiles(failure) };
+}
+
+/** Begins the stack at the place where the user's code threw, if it did: test runners show that line. */
+function withPlace(error: SimulationError): SimulationError {
+  const place = placeOfFailure(error.failure);
+  const head = `${error.message}\n`;
+  if (place === undefined || error.stack === undefined) return error;
+  error.stack = error.stack.replace(head, () => `${head}    at ${place}\n`);
+  return error;
+}

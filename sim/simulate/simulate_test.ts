@@ -1,0 +1,82 @@
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
+import { OvidError } from "../../core/error.ts";
+import { ovid, projectPath, Workspace } from "../../tests/e2e/support.ts";
+import { simulate, type SimulateOptions, SimulationError } from "../mod.ts";
+
+const counter = (file: string) => projectPath("examples", "guide", "03_counter", file);
+
+Deno.test("simulate() runs the seeds that ovid sim runs, and lets timers fire meanwhile", async () => {
+  const grid = counter("repaired.json");
+  await simulate(grid, { runs: 1 });
+  const [zone, { log }] = [Deno.env.get("TZ"), console];
+  const seen: boolean[] = [];
+  const timer = setInterval(() => seen.push(console.log === log && Deno.env.get("TZ") === zone));
+  const summary = await simulate(grid, { runs: 150, seed: 7n, without: ["kill"] });
+  clearInterval(timer);
+  assert(seen.length > 0 && seen.every((isUntouched) => isUntouched));
+  const { stdout } = await ovid(["sim", grid, "7", "--runs=150", "--without=kill", "--jobs=1"]);
+  assertStringIncludes(stdout, `hash ${summary.hash}`);
+  assertEquals([summary.runs, summary.seed, summary.reached["fault.kill"]], [150, "7", undefined]);
+});
+
+Deno.test("simulate() throws the seed, a shorter story, and a command that repeats it", async () => {
+  const grid = counter("broken.json");
+  const error = await assertRejects(() => simulate(grid, { seed: 2 }), SimulationError);
+  assertEquals([error.seed, error.verdict], ["2", "safety"]);
+  for (const part of ["seed 2", error.command, ...error.story, ...error.failure.split("\n")]) {
+    assertStringIncludes(error.message, part);
+  }
+  const { code, stdout } = await ovid(error.command.split(" ").slice(1));
+  assertEquals(code, 10);
+  assertStringIncludes(stdout, error.failure.replaceAll("\n", "\n  "));
+  const whole = await assertRejects(
+    () => simulate(grid, { seed: 2, shrink: false }),
+    SimulationError,
+  );
+  const events = ({ message }: Error) => Number(/ and (\d+) events/.exec(message)?.[1]);
+  assert(events(error) < events(whole));
+});
+
+Deno.test("simulate() fails if its runs miss a mark that the grid wants reached", async () => {
+  using workspace = new Workspace().copy("examples", "guide", "03_counter");
+  const file = workspace.file("repaired.json");
+  const grid = JSON.parse(Deno.readTextFileSync(file));
+  grid.simulation.sometimes = ["fault.kill"];
+  Deno.writeTextFileSync(file, JSON.stringify(grid));
+  const missing = () => simulate(file, { runs: 120, without: "all" });
+  const error = await assertRejects(missing, OvidError, "never reached: fault.kill");
+  assertEquals(error.code, "sim.unreached");
+});
+
+Deno.test("simulate() ends when its signal is aborted", async () => {
+  const signal = AbortSignal.abort(new Error("enough"));
+  await assertRejects(() => simulate(counter("repaired.json"), { signal }), Error, "enough");
+});
+
+Deno.test("simulate() refuses options and grids that it cannot use", async () => {
+  const refused: readonly (readonly [options: unknown, text: RegExp])[] = [
+    [{ run: 5 }, /unknown option "run", perhaps "runs"/],
+    [{ jobs: 2 }, /unknown option "jobs", expected one of runs, seed/],
+    [200, /options is 200, expected an object/],
+    [{ runs: 0 }, /runs is 0/],
+    [{ runs: "5" }, /runs is "5"/],
+    [{ seed: -1 }, /"-1" as a seed/],
+    [{ seed: 2 ** 60 }, /expected a bigint or a string/],
+    [{ without: ["kil"] }, /unknown fault "kil", perhaps "kill"/],
+    [{ without: "kill" }, /expected a list of faults/],
+    [{ shrink: "no" }, /expected true or false/],
+  ];
+  for (const [options, text] of refused) {
+    const call = () => simulate(counter("repaired.json"), options as SimulateOptions);
+    assertMatch((await assertRejects(call, Error)).message, text);
+  }
+  await assertRejects(() => simulate(counter("none.json")), OvidError, "there is no such file");
+  const plain = projectPath("examples", "kvs", "grid.json");
+  await assertRejects(() => simulate(plain), OvidError, 'it has no "simulation"');
+});

@@ -1,0 +1,58 @@
+// Cuts a long search into short stretches. A stretch has the process to itself, as `ovid sim` has: its time zone is UTC,
+// and `console.log` prints nothing. Between stretches a test runner and other tests find all as they left it.
+
+/** How long a stretch is. A test may have stopped the clock, so its runs are counted, too. */
+const stretchMs = 50;
+const stretchRunsMax = 100;
+
+// deno-lint-ignore ovid/virtual -- This times the search, and no run.
+const realNow = (): number => performance.now();
+
+export class Stretches implements Disposable {
+  readonly #isMuted: boolean;
+  readonly #startAt = realNow();
+  #end: (() => void) | undefined;
+  #endAt = 0;
+  #runs = 0;
+
+  constructor({ isMuted }: { readonly isMuted: boolean }) {
+    this.#isMuted = isMuted;
+  }
+
+  /** The real time since the search began. */
+  get elapsedMs(): number {
+    return realNow() - this.#startAt;
+  }
+
+  /** Await this before each run. */
+  async next(): Promise<void> {
+    if (this.#end !== undefined && ++this.#runs < stretchRunsMax && realNow() < this.#endAt) return;
+    this[Symbol.dispose]();
+    await turnOfEventLoop();
+    const [zone, { log }] = [Deno.env.get("TZ"), console];
+    Deno.env.set("TZ", "UTC");
+    if (this.#isMuted) console.log = () => {};
+    this.#end = () => {
+      if (this.#isMuted) console.log = log;
+      if (zone === undefined) Deno.env.delete("TZ");
+      else Deno.env.set("TZ", zone);
+    };
+    this.#endAt = realNow() + stretchMs;
+    this.#runs = 0;
+  }
+
+  /** Ends the current stretch. */
+  [Symbol.dispose](): void {
+    this.#end?.();
+    this.#end = undefined;
+  }
+}
+
+// Not by a timer, which never fires in a test that has faked them.
+function turnOfEventLoop(): Promise<void> {
+  const { port1, port2 } = new MessageChannel();
+  return new Promise((resolve) => {
+    port1.onmessage = () => resolve(port1.close());
+    port2.postMessage(undefined);
+  });
+}
