@@ -1,6 +1,6 @@
 // `ovid new`: writes the first files of a user's own project.
 
-import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
+import { basename, dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { shellWord } from "../../core/config/wording.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
@@ -49,7 +49,7 @@ const templates: { readonly [kind in "typed" | "text"]: Template } = {
 
 interface NewFile {
   readonly name: string;
-  readonly text: string;
+  readonly text: string | Uint8Array;
 }
 
 /** The JSON Schema of grid files, by which editors complete and check them. */
@@ -149,7 +149,8 @@ async function writeFiles(folder: string, files: readonly NewFile[]): Promise<vo
       for (const place of [draft, folder]) {
         await Deno.mkdir(dirname(join(place, name)), { recursive: true });
       }
-      await Deno.writeTextFile(join(draft, name), text);
+      const bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
+      await Deno.writeFile(join(draft, name), bytes);
     }
     for (const { name } of files) await Deno.rename(join(draft, name), join(folder, name));
   });
@@ -185,9 +186,13 @@ function findConfig(folder: string): string | undefined {
 
 export const command: Command = {
   name: "new",
-  synopsis: "agent|lab NAME",
+  synopsis: "service|agent|lab NAME",
   doc:
-    `ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
+    `ovid new service NAME writes a folder with a Node project: an agent on three boxes with a request, an alarm and an
+activity, an HTTP gateway, and tests in vitest. The project gets a copy of this Ovid, in vendor/. Run npm install in it,
+then npm test and npm start.
+
+ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
 .vscode/settings.json for editors if they are missing. If Ovid runs from its sources, a deno.json says where they are.
 The tests and the simulation pass: change the agent, and see what fails. By default the agent is a counter that takes
 messages with schemas. With --text it speaks GoOvid's text at numbered ports.
@@ -196,7 +201,7 @@ ovid new lab writes a folder NAME with an assignment, which ovid grade grades an
 servers of a chatroom, in any language; with --agents, they write agents, and simulations are the tests.
 
 Existing files are never overwritten: exit code 2.`,
-  words: ["agent", "lab"],
+  words: ["service", "agent", "lab"],
   operands: [2, 2],
   alternatives: [["typed", "text", "agents"]],
   flags: {
@@ -213,11 +218,56 @@ Existing files are never overwritten: exit code 2.`,
   },
   async run(call) {
     const [what = "", name = ""] = call.operands;
+    if (what === "service") return await newService(name, call);
     if (what === "lab") return await newLab(name, call);
-    if (what !== "agent") throw new UsageError(unknownWord(what, what, ["agent", "lab"]));
+    if (what !== "agent") {
+      throw new UsageError(unknownWord(what, what, ["service", "agent", "lab"]));
+    }
     return await newAgent(name, call);
   },
 };
+
+async function newService(path: string, call: Call): Promise<number> {
+  const flag = ["typed", "text", "agents"].find((each) => call.has(each));
+  if (flag !== undefined) throw new UsageError(`Cannot use --${flag} for a service`);
+  const folder = isAbsolute(path) ? path : join(call.value("into") ?? ".", path);
+  const name = basename(resolve(folder));
+  requireServiceName(name);
+  const { curlLine, serviceFiles, VENDORED } = await import("./service_files.ts");
+  const { ownArchive } = await import("./own_package.ts");
+  const texts = await serviceFiles(name);
+  const there = [...texts.keys(), VENDORED].filter((file) => exists(join(folder, file)));
+  if (there.length > 0) {
+    const files = there.map((file) => join(folder, file)).join(", ");
+    throw new UsageError(`Cannot write service ${name}: ${files} is there already`);
+  }
+  const files = [...texts, [VENDORED, await ownArchive()] as const];
+  await writeFiles(folder, files.map(([name, text]) => ({ name, text })));
+  print([
+    ...files.map(([file]) => `wrote ${join(folder, file)}`),
+    "",
+    "Next:",
+    ...relative(Deno.cwd(), folder) === "" ? [] : [`  cd ${shellWord(folder)}`],
+    "  npm install",
+    "  npm test",
+    "  npm start",
+    "and while it runs, in another terminal:",
+    `  ${curlLine(name)}`,
+  ].join("\n"));
+  return exitCodes.fine;
+}
+
+/** The name is that of a package, an agent and its type, and a part of a URL. */
+function requireServiceName(name: string): void {
+  const refuse = (why: string) =>
+    new UsageError(`Cannot name a service ${JSON.stringify(name)}${why}`);
+  if (!/^[a-z][a-z0-9_-]{0,31}$/.test(name)) {
+    throw refuse(", expected up to 32 of a to z, 0 to 9, _ and -, a letter first");
+  }
+  if (["ovid", "zod", "vitest", "web"].includes(name) || builtIns.has(name)) {
+    throw refuse(": the project needs that name for something else");
+  }
+}
 
 async function newLab(name: string, call: Call): Promise<number> {
   if (call.has("typed") || call.has("text")) {

@@ -87,8 +87,8 @@ export function readLicenses(): Promise<string> {
   return Deno.readTextFile(join(folder, isBuilt ? LICENSES : "LICENSE"));
 }
 
-// A single executable has all of its modules in one folder.
-function programFolder(): string {
+/** The folder in which the built program has all of its modules. */
+export function programFolder(): string {
   return dirname(fromFileUrl(import.meta.url));
 }
 

@@ -2,35 +2,22 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join, toFileUrl } from "@std/path";
+import { tryService } from "./service.ts";
 import {
+  binary,
   copyExample,
   eventually,
+  fine,
+  follow,
   freeOffset,
   making,
-  type Outcome,
+  npmEnv as env,
+  npmFolder as folder,
   projectPath,
   run,
   scratch,
-  start,
+  warm,
 } from "./support.ts";
-
-/** What npm finds where a user starts it; nothing in it is for Deno. */
-const env = Object.fromEntries(
-  Object.entries({ ...Deno.env.toObject(), NO_COLOR: "1" })
-    .filter(([name]) => !/^(DENO|OVID)/.test(name)),
-);
-const folder = join(scratch, "npm");
-
-async function fine(
-  command: string,
-  args: readonly string[],
-  options: { readonly cwd?: string; readonly stdin?: string } = {},
-): Promise<Outcome> {
-  const outcome = await run(command, args, { cwd: folder, env, ...options });
-  const { code, stdout, stderr } = outcome;
-  assertEquals(code, 0, `${command} ${args.join(" ")}\n${stdout}${stderr}`);
-  return outcome;
-}
 
 /** A git URL of the project's files as they are now, in one commit: the project's own history may be shallow or missing. */
 async function commitProject(): Promise<string> {
@@ -57,7 +44,7 @@ async function installed(project: string) {
   );
   // The bundler names shared modules by a hash that includes the paths of their sources, and the others import them.
   const files = stdout.trim().split("\n").map((line) =>
-    line.replace(/^.* (\.\/lib\/\w+\.js)$/, "$1").replace(/chunk_\w+/, "chunk")
+    line.replace(/^.* (\.\/lib\/(?:node\/)?\w+\.js)$/, "$1").replace(/chunk_\w+/, "chunk")
   );
   return { files: files.sort(), manifest };
 }
@@ -75,22 +62,6 @@ const importClient = [
   "-e",
   'import("ovid/client").then((it) => console.log(typeof it.GobbyClient))',
 ];
-
-/** Starts a command of the package; its output grows in the result until the end. */
-function follow(command: string, args: readonly string[]) {
-  const child = start(command, args, { cwd: folder, env });
-  const output = { text: "" };
-  const reading = [child.stdout, child.stderr].map(async (stream) => {
-    for await (const text of stream.pipeThrough(new TextDecoderStream())) output.text += text;
-  });
-  return {
-    output,
-    async [Symbol.asyncDispose]() {
-      child.kill("SIGTERM");
-      await Promise.all([child.status, ...reading, child.stdin.close().catch(() => {})]);
-    },
-  };
-}
 
 const holder = `
 import { readFileSync } from "node:fs";
@@ -145,11 +116,15 @@ Deno.test({
   name: "the npm package, installed by npm alone, has the program and a client for Node",
   ignore: making === undefined,
   async fn(test) {
-    const source = join(scratch, "packed", "npm");
     await Deno.mkdir(folder);
-    const pack = ["task", "--quiet", "pack", "--out", source];
-    const { stdout } = await fine(Deno.execPath(), pack, { cwd: projectPath() });
-    const [, archive = ""] = /npm install (.+)\n$/.exec(stdout) ?? [];
+    // In a clone, a new service gets the archive of `deno task pack`.
+    const packed = join(scratch, "packed");
+    await fine(Deno.execPath(), ["task", "--quiet", "ovid", "new", "service", packed], {
+      cwd: projectPath(),
+    });
+    const archive = join(packed, "vendor", "ovid-0.1.0.tgz");
+    await fine("tar", ["-xzf", archive], { cwd: packed });
+    const source = join(packed, "package");
     await fine("npm", ["install", "--no-audit", "--no-fund", archive]);
     await fine("npm", ["install", "--no-audit", "--no-fund", "node-cron@4.6.0"]);
 
@@ -158,6 +133,17 @@ Deno.test({
 
     await test.step("from the archive, it runs a box, writes an agent and has the client", async () => {
       await assertWorks(folder);
+    });
+
+    await tryService(test, folder);
+
+    await test.step("the installed package and the executable give a service the same package", async () => {
+      const list = async (project: string) =>
+        (await fine("tar", ["-tzf", join(project, "vendor", "ovid-0.1.0.tgz")])).stdout
+          .replaceAll(/(?<=[_-])[A-Z\d]{8}(?=\.js$)/gm, "").split("\n").sort();
+      await fine(binary, ["new", "service", "carried"], { env: warm });
+      assertEquals(await list(join(folder, "carried")), await list(packed));
+      assertEquals(await list(`${folder}-moved`), await list(packed));
     });
 
     await test.step("from a git URL, it has the same files, and does the same", async () => {

@@ -2,6 +2,7 @@
 // import nothing from the project's sources. OVID_BINARY names an executable to test; without it one is built, once, in
 // a temporary folder.
 
+import { assertEquals } from "@std/assert";
 import { fromFileUrl, join, resolve } from "@std/path";
 import { freePorts } from "../ports.ts";
 
@@ -179,4 +180,41 @@ export async function leftBehind(): Promise<Process[]> {
     found.push({ pid: Number(name), command: (await read("cmdline")).replaceAll("\0", " ") });
   }
   return found;
+}
+
+/** What npm finds where a user starts it; nothing in it is for Deno. */
+export const npmEnv = Object.fromEntries(
+  Object.entries({ ...Deno.env.toObject(), NO_COLOR: "1" })
+    .filter(([name]) => !/^(DENO|OVID)/.test(name)),
+);
+
+/** Where the npm package is installed. */
+export const npmFolder: string = join(scratch, "npm");
+
+/** Runs a command that must succeed, by default as a user of npm. */
+export async function fine(
+  command: string,
+  args: readonly string[],
+  options: RunOptions = {},
+): Promise<Outcome> {
+  const outcome = await run(command, args, { cwd: npmFolder, env: npmEnv, ...options });
+  const { code, stdout, stderr } = outcome;
+  assertEquals(code, 0, `${command} ${args.join(" ")}\n${stdout}${stderr}`);
+  return outcome;
+}
+
+/** Starts a command of the package; its output grows in the result until the end. */
+export function follow(command: string, args: readonly string[], cwd = npmFolder) {
+  const child = start(command, args, { cwd, env: npmEnv });
+  const output = { text: "" };
+  const reading = [child.stdout, child.stderr].map(async (stream) => {
+    for await (const text of stream.pipeThrough(new TextDecoderStream())) output.text += text;
+  });
+  return {
+    output,
+    async [Symbol.asyncDispose]() {
+      child.kill("SIGTERM");
+      await Promise.all([child.status, ...reading, child.stdin.close().catch(() => {})]);
+    },
+  };
 }

@@ -108,7 +108,7 @@ function importMap(instead: Readonly<Record<string, string>>): string {
 }
 
 /** The project's import map, in the form that a bundler for Node packages expects. */
-const IMPORTS: Record<string, string> = Object.fromEntries(
+export const IMPORTS: Record<string, string> = Object.fromEntries(
   Object.entries(config.imports).map(([name, target]) => {
     const [, packageName, path = ""] = /^npm:((?:@[^/]+\/)?[^@/]+)@[^/]+(\/.*)?$/.exec(target) ??
       [];
@@ -120,7 +120,7 @@ const IMPORTS: Record<string, string> = Object.fromEntries(
  * Runs the bundler beside a folder node_modules that links the packages of the lock file by name. The bundler must work in
  * the folder above it: in a clone where npm has installed zod, it would find that one too, and bundle both.
  */
-async function withPackages<T>(
+export async function withPackages<T>(
   work: (folder: string, folders: ReadonlyMap<string, string>) => Promise<T>,
 ): Promise<T> {
   const temporary = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-bundle-" }));

@@ -1,9 +1,12 @@
 // `deno task compile`: writes the program as a single executable, and reports which of the two kinds it has built.
 
 import { dirname, join, resolve } from "@std/path";
+import { ARCHIVE } from "../../cli/project/own_package.ts";
+import { packageArchive } from "../../cli/project/tar.ts";
 import { engineFlags } from "../../master/bench/bare_command.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT } from "../files.ts";
+import { packageFiles } from "../npm/lib.ts";
 import { bundleProgram, type Files, IMPORT_MAP, MAIN } from "./bundle.ts";
 import { selfExtractor } from "./self_extractor.ts";
 import { tryExecutable } from "./trial.ts";
@@ -78,7 +81,9 @@ async function main(): Promise<void> {
   const out = resolve(call.value("out") ?? join(ROOT, "dist", "ovid"));
   await Deno.mkdir(dirname(out), { recursive: true });
   console.error("Bundling the program");
-  const files = await bundleProgram();
+  const program = await bundleProgram();
+  // For the projects that `ovid new service` writes.
+  const files = new Map(program).set(ARCHIVE, packageArchive(await packageFiles(program)));
   const asked = call.has("self-extracting");
   const why = asked ? "as asked" : await compileNatively(files, out);
   if (why !== undefined) {

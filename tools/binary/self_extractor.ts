@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
 import { join } from "@std/path";
 import { engineFlags } from "../../master/bench/bare_command.ts";
+import { ARCHIVE } from "../../cli/project/own_package.ts";
 import { version } from "../../cli/shell/self.ts";
 import { ROOT } from "../files.ts";
 import type { Files } from "./bundle.ts";
@@ -69,17 +70,18 @@ async function unpackScript(files: Files): Promise<string> {
   const source = await Deno.readTextFile(join(ROOT, "tools/binary/unpack.ts"));
   const decoder = new TextDecoder();
   const texts: [string, string][] = [];
-  const executables: [string, string][] = [];
+  const binaries: [string, string][] = [];
   for (const [name, bytes] of files) {
-    if (name === BUNDLER_EXECUTABLE) executables.push([name, gzipSync(bytes).toString("base64")]);
+    const isBinary = name === BUNDLER_EXECUTABLE || name === ARCHIVE;
+    if (isBinary) binaries.push([name, gzipSync(bytes).toString("base64")]);
     else texts.push([name, decoder.decode(bytes)]);
   }
   return [
     stripTypeScriptTypes(source),
     `const [folder = "", target = ""] = Deno.args;`,
     `const texts = ${JSON.stringify(Object.fromEntries(texts))};`,
-    `const executables = ${JSON.stringify(Object.fromEntries(executables))};`,
-    `unpack({ texts, executables }, folder, target);`,
+    `const binaries = ${JSON.stringify(Object.fromEntries(binaries))};`,
+    `unpack({ texts, binaries }, folder, target);`,
     "",
   ].join("\n");
 }

@@ -8,7 +8,7 @@ import { gunzipSync } from "node:zlib";
 export interface Packed {
   readonly texts: Readonly<Record<string, string>>;
   /** Compressed with gzip, in base64. */
-  readonly executables: Readonly<Record<string, string>>;
+  readonly binaries: Readonly<Record<string, string>>;
 }
 
 /** How many versions stay, each with 100 MB. */
@@ -19,18 +19,18 @@ const versionsMax = 3;
  *
  * If several processes unpack at the same time, the first one wins, and the others use its folder.
  */
-export function unpack({ texts, executables }: Packed, folder: string, target: string): void {
+export function unpack({ texts, binaries }: Packed, folder: string, target: string): void {
   Deno.mkdirSync(`${folder}/lib`);
   for (const [name, text] of Object.entries(texts)) {
     const inner = name.lastIndexOf("/");
     if (inner > 0) Deno.mkdirSync(`${folder}/lib/${name.slice(0, inner)}`, { recursive: true });
     Deno.writeTextFileSync(`${folder}/lib/${name}`, text, { createNew: true });
   }
-  for (const [name, packed] of Object.entries(executables)) {
+  for (const [name, packed] of Object.entries(binaries)) {
     const bytes = gunzipSync(Buffer.from(packed, "base64"));
     Deno.writeFileSync(`${folder}/lib/${name}`, bytes, { createNew: true, mode: 0o700 });
   }
-  const paths = Object.keys({ ...texts, ...executables }).map((name) => `lib/${name}`);
+  const paths = Object.keys({ ...texts, ...binaries }).map((name) => `lib/${name}`);
   Deno.removeSync(`${folder}/unpack.js`);
   Deno.writeTextFileSync(`${folder}/in_use`, "");
   // After a power cut there must be no folder that looks complete but has empty files.

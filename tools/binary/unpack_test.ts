@@ -8,7 +8,7 @@ Deno.test("unpack() keeps the three latest versions, and all that run", async ()
     const folder = `${place}/new.${version}`;
     Deno.mkdirSync(folder);
     for (const name of ["ovid", "unpack.js"]) Deno.writeTextFileSync(`${folder}/${name}`, "");
-    unpack({ texts: { "main.js": "" }, executables: {} }, folder, `${place}/v${version}`);
+    unpack({ texts: { "main.js": "" }, binaries: {} }, folder, `${place}/v${version}`);
     Deno.utimeSync(`${place}/v${version}/in_use`, version, version);
   };
   try {

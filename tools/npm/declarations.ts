@@ -37,15 +37,22 @@ export function renameImports(text: string, ending: string): string {
     .replaceAll(/(new URL\("[^"\n]*)\.ts", import\.meta\.url\)/g, `$1${ending}", import.meta.url)`);
 }
 
-/** The declarations of `entries` and of all modules that these mention, by their paths. They import only zod. */
-export async function declarationFiles(entries: readonly string[]): Promise<Map<string, string>> {
+/** A program for {@linkcode declarationFiles}. */
+export function openForDeclarations(entries: readonly string[]): Promise<ts.Program> {
   // The gate checks the sources. Checking them again, or emitting all modules, would be most of the time of an install.
-  const program = await openProgram(entries, {
+  return openProgram(entries, {
     emitDeclarationOnly: true,
     noCheck: true,
     outDir: ROOT,
     rootDir: ROOT,
   });
+}
+
+/** The declarations of `entries` and of all modules that these mention, by their paths. They import only zod. */
+export function declarationFiles(
+  program: ts.Program,
+  entries: readonly string[],
+): Map<string, string> {
   const needed = new Map<string, string>();
   const add = (path: string) => {
     const source = program.getSourceFile(join(ROOT, path.replace(/\.d\.ts$/, ".ts")));

@@ -1,35 +1,56 @@
-// Builds the folder `lib` of the npm package: the program, the client library, and their types. package.json says what
-// else belongs to the package.
+// Builds the files of the npm package. Its folder `lib` has the program, the modules for Node, and their types;
+// package.json says what else belongs to it.
 
 import { dirname, join } from "@std/path";
-import { bundleClient, bundleProgram } from "../binary/bundle.ts";
+import { isLeftOver } from "../../cli/project/own_package.ts";
+import { isScript } from "../../cli/project/tar.ts";
+import { bundleClient, type Files } from "../binary/bundle.ts";
 import { BUNDLER, BUNDLER_EXECUTABLE, BUNDLER_MAIN } from "../binary/bundler.ts";
 import { launchScript } from "../binary/self_extractor.ts";
 import { typeFiles } from "../binary/types.ts";
-import { ENTRY_POINTS, ROOT } from "../files.ts";
-import { declarationFiles } from "./declarations.ts";
+import { ENTRY_POINTS, manifest, projectFiles, ROOT } from "../files.ts";
+import { declarationFiles, openForDeclarations } from "./declarations.ts";
+import { bundleForNode, IN_NODE } from "./node_bundle.ts";
 
-/** Replaces the folder `lib` in `folder`. */
-export async function writeLib(folder: string): Promise<void> {
-  console.error("Bundling the program and the client");
-  const files = new Map<string, Uint8Array | string>(await bundleProgram());
+const encode = (text: string) => new TextEncoder().encode(text);
+
+/** The files of `lib`, by their paths in the package. */
+export async function libFiles(bundledProgram: Files): Promise<Files> {
+  console.error("Bundling the modules for Node, and writing their types");
+  const files = new Map([...bundledProgram, ...await typeFiles()]);
   // npm installs the bundler, with the executable for the user's platform.
   files.delete(BUNDLER_EXECUTABLE);
   files.delete(BUNDLER_MAIN);
   files.set(BUNDLER, await Deno.readFile(join(ROOT, "tools/npm/esbuild.js")));
   files.set("client.js", await bundleClient());
-  files.set("launch.sh", await launchScript());
-  console.error("Writing their types");
-  for (const [name, bytes] of await typeFiles()) files.set(name, bytes);
-  for (const [name, text] of await declarationFiles(ENTRY_POINTS)) {
-    files.set(`declarations/${name}`, text);
+  files.set("launch.sh", encode(await launchScript()));
+  const program = await openForDeclarations([...ENTRY_POINTS, ...IN_NODE.values()]);
+  for (const [name, text] of declarationFiles(program, ENTRY_POINTS)) {
+    files.set(`declarations/${name}`, encode(text));
   }
-  const lib = join(folder, "lib");
-  await Deno.remove(lib, { recursive: true }).catch(() => {});
-  for (const [name, content] of files) {
-    const path = join(lib, name);
+  // Last: the bundler asks the compiler in any order, which would change the order of unions in the types.
+  for (const [name, bytes] of await bundleForNode(program)) files.set(`node/${name}`, bytes);
+  return new Map(Array.from(files, ([name, bytes]) => [`lib/${name}`, bytes]));
+}
+
+/** All files of the package, by their paths. */
+export async function packageFiles(bundledProgram: Files): Promise<Files> {
+  const files = new Map(await libFiles(bundledProgram));
+  const named = ["README.md", "LICENSE", manifest.bin.ovid, ...manifest.files];
+  for (const path of await projectFiles(ROOT)) {
+    const belongs = named.some((name) => path === name || path.startsWith(`${name}/`));
+    if (belongs && !isLeftOver(path)) files.set(path, await Deno.readFile(join(ROOT, path)));
+  }
+  // The scripts need the clone, and npm would run `prepare` to pack or publish the package.
+  const text = JSON.stringify({ ...manifest, scripts: undefined }, undefined, 2);
+  return files.set("package.json", encode(`${text}\n`));
+}
+
+/** Writes files of the package into a folder. */
+export async function writeFiles(folder: string, files: Files): Promise<void> {
+  for (const [name, bytes] of files) {
+    const path = join(folder, name);
     await Deno.mkdir(dirname(path), { recursive: true });
-    if (typeof content === "string") await Deno.writeTextFile(path, content);
-    else await Deno.writeFile(path, content);
+    await Deno.writeFile(path, bytes, { mode: isScript(bytes) ? 0o755 : 0o644 });
   }
 }

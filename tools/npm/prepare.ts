@@ -19,8 +19,11 @@ async function build(): Promise<void> {
   const stamp = join(ROOT, "lib", "sources.sha256");
   const hash = await hashSources();
   if (ifThere(() => Deno.readTextFileSync(stamp)) === hash) return;
-  const { writeLib } = await import("./lib.ts");
-  await writeLib(ROOT);
+  const { bundleProgram } = await import("../binary/bundle.ts");
+  const { libFiles, writeFiles } = await import("./lib.ts");
+  const files = await libFiles(await bundleProgram());
+  await Deno.remove(join(ROOT, "lib"), { recursive: true }).catch(() => {});
+  await writeFiles(ROOT, files);
   await Deno.writeTextFile(stamp, hash);
 }
 

@@ -1,0 +1,54 @@
+// The npm package of the Ovid that is running. The registry's package of that name is somebody else's, so a new project
+// gets a copy of this one.
+
+import { dirname, join } from "@std/path";
+import { exists } from "../../box/if_there.ts";
+import { printError } from "../shell/output.ts";
+import { configFile, isBuilt, programFolder, version } from "../shell/self.ts";
+import { packageArchive } from "./tar.ts";
+
+/** The name of the archive, as npm writes it. The executable has it among its files. */
+export const ARCHIVE = `ovid-${version}.tgz`;
+
+/** What running the package or its examples leaves in its folder: the exclusions of `files` in package.json. */
+export function isLeftOver(path: string): boolean {
+  return /^lib\/(?:deno|sources\.sha256)(?:\/|$)|^examples\/(?:.*\/)?keys(?:\/|$)/.test(path) ||
+    /(?:^|\/)(?:\.ovid|node_modules)(?:\/|$)/.test(path);
+}
+
+export async function ownArchive(): Promise<Uint8Array> {
+  if (!isBuilt) return await packClone(dirname(configFile()));
+  const carried = join(programFolder(), ARCHIVE);
+  if (exists(carried)) return await Deno.readFile(carried);
+  return packageArchive(await filesOf(dirname(programFolder())));
+}
+
+/** The files of an installed package, by their paths. */
+async function filesOf(folder: string): Promise<Map<string, Uint8Array>> {
+  const files = new Map<string, Uint8Array>();
+  async function visit(below: string): Promise<void> {
+    for await (const { name, isDirectory } of Deno.readDir(join(folder, below))) {
+      const path = join(below, name);
+      if (isLeftOver(path)) continue;
+      if (isDirectory) await visit(path);
+      else files.set(path, await Deno.readFile(join(folder, path)));
+    }
+  }
+  await visit(".");
+  return files;
+}
+
+async function packClone(root: string): Promise<Uint8Array> {
+  printError("Packing Ovid for the project, which takes about half a minute");
+  const folder = await Deno.makeTempDir({ prefix: "ovid-pack-" });
+  try {
+    const { success, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["run", "--allow-all", "tools/npm/pack.ts", "--out", join(folder, "npm")],
+      cwd: root,
+    }).output();
+    if (!success) throw new Error(`Cannot pack ${root}: ${new TextDecoder().decode(stderr)}`);
+    return await Deno.readFile(join(folder, ARCHIVE));
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}

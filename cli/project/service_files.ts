@@ -1,0 +1,143 @@
+// The files that `ovid new service` writes: examples/service under another name, and a Node project around it.
+
+import { zodVersion } from "../../box/plugins/project.ts";
+import { ARCHIVE } from "./own_package.ts";
+
+const copied: Readonly<Record<string, URL>> = {
+  "grid.json": new URL("../../examples/service/grid.json", import.meta.url),
+  "agent.ts": new URL("../../examples/service/agent.ts", import.meta.url),
+  "activities.ts": new URL("../../examples/service/activities.ts", import.meta.url),
+  "stand_in.ts": new URL("../../examples/service/stand_in.ts", import.meta.url),
+  "invariant.ts": new URL("../../examples/service/invariant.ts", import.meta.url),
+};
+
+/** Where a project keeps its Ovid. */
+export const VENDORED = `vendor/${ARCHIVE}`;
+
+/** A call of the running service. */
+export function curlLine(name: string): string {
+  return `curl --json '{"amount":2}' localhost:8080/${name}/add`;
+}
+
+/** The texts of a service's files, by their names. */
+export async function serviceFiles(name: string): Promise<Map<string, string>> {
+  const files = new Map([["README.md", readme(name)], ["package.json", manifest(name)]]);
+  for (const [file, url] of Object.entries(copied)) {
+    const text = (await Deno.readTextFile(url)).replaceAll('"meter"', `"${name}"`);
+    files.set(file, text.replace("../../docs/", "./node_modules/ovid/docs/"));
+  }
+  return files.set("agent.test.ts", test).set("vitest.config.ts", testSettings)
+    .set("tsconfig.json", compilerSettings).set(".gitignore", "node_modules\n.ovid\n");
+}
+
+function manifest(name: string): string {
+  const fields = {
+    name,
+    private: true,
+    type: "module",
+    engines: { node: ">=20" },
+    scripts: {
+      // All boxes keep their data in .ovid: without it, no group can be founded twice. By exec, npm's signals reach Ovid.
+      start: "exec ovid box grid.json $(test -d .ovid || echo --new)",
+      test: "vitest run",
+      check: "tsc && ovid check grid.json",
+    },
+    dependencies: { ovid: `file:${VENDORED}`, zod: zodVersion },
+    devDependencies: { "@types/node": "20.19.43", typescript: "6.0.3", vitest: "4.1.12" },
+  };
+  return `${JSON.stringify(fields, undefined, 2)}\n`;
+}
+
+const compilerSettings = `{
+  "compilerOptions": {
+    "target": "es2023",
+    "module": "nodenext",
+    "strict": true,
+    "noEmit": true,
+    "allowImportingTsExtensions": true,
+    "verbatimModuleSyntax": true,
+    "skipLibCheck": true,
+    "types": ["node"]
+  }
+}
+`;
+
+const testSettings = `import { defineConfig } from "vitest/config";
+
+export default defineConfig({
+  test: {
+    testTimeout: 120_000,
+    // The simulator reads these files by itself, so vitest would not know to watch them.
+    forceRerunTriggers: ["**/*.json", "**/*.ts"],
+  },
+});
+`;
+
+const test = `import { rig, simulate } from "ovid/sim";
+import { expect, test } from "vitest";
+import agent from "./agent.ts";
+import provider from "./stand_in.ts";
+
+// A rig runs one agent. The test plays its callers and its clock.
+
+test("a repeated request counts once, also after a crash", () => {
+  const meter = rig(agent, { peers: ["ann"] });
+  const added = meter.request("ann", { type: "add", amount: 2 });
+  meter.restart();
+  added.repeat();
+  expect(added.answer).toMatchObject({ total: 2 });
+});
+
+test("usage is charged ten seconds later", () => {
+  const meter = rig(agent, { peers: ["ann"], standIn: provider });
+  meter.request("ann", { type: "add", amount: 2 });
+  meter.request("ann", { type: "add", amount: 3 });
+  meter.advance(10_000);
+  expect(meter.request("ann", { type: "get" }).answer).toMatchObject({ total: 5, charged: 5 });
+});
+
+// The simulator runs the whole grid. Each seed has its own requests, crashes and lost messages.
+
+test("no fault makes an answer or a charge wrong", async () => {
+  await simulate("grid.json", { runs: 50 });
+});
+`;
+
+function readme(name: string): string {
+  return `# ${name}
+
+A service on three boxes, which survives the loss of any one of them.
+
+\`\`\`sh
+npm install
+npm test      # unit tests and a simulation; npx vitest runs them after each edit
+npm run check # the types and the grid
+npm start     # all boxes, until Ctrl-C
+\`\`\`
+
+While it runs:
+
+\`\`\`sh
+${curlLine(name)}
+curl --json '{}' localhost:8080/${name}/get
+npx ovid status grid.json
+\`\`\`
+
+The log has the process id of each box. \`kill -9\` one of the boxes 5101 to 5103, and call again.
+\`npx ovid box grid.json 127.0.0.1:5101\` brings that one back. The data is in \`.ovid\`.
+
+| file            | what it is                                                       |
+| --------------- | ---------------------------------------------------------------- |
+| \`agent.ts\`      | the agent: a request, a query, an alarm and an activity          |
+| \`activities.ts\` | the code that calls other systems                                |
+| \`stand_in.ts\`   | what plays those systems in tests                                |
+| \`invariant.ts\`  | what must hold in every simulated run                            |
+| \`grid.json\`     | the boxes, the HTTP gateway, and the requests of the simulation  |
+| \`vendor/\`       | Ovid itself. Commit it: the package \`ovid\` on npm is another one |
+
+To add a request, give \`agent.ts\` its schema under \`protocol\`, its answer under \`requests\`, and its
+handler under \`on\`. The gateway then serves it. To simulate it, add it to \`messages\` in \`grid.json\`.
+
+The manual is in \`node_modules/ovid/docs\`; begin with \`testing.md\` and \`services/requests.md\`.
+`;
+}

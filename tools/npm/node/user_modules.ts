@@ -1,0 +1,160 @@
+// Runs the user's TypeScript in Node, in place of sim/simulate/user_modules.ts. Each of the user's files is compiled to a
+// module in a new temporary folder. So all modules of one search share what they import, as in Deno, and the next search
+// sees every edit, although Node never reads a module twice. Packages are imported where they are.
+
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { createRequire, SourceMap } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import process from "node:process";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type * as esbuild from "esbuild";
+import { moduleResolve } from "import-meta-resolve";
+import { exists } from "../../../box/if_there.ts";
+import { describeBuildError } from "../../../box/plugins/bundle.ts";
+import { isInstalled } from "../../../box/plugins/project.ts";
+import { Resolver } from "../../../box/plugins/resolver.ts";
+import { messageOf } from "../../../core/error.ts";
+import type { UserModules } from "../../../sim/simulate/user_modules.ts";
+import { CLIENT, NODE_MODULES } from "./modules.ts";
+
+export function openUserModules(): UserModules {
+  return new CompiledModules();
+}
+
+class CompiledModules implements UserModules {
+  readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), "ovid-modules-")));
+  /** The user's files. The module of each is named after its index. */
+  readonly #files: string[] = [];
+  readonly #compiled = new Map<string, Promise<{ imports: string[]; map: string }>>();
+  readonly #resolver = new Resolver();
+  readonly #maps = new Map<string, string>();
+
+  readonly importModule = async (path: string): Promise<{ default?: unknown }> => {
+    const entry = realpathSync(path);
+    const needed = new Set([entry]);
+    for (const file of needed) {
+      const compiled = this.#compiled.getOrInsertComputed(file, () => this.#compile(file));
+      const { imports, map } = await compiled;
+      this.#maps.set(file, map);
+      for (const each of imports) needed.add(each);
+    }
+    try {
+      return await import(/* @vite-ignore */ this.#urlOf(entry));
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      const stack = this.inOwnFiles(error.stack ?? "");
+      throw Object.assign(new Error(this.inOwnFiles(error.message), { cause: error }), { stack });
+    }
+  };
+
+  readonly inOwnFiles = (text: string): string => {
+    const folders = [pathToFileURL(this.#folder).href, this.#folder].map(RegExp.escape).join("|");
+    const place = new RegExp(`(${folders})/(\\d+)\\.mjs(?::(\\d+):(\\d+))?`, "g");
+    return text.replaceAll(place, (whole, folder: string, index, line, column) => {
+      const file = this.#files[Number(index)];
+      const map = this.#maps.get(file ?? "");
+      if (file === undefined || map === undefined) return whole;
+      const name = folder.startsWith("file:") ? pathToFileURL(file).href : file;
+      if (line === undefined) return name;
+      // Stack traces count from 1, source maps from 0.
+      const found = new SourceMap(JSON.parse(map)).findEntry(line - 1, column - 1);
+      return "originalLine" in found
+        ? `${name}:${found.originalLine + 1}:${found.originalColumn + 1}`
+        : name;
+    });
+  };
+
+  [Symbol.dispose](): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  #urlOf(file: string): string {
+    if (!this.#files.includes(file)) this.#files.push(file);
+    return pathToFileURL(join(this.#folder, `${this.#files.indexOf(file)}.mjs`)).href;
+  }
+
+  /** Writes the module of a file. Returns its source map, and the user's files that it imports. */
+  async #compile(file: string): Promise<{ imports: string[]; map: string }> {
+    const imports: string[] = [];
+    const outfile = fileURLToPath(this.#urlOf(file));
+    const urlOf = (own: string) => (imports.push(own), this.#urlOf(own));
+    const { outputFiles } = await loadBundler().build({
+      entryPoints: [file],
+      outfile,
+      absWorkingDir: dirname(file),
+      bundle: true,
+      write: false,
+      format: "esm",
+      platform: "node",
+      target: `node${process.versions.node}`,
+      sourcemap: "external",
+      sourcesContent: false,
+      define: {
+        "import.meta.url": JSON.stringify(pathToFileURL(file).href),
+        "import.meta.filename": JSON.stringify(file),
+        "import.meta.dirname": JSON.stringify(dirname(file)),
+      },
+      // Ignore any tsconfig.json nearby, as a box does.
+      tsconfigRaw: {},
+      logLevel: "silent",
+      plugins: [importsByUrl(this.#resolver, urlOf)],
+    }).catch((error) => {
+      throw new Error(describeBuildError(error, dirname(file)));
+    });
+    const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
+    await writeFile(outfile, text(".mjs"));
+    return { imports, map: text(".map") };
+  }
+}
+
+/** @param urlOf Where the module of a user's file will be. */
+function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbuild.Plugin {
+  function place(specifier: string, importer: string, isData: boolean): esbuild.OnResolveResult {
+    const { module, external } = resolver.resolve(specifier, importer, ["node", "import"]);
+    if (external !== undefined) return { path: ownModule(external), external: true };
+    if (resolver.isCached(module)) {
+      throw new Error(
+        `Cannot import ${JSON.stringify(specifier)} in Node: it is not in node_modules`,
+      );
+    }
+    if (!exists(module)) throw new Error(`Cannot read ${module}: there is no such file`);
+    // It becomes part of the module that imports it.
+    if (isData || module.endsWith(".json")) return { path: module };
+    const isPlain = resolver.isCommonJs(module) || (isInstalled(module) && /\.m?js$/.test(module));
+    return {
+      path: isPlain ? pathToFileURL(module).href : urlOf(realpathSync(module)),
+      external: true,
+    };
+  }
+  return {
+    name: "imports by URL",
+    setup(build) {
+      build.onResolve({ filter: /./ }, ({ path, importer, kind, with: { type } }) => {
+        try {
+          return kind === "entry-point" ? { path } : place(path, importer, type !== undefined);
+        } catch (error) {
+          return { errors: [{ text: messageOf(error) }] };
+        }
+      });
+    },
+  };
+}
+
+/** The URL of a module of Node, of this package, or of one that this package depends on. */
+function ownModule(name: string): string {
+  if (URL.canParse(name)) return name;
+  const file = name === "ovid/client" ? CLIENT : NODE_MODULES.get(name);
+  if (file !== undefined) return new URL(file, import.meta.url).href;
+  return moduleResolve(name, new URL(import.meta.url)).href;
+}
+
+function loadBundler(): typeof esbuild {
+  try {
+    return createRequire(import.meta.url)("esbuild");
+  } catch (error) {
+    const advice = "install ovid again without --omit=optional";
+    throw new Error(`Cannot find esbuild, which compiles it; ${advice}`, { cause: error });
+  }
+}
