@@ -10,7 +10,7 @@ import type { Host } from "../../core/host/host.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/ledger.ts";
 import type { Timer } from "../../core/host/timers.ts";
 import { dueTimer } from "../../core/host/work.ts";
-import { groupOf, roleOf } from "../../core/parts.ts";
+import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
 import { describeWork, formatSpan } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 
@@ -114,7 +114,7 @@ export class PendingWatch {
     const { runner, work } = all[0];
     const age = formatSpan(this.#wallOf(runner) - work.since);
     const more = all.length > 1 ? `, and ${all.length - 1} more` : "";
-    return `${runner.name} has ${describeWork(work)} pending for ${age} (${
+    return `${describeGroup(runner.name)} has ${describeWork(work)} pending for ${age} (${
       whyPending(work)
     })${more}`;
   }

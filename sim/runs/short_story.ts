@@ -28,17 +28,30 @@ export function tellBriefly(
   if (lines.length <= linesMax) return [title, ...lines];
   const gap = (count: number) =>
     count > 0 ? [`${"...".padStart(12)}  ${plural(count, "event")}`] : [];
-  if (call === undefined || call.returnUs !== undefined) {
-    return [title, ...gap(lines.length - linesMax), ...lines.slice(-linesMax)];
+  const end = (lines: string[]) => [...gap(lines.length - linesMax), ...lines.slice(-linesMax)];
+  if (call?.returnUs !== undefined) return [title, ...end(lines)];
+  if (call === undefined && !isFocused) {
+    const changes = lastLines(events.filter(mayChangeState), Infinity);
+    return ["What happened, without the clients' mail that changed nothing:", ...end(changes)];
   }
-  const asked = lastLines(events.filter(({ atUs }) => atUs < call.invokeUs), Infinity).length;
-  const [from, to] = [Math.max(0, asked - around.before), asked + around.after];
-  const last = Math.max(to, lines.length - around.last);
+  // What never finishes is tried again and again. Its beginning says most.
+  const before = events.filter(({ atUs }) => !isFocused && atUs < (call?.invokeUs ?? 0));
+  const begun = lastLines(before, Infinity).length;
+  const from = Math.max(0, begun - around.before);
+  const to = isFocused ? linesMax - 2 * around.last : begun + around.after;
+  const last = Math.max(to, lines.length - (isFocused ? 2 : 1) * around.last);
   return [title, ...gap(from), ...lines.slice(from, to), ...gap(last - to), ...lines.slice(last)];
 }
 
 const isOfAgent = ({ kind }: WorldEvent) =>
   ["mail", "append", "input", "output", "note", "fault", "end"].includes(kind);
+
+/** False for the mail of a simulated client, which has the name of its box, unless a record follows. */
+function mayChangeState(event: WorldEvent, index: number, events: readonly WorldEvent[]): boolean {
+  if (event.kind !== "mail") return true;
+  const { from, to }: { from: string; to: string } = event.envelope;
+  return to !== event.to && (from !== event.from || events[index + 1]?.kind === "append");
+}
 
 /** The events that name these entities or their activities, and what happened to whole boxes meanwhile. */
 function about(keys: readonly string[], events: readonly WorldEvent[]): WorldEvent[] {
