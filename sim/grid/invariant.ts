@@ -12,6 +12,7 @@ import { groupOf, roleOf } from "../../core/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
 import { statesToShow } from "./shown_states.ts";
 import type { StandIn } from "../world/stand_in.ts";
+import { describeThrown } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
@@ -231,9 +232,10 @@ export class InvariantWatch {
       answer.catch(() => {});
       broken = "it returned a promise; it must finish at once";
     } catch (error) {
-      // An error of another kind is probably a bug in the invariant itself.
+      // An error of another kind is probably a bug in the invariant itself; one of the language's surely is.
+      const isBug = [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind);
       broken = error instanceof Error && error.name !== "Error"
-        ? `${error.name}: ${error.message}`
+        ? `${error.name}: ${isBug ? describeThrown(error) : error.message}`
         : messageOf(error);
     }
     this.broken = { expected: invariant.doc, seen: broken };

@@ -295,6 +295,8 @@ Deno.test("gridScenario: invariants are asked after every event, and a run waits
     "safety",
     "Invariant ./it.ts is broken: AssertionError: too late",
   ]);
+  const buggy = run({ doc: "Has a bug.", always: () => void "x".repeat(-1) });
+  assertMatch(buggy.failure ?? "", /RangeError: .* at \/.*scenario_test\.ts:\d+:\d+$/);
   const never = run({ doc: "Pigs fly.", eventually: () => false });
   assertEquals(never.verdict, "liveness");
   const missing = /waiting for an invariant after the last fault: .\/it.ts: (.*) \(seed/;

@@ -299,9 +299,9 @@ function bugOf({ verdict, failure = "" }: Result): string {
   return `${verdict} ${bugPattern.exec(failure)?.[0] ?? placeOfFailure(failure) ?? ""}`;
 }
 
-/** Where an agent has thrown, if that is the failure. */
+/** Where an agent or an invariant has thrown, if that is the failure. */
 export function placeOfFailure(failure: string): string | undefined {
-  return / at (\/.*:\d+:\d+) \(seed /.exec(failure)?.[1];
+  return / at (\/.*:\d+:\d+)(?: \(seed |$)/.exec(failure)?.[1];
 }
 
 /** What a failure names before its details: an invariant, the answers, or what a run has waited for. */

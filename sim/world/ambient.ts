@@ -76,8 +76,8 @@ const surroundings: object = globalThis;
 let holders = 0;
 /** For each guard that is up, what takes it down. */
 const restorers: (() => void)[] = [];
-/** All guards. One may come back after it was taken down, from a test that had put a mock in its place. */
-const guards = new WeakSet<object>();
+/** What each guard stands for. One may come back after it was taken down, from a test that had mocked it. */
+const originals = new WeakMap<AnyFunction, AnyFunction>();
 
 /**
  * Replaces these functions until the result is called. Call it before plugins are loaded: a function that a module took
@@ -142,12 +142,14 @@ type AnyFunction = Function;
 
 /** Skips functions that this runtime lacks or does not let us replace. */
 function replace(owner: object, name: string, trap: ProxyHandler<AnyFunction>): void {
-  const original: unknown = Reflect.get(owner, name);
-  if (typeof original !== "function" || guards.has(original)) return;
+  const found: unknown = Reflect.get(owner, name);
+  if (typeof found !== "function") return;
+  const original = originals.get(found) ?? found;
+  if (original !== found) Reflect.set(owner, name, original);
   const before = Object.getOwnPropertyDescriptor(owner, name);
   const { enumerable = true } = before ?? {};
   const value = new Proxy(original, trap);
-  guards.add(value);
+  originals.set(value, original);
   Reflect.defineProperty(owner, name, { value, enumerable, writable: true, configurable: true });
   restorers.push(() => {
     if (Reflect.get(owner, name) !== value) return;
