@@ -52,6 +52,14 @@ test("a simulation goes on while timers are faked", async (context) => {
   await write("");
 });
 
+test("a real box is refused", async () => {
+  const { loadGrid, startBox } = await import("ovid/grid");
+  const definitions = [ovid.defineAgent({ type: "idler", protocol: {}, on: {} })];
+  const content = { agents: { kim: { type: "idler", box: "127.0.0.1:${freePorts(1)}" } } };
+  const grid = await loadGrid("idle.json", { definitions, content });
+  await assert.rejects(startBox(grid, grid.grid.boxes[0]), /Cannot run a real box in Node/);
+});
+
 test("the globals are as they were", () => assert.deepEqual(globals(), before));
 `;
 
@@ -98,7 +106,9 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
     await fine("npm", [...install, "ms@2.1.3"], { cwd });
     await fine("npm", ["run", "check"], { cwd });
     const bundler = ["--module", "preserve", "--moduleResolution", "bundler"];
-    await fine("npx", ["tsc", ...bundler], { cwd });
+    // Ovid's declarations are checked too, so they name nothing that only Deno has.
+    const flags = ["--ignoreConfig", "--noEmit", "--strict", "--allowImportingTsExtensions"];
+    await fine("npx", ["tsc", ...flags, ...bundler, "invariant.ts"], { cwd });
   });
 
   await test.step("vitest fails with a seed for a wrong request, and passes once it is repaired", async () => {

@@ -60,7 +60,8 @@ export function declarationFiles(
     let text = "";
     program.emit(source, (_, emitted) => text = renameImports(emitted, ".js"));
     if (text === "") throw new Error(`Cannot write the types of ${source.fileName}`);
-    needed.set(path, text);
+    // A project for Node does not have the types of Deno. These then count as `any`.
+    needed.set(path, text.replaceAll(/^(?!\s*\/?\*).*\bDeno\.[A-Z]/gm, "// @ts-ignore\n$&"));
     for (const { fileName } of ts.preProcessFile(text).importedFiles) {
       add(join(dirname(path), fileName.replace(/\.js$/, ".d.ts")));
     }

@@ -48,17 +48,16 @@ const known = {
   statSync: (path: string) => infoOf(statSync(path)),
 };
 
+function refuse(): never {
+  throw new Error("Cannot run a real box in Node: start it with the command ovid");
+}
+
 /** Refuses what `part` lacks. */
 function only<T extends object>(part: T): T {
-  return new Proxy(part, {
-    get(_, name) {
-      if (name in part) return Reflect.get(part, name);
-      throw new Error(
-        "Cannot use disks, sockets or processes of a box in Node: start the box with the command ovid",
-      );
-    },
-  });
+  return new Proxy(part, { get: (_, name) => name in part ? Reflect.get(part, name) : refuse() });
 }
 
 const inNode = only({ ...known, errors: only(known.errors) });
-export { inNode as Deno };
+
+// Only real boxes use the two stacks.
+export { inNode as Deno, refuse as AsyncDisposableStack, refuse as DisposableStack };
