@@ -125,8 +125,10 @@ export async function bundleForBrowser(source: string, plugins: Plugin[] = []): 
 const ownFiles: Plugin = {
   name: "own files",
   setup(build) {
-    build.onResolve({ filter: /.*/ }, ({ path, resolveDir }) => {
-      if (path.startsWith("node:")) return { path, namespace: "node" };
+    build.onResolve({ filter: /.*/ }, ({ path, resolveDir, importer, kind }) => {
+      // Invariants import `ovid/sim`, whose `simulate` would bring in all that reads files, and the bundler.
+      const isSearch = kind === "dynamic-import" && importer.endsWith("/sim/simulate/simulate.ts");
+      if (path.startsWith("node:") || isSearch) return { path, namespace: "node" };
       const url = /^(\.{0,2}\/|file:)/.test(path)
         ? new URL(path, toFileUrl(`${resolveDir}/`)).href
         : import.meta.resolve(path);

@@ -115,7 +115,10 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
     [["new", "agent", "x_test"], 'Cannot name an agent "x_test"'],
     [["new", "agnt", "x"], "did you mean agent"],
     [["new", "agent", "x", "--text", "--typed"], "expected one of them"],
-    [["new", "agent"], "expected agent|lab NAME"],
+    [["new", "agent"], "expected service|agent|lab NAME"],
+    [["new", "service", "My Shop"], 'Cannot name a service "My Shop", expected'],
+    [["new", "service", "web"], "the project needs that name"],
+    [["new", "service", "shop", "--text"], "Cannot use --text for a service"],
   ];
   const runs = await Promise.all(refusals.map(([args]) => folder.ovid(...args)));
   for (const [index, [args, words]] of refusals.entries()) {
