@@ -59,11 +59,16 @@ with the flags of this command. Such a box ends together with this command.`,
     if (grid === undefined) throw refused("watch", path, problems);
     const addresses = readAddresses(call, grid);
     const homes = homesOf(grid);
+    // The state of a service says more than that of the gateway in front of it.
+    const subject = Object.keys(homes.actors ?? {})[0] ??
+      grid.agents.values().find(({ type }) => type !== "gateway")?.id ?? "";
     const program = await bundleForBrowser(`import ${JSON.stringify(programs.watch.href)}`);
     const page = htmlPage({
       title: `${path} - ovid watch`,
       without: `\`ovid trace ${path}\` prints the messages of the grid as text.`,
-      script: `const ovidWatch = ${JSON.stringify({ grid: path, homes, mayControl })};\n${program}`,
+      script: `const ovidWatch = ${
+        JSON.stringify({ grid: path, homes, subject, mayControl })
+      };\n${program}`,
     });
     const transport = provingSecret(await openClientTransport(grid, call), grid, call);
     await using supervisor = new BoxSupervisor(path, call);

@@ -8,6 +8,7 @@ import type { Reported } from "../../sim/viewer/page.ts";
 import { type Call as HistoryCall, historyLines } from "../../sim/checker/history.ts";
 import { diagramSvg } from "../../sim/diagram/svg.ts";
 import { diagramEventsMaxDefault } from "../../sim/diagram/layout.ts";
+import { ownEventsOf } from "../../sim/runs/own_story.ts";
 import { Guide } from "../../sim/runs/guide.ts";
 import { mermaidText } from "../../sim/diagram/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
@@ -106,7 +107,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     "--shrink": "Shorten a failure as far as possible; another seed may show it in a shorter run",
     "--check-determinism": "Run each seed twice, and show the first step that differs",
     "--counts": "Print all counts, not only those that fit on a screen",
-    "--parts": "Show the parts of agents with boxes: their messages in a story, and all counts",
+    "--parts":
+      "Show the parts of agents with boxes: in a story, a diagram and a report, and all counts",
     "--trace FILE": "Write every event of the run to FILE",
     "--history FILE": "Write the clients' calls and answers to FILE, as JSON lines",
     "--diagram FILE":
@@ -262,7 +264,7 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
     );
   } else if (!mermaid) say(formatRun(result, countOptions(batch, call)));
   const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
-  await draw(call, scenario, shrunk?.seed ?? seed, shrunk?.changes ?? changes);
+  await draw(call, batch, shrunk?.seed ?? seed, shrunk?.changes ?? changes);
   const report = call.value("report");
   if (report !== undefined) {
     const options = { finds: true, against };
@@ -319,7 +321,7 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
   }
   const shrunk = shrinks ? await tellShrunk(batch, failure, print) : undefined;
   const drawn = shrunk ?? trialOf(batch, failure);
-  await draw(call, scenario, drawn.seed, drawn.changes);
+  await draw(call, batch, drawn.seed, drawn.changes);
   const folder = call.value("report");
   const reported = folder === undefined ? [] : failures.slice(0, listedFailuresMax);
   for (const [index, each] of reported.entries()) {
@@ -376,12 +378,17 @@ async function tellShrunk(
   return shrunk;
 }
 
-async function draw(call: Call, scenario: Scenario, seed: bigint, changes: Changes): Promise<void> {
+/** Built-in scenarios are about the parts of agents with `boxes`. */
+const drawsParts = ({ name, showsParts = false }: Batch) =>
+  showsParts || builtInScenarios.has(name);
+
+async function draw(call: Call, batch: Batch, seed: bigint, changes: Changes): Promise<void> {
   const path = call.value("diagram");
   if (path === undefined && !call.has("mermaid")) return;
+  const { scenario } = batch;
   let events: WorldEvent[] = [];
   const observer = (event: WorldEvent) => void events.push(event);
-  const { failure, storyTitle } = await quietly(() =>
+  const result = await quietly(() =>
     runScenario(scenario, seed, {
       changes,
       observer,
@@ -391,8 +398,20 @@ async function draw(call: Call, scenario: Scenario, seed: bigint, changes: Chang
       story: (story) => events = [...story],
     })
   );
+  const own = drawsParts(batch)
+    ? undefined
+    : await quietly(() => ownEventsOf(scenario, result, changes));
+  if (own !== undefined) {
+    events = own.filter(({ atUs }) => atUs <= (result.call?.returnUs ?? Infinity));
+  }
+  const { failure, storyTitle } = own === undefined ? result : { ...result, storyTitle: undefined };
   const title = `${scenario.name} ${seed}${storyTitle === undefined ? "" : `: ${storyTitle}`}`;
-  const options = failure === undefined ? { title } : { title, failure };
+  // The own events of a grid lack what its clients type and print.
+  const options = {
+    title,
+    showsFields: own !== undefined,
+    ...failure === undefined ? {} : { failure },
+  };
   if (path !== undefined) await write(path, diagramSvg(events, options));
   if (call.has("mermaid")) print(mermaidText(events, options).trimEnd());
 }
@@ -410,7 +429,7 @@ async function readOther(path: string): Promise<Reported> {
 /** The report loads lazily, since few runs need it. */
 async function writeReport(
   path: string,
-  { scenario, name, from }: Batch,
+  batch: Batch,
   seed: bigint,
   changes: Changes,
   { finds = false, against }: {
@@ -425,6 +444,7 @@ async function writeReport(
     import("../../sim/viewer/page.ts"),
     import("../../sim/viewer/run.ts"),
   ]);
+  const { scenario, name, from } = batch;
   const command = repeatCommand(name, String(seed), changes, from);
   let trace = traceRun(scenario, seed, changes);
   let other = against === undefined ? undefined : await readOther(against);
@@ -443,10 +463,8 @@ async function writeReport(
       };
     }
   }
-  await writeOutput(
-    path,
-    await reportPage({ trace, command }, { other, isBeside: against !== undefined }),
-  );
+  const options = { other, isBeside: against !== undefined, showsInternals: drawsParts(batch) };
+  await writeOutput(path, await reportPage({ trace, command }, options));
 }
 
 async function writeHistory(

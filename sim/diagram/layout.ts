@@ -17,6 +17,8 @@ export interface DiagramOptions {
   readonly agentsOf?: (box: string) => readonly string[];
   /** What was wrong with the run, in one or a few lines. */
   readonly failure?: string;
+  /** Whether messages are labelled with their fields, too; default false. */
+  readonly showsFields?: boolean;
   /** Whether the times are real ones; default false. */
   readonly isRealTime?: boolean;
   /** Whether each millisecond stands for a step of an exploration; default false. */
@@ -39,11 +41,12 @@ export interface Excerpt {
  *
  * @throws {RangeError} if `eventsMax` is not a whole number from 1.
  */
-export function excerptOf(events: readonly WorldEvent[], options: DiagramOptions): Excerpt {
+export function excerptOf(all: readonly WorldEvent[], options: DiagramOptions): Excerpt {
   const { eventsMax = diagramEventsMaxDefault } = options;
   if (!Number.isSafeInteger(eventsMax) || eventsMax < 1) {
     throw new RangeError(`Cannot draw ${eventsMax} events, expected at least 1`);
   }
+  const events = all.map(withinBox);
   const worthy = events.flatMap((event, index) => isWorthy(event) ? [index] : []);
   const first = worthy[Math.max(0, worthy.length - eventsMax)] ?? events.length;
   const shown = events.slice(first).filter(isWorthy);
@@ -60,6 +63,14 @@ export function excerptOf(events: readonly WorldEvent[], options: DiagramOptions
       boxes.map((box) => [box, options.agentsOf?.(box) ?? [...named?.get(box) ?? []]]),
     ),
   };
+}
+
+/** A message that stays in its box has no arrow, and is drawn as a note. */
+function withinBox(event: WorldEvent): WorldEvent {
+  if (event.kind !== "mail" || event.from !== event.to) return event;
+  const { from, to, message } = event.envelope;
+  const note = { agent: to, event: `${from} → ${to}: ${message.type}` };
+  return { kind: "note", atUs: event.atUs, box: event.to, note };
 }
 
 function isWorthy(event: WorldEvent): boolean {

@@ -1,7 +1,7 @@
 // The words for a simulated run: what each event is called in a diagram, and a diagram made of text alone, which is a
 // sequence diagram in Mermaid's syntax.
 
-import { describeRecord } from "../world/service_words.ts";
+import { describeRecord, describeServiceNote } from "../world/service_words.ts";
 import type { Json } from "../../core/data/data.ts";
 import { count } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
@@ -50,7 +50,9 @@ export function mermaidText(events: readonly WorldEvent[], options: DiagramOptio
         : isLost(event.fate)
         ? "--x"
         : "--)";
-      const text = `${mailText(event, copies.has(event))} (${formatMs(event.sentAtUs)} to ${at})`;
+      const text = `${mailText(event, copies.has(event), options)} (${
+        formatMs(event.sentAtUs)
+      } to ${at})`;
       lines.push(`  ${name(event.from)}${arrow}${name(event.to)}: ${escapeText(text)}`);
     } else if (isLink(event)) {
       const stroke = strokeAt(shown, index);
@@ -109,7 +111,11 @@ export function captionOf(event: BoxEvent): Caption {
     case "output":
       return { text: `> ${wordsOf(event.output.output.output)}`, tone: "speech" };
     case "note":
-      return { text: `${event.note.event} ${brief(event.note.detail)}`.trim(), tone: "note" };
+      return {
+        text: describeServiceNote(event.note) ??
+          `${event.note.event} ${brief(event.note.detail)}`.trim(),
+        tone: "note",
+      };
     case "fault":
       return {
         text: `${event.fault.agent} faults: ${messageOf(event.fault.error)}`,
@@ -170,8 +176,14 @@ function brief(detail: Json | undefined): string {
 }
 
 /** What a message is called in a diagram; `again` for the second of two copies. */
-export function mailText({ envelope, fate, to }: Mail, again: boolean): string {
-  const name = again ? `${envelope.message.type} (copy)` : envelope.message.type;
+export function mailText(
+  { envelope, fate, to }: Mail,
+  again: boolean,
+  { showsFields }: DiagramOptions,
+): string {
+  const { type, ...fields } = envelope.message;
+  const words = showsFields ? `${type} ${bare(JSON.stringify(fields))}`.trim() : type;
+  const name = again ? `${words} (copy)` : words;
   if (fate === "delivered") return name;
   if (fate === "flying") return `${name}, on its way to ${envelope.to}`;
   return fate === "down" ? `${name}: box down` : `${name}: ${fate}, to ${to}`;

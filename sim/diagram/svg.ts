@@ -54,6 +54,12 @@ const legendOf = ({ isRealTime, isSteps }: DiagramOptions) =>
     isSteps ? "steps" : `${isRealTime ? "" : "virtual "}ms, not to scale`
   }. Dashed red: did not arrive.`;
 
+const bandMeanings = {
+  down: "Red bar: the box is down.",
+  paused: "Grey bar: the box is paused.",
+  cut: "Yellow area: links are cut.",
+} as const;
+
 const red = "#c0272d";
 const amber = "#9a5b00";
 const ink = "#1f2933";
@@ -97,6 +103,8 @@ class Drawing {
   readonly #width: number;
   readonly #tops: readonly number[];
   readonly #heads: readonly (readonly string[])[];
+  /** The lines below the title. */
+  readonly #remarks: readonly (readonly [color: string, line: string])[];
   readonly #headTop: number;
   readonly #top: number;
   readonly #bottom: number;
@@ -118,7 +126,13 @@ class Drawing {
       ...this.#failure.map((line) => 2 * (24 + 16) + columnsOf(line) * characterWidthMax),
     ));
     this.#heads = excerpt.boxes.map((box) => agentLines(excerpt.agents.get(box) ?? []));
-    this.#headTop = excerpt.leftOut > 0 ? 92 : 74;
+    const bands = new Set(spansOf(excerpt, layout).map(({ what }) => bandMeanings[what]));
+    this.#remarks = [
+      [grey, legendOf(options)],
+      ...bands.size === 0 ? [] : [[grey, [...bands].sort().join(" ")] as const],
+      ...excerpt.leftOut === 0 ? [] : [[amber, leftOutText(excerpt.leftOut)] as const],
+    ];
+    this.#headTop = 56 + 18 * this.#remarks.length;
     this.#top = this.#headTop + 30 + 14 * Math.max(0, ...this.#heads.map(({ length }) => length));
     const tops: number[] = [];
     let y = this.#top + 24;
@@ -174,14 +188,13 @@ class Drawing {
   }
 
   #header(): string[] {
-    const { leftOut, boxes } = this.#excerpt;
+    const { boxes } = this.#excerpt;
     const title = escapeXml(shorten(this.#options.title, 70));
     const bold = { "font-size": 17, "font-weight": "bold", fill: ink };
     const [top, height] = [this.#headTop, this.#top - this.#headTop - 4];
     return [
       element("text", { x: 24, y: 34, ...bold }, title),
-      text(24, 54, grey, legendOf(this.#options)),
-      ...leftOut === 0 ? [] : [text(24, 72, amber, leftOutText(leftOut))],
+      ...this.#remarks.map(([color, line], index) => text(24, 54 + 18 * index, color, line)),
       ...boxes.flatMap((box, index) => {
         const x = this.#x(index);
         const frame = { rx: 6, fill: "#eef2f6", stroke: "#b8c4d0" };
@@ -321,7 +334,7 @@ class Drawing {
 
   #mailLabel(mail: Mail, again: boolean): string {
     const toRight = this.#xOf(mail.to) > this.#xOf(mail.from);
-    const content = shorten(mailText(mail, again), this.#charactersIn(0));
+    const content = shorten(mailText(mail, again, this.#options), this.#charactersIn(0));
     const y = this.#yOf(mail);
     if (mail.fate === "delivered") {
       const x = this.#xOf(mail.to) + (toRight ? -9 : 9);

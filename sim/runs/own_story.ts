@@ -47,7 +47,17 @@ const routineNotes = ["request.repeated", "ask.late"];
 /** A commit that was asked for this shortly before the end of a run is simply under way. */
 const commitUsMax = 1_000_000;
 
-class OwnEvents {
+/** For a page, on which time must go on while a request is repeated. */
+export interface OwnOptions {
+  /** Whether each copy of a message is told; default false. */
+  readonly tellsCopies?: boolean;
+  /** Called with each event as it happens. {@linkcode OwnEvents.events} may leave it out in the end. */
+  readonly onEvent?: (event: WorldEvent) => void;
+}
+
+/** Follows a world from its start, and collects what its user's agents do. */
+export class OwnEvents {
+  readonly #options: OwnOptions;
   readonly #world: World;
   readonly #whole: WholeAgents;
   readonly #events: WorldEvent[] = [];
@@ -59,7 +69,8 @@ class OwnEvents {
   readonly #doubts = new Map<WorldEvent, "open" | "settled">();
   readonly #commits = new Map<AgentId, { id: unknown; term: unknown; doubt: WorldEvent }>();
 
-  constructor(world: World, whole: WholeAgents) {
+  constructor(world: World, whole: WholeAgents, options: OwnOptions = {}) {
+    this.#options = options;
     this.#world = world;
     this.#whole = whole;
     world.observe((event) => this.#onEvent(event));
@@ -85,6 +96,7 @@ class OwnEvents {
     if (event.kind === "append" || event.kind === "start") this.#told.plain.clear();
     if (event.kind === "start") this.#told.tagged.clear();
     this.#events.push(event);
+    this.#options.onEvent?.(event);
   }
 
   #remark(box: BoxId, detail: string): WorldEvent {
@@ -120,9 +132,9 @@ class OwnEvents {
     // Between two agents with `boxes`, a message leaves by one door and enters by another.
     const isLeaving = nameOfDoor(mail.to, mail.envelope.to) !== undefined;
     if (isLeaving && this.#whole.names.has(envelope.to)) return;
-    if (this.#isCopy(envelope, mail)) return;
+    if (!this.#options.tellsCopies && this.#isCopy(envelope, mail)) return;
     const [from, to] = [this.#shortName(envelope.from), this.#shortName(envelope.to)];
-    this.#events.push({ ...mail, envelope: { ...envelope, from, to } });
+    this.#add({ ...mail, envelope: { ...envelope, from, to } });
   }
 
   /** Senders repeat a message until it is answered, and the network duplicates some. */
@@ -193,6 +205,8 @@ class OwnEvents {
         if (output.output.type === "cancelAll" || this.#isAsker(agent)) return undefined;
         return { ...event, output: { agent: whole.nameOf(agent), output } };
       }
+      case "fault":
+        return { ...event, fault: { ...event.fault, agent: whole.nameOf(event.fault.agent) } };
       default:
         return routineKinds.includes(event.kind) ? undefined : event;
     }

@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { LiveTrace, type Told } from "./live.ts";
+import { runningAt } from "./own.ts";
 import { bandAt } from "./stage.ts";
 import { causesOf } from "./run.ts";
 
@@ -80,4 +81,75 @@ Deno.test("LiveTrace: a state that comes after the last event is news, but only 
   const { version } = live;
   const news = [1, 1, 2].map((total) => (state(a, "ann", { total }), live.version - version));
   assertEquals(news, [1, 1, 2]);
+});
+
+/** A grid with "votes" in two shards on both boxes, without its internals. */
+function votesRig() {
+  const actors = {
+    "votes/topic/1of2/1": a,
+    "votes/topic/1of2/2": b,
+    "votes/topic/2of2/1": a,
+    "votes/topic/2of2/2": b,
+  };
+  const on = (box: string, index: number) => [
+    ...[1, 2].map((shard) => `votes/topic/${shard}of2/${index}`),
+    `votes/topic/1of2/r${index}of2`,
+    `votes/at/${box}`,
+  ];
+  const homes = { boxes: { [a]: [...on(a, 1), "web"], [b]: on(b, 2) }, actors: { votes: actors } };
+  const live = new LiveTrace("grid.json", homes, 0, true);
+  const mail = (box: string, from: string, to: string, message: { type: string }) =>
+    live.add({
+      kind: "mail",
+      at: 1,
+      box,
+      from,
+      to,
+      mail: message.type,
+      body: JSON.stringify(message),
+      id: "",
+    });
+  const runs = (actor: keyof typeof actors, term: number, state: unknown) => {
+    const own = JSON.stringify({ term, state, pending: [] });
+    live.add({ kind: "state", at: 1, box: actors[actor], agent: actor, state: "{}", own });
+  };
+  const running = () => {
+    const run = live.read();
+    return runningAt(run, "votes", run.events.length - 1).map(({ box, state }) => [box, state]);
+  };
+  for (const box of [a, b]) live.add({ kind: "up", at: 1, box });
+  return { live, mail, runs, running };
+}
+
+Deno.test("LiveTrace: without internals, heartbeats and subscriptions neither show nor push out the agent's messages", () => {
+  const { live, mail, runs } = votesRig();
+  runs("votes/topic/1of2/2", 1, {});
+  runs("votes/topic/2of2/2", 1, {});
+  const vote = { type: "vote", topic: "tea", "ovid.request": [1, 2, 3] };
+  mail(a, "web", "votes", vote);
+  mail(a, "web", "votes", { type: "ovid.subscribe" });
+  const { version } = live;
+  for (let beat = 0; beat < 7000; beat++) {
+    mail(b, "votes/topic/1of2/r1of2", "votes/topic/1of2/r2of2", { type: "commit" });
+    const state = JSON.stringify({ beat });
+    live.add({ kind: "state", at: 1, box: b, agent: "votes/topic/1of2/r2of2", state });
+  }
+  assertEquals(live.version, version);
+  const { head, events, byAgents } = live.read();
+  assertEquals(head.boxes, { [a]: ["votes", "web"], [b]: ["votes"] });
+  const { text, from, to } = events.at(-1) ?? {};
+  assertEquals([text, from, to], ['web -> votes  vote {"topic":"tea"}', a, b]);
+  assertEquals(byAgents?.boxes, ["web", "votes"]);
+});
+
+Deno.test("runningAt(): each shard has the state of its latest actor, and none while its box is down", () => {
+  const { live, runs, running } = votesRig();
+  runs("votes/topic/2of2/2", 1, { count: 2 });
+  runs("votes/topic/1of2/2", 4, { count: 7 });
+  // This actor is cut off, and does not know that its term is over.
+  runs("votes/topic/1of2/1", 3, { count: 5 });
+  assertEquals(running(), [[b, { count: 7 }], [b, { count: 2 }]]);
+  live.add({ kind: "down", at: 1, box: a, why: "closed" });
+  live.add({ kind: "down", at: 1, box: b, why: "closed" });
+  assertEquals(running(), []);
 });

@@ -33,7 +33,7 @@ export function oddsChart({ run, cursor, goTo }: View): ComponentChild {
   const [first, last] = [odds[0], odds.at(-1)];
   if (first === undefined || last === undefined || first === last) return undefined;
   if (odds.every(({ share }) => share === 1)) {
-    return h("p", null, "These faults alone cause it: every replay with new seeds fails as well.");
+    return h("p", null, "Chance plays no part: every replay with new seeds fails as well.");
   }
   const endUs = Math.max(1, last.atUs);
   const x = (us: number) => left + (right - left) * Math.min(1, us / endUs);

@@ -5,12 +5,12 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Pending } from "../../core/host/own_view.ts";
 import { groupOf, isPartOf } from "../../core/parts.ts";
-import type { Run } from "./run.ts";
-import type { StateChanges, Trace, TraceEvent, TraceHead } from "./trace.ts";
+import { peopleOf, personOf, type Run } from "./run.ts";
+import type { StateChanges, Trace, TraceCall, TraceEvent, TraceHead } from "./trace.ts";
 
 /** Whether a trace looks any different without its internals. */
 export const hasInternals = ({ head, events }: Trace): boolean =>
-  head.actors !== undefined || events.some(({ internal, ownChanges }) => internal || ownChanges);
+  head.actors !== undefined || events.some(({ ownChanges }) => ownChanges !== undefined);
 
 /** The agent with `boxes` that a part belongs to. */
 const wholeOf = ({ actors = {} }: TraceHead, id: string) =>
@@ -32,9 +32,11 @@ export function ownHead(head: TraceHead): TraceHead {
 type Gathered = { [agent: string]: NonNullable<StateChanges[string]>[number][] };
 
 /** The trace without internal events. What they change counts for the next event that is left, or for the last one. */
-export function ownTrace({ head, calls, events: all }: Trace): Trace {
+export function ownTrace(trace: Trace): Trace {
+  const { head, calls, events: all } = trace;
+  if (head.actors === undefined) return { ...trace, head: ownHead(head) };
   const events: TraceEvent[] = [];
-  /** For each event its new number; for an internal one, that of its nearest cause that is left. */
+  /** For each event, the number of the last own event in its step; without any, that of its cause. */
   const numbers: (number | undefined)[] = [];
   const nothing = (): [Gathered, Gathered] => [Object.create(null), Object.create(null)];
   let [changes, ownChanges] = nothing();
@@ -45,19 +47,46 @@ export function ownTrace({ head, calls, events: all }: Trace): Trace {
       for (const change of some) into[agent].push(change);
     }
   };
-  const last = all.findLastIndex(({ internal }) => !internal);
-  for (const [index, { internal, own, cause: before = -1, ...event }] of all.entries()) {
-    gather(changes, event.changes, false);
-    gather(ownChanges, event.ownChanges);
-    const cause = numbers[before];
-    numbers.push(internal ? cause : events.length);
-    if (internal) continue;
-    events.push({ ...event, ...own, ...cause === undefined ? {} : { cause }, changes, ownChanges });
-    if (index < last) [changes, ownChanges] = nothing();
+  const last = all.findLastIndex(({ own }) => own !== undefined);
+  // Even a run in which no agent does anything has an event.
+  const beginning: TraceEvent = { kind: "note", atUs: 0, box: "", text: "The run begins" };
+  for (const [index, step] of all.entries()) {
+    gather(changes, step.changes, false);
+    gather(ownChanges, step.ownChanges);
+    let cause = numbers[step.cause ?? -1];
+    const own = [...index === 0 ? [beginning] : [], ...step.own ?? []];
+    for (const [place, event] of own.entries()) {
+      const states = place === 0 && { changes, ownChanges };
+      cause = events.push({ ...event, ...cause === undefined ? {} : { cause }, ...states }) - 1;
+    }
+    numbers.push(cause);
+    if (own.length > 0 && index < last) [changes, ownChanges] = nothing();
   }
-  const { story, ...rest } = ownHead(head);
-  const told = story?.flatMap((index) => all[index]?.internal ? [] : numbers[index] ?? []) ?? [];
-  return { head: told.length === 0 ? rest : { ...rest, story: told }, calls, events };
+  const { story: _ofParts, ...rest } = ownHead(head);
+  const story = storyOf(calls, events);
+  return {
+    head: { ...rest, people: peopleOf(trace), ...story.length > 0 && { story } },
+    calls,
+    events,
+  };
+}
+
+/** The messages of the calls that a failure names, and all that was written, or moved, between the first and the last. */
+function storyOf(calls: Trace["calls"], events: Trace["events"]): number[] {
+  const named = calls.filter(({ clash, named }) => clash || named);
+  const [fromUs, toUs] = [
+    Math.min(...named.map(({ invokeUs }) => invokeUs)),
+    Math.max(...named.map(({ returnUs = 0 }) => returnUs)),
+  ];
+  return events.flatMap(({ kind, atUs, from, to, fate }, index) => {
+    const isOfCall = (call: TraceCall) =>
+      [from, to].includes(personOf(call)) && call.invokeUs <= atUs &&
+      atUs <= (call.returnUs ?? toUs);
+    const isTold = kind === "mail"
+      ? fate === undefined && named.some(isOfCall)
+      : (kind === "append" || kind === "note") && fromUs <= atUs && atUs <= toUs;
+    return isTold ? index : [];
+  });
 }
 
 /** An agent, or one of its shards, at a moment. */

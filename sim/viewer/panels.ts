@@ -12,7 +12,8 @@ import type { TraceEvent } from "./trace.ts";
 import { type ActKind, button, type View } from "./view.ts";
 import { typeOf } from "./words.ts";
 
-const partsMax = 50;
+/** More than a box sends of a running agent's map or list. */
+const partsMax = 60;
 
 /** A state as a nested list; parts on a path that has just changed are marked. */
 function tree(value: Json, paths: readonly (readonly (string | number)[])[]): ComponentChild {
@@ -123,8 +124,8 @@ function stateOf({ run, cursor }: View, agent: string): ComponentChild {
         shards === 1 ? "Runs" : `Shard ${group.replace(/.*\/(\d+)of/, "$1 of ")},`,
         ` on ${nameOf(run, box)}`,
       ),
-      // Most agents have only a durable state.
-      run.head.hidesInternals && isObject(state) && Object.keys(state).join() === "durable"
+      // Most services have only a durable state.
+      shards > 0 && isObject(state) && Object.keys(state).join() === "durable"
         ? tree(state.durable ?? null, changed.map((path) => path.slice(1)))
         : tree(state, changed),
       pending.length > 0 && h(

@@ -17,6 +17,7 @@ import { runScenario } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { inevitableButton, oddsChart } from "./odds.ts";
 import { eventAt, failureOf, momentsUntilFailure, ms, named, readRun, type Run } from "./run.ts";
+import { failureText } from "./failure.ts";
 import { hasInternals, ownTrace } from "./own.ts";
 import { rolesOf } from "./stage.ts";
 import { type Trace, traceRun } from "./trace.ts";
@@ -317,17 +318,15 @@ class Player implements Hands {
   #header(view: View): ComponentChild {
     const { show, hasFaults } = this.#address;
     const { run, cursor } = view;
-    const { verdict, failure = "" } = run.head;
+    const { verdict } = run.head;
     const isWrong = verdict !== "fine" && cursor >= failureOf(run);
-    const [first, ...more] = failure.split("\n");
     const nowUs = run.events[cursor]?.atUs ?? 0;
     const answered = run.calls.filter(({ returnUs = Infinity }) => returnUs <= nowUs).length;
     return h(
       "header",
       { class: isWrong ? "failed" : "fine" },
       this.#shows.length > 1 && h("a", { href: "#" }, "← More to break"),
-      h("h1", { role: isWrong ? "alert" : undefined }, isWrong ? first : show.title),
-      isWrong ? more.length > 0 && h("pre", null, more.join("\n")) : h("p", null, show.hint),
+      isWrong ? failureText(view) : [h("h1", null, show.title), h("p", null, show.hint)],
       h(
         "p",
         { class: "did" },

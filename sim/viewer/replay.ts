@@ -113,10 +113,11 @@ export function firstIndex(count: number, has: (index: number) => boolean): numb
 }
 
 /** A call and its answer without the names of fields: `get register → value1`. */
-export function briefly({ operation, result }: TraceCall): string {
+export function briefly({ operation, result, returnUs }: TraceCall): string {
   const { kind, type = kind, ...rest } = fieldsOf(result);
   const told = typeof result !== "object" ? [String(result)] : valuesOf(rest as Json);
-  return `${valuesOf(operation).join(" ")} → ${told.at(-1) ?? type ?? "nothing"}`;
+  const answer = returnUs === undefined ? "no answer" : told.at(-1) ?? type ?? "nothing";
+  return `${valuesOf(operation).join(" ")} → ${answer}`;
 }
 
 /** The numbers, texts and other plain values in a value, in order. */

@@ -4,6 +4,7 @@
 
 import { type ComponentChild, h } from "preact";
 import { inevitableButton, oddsChart } from "./odds.ts";
+import { failureText } from "./failure.ts";
 import { hasInternals, ownTrace } from "./own.ts";
 import { readTrace } from "./replay.ts";
 import { differenceOf, ms, readRun, type Run } from "./run.ts";
@@ -44,7 +45,6 @@ function readRuns(): { readonly run: Run; readonly other: Other | undefined } {
 }
 
 let { run, other } = readRuns();
-const [first = "", ...more] = (run.head.failure ?? "The run was fine.").split("\n");
 
 function toggleInternals(): void {
   showsInternals = !showsInternals;
@@ -61,12 +61,7 @@ const viewer: Viewer = new Viewer(run, {
     h(
       "header",
       { class: run.head.verdict === "fine" ? "fine" : "failed" },
-      more.length === 0 ? h("h1", null, first) : h(
-        "details",
-        { open: view.other === undefined },
-        h("summary", null, h("h1", null, first)),
-        h("pre", null, more.join("\n")),
-      ),
+      run.head.verdict === "fine" ? h("h1", null, "The run was fine.") : failureText(view),
       h("p", null, "Again with ", h("code", null, run.command)),
       h("p", { class: "did" }, inevitableButton(view), other && comparison(view, other)),
       oddsChart(view),

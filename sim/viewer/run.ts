@@ -41,8 +41,9 @@ function stepOf(events: Trace["events"]): number {
 }
 
 /** @param command The command that repeats the run. */
-export function readRun({ head, calls, events }: Trace, command: string): Run {
-  const typedAt = new Set(events.flatMap((event) => isTyped(event) ? event.box ?? "" : []));
+export function readRun(trace: Trace, command: string): Run {
+  const { head, calls, events } = trace;
+  const typedAt = new Set(peopleOf(trace));
   const pairs = new Set([
     ...events.flatMap(({ kind, from = "", to = "" }) =>
       kind === "mail" ? JSON.stringify([from, to].sort()) : []
@@ -77,6 +78,10 @@ export function replicaLinks({ actors = {} }: Homes): (readonly [string, string]
     return boxes.flatMap((a, index) => boxes.slice(index + 1).map((b) => [a, b] as const));
   });
 }
+
+/** The boxes at which somebody types. */
+export const peopleOf = ({ head, events }: Trace): readonly string[] =>
+  head.people ?? [...new Set(events.filter(isTyped).map(({ box = "" }) => box))];
 
 /** The end of an attempt of an activity is input, too; its text begins with the number of the activity. */
 const isTyped = ({ kind, text }: TraceEvent) => kind === "input" && !/^\S+ < {2}#/.test(text);
@@ -235,7 +240,13 @@ function withLosses({ events }: Run, chosen: Set<number>): ReadonlySet<number> {
 }
 
 /** The records that a box has appended and that are not on its disk yet. */
-export function unsyncedOf({ events }: Run, box: string | undefined, cursor: number): string[] {
+export function unsyncedOf(
+  { head, events }: Run,
+  box: string | undefined,
+  cursor: number,
+): string[] {
+  // Syncs are among the internals.
+  if (head.hidesInternals && head.actors !== undefined) return [];
   const waiting: TraceEvent[] = [];
   let synced = 0;
   for (let index = cursor; index >= 0; index--) {

@@ -123,13 +123,13 @@ function callShapes(scale: Scale): ComponentChild {
 function callShape({ view, x, isInSight }: Scale, call: TraceCall, room: Room): ComponentChild {
   const { run, first, last, goTo } = view;
   const { client, clash, named, operation, result, invokeUs, returnUs } = call;
-  const from = eventAt(run, invokeUs);
+  // Without internals, the moment of a call may have no event: it begins where its message does.
+  const from = Math.min(eventAt(run, invokeUs), eventAt(run, invokeUs + 1) - 1);
   const to = returnUs === undefined ? from + unansweredColumns : eventAt(run, returnUs);
   if (!isInSight(from, to)) return undefined;
   const [left, right] = [x(Math.max(from, first)) - 4, x(Math.min(to, last + 1)) + 4];
   const y = run.clients.indexOf(personOf(call)) * callHeight;
-  const words = briefly(call);
-  const text = shorten(returnUs === undefined ? words.replace(/→.*/s, "→ no answer") : words, 48);
+  const text = shorten(briefly(call), 48);
   const width = widthOf(text);
   // The page opens at the end of a call that the failure names.
   const lefts = clash || named
@@ -212,7 +212,7 @@ const fewEvents = 80;
 /** How many events before and after those in sight may have to do with a message in sight. */
 const flightMax = 400;
 
-/** The marks in sight; all but `causes` are faded, and have no labels. */
+/** The marks in sight; all but `causes` are faded, and get their labels last. */
 function marks(scale: Scale, causes: ReadonlySet<number> | undefined): ComponentChild {
   const { view: { run, first, last }, bounds, isInSight, lineOf } = scale;
   const start = Math.max(0, first - flightMax);
@@ -230,7 +230,7 @@ function marks(scale: Scale, causes: ReadonlySet<number> | undefined): Component
   const rank = ({ event, isOther }: typeof shown[number]) =>
     (isOther ? 2 : 0) + (event.kind === "mail" ? 0 : 1);
   const labels = new Map(
-    shown.filter(({ isOther }) => !(isOther && fades)).sort((a, b) => rank(a) - rank(b))
+    shown.toSorted((a, b) => rank(a) - rank(b))
       .map(({ event, index }) => [index, markLabel(scale, event, index, room)]),
   );
   return shown.map(({ event, index, isOther }) =>

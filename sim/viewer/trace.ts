@@ -9,7 +9,8 @@ import { type Grid, ownNameOf } from "../../core/grid.ts";
 import { ownViewOf } from "../../core/host/own_view.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
-import { OwnEvents } from "../diagram/own_events.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import { OwnEvents } from "../runs/own_story.ts";
 import { Causes, causesOf } from "../runs/causes.ts";
 import type { Call } from "../checker/history.ts";
 import { type Result, runScenario } from "../runs/run.ts";
@@ -33,6 +34,9 @@ export interface TraceHead {
   readonly hash: string;
   /** What was wrong; missing if the run was fine. */
   readonly failure?: string;
+  /** As in the `Result` of a run: what should have happened, and what did. */
+  readonly expected?: string;
+  readonly seen?: string;
   /** The events that led to answers that contradict each other, counted from 0. */
   readonly story?: readonly number[];
   /** When the failure became inevitable, in virtual microseconds, if somebody has found out. */
@@ -45,6 +49,8 @@ export interface TraceHead {
   readonly actors?: { readonly [agent: string]: { readonly [actor: string]: string } };
   /** Set in the trace that a page derives from this one; see own.ts. */
   readonly hidesInternals?: true;
+  /** In such a trace, the boxes at which somebody types, which its events no longer tell. */
+  readonly people?: readonly string[];
 }
 
 /** Where the agents of a grid live. */
@@ -66,6 +72,8 @@ export interface TraceCall {
   readonly clash?: true;
   /** Whether the failure names it, although it contradicts none of them. */
   readonly named?: true;
+  /** Whether it is the one that `expected` and `seen` are about. */
+  readonly wrong?: true;
 }
 
 /** Something that happened. */
@@ -91,10 +99,8 @@ export interface TraceEvent {
   readonly changes?: StateChanges;
   /** The same for the agents that actors run, and for those with a ledger: each as an `OwnView`. */
   readonly ownChanges?: StateChanges;
-  /** Whether only Ovid's own parts have to do with it. */
-  readonly internal?: true;
-  /** What differs if internals are hidden. */
-  readonly own?: Pick<TraceEvent, "text" | "records">;
+  /** If an agent has `boxes`: what the agents of the grid file did in this step, under their own names. */
+  readonly own?: readonly TraceEvent[];
 }
 
 /** The lines of a trace, each with its line end. */
@@ -115,11 +121,15 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
   const states = new Map<number, Changed | undefined>();
   const touched = new Set<unknown>();
   let world: World | undefined;
-  let calls: TraceCall[] = [];
-  let failing: readonly [clash: readonly Call[], others: readonly Call[]] = [[], []];
+  let own: OwnEvents | undefined;
+  /** The number of the event in whose step each of those happened. */
+  const steps = new Map<WorldEvent, number>();
+  let calls: readonly Call[] = [];
+  let clash: readonly Call[] = [];
+  let others: readonly Call[] = [];
   // The step that an event begins is over when the next event is told, or the run ends.
   let recordStates = () => {};
-  const { verdict, failure, hash } = runScenario(noticing(scenario, touched), seed, {
+  const result = runScenario(noticing(scenario, touched), seed, {
     changes,
     world(simulated) {
       world = simulated;
@@ -129,26 +139,26 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
         recordStates();
         events.push(event);
       });
+      const whole = new WholeAgents(simulated.grid.agents.values());
+      const onEvent = (event: WorldEvent) => steps.set(event, events.length - 1);
+      if (whole.names.size > 0) {
+        own = new OwnEvents(simulated, whole, { tellsCopies: true, onEvent });
+      }
     },
     flying(mail) {
       recordStates();
       recordStates = () => {};
       events.push(mail);
     },
-    history(all, clash, others) {
-      calls = all.map((call) => ({
-        ...callLine(call),
-        ...clash.includes(call) ? { clash: true } : others.includes(call) ? { named: true } : {},
-      }));
-      failing = [clash, others];
-    },
+    history: (...told) => [calls, clash, others] = told,
   });
   recordStates();
   const agents = world?.grid.agents;
   const boxOf = (agent: string) => agents?.get(agent as AgentId)?.box;
-  const own = new OwnEvents(agents?.values() ?? []);
+  const told = Map.groupBy(own?.events ?? [], (event) => steps.get(event));
+  const { verdict, failure, expected, seen, hash } = result;
   const causes = new Causes(events, boxOf);
-  const story = new Set(causesOf(...failing, events, boxOf));
+  const story = new Set(causesOf(clash, others, events, boxOf));
   return {
     head: {
       ovid: "trace",
@@ -158,15 +168,22 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
       verdict,
       hash,
       ...failure === undefined ? {} : { failure },
+      ...expected === undefined || seen === undefined ? {} : { expected, seen },
       ...story.size === 0
         ? {}
         : { story: events.flatMap((event, index) => story.has(event) ? index : []) },
       ...homesOf(world?.grid ?? { agents: new Map() }),
     },
-    calls,
+    calls: calls.map((call) => ({
+      ...callLine(call),
+      ...clash.includes(call) ? { clash: true } : others.includes(call) ? { named: true } : {},
+      ...call.client === result.call?.client && call.invokeUs === result.call.invokeUs &&
+        { wrong: true },
+    })),
     events: events.map((event, index) => ({
-      ...eventLine(event, own.of(event), causes.before(index).at(-1)),
+      ...eventLine(event, causes.before(index).at(-1)),
       ...states.get(index),
+      ...told.has(index) && { own: told.get(index)?.map(ownLine) ?? [] },
     })),
   };
 }
@@ -192,32 +209,28 @@ const callLine = ({ client, operation, result, invokeUs, returnUs }: Call): Trac
   ...returnUs === undefined ? {} : { returnUs },
 });
 
-function eventLine(
-  event: WorldEvent,
-  own: WorldEvent | undefined,
-  cause: number | undefined,
-): TraceEvent {
+function eventLine(event: WorldEvent, cause?: number): TraceEvent {
   const { kind, atUs } = event;
   const place = "box" in event ? { box: event.box } : { from: event.from, to: event.to };
-  const words = wordsOf(event);
-  const ownWords = own === undefined || own === event ? words : wordsOf(own);
   return {
     kind,
     atUs,
     ...place,
     ...kind === "mail" ? { sentUs: event.sentAtUs } : {},
     ...kind === "mail" && event.fate !== "delivered" ? { fate: event.fate } : {},
-    ...words,
+    ...kind === "sync" ? { records: event.records } : {},
+    text: formatEvent(event).trimStart().replace(/^\S+ {2}/, ""),
     ...cause === undefined ? {} : { cause },
-    ...own === undefined ? { internal: true } : {},
-    ...ownWords.text === words.text ? {} : { own: ownWords },
   };
 }
 
-const wordsOf = (event: WorldEvent): NonNullable<TraceEvent["own"]> => ({
-  ...event.kind === "sync" ? { records: event.records } : {},
-  text: formatEvent(event).trimStart().replace(/^\S+ {2}/, ""),
-});
+/** A message within a box is no arrow between two, and cannot be lost. */
+function ownLine(event: WorldEvent): TraceEvent {
+  const line = eventLine(event);
+  if (event.kind !== "mail" || event.from !== event.to) return line;
+  const text = line.text.replace(/ \(sent [\d.]+\)$/, "");
+  return { kind: "note", atUs: event.atUs, box: event.to, text };
+}
 
 /** Events that tell what a step did, and change nothing themselves. */
 const echoes: ReadonlySet<WorldEvent["kind"]> = new Set([

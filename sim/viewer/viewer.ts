@@ -89,7 +89,7 @@ export class Viewer implements View {
     const { signal } = this.#options;
     const until = signal === undefined ? {} : { signal };
     addEventListener("keydown", (event) => this.#press(event), until);
-    addEventListener("resize", () => this.#lookAnew(), until);
+    addEventListener("resize", () => this.#fit(), until);
     // Space plays on after a click, instead of pressing the button again.
     addEventListener("click", ({ detail, target }) => {
       if (detail > 0 && target instanceof HTMLElement) {
@@ -97,6 +97,10 @@ export class Viewer implements View {
       }
     }, until);
     this.#show();
+    this.#fit();
+  }
+
+  #fit(): void {
     this.#keepInSight();
     this.#lookAnew();
   }
@@ -220,7 +224,7 @@ export class Viewer implements View {
     const drawn = { ...this, run: { ...this.run, ...this.run.byAgents } };
     const page = [
       this.#options.header(this),
-      other === undefined && stage(this),
+      other === undefined && (!this.#isReport || this.run.boxes.length > 1) && stage(this),
       statePanel(this),
       this.#controls(),
       h(

@@ -15,13 +15,15 @@ import { Viewer } from "./viewer.ts";
 declare const ovidWatch: {
   readonly grid: string;
   readonly homes: Homes;
+  /** The agent whose state is shown first. */
+  readonly subject: string;
   readonly mayControl: boolean;
 };
 
 /** How often the page takes in what has happened. */
 const lookMs = 200;
 
-const { grid, homes, mayControl } = ovidWatch;
+const { grid, homes, subject, mayControl } = ovidWatch;
 const whole = new LiveTrace(grid, homes, Date.now());
 const own = new LiveTrace(grid, homes, Date.now(), true);
 let live = readInternals(location.hash) ? whole : own;
@@ -117,10 +119,8 @@ const viewer: Viewer = new Viewer(live.read(), {
   internals: () => ({ areShown: live === whole, toggle: toggleInternals }),
   ...mayControl ? { hands } : {},
 });
-// The state of a service says more than that of a gateway or a terminal in front of it.
 const agents = Object.values(viewer.run.head.boxes).flat();
-const [service = ""] = Object.keys(homes.actors ?? {});
-viewer.agent = agents.find((agent) => agent === service || isPartOf(agent, service)) ?? agents[0];
+viewer.agent = agents.find((agent) => agent === subject || isPartOf(agent, subject)) ?? agents[0];
 viewer.open();
 viewer.play();
 

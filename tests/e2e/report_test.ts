@@ -145,6 +145,10 @@ test("ovid sim --report: no labels overlap in the reports of the guide", async (
 
     await page.goto(urlOf("03_counter"));
     await page.waitForSelector(".odds svg");
+    assertMatch(
+      await page.innerText("header"),
+      /^Expected total to be at least 6, got 4\n[^{]*add 1 → 2\n[^{]*add 4 → 4\n[^{]*$/,
+    );
     const axes = await page.locator(".odds text").allTextContents();
     assertEquals(axes, ["0 %", "50 %", "100 %", "0 ms", "1000 ms", "2000 ms"]);
     assertMatch(await page.textContent(".legend") ?? "", /box is down.*box is paused/);
@@ -186,6 +190,19 @@ test("ovid sim --report: an agent with boxes has its own name, state and message
     assertMatch(await page.textContent("#timeline") ?? "", /prepareOk/);
     await assertReadable(page, "with internals");
   });
+});
+
+Deno.test("ovid sim --diagram: the parts of an agent with boxes are drawn only with --parts", async () => {
+  using workspace = new Workspace();
+  const draw = async (...flags: string[]) => {
+    const file = workspace.file(`run${flags.length}.svg`);
+    await ovid(["sim", "examples/survivor/grid.json", "3", "--diagram", file, ...flags]);
+    return await Deno.readTextFile(file);
+  };
+  const [own, parts] = await Promise.all([draw(), draw("--parts")]);
+  assertMatch(own, />add amount: \d+<[^]*>total value: \d+</);
+  assertNotMatch(own, /prepare|ovid\.|counter\//);
+  assertMatch(parts, />prepareOk</);
 });
 
 test("ovid sim --report: a run of vr is at most 400 kB, and one of 100,000 events opens", async () => {
