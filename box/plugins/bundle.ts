@@ -61,7 +61,8 @@ export class BundleError extends Error {
   }
 }
 
-const scripts: Readonly<Record<string, Loader>> = {
+/** How the bundler reads each kind of script. */
+export const scripts: Readonly<Record<string, Loader>> = {
   ".ts": "ts",
   ".mts": "ts",
   ".tsx": "tsx",
@@ -257,7 +258,7 @@ async function read(
   }
 }
 
-function extensionOf(path: string): string {
+export function extensionOf(path: string): string {
   return /\.[^./]*$/.exec(path)?.[0] ?? "";
 }
 

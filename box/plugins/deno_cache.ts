@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { homedir } from "node:os";
 import { join, resolve } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
-import { exists, ifThere, isFolder } from "../if_there.ts";
+import { ifThere, isFolder } from "../if_there.ts";
 import type { Fields } from "./project.ts";
 
 /** A package and a module of it, as an import names them. */
@@ -97,17 +97,22 @@ export function jsrUrl(): string {
 
 /** The text that Deno has downloaded from a URL, if it has. */
 export function cachedText(url: string): string | undefined {
+  const text = ifThere(() => Deno.readTextFileSync(cachedFile(url)));
+  return text?.replace(/\n\/\/ denoCacheMetadata=.*$/, "");
+}
+
+/** Where Deno keeps what it downloads from a URL. */
+export function cachedFile(url: string): string {
   const { protocol, hostname, port, pathname, search } = new URL(url);
-  const file = join(
+  return join(
     join(cacheFolder(), "remote", protocol.slice(0, -1)),
     port === "" ? hostname : `${hostname}_PORT${port}`,
     createHash("sha256").update(pathname + search).digest("hex"),
   );
-  if (!exists(file)) return undefined;
-  return Deno.readTextFileSync(file).replace(/\n\/\/ denoCacheMetadata=.*$/, "");
 }
 
-function cacheFolder(): string {
+/** Deno's cache, as `deno info` shows it. */
+export function cacheFolder(): string {
   const named = Deno.env.get("DENO_DIR");
   if (named) return resolve(named);
   const usual = join(homedir(), Deno.build.os === "darwin" ? "Library/Caches" : ".cache");

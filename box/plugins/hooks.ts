@@ -4,10 +4,17 @@
 import { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
 import { fromFileUrl } from "@std/path";
 import { messageOf } from "../../core/error.ts";
-import { exists } from "../if_there.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isPath, positionIn } from "./project.ts";
-import { isOvids, isRemote, type Resolved, Resolver, urlOf, withPlace } from "./resolver.ts";
+import {
+  isOvids,
+  isRemote,
+  requireModule,
+  type Resolved,
+  Resolver,
+  urlOf,
+  withPlace,
+} from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
 
 // The runtime has one list of modules for the whole process, and so have we.
@@ -15,10 +22,34 @@ const resolver = new Resolver();
 /** The URLs of the users' modules and of their packages. Ovid's own imports pass the hooks unchanged. */
 const known = new Set<string>();
 
-/** From now on, what the module at `url` imports comes from its project. The hooks stay, for later imports. */
-export function resolveInProject(url: string): void {
+// Once there is a hook, Deno 2.9.5 can `require` only ES modules that were imported before. So an import that runs into
+// one fails, imports it, and starts again.
+const importedFirst = new Set<string>();
+let missed: string | undefined;
+let isRequiring = false;
+
+/**
+ * Imports a module. From now on, what it imports comes from its project: the hooks stay, for later imports.
+ *
+ * @param packages For a bundle, the URLs of the packages that it names.
+ */
+export async function importWithPackages(
+  url: string,
+  packages: readonly string[] = [url],
+): Promise<{ default?: unknown }> {
   if (known.size === 0) register();
-  known.add(url);
+  for (const each of packages) known.add(each);
+  for (;;) {
+    try {
+      return await import(url);
+    } catch (error) {
+      const first = missed;
+      missed = undefined;
+      if (first === undefined) throw error;
+      await importWithPackages(first, []);
+      importedFirst.add(first);
+    }
+  }
 }
 
 function register(): void {
@@ -38,7 +69,10 @@ function register(): void {
     load(url, context, next) {
       if (context.conditions?.includes("require")) {
         const [kind] = /\.(?:json|node)$/.exec(url) ?? [];
-        if (kind === undefined) return next(url, context);
+        if (kind === undefined) {
+          requireLoaded(url);
+          return next(url, context);
+        }
         // Once there is a hook, Deno 2.9.5 would run JSON and native addons as JavaScript.
         const source = `require.extensions["${kind}"](module, __filename);`;
         return { format: "commonjs", source, shortCircuit: true };
@@ -49,6 +83,19 @@ function register(): void {
       return { format: "module", source, shortCircuit: true };
     },
   });
+}
+
+function requireLoaded(url: string): void {
+  if (!isRequiring || importedFirst.has(url) || !/^file:.*\.m?[jt]s$/.test(url)) return;
+  const file = fromFileUrl(url);
+  if (
+    !/(?:^|[;}])\s*(?:import|export)\b/m.test(Deno.readTextFileSync(file)) ||
+    resolver.isCommonJs(file)
+  ) {
+    return;
+  }
+  missed = url;
+  throw new Error(`Cannot require the ES module ${file} before it is imported`);
 }
 
 function found(url: string): { url: string; shortCircuit: true } {
@@ -71,10 +118,7 @@ function imported(specifier: string, importer: string): string {
 
 function resolveOrThrow(specifier: string, importer: string): Resolved {
   try {
-    const resolved = resolver.resolve(specifier, importer, ["node", "import"]);
-    const { module } = resolved;
-    if (module === undefined || isRemote(module) || exists(module)) return resolved;
-    throw new Error(`Cannot read ${module}: there is no such file`);
+    return requireModule(resolver.resolve(specifier, importer, ["node", "import"]));
   } catch (error) {
     throw new Error(withPlace(messageOf(error), placeOf(specifier, importer)));
   }
@@ -111,9 +155,18 @@ function sourceOf(url: string): string | undefined {
   return resolver.isCommonJs(file) ? commonJsSource(file) : undefined;
 }
 
+function requireNow(file: string): object | undefined {
+  isRequiring = true;
+  try {
+    return createRequire(file)(file);
+  } finally {
+    isRequiring = false;
+  }
+}
+
 /** A module that exports what a CommonJS file does. Only running the file tells all the names. */
 function commonJsSource(file: string): string {
-  const names = Object.keys(createRequire(file)(file) ?? {}).filter((name) => name !== "default");
+  const names = Object.keys(requireNow(file) ?? {}).filter((name) => name !== "default");
   const path = JSON.stringify(file);
   return [
     'import { createRequire } from "node:module";',

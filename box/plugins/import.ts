@@ -17,8 +17,8 @@ export async function importFromProject(file: string): Promise<{ default?: unkno
   // Another program's runtime has that program's configuration, and finds its packages by itself.
   if (usual === undefined) return await import(url);
   const { packages, allOfOvid } = needsOf(file);
-  if (packages) (await import("./hooks.ts")).resolveInProject(url);
-  if (packages || usual === (allOfOvid ? whole : essentials)) return await import(url);
+  if (packages) return await (await import("./hooks.ts")).importWithPackages(url);
+  if (usual === (allOfOvid ? whole : essentials)) return await import(url);
   const { registerHooks } = await import("node:module");
   const hooks = registerHooks({
     resolve(specifier, context, next) {

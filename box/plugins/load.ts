@@ -98,8 +98,10 @@ export async function importBundle(bundle: PluginBundle, what: string): Promise<
   const source = new PluginSource(bundle.file, { url, bundle });
   return await naming(what, source, async () => {
     try {
-      for (const url of bundle.packages ?? []) (await import("./hooks.ts")).resolveInProject(url);
-      const module: { default?: unknown } = await import(url);
+      const { packages = [] } = bundle;
+      const module: { default?: unknown } = packages.length === 0
+        ? await import(url)
+        : await (await import("./hooks.ts")).importWithPackages(url, packages);
       return { value: module.default, source, bundle };
     } finally {
       URL.revokeObjectURL(url);

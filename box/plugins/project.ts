@@ -4,6 +4,7 @@
 import { dirname, join, toFileUrl } from "@std/path";
 import { parse, type ParseError, printParseErrorCode } from "jsonc-parser";
 import { fieldsOf } from "../../core/data/record.ts";
+import { messageOf } from "../../core/error.ts";
 import { ifThere, isFolder } from "../if_there.ts";
 
 /** The version of the zod that Ovid contains. */
@@ -18,6 +19,8 @@ export interface Mapping {
   readonly target: string;
   /** The deno.json that says so. */
   readonly config: string;
+  /** The file of the import map: the same, or the one that it names. */
+  readonly file: string;
 }
 
 /** The folder of a file, and each folder above it. */
@@ -40,13 +43,18 @@ export function isPath(specifier: string): boolean {
 export class Projects {
   readonly #read = new Map<string, Fields | undefined>();
 
-  /**
-   * The object in a file of JSON with comments; undefined if there is no such file.
-   *
-   * @throws {SyntaxError} that names the file and the line.
-   */
+  /** What is wrong with the files that could not be read. A plugin that needs nothing of them must still load. */
+  readonly problems: string[] = [];
+
+  /** The object in a file of JSON with comments; empty if it cannot be read, undefined if there is no such file. */
   read(file: string): Fields | undefined {
-    if (!this.#read.has(file)) this.#read.set(file, readObject(file));
+    if (this.#read.has(file)) return this.#read.get(file);
+    try {
+      this.#read.set(file, readObject(file));
+    } catch (error) {
+      this.problems.push(`Cannot read ${file}: ${messageOf(error)}`);
+      this.#read.set(file, {});
+    }
     return this.#read.get(file);
   }
 
@@ -72,7 +80,13 @@ export class Projects {
     return this.read(join(folder, "package.json")) ?? {};
   }
 
-  /** Looks a specifier up in the nearest deno.json, and then in those above it, as in a workspace. */
+  /** The names of the packages that a package.json depends on. */
+  dependencies(file: string): string[] {
+    return Object.entries(this.read(file) ?? {})
+      .flatMap(([field, list]) => /dependencies$/i.test(field) ? Object.keys(fieldsOf(list)) : []);
+  }
+
+  /** Looks a specifier up in the nearest deno.json, and then in those above it, as in a workspace. Packages see only `scopes`. */
   map(specifier: string, importer: string): Mapping | undefined {
     for (const config of this.above(importer, "deno.json", "deno.jsonc")) {
       const { importMap } = this.read(config) ?? {};
@@ -83,9 +97,9 @@ export class Projects {
         .map(([scope, map]) => ({ scope: new URL(scope, base).href, map }))
         .filter(({ scope }) => covers(scope, toFileUrl(importer).href))
         .sort((a, b) => b.scope.length - a.scope.length);
-      for (const map of [...scoped.map(({ map }) => map), imports]) {
+      for (const map of [...scoped.map(({ map }) => map), isInstalled(importer) ? {} : imports]) {
         const target = lookUp(specifier, fieldsOf(map));
-        if (target !== undefined) return { target: new URL(target, base).href, config };
+        if (target !== undefined) return { target: new URL(target, base).href, config, file };
       }
     }
   }
@@ -95,7 +109,11 @@ export class Projects {
     const mapping = this.map("zod", importer);
     if (mapping !== undefined) return mapping.target !== `npm:zod@${zodVersion}`;
     const folder = this.installed("zod", importer);
-    return folder !== undefined && this.manifest(folder).version !== zodVersion;
+    if (folder === undefined || this.manifest(folder).version === zodVersion) return false;
+    // npm also puts the zod of any other package there, which the author has never chosen.
+    const manifests = this.above(importer, "package.json");
+    return manifests.length === 0 ||
+      manifests.some((file) => this.dependencies(file).includes("zod"));
   }
 }
 
@@ -121,7 +139,7 @@ function readObject(file: string): Fields | undefined {
   const [first] = errors;
   if (first === undefined) return fieldsOf(value);
   const problem = printParseErrorCode(first.error).replaceAll(/\B[A-Z]/g, " $&").toLowerCase();
-  throw new SyntaxError(`Cannot read ${file}:${positionIn(text, first.offset)}: ${problem}`);
+  throw new SyntaxError(`${problem} at ${positionIn(text, first.offset)}`);
 }
 
 /** The line and column of an offset, as in `3:14`. */

@@ -69,9 +69,8 @@ export class Resolver {
   #resolve(specifier: string, importer: string, wanted: Conditions): Resolved {
     if (isOvids(specifier)) return { external: specifier };
     if (isPath(specifier)) return this.#byUrl(new URL(specifier, urlOf(importer)), importer);
-    const isOwn = !this.isPackaged(importer);
-    if (isOwn && specifier === "@std/assert") return { external: specifier };
-    const mapping = isOwn ? this.projects.map(specifier, importer) : undefined;
+    if (specifier === "@std/assert" && !this.isPackaged(importer)) return { external: specifier };
+    const mapping = this.isCached(importer) ? undefined : this.projects.map(specifier, importer);
     // From the sources, Ovid's own deno.json is the project of its examples.
     if (mapping !== undefined && mapping.target === runtimes(specifier)) {
       return { external: specifier };
@@ -84,13 +83,17 @@ export class Resolver {
       if (!URL.canParse(target)) throw new Error(`${cannotImport(target)}: it names no package`);
       return this.#byUrl(new URL(target), importer);
     }
+    const isOwn = request.registry === undefined && !this.isPackaged(importer);
+    if (isOwn && isZod(request) && !this.projects.mayHaveOwnZod(importer)) {
+      return { external: "zod" };
+    }
     const found = this.#inPackage(request, importer, wanted);
     if (found !== undefined) return found;
     if (isZod(request)) return { external: "zod" };
     if (mapping === undefined && request.registry === undefined && runtimes(specifier)) {
       return { external: specifier };
     }
-    const advice = this.#advice(request, importer, mapping);
+    const [advice = this.#advice(request, importer, mapping)] = this.projects.problems;
     throw new MissingPackage(`${cannotImport(specifier)}: ${advice}`);
   }
 
@@ -102,6 +105,11 @@ export class Resolver {
   /** Whether a module lies in Deno's cache. */
   isCached(module: string): boolean {
     return isRemote(module) || this.#cachedAround(module) !== undefined;
+  }
+
+  /** The folder of the installed or cached package that a file belongs to. */
+  packageFolder(file: string): string | undefined {
+    return this.#cachedAround(file) ?? /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0];
   }
 
   /** Whether a file is CommonJS. As in Node, its syntax decides if neither its name nor its package does. */
@@ -214,13 +222,17 @@ export class Resolver {
     if (registry === "jsr") return run(`npx jsr add ${wanted}`, file);
     const [, tool = "npm"] = Object.entries(installers)
       .find(([lock]) => foldersAbove(file).some((folder) => exists(join(folder, lock)))) ?? [];
-    const { dependencies, devDependencies } = file === importer
-      ? {}
-      : this.projects.read(file) ?? {};
-    const isListed = [dependencies, devDependencies].some((list) => name in fieldsOf(list));
+    const isListed = file !== importer && this.projects.dependencies(file).includes(name);
     if (isListed && range === "*") return run(`${tool} install`, file);
     return run(`${tool} ${tool === "npm" ? "install" : "add"} ${wanted}`, file);
   }
+}
+
+/** @throws {Error} if what was resolved is a file that is not there. */
+export function requireModule(resolved: Resolved): Resolved {
+  const { module } = resolved;
+  if (module === undefined || isRemote(module) || exists(module)) return resolved;
+  throw new Error(`Cannot read ${module}: there is no such file`);
 }
 
 /** Whether a specifier names the running Ovid, whatever a project has installed. */

@@ -16,6 +16,7 @@ import {
 import { comments, composeYaml, shellLine } from "./escape.ts";
 import { containerPaths, isWithin } from "./files.ts";
 import { namesByBox } from "./volumes.ts";
+import { cacheFolder } from "../../box/plugins/deno_cache.ts";
 import { fileNameOf } from "../../box/admin/folders.ts";
 
 /**
@@ -24,13 +25,15 @@ import { fileNameOf } from "../../box/admin/folders.ts";
  * @param folder The grid's folder, relative to the compose file.
  */
 export function composeFile(deployment: Deployment, folder: string): string {
-  const { grid, image, isNew, terminals, files, volumes } = deployment;
+  const { grid, image, isNew, terminals, files, volumes, cached = [] } = deployment;
   const names = namesByBox(volumes);
   const inContainer = containerPaths(files);
   const file = inContainer(grid.file);
   const home = dirname(grid.file);
   const imported = [...files.keys()].filter((path) => !isWithin(home, path))
     .map((path) => readOnly(join(folder, relative(home, path)), inContainer(path)));
+  const cacheOf = (path: string) =>
+    join("/cache/deno", relative(Deno.realPathSync(cacheFolder()), Deno.realPathSync(path)));
   const addressOf = (box: BoxId) => `${names.get(box)}:${portOf(box)}`;
   const reach = reachFlags(grid, grid.boxes, addressOf);
   // A container has no certificate but that of its box.
@@ -59,7 +62,10 @@ export function composeFile(deployment: Deployment, folder: string): string {
         ...published.has(box) ? ["--gateway-host=0.0.0.0"] : [],
         ...isNew ? ["--new"] : [],
       ],
-      environment: { [ownDataVariable]: "true" },
+      environment: {
+        [ownDataVariable]: "true",
+        ...cached.length > 0 && { XDG_CACHE_HOME: "/cache" },
+      },
       healthcheck: {
         test: ["CMD", "ovid", "status", file, box, "--ready", ...itself],
         interval: "10s",
@@ -69,6 +75,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
       volumes: [
         readOnly(folder, dirname(file)),
         ...imported,
+        ...cached.map((path) => readOnly(path, cacheOf(path))),
         ...keysOf(grid, box, folder, dirname(file)),
         { type: "volume", source: names.get(box), target: "/data" },
       ],

@@ -14,6 +14,8 @@ export interface Deployment {
   readonly image: string;
   /** The grid's own file comes first. */
   readonly files: GridFiles;
+  /** The folders of Deno's cache that hold imported packages. */
+  readonly cached?: readonly string[];
   /** The box of each volume, by the name of its service or the number of its pod. */
   readonly volumes: ReadonlyMap<string, BoxId>;
   /** Whether replicas may start with an empty disk. */

@@ -3,34 +3,42 @@
 import { dirname, relative, resolve } from "@std/path";
 import { strangersIn } from "../../agents/new_group.ts";
 import { activityModules, requireModules } from "../../box/admin/activities.ts";
+import { type ImportGraph, importGraph } from "../../box/plugins/graph.ts";
+import { messageOf } from "../../core/error.ts";
+import { printable } from "../../core/escape.ts";
 import { isHere } from "../../core/config/address.ts";
 import { natsServers } from "../../core/nats_servers.ts";
 import {
   BadGridError,
+  type Call,
   type Command,
   exitCodes,
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
 import { attachFlag, type Deployment } from "./deployment.ts";
-import { isWithin, readGridFiles } from "./files.ts";
+import { type GridFiles, isWithin, readGridFiles } from "./files.ts";
+import { writeFolder } from "./folder.ts";
+import { ownModules, placesOfPackages } from "./packages.ts";
+import { podFiles } from "./pod_files.ts";
 import { chooseVolumes, recordVolumes } from "./volume_record.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { terminalsOf } from "../grid/boxes.ts";
-import { printError } from "../shell/output.ts";
+import { print, printError } from "../shell/output.ts";
 
-const systems = ["compose", "kubernetes", "systemd"];
+const systems = ["compose", "kubernetes", "systemd", "folder"];
 
 export const command: Command = {
   name: "export",
-  synopsis: "compose|kubernetes|systemd GRID",
+  synopsis: "compose|kubernetes|systemd|folder GRID",
   doc: `The first lines of the file say what is left to do, and how to use the grid.
 
-compose: each box is a service in a private network. The grid's folder is mounted. Only boxes with activities or a
+compose: each box is a service in a private network. The grid's folder and its packages are mounted. Only boxes with activities or a
 gateway can reach other systems. The port of a gateway is published. To type to an agent, run docker compose attach SERVICE.
-kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, its plugins and activities, but no private keys.
+kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, its plugins, activities and packages, but no private keys.
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
+folder: a copy of the grid, its plugins, activities and packages, but no keys. It runs without the project, and can be exported in turn.
 
 For compose and kubernetes, a file beside the grid, such as grid.volumes, records which box has which volume. Keep it.
 
@@ -38,10 +46,12 @@ Build the image for containers and pods with Ovid's Dockerfile: docker build -t 
   words: systems,
   operands: [2, 2],
   flags: {
-    "--out FILE": "Output file; default: standard output",
+    "--out FILE": "Output file, or the folder to write; default: standard output",
     "--image NAME": "Image of containers and pods; default: ovid",
     "--from FILE":
       "Give each box the volume that it has in this earlier export; default: as grid.volumes says",
+    "--packages-in-image":
+      "Leave packages out of a Kubernetes manifest; its image has those of ovid export folder in /node_modules",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
     ...gridFlags,
   },
@@ -50,6 +60,7 @@ Build the image for containers and pods with Ovid's Dockerfile: docker build -t 
       "Then: docker compose up --detach, docker compose attach box-5000",
     "ovid export kubernetes examples/gobby/grid.json --new":
       "To apply it: ... | kubectl apply -f -",
+    "ovid export folder examples/own_agent/grid.json --out release": "To copy to other machines",
   },
   async run(call) {
     const [what = "", path = ""] = call.operands;
@@ -61,9 +72,14 @@ Build the image for containers and pods with Ovid's Dockerfile: docker build -t 
       throw new UsageError("Cannot use --image with systemd, which runs this program itself");
     }
     const system = what === "compose" || what === "kubernetes" ? what : undefined;
-    if (system === undefined && call.value("from") !== undefined) {
+    if (what === "systemd" && call.value("from") !== undefined) {
       throw new UsageError("Cannot use --from with systemd, where boxes have no volumes");
     }
+    if (what !== "kubernetes" && call.has("packages-in-image")) {
+      throw new UsageError(`Cannot use --packages-in-image with ${what}, only with kubernetes`);
+    }
+    const out = call.value("out");
+    if (what === "folder") requireFolderFlags(call);
     const loaded = await requireGrid(path, call);
     const { grid, definitions, types, serviceFiles = [] } = loaded;
     requireModules(loaded);
@@ -72,13 +88,24 @@ Build the image for containers and pods with Ovid's Dockerfile: docker build -t 
       ...types.values().flatMap(({ file }) => file === undefined ? [] : [file]),
       ...activityModules(loaded).map(({ file }) => file),
     ];
-    const out = call.value("out");
+    const graph = await importGraph(what === "systemd" ? [] : plugins).catch((error) => {
+      throw new BadGridError(`Cannot export ${JSON.stringify(path)}: ${messageOf(error)}`);
+    });
+    const own = await readGridFiles(grid.file, ownModules(graph));
+    if (what === "folder") {
+      print(
+        `wrote ${printable(await writeFolder(own, graph, out ?? ""))}, and all that it imports`,
+      );
+      return exitCodes.fine;
+    }
     const home = out === undefined ? Deno.cwd() : dirname(resolve(out));
     const deployment: Deployment = {
       grid,
       terminals: terminalsOf(grid, definitions),
       image: call.value("image") ?? "ovid",
-      files: system === undefined ? new Map() : await readGridFiles(grid.file, plugins),
+      ...system === "kubernetes"
+        ? { files: await podFiles(own, graph, call.has("packages-in-image")) }
+        : mountedFiles(own, graph),
       volumes: system === undefined ? new Map() : await chooseVolumes(system, grid, call),
       isNew: call.has("new"),
       isInsecure: call.has("insecure"),
@@ -92,6 +119,23 @@ Build the image for containers and pods with Ovid's Dockerfile: docker build -t 
     return exitCodes.fine;
   },
 };
+
+function requireFolderFlags(call: Call): void {
+  if (call.value("out") === undefined) {
+    throw new UsageError("Cannot export a folder without --out FOLDER");
+  }
+  const flag = ["image", "from"].find((name) => call.value(name) !== undefined) ??
+    (call.has("new") ? "new" : undefined);
+  if (flag !== undefined) {
+    throw new UsageError(`Cannot use --${flag} with folder, which only copies files`);
+  }
+}
+
+/** What a container mounts. A mount needs only a path. */
+function mountedFiles(own: GridFiles, graph: ImportGraph): Pick<Deployment, "files" | "cached"> {
+  const { project, cached } = placesOfPackages(graph);
+  return { files: new Map([...own, ...project.map((path) => [path, ""] as const)]), cached };
+}
 
 async function write(what: string, deployment: Deployment, home: string): Promise<string> {
   const { grid, files } = deployment;

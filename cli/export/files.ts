@@ -3,7 +3,6 @@
 
 import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
-import { bundlePlugin } from "../../box/plugins/bundle.ts";
 import { BadGridError } from "../shell/command.ts";
 
 /** The text of the grid's file, of its plugins and of what they import, by their absolute paths. */
@@ -12,21 +11,17 @@ export type GridFiles = ReadonlyMap<string, string>;
 const absolutePaths = /(["'`])((?:\/|file:\/\/\/).*?)\1/g;
 
 /**
- * Reads them all.
+ * Reads the grid's file and the user's own `modules`.
  *
  * @throws {BadGridError} if one names another by a path that a container does not have.
  */
 export async function readGridFiles(
   gridFile: string,
-  plugins: readonly string[],
+  modules: readonly string[],
 ): Promise<GridFiles> {
   const grid = decodeSavedText(await Deno.readFile(gridFile), gridFile, { onGuess() {} });
   const files = new Map([[gridFile, grid]]);
-  for (const plugin of new Set(plugins)) {
-    for (const input of (await bundlePlugin(plugin)).inputs) {
-      files.set(input, await Deno.readTextFile(input));
-    }
-  }
+  for (const module of modules) files.set(module, await Deno.readTextFile(module));
   const placeOf = containerPaths(files);
   for (const [file, text] of files) {
     for (const [, , written = ""] of text.matchAll(absolutePaths)) {
@@ -43,12 +38,18 @@ export async function readGridFiles(
 
 /** Tells where a container has a file or a folder of this machine. */
 export function containerPaths(files: GridFiles): (path: string) => string {
+  const root = commonFolder(files);
+  return (path) => join("/grid", relative(root, path));
+}
+
+/** The deepest folder that holds all the files. */
+export function commonFolder(files: GridFiles): string {
   const [first = "/", ...others] = files.keys();
   let root = dirname(first);
   for (const file of others) {
     while (!isWithin(root, file) && root !== dirname(root)) root = dirname(root);
   }
-  return (path) => join("/grid", relative(root, path));
+  return root;
 }
 
 export function isWithin(folder: string, path: string): boolean {

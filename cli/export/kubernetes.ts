@@ -31,6 +31,8 @@ import { shellLiteral } from "../../core/config/wording.ts";
 import { comments, kubernetesWord, shellLine, yaml } from "./escape.ts";
 import { containerPaths } from "./files.ts";
 import { namesByBox, type Volumes } from "./volumes.ts";
+import { isInstalled } from "../../box/plugins/project.ts";
+import { putInImage } from "./pod_files.ts";
 import { fileNameOf } from "../../box/admin/folders.ts";
 import { securityFiles } from "../../box/admin/security.ts";
 
@@ -38,6 +40,8 @@ import { securityFiles } from "../../box/admin/security.ts";
 const port = 5000;
 /** How much a ConfigMap takes. */
 const configBytesMax = 1 << 20;
+/** How much `kubectl apply` takes, since it copies each object into an annotation. */
+const appliedBytesMax = 250_000;
 /** The user of Ovid's image. */
 const user = 10001;
 
@@ -92,6 +96,9 @@ export function kubernetesManifest(deployment: Deployment): string {
     ...grid.security === undefined
       ? []
       : [`First: ${secretCommand(grid, grid.security, name, numbers)}`],
+    ...JSON.stringify(config).length > appliedBytesMax
+      ? ["Its ConfigMap is too long for a plain kubectl apply: add --server-side."]
+      : [],
     ...isNew
       ? ["For the first start of its replicas alone: export it again without --new then."]
       : [],
@@ -157,9 +164,10 @@ function carryFiles({ grid, files }: Deployment, metadata: Metadata): {
   const texts = carried.map(({ text }) => text);
   const bytes = new TextEncoder().encode(texts.join("")).length;
   if (bytes > configBytesMax) {
+    const advice = files.keys().some(isInstalled) ? `; ${putInImage}` : "";
     throw new BadGridError(
       `Cannot write a kubernetes file: the grid and its plugins have ${bytes} bytes, and a ConfigMap takes at most ` +
-        configBytesMax,
+        configBytesMax + advice,
     );
   }
   // Any attr of a plugin may be a password, so the whole grid is a secret.

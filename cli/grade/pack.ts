@@ -2,7 +2,10 @@
 
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "@std/path";
-import { type Zippable, zipSync } from "fflate";
+import { strToU8, type Zippable, zipSync } from "fflate";
+import { importGraph } from "../../box/plugins/graph.ts";
+import { needsOf } from "../../box/plugins/import.ts";
+import { isInstalled } from "../../box/plugins/project.ts";
 import { quote } from "../../core/config/wording.ts";
 import { printable } from "../../core/escape.ts";
 import { readTests } from "../../master/grader.ts";
@@ -10,6 +13,8 @@ import { formatSkipped } from "../../master/report.ts";
 import { configFile, isBuilt, selfCommand } from "../shell/self.ts";
 import { blameUser, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { describeFileError, writeOutput } from "../shell/files.ts";
+import { isWithin } from "../export/files.ts";
+import { CarriedPackages, needsProject, ownModules } from "../export/packages.ts";
 import { labFlag, readLab } from "./launcher.ts";
 import { print, printError } from "../shell/output.ts";
 
@@ -100,11 +105,41 @@ run when Gradescope builds the image: it installs the languages of your students
         `Cannot read folder ${quote(lab)}: ${describeFileError(error, "folder")}`,
       );
     }
+    if (simulations.length > 0) await addPackages(files, resolve(lab));
     await writeOutput(out, zipSync(files), { mode: 0o600 });
     print(`wrote ${printable(out)}`);
     return exitCodes.fine;
   },
 };
+
+/** Adds the packages that the lab's simulations import, in the place of its own node_modules and deno.json. */
+async function addPackages(files: Zippable, lab: string): Promise<void> {
+  const paths = Object.keys(files).filter((name) => name.startsWith("lab/"))
+    .map((name) => join(lab, relative("lab", name))).filter((path) => !isInstalled(path));
+  const grids = paths.filter((path) => path.endsWith(".json")).map((path) =>
+    Deno.readTextFileSync(path)
+  );
+  const modules = paths.filter((path) =>
+    /\.m?[jt]s$/.test(path) && grids.some((text) => text.includes(`${basename(path)}"`)) &&
+    needsOf(path).packages
+  );
+  const graph = await importGraph(modules).catch(blameUser);
+  if (!needsProject(graph)) return;
+  const outside = ownModules(graph).find((module) => !isWithin(lab, module));
+  if (outside !== undefined) {
+    throw new UsageError(
+      `Cannot pack ${quote(lab)}: it imports ${quote(outside)}, which is outside of it`,
+    );
+  }
+  for (const name of Object.keys(files)) {
+    if (/^lab\/(.*\/)?(node_modules\/|deno\.jsonc?$)/.test(name)) delete files[name];
+  }
+  const packages = new CarriedPackages(graph);
+  for (const [path, text] of packages.ownMap(lab)) {
+    files[`lab/${relative(lab, path)}`] = strToU8(text);
+  }
+  for (const [path, bytes] of packages.whole(lab)) files[`lab/${relative(lab, path)}`] = bytes;
+}
 
 function script(text: string): Zippable[string] {
   return [new TextEncoder().encode(text), executable];

@@ -4,8 +4,10 @@
 import { dirname, join, resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { needsOf } from "../../box/plugins/import.ts";
+import { Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { writeTypesConfig } from "./check_types.ts";
 import { describeFileError } from "../shell/files.ts";
 import { wantsColour } from "../shell/log.ts";
 import { checkCommand, testCommand, type ToolCommand } from "../shell/self.ts";
@@ -39,10 +41,7 @@ if a test fails.`,
     const filter = call.value("filter");
     const paths = call.operands.length === 0 ? ["."] : call.operands;
     if (Deno.build.standalone) return await runAlone(paths, call);
-    if (call.has("check")) {
-      const code = await runTool(checkCommand(paths));
-      if (code !== 0) return exitCodes.failure;
-    }
+    if (call.has("check") && await checkTypes(paths) !== 0) return exitCodes.failure;
     const files = await findTests(paths);
     if (files.length === 0) {
       const found = `no test in ${paths.join(", ")}, expected a file NAME_test.ts`;
@@ -50,7 +49,7 @@ if a test fails.`,
       return call.has("check") ? exitCodes.fine : exitCodes.failure;
     }
     const flags = filter === undefined ? [] : [`--filter=${filter}`];
-    const code = files.some((file) => needsOf(resolve(file)).packages)
+    const code = files.some(mayLoadPackages)
       ? await runInProject(files, flags)
       : await runTool(testCommand([...flags, ...paths]));
     return code === 0 ? exitCodes.fine : exitCodes.failure;
@@ -69,6 +68,25 @@ async function runAlone(paths: readonly string[], call: Call): Promise<number> {
     print,
   });
   return fine ? exitCodes.fine : exitCodes.failure;
+}
+
+async function checkTypes(paths: readonly string[]): Promise<number> {
+  const scripts = (await findTests(paths, /\.[cm]?tsx?$/)).map((file) => resolve(file));
+  const user = scripts.find((file) => needsOf(file).packages);
+  if (user === undefined) return await runTool(checkCommand(paths));
+  const folder = await Deno.makeTempDir({ prefix: "ovid-types-" });
+  try {
+    return await runTool(checkCommand(scripts, await writeTypesConfig(user, folder)));
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+/** Whether a test imports packages, or names a grid whose plugins may. */
+function mayLoadPackages(test: string): boolean {
+  const file = resolve(test);
+  return needsOf(file).packages || (/\.json["'`]/.test(Deno.readTextFileSync(file)) &&
+    new Projects().above(file, "package.json", "deno.json", "deno.jsonc").length > 0);
 }
 
 /**
@@ -130,7 +148,10 @@ interface Test {
 const testFile = /(^|[._])test\.[cm]?[jt]sx?$/;
 
 /** The test files: those named directly, and in folders those whose names mark them as tests. */
-export async function findTests(paths: readonly string[]): Promise<string[]> {
+export async function findTests(
+  paths: readonly string[],
+  named: RegExp = testFile,
+): Promise<string[]> {
   const files: string[] = [];
   for (const path of paths) {
     const { isDirectory } = await Deno.stat(path).catch((error) => {
@@ -144,8 +165,8 @@ export async function findTests(paths: readonly string[]): Promise<string[]> {
       for await (const { name, isDirectory } of Deno.readDir(path)) {
         const inner = join(path, name);
         if (isDirectory && name !== "node_modules" && !name.startsWith(".")) {
-          files.push(...await findTests([inner]));
-        } else if (testFile.test(name)) files.push(inner);
+          files.push(...await findTests([inner], named));
+        } else if (named.test(name)) files.push(inner);
       }
     }
   }

@@ -56,10 +56,23 @@ export function testCommand(args: readonly string[]): ToolCommand {
   return toolCommand([...run, ...settings, ...sanitizers, map, ...args]);
 }
 
-/** The command that type-checks files and folders. */
-export function checkCommand(paths: readonly string[]): ToolCommand {
-  const config = isBuilt ? typesConfig() : configFile();
-  return toolCommand(["check", "--quiet", "--no-lock", "--config", config, ...paths]);
+/**
+ * The command that type-checks files and folders.
+ *
+ * @param config A configuration that has the packages of their project; these may be in the user's own cache.
+ */
+export function checkCommand(paths: readonly string[], config?: string): ToolCommand {
+  const own = isBuilt ? typesConfig() : configFile();
+  const command = toolCommand([
+    "check",
+    "--quiet",
+    "--no-lock",
+    "--config",
+    config ?? own,
+    ...paths,
+  ]);
+  const { DENO_DIR: _, ...env } = command.env;
+  return config === undefined ? command : { ...command, env };
 }
 
 /** The configuration that maps what agents import to its types, if the program is a single executable. */

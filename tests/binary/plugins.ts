@@ -39,14 +39,14 @@ import { isAgentDefinition } from "ovid/grid";
 import { z } from "zod";
 `;
 
-/** Files that would stop the program or mislead it if they were read. */
+/** Files that would stop the runtime, or mislead it, if it read them. */
 const misleading = {
   "deno.json": "{ neither JSON",
   "package.json": '{ "type": "commonjs", "dependencies": { "zod": "1.0.0", "nope": "file:nope" } }',
   ".npmrc": "registry=http://127.0.0.1:1/",
 };
 
-Deno.test("a plugin in TypeScript finds ovid, zod and its own files, and no configuration", async () => {
+Deno.test("a plugin in TypeScript finds ovid, zod and its own files, whatever lies beside it", async () => {
   const folder = await makeGrid({
     "answers.ts": agent(
       `${imports}import { GobbyClient } from "ovid/client";

@@ -6,6 +6,8 @@ import { findProgram } from "../rigs/programs.ts";
 
 const browserPath = findProgram("chromium") ?? findProgram("chromium-browser");
 
+export const hasBrowser: boolean = browserPath !== undefined;
+
 /** How long a busy machine may take for anything. */
 const timeout = 60_000;
 
@@ -31,5 +33,5 @@ export async function withPage(url: string, act: (page: Page) => Promise<void>):
 export function browserTest(name: string, fn: () => Promise<void>): void {
   // The browser driver keeps a process and timers of its own until it has closed.
   const options = { sanitizeOps: false, sanitizeResources: false };
-  Deno.test({ name, ignore: browserPath === undefined, fn, ...options });
+  Deno.test({ name, ignore: !hasBrowser, fn, ...options });
 }

@@ -1,0 +1,85 @@
+// Finds all modules that a user's files import, those of packages too, without running any.
+
+import { dirname } from "@std/path";
+import type { Loader, OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
+import { BundleError, describeBuildError, extensionOf, scripts } from "./bundle.ts";
+import { loadModules, notFound, resolveImport } from "./bundled_imports.ts";
+import { isRemote, requireModule, type Resolved, Resolver } from "./resolver.ts";
+
+/** Who imports what. */
+export interface ImportGraph {
+  /** Each module, by its path or URL, and what its specifiers mean. The order depends only on the imports. */
+  readonly modules: ReadonlyMap<string, ReadonlyMap<string, Resolved>>;
+  /** Knows where the modules were found. */
+  readonly resolver: Resolver;
+}
+
+/**
+ * The modules that `files` import, directly or not, by names that are written out.
+ *
+ * @throws {BundleError} if one is missing or does not compile.
+ */
+export async function importGraph(files: readonly string[]): Promise<ImportGraph> {
+  const resolver = new Resolver();
+  const found = new Map<string, Map<string, Resolved>>();
+  const follow = (args: OnResolveArgs): OnResolveResult => {
+    if (args.kind === "entry-point") return { path: args.path };
+    const resolved = requireModule(resolveImport(resolver, args, "node"));
+    const { module: path } = resolved;
+    found.getOrInsertComputed(args.importer, () => new Map()).set(args.path, resolved);
+    return path === undefined
+      ? { external: true }
+      : { path, namespace: isRemote(path) ? "remote" : "file" };
+  };
+  const plugin: Plugin = {
+    name: "graph",
+    setup(build) {
+      loadModules(build);
+      build.onResolve({ filter: /.*/ }, (args) => {
+        try {
+          return follow(args);
+        } catch (error) {
+          // What a package lacks here is optional, or it would not run here either.
+          return resolver.isPackaged(args.importer) ? { external: true } : notFound(args, error);
+        }
+      });
+      build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
+        const loader: Loader = (type === undefined && scripts[extensionOf(path)]) || "text";
+        return { contents: Deno.readFileSync(path), loader };
+      });
+    },
+  };
+  if (files.length > 0) await scan(files, plugin);
+  const modules = new Map<string, ReadonlyMap<string, Resolved>>();
+  const visit = (module: string | undefined) => {
+    if (module === undefined || modules.has(module)) return;
+    const imports = new Map([...found.get(module) ?? []].sort(([a], [b]) => a < b ? -1 : 1));
+    modules.set(module, imports);
+    for (const each of imports.values()) visit(each.module);
+  };
+  for (const file of files) visit(file);
+  return { modules, resolver };
+}
+
+async function scan(files: readonly string[], plugin: Plugin): Promise<void> {
+  const folder = dirname(files[0] ?? "/");
+  const esbuild = await import("esbuild");
+  try {
+    await esbuild.build({
+      entryPoints: [...new Set(files)].map((file, index) => ({ in: file, out: `${index}` })),
+      bundle: true,
+      write: false,
+      format: "esm",
+      platform: "neutral",
+      outdir: folder,
+      absWorkingDir: folder,
+      tsconfigRaw: {},
+      logLevel: "silent",
+      plugins: [plugin],
+    });
+  } catch (error) {
+    throw new BundleError(describeBuildError(error, folder), files);
+  } finally {
+    await esbuild.stop();
+  }
+}

@@ -1,0 +1,150 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import { join } from "@std/path";
+import { Folder } from "../../tests/rigs/boxes.ts";
+import config from "../../deno.json" with { type: "json" };
+import { lockedDependency, mayFit } from "./deno_cache.ts";
+import { needsOf } from "./import.ts";
+import { zodVersion } from "./project.ts";
+import { Resolver } from "./resolver.ts";
+
+type Files = Record<string, unknown>;
+
+/** Calls `act` with the path of src/a.ts in a folder with these files, and a function that hides the folder. */
+function inProject<T>(files: Files, act: (file: string, hide: (text: string) => string) => T): T {
+  using folder = new Folder();
+  for (const [name, content] of Object.entries(files)) {
+    folder.write(name, typeof content === "string" ? content : JSON.stringify(content));
+  }
+  return act(join(folder.path, "src/a.ts"), (text) => text.replaceAll(folder.path, "."));
+}
+
+/** What an import means, or why it fails. */
+function meaning(specifier: string, files: Files, on: "node" | "browser" = "node"): string {
+  return inProject(files, (file, hide) => {
+    try {
+      const { module, external } = new Resolver().resolve(specifier, file, [on, "import"]);
+      return external ?? hide(module);
+    } catch (error) {
+      return hide((error as Error).message);
+    }
+  });
+}
+
+function installed(name: string, version: string, more: object = {}): Files {
+  return {
+    [`node_modules/${name}/package.json`]: { name, version, ...more },
+    [`node_modules/${name}/index.js`]: "",
+  };
+}
+
+Deno.test("zodVersion is that of deno.json", () => {
+  assertEquals(`npm:zod@${zodVersion}`, config.imports.zod);
+});
+
+Deno.test("Resolver gives a project the zod that it has chosen, and otherwise Ovid's", () => {
+  const chosen = { "package.json": { devDependencies: { zod: "3" } } };
+  const three = installed("zod", "3.0.0");
+  assertEquals(meaning("zod", { ...chosen, ...three }), "./node_modules/zod/index.js");
+  assertEquals(meaning("zod", chosen), "zod");
+  assertEquals(meaning("zod", { "package.json": {}, ...three }), "zod");
+  assertEquals(meaning("zod/v4", { ...chosen, ...installed("zod", zodVersion) }), "zod");
+  assertEquals(meaning("zod", { "deno.json": { imports: { zod: "npm:zod@4" } }, ...three }), "zod");
+});
+
+Deno.test("Resolver follows a deno.json: subpaths, scopes, and a map in a file of its own", () => {
+  const files = {
+    "deno.json": { importMap: "maps/map.json" },
+    "maps/map.json": {
+      imports: { v: "npm:valid@^1.2", w: "jsr:@own/w", lib: "../outer.ts" },
+      scopes: { "../src/": { lib: "../inner.ts" } },
+    },
+    ...installed("valid", "1.3.0"),
+    ...installed("@jsr/own__w", "1.0.0"),
+    "node_modules/valid/sub.js": "",
+  };
+  assertEquals(meaning("v/sub", files), "./node_modules/valid/sub.js");
+  assertEquals(meaning("w", files), "./node_modules/@jsr/own__w/index.js");
+  assertEquals(meaning("lib", files), "./inner.ts");
+});
+
+Deno.test("Resolver gives a page the files that a package has for browsers", () => {
+  const files = {
+    ...installed("both", "1.0.0", { browser: { "./index.js": "./page.js" } }),
+    "node_modules/both/page.js": "",
+  };
+  assertEquals(meaning("both", files), "./node_modules/both/index.js");
+  assertEquals(meaning("both", files, "browser"), "./node_modules/both/page.js");
+});
+
+Deno.test("Resolver advises the command that installs a package in this kind of project", () => {
+  const cases: [string, Files, string][] = [
+    ["x/sub", {}, "the package x is not installed; run `npm install x` in ./src"],
+    [
+      "x",
+      { "package.json": { dependencies: { x: "1" } } },
+      "the package x is not installed; run `npm install` in .",
+    ],
+    [
+      "x",
+      { "package.json": {}, "yarn.lock": "" },
+      "the package x is not installed; run `yarn add x` in .",
+    ],
+    [
+      "npm:x@2",
+      installed("x", "1.0.0"),
+      "the package x@2 is not installed; run `npm install x@2` in ./src",
+    ],
+    ["x", { "deno.json": {} }, "the package x is not installed; run `deno add npm:x` in ."],
+    [
+      "jsr:@a/x",
+      { "package.json": {} },
+      "the package @a/x is not installed; run `npx jsr add @a/x` in .",
+    ],
+    [
+      "x",
+      { "deno.json": '{ "imports": {\n"x" } }' },
+      "Cannot read ./deno.json: colon expected at 2:5",
+    ],
+  ];
+  for (const [specifier, files, advice] of cases) {
+    assertEquals(meaning(specifier, files), `Cannot import "${specifier}": ${advice}`);
+  }
+  assertThrows(
+    () => new Resolver().resolve("@/x", "/a.ts", ["node", "import"]),
+    Error,
+    "names no package",
+  );
+});
+
+Deno.test("lockedDependency() reads versions, aliases and peers of a deno.lock", () => {
+  const npm = {
+    "@a/user@1.0.0_peer@2.0.0": { dependencies: ["one", "two@2.0.0", "alias@npm:two@1.0.0"] },
+    ...{ "one@1.0.0": {}, "two@1.0.0": {}, "two@2.0.0": {} },
+  };
+  const found = ["one", "two", "alias", "none"].map((name) =>
+    Object.values(lockedDependency({ npm }, { name: "@a/user", version: "1.0.0" }, name) ?? {})
+      .join("@")
+  );
+  assertEquals(found, ["one@1.0.0", "two@2.0.0", "two@1.0.0", ""]);
+  assertEquals(["^0.2.1", "0.3", "*", "1"].map((range) => mayFit("0.2.5", range)), [
+    true,
+    false,
+    true,
+    false,
+  ]);
+});
+
+Deno.test("needsOf() spares a plugin the hooks unless it may import a package", () => {
+  const needs = (text: string, files: Files = {}) =>
+    inProject({ "src/a.ts": text, ...files }, (file) => needsOf(file).packages);
+  const usual =
+    'import { z } from "zod"; import "node:fs"; import "ovid/sim";\n// Comes from "far".';
+  const chosen = { "package.json": { dependencies: { zod: "4" } } };
+  assertEquals(needs(usual, { ...chosen, ...installed("zod", zodVersion) }), false);
+  assertEquals(needs(usual, { ...chosen, ...installed("zod", "4.0.0") }), true);
+  assertEquals(needs('import "./b.ts";', { "src/b.ts": usual }), false);
+  assertEquals(needs('import "./b.ts";', { "src/b.ts": 'export * from "x";' }), true);
+  assertEquals(needs('import "./b.js";', { "src/b.ts": "" }), true);
+  assertEquals(needs('await import("x");'), true);
+  assertEquals(needs("await import(name);"), true);
+});

@@ -1,0 +1,175 @@
+// Takes the packages that a user's files import out of their project. Installers lay them out in many ways, with links
+// and caches, so none of that is copied. Each package gets a folder node_modules/NAME@VERSION, and import maps record what
+// each import meant in the project.
+
+import { dirname, join, relative, toFileUrl } from "@std/path";
+import { cachedFile, cachedText, parseRequest } from "../../box/plugins/deno_cache.ts";
+import type { ImportGraph } from "../../box/plugins/graph.ts";
+import { isInstalled, isPath, zodVersion } from "../../box/plugins/project.ts";
+import { isRemote, type Resolved } from "../../box/plugins/resolver.ts";
+
+/** The name of the import maps. */
+const mapName = "deno.jsonc";
+
+/** Whether some import needs more than Ovid and the files that are named by paths. */
+export function needsProject({ modules }: ImportGraph): boolean {
+  return modules.values().some((imports) => imports.entries().some(needsMapping));
+}
+
+function needsMapping([specifier, { external }]: [string, Resolved]): boolean {
+  return !isPath(specifier) && external !== specifier && external !== `node:${specifier}`;
+}
+
+/** The user's own modules, and those of linked packages. */
+export function ownModules({ modules, resolver }: ImportGraph): string[] {
+  return modules.keys().filter((module) => !resolver.isPackaged(module)).toArray();
+}
+
+/** The packages of a graph, in their new places. */
+export class CarriedPackages {
+  readonly #graph: ImportGraph;
+  /** The present folder of each package, and the name of its new one. */
+  readonly #names = new Map<string, string>();
+
+  constructor(graph: ImportGraph) {
+    this.#graph = graph;
+    for (
+      const folder of new Set(this.#packaged().flatMap((module) => this.#folderOf(module) ?? []))
+    ) {
+      const { name = "package", version = "0" } = graph.resolver.projects.manifest(folder);
+      let own = `${name}@${version}`.replaceAll(/[^\w@.-]/g, "+");
+      // pnpm installs a version once for each set of its peers.
+      while (this.#names.values().some((taken) => taken === own)) own += "_";
+      this.#names.set(folder, own);
+    }
+  }
+
+  /**
+   * The import map for the user's files below `root`, by its path; none if they need none.
+   *
+   * @param home The folder that will have the packages; by default node_modules in `root`.
+   */
+  ownMap(root: string, home?: string): Map<string, string> {
+    if (!needsProject(this.#graph)) return new Map();
+    const map = this.#importMap(ownModules(this.#graph), (module) => {
+      if (!this.#graph.resolver.isPackaged(module)) return pathUrl(relative(root, module));
+      const path = join(home ?? "node_modules", this.#placeOf(module));
+      return home === undefined ? pathUrl(path) : toFileUrl(path).href;
+    });
+    return new Map([[join(root, mapName), map]]);
+  }
+
+  /** The modules that are imported, with their package.json and their import map, by their paths below `root`. */
+  imported(root: string): Map<string, Uint8Array> {
+    const { projects } = this.#graph.resolver;
+    const modules = this.#packaged();
+    const manifests = modules.filter((module) => !isRemote(module)).flatMap((module) =>
+      projects.above(module, "package.json").filter((file) =>
+        this.#folderOf(file) === this.#folderOf(module)
+      )
+    );
+    return this.#read([...modules, ...manifests], root);
+  }
+
+  /** The same, and all other files of these packages, such as their data and native addons. */
+  whole(root: string): Map<string, Uint8Array> {
+    return this.#read([...this.#packaged(), ...this.#names.keys().flatMap(filesOfPackage)], root);
+  }
+
+  #read(files: readonly string[], root: string): Map<string, Uint8Array> {
+    if (files.length === 0) return new Map();
+    const home = join(root, "node_modules");
+    const map = this.#importMap(
+      this.#packaged(),
+      (module) =>
+        pathUrl(
+          this.#graph.resolver.isPackaged(module) ? this.#placeOf(module) : relative(home, module),
+        ),
+    );
+    const encode = (text = "") => new TextEncoder().encode(text);
+    return new Map([
+      [join(home, mapName), encode(map)],
+      ...Array.from(new Set(files), (file): [string, Uint8Array] => [
+        join(home, this.#placeOf(file)),
+        isRemote(file) ? encode(cachedText(file)) : Deno.readFileSync(file),
+      ]),
+    ]);
+  }
+
+  #importMap(importers: readonly string[], urlOf: (module: string) => string): string {
+    const scopes = importers.flatMap((importer) => {
+      const imports = [...this.#graph.modules.get(importer) ?? []].filter(needsMapping).map((
+        [specifier, { module, external }],
+      ) => [
+        specifier,
+        module !== undefined
+          ? urlOf(module)
+          : external === "zod"
+          ? `npm:zod@${zodVersion}`
+          : external,
+      ]);
+      return imports.length === 0 ? [] : [[urlOf(importer), Object.fromEntries(imports)]];
+    });
+    const text = JSON.stringify({ scopes: Object.fromEntries(scopes) }, undefined, 2);
+    return `// Made by Ovid: what each import meant in the project.\n${text}\n`;
+  }
+
+  #packaged(): string[] {
+    const { modules, resolver } = this.#graph;
+    return modules.keys().filter((module) => resolver.isPackaged(module)).toArray();
+  }
+
+  #folderOf(module: string): string | undefined {
+    return isRemote(module) ? undefined : this.#graph.resolver.packageFolder(module);
+  }
+
+  /** The new path of a package's file, below node_modules. */
+  #placeOf(file: string): string {
+    const folder = this.#folderOf(file);
+    if (folder === undefined) {
+      return decodeURIComponent(new URL(file).hostname + new URL(file).pathname);
+    }
+    return join(this.#names.get(folder) ?? "", relative(folder, file));
+  }
+}
+
+function pathUrl(path: string): string {
+  return `./${
+    path.split("/").map((part) => encodeURI(part).replaceAll(/[#?]/g, encodeURIComponent)).join("/")
+  }`;
+}
+
+function filesOfPackage(folder: string): string[] {
+  return Array.from(Deno.readDirSync(folder)).flatMap(({ name, isDirectory, isFile }) => {
+    const path = join(folder, name);
+    return isFile ? [path] : isDirectory && name !== "node_modules" ? filesOfPackage(path) : [];
+  });
+}
+
+/** What a container must mount to find the packages where they are: files and folders of projects, and of Deno's cache. */
+export function placesOfPackages(graph: ImportGraph): { project: string[]; cached: string[] } {
+  if (!needsProject(graph)) return { project: [], cached: [] };
+  const { modules, resolver } = graph;
+  const { projects } = resolver;
+  const [project, cached] = [new Set<string>(), new Set<string>()];
+  for (const [module, imports] of modules) {
+    if (isRemote(module)) cached.add(dirname(cachedFile(module)));
+    else if (resolver.isCached(module)) cached.add(resolver.packageFolder(module) ?? module);
+    else if (isInstalled(module)) project.add(module.replace(/(\/node_modules)\/.*/, "$1"));
+    else {
+      const nearest = (name: string) => projects.above(module, name).slice(0, 1);
+      for (const file of [...nearest("package.json"), ...nearest("deno.lock")]) project.add(file);
+      for (const [specifier] of imports.entries().filter(needsMapping)) {
+        const mapping = projects.map(specifier, module);
+        if (mapping !== undefined) project.add(mapping.config).add(mapping.file);
+        // It may hold only a link to the package.
+        const folder = projects.installed(
+          parseRequest(mapping?.target ?? specifier)?.name ?? specifier,
+          module,
+        );
+        if (folder !== undefined) project.add(folder.replace(/(\/node_modules)\/.*/, "$1"));
+      }
+    }
+  }
+  return { project: [...project], cached: [...cached] };
+}

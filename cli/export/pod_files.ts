@@ -1,0 +1,54 @@
+// The files that a pod gets from its ConfigMap, which is small and holds only text: of packages it has only the modules
+// that are imported, without their comments and white space.
+
+import { basename } from "@std/path";
+import type { ImportGraph } from "../../box/plugins/graph.ts";
+import { BadGridError } from "../shell/command.ts";
+import { commonFolder, type GridFiles } from "./files.ts";
+import { CarriedPackages } from "./packages.ts";
+
+/** What to do about packages that no ConfigMap can hold. */
+export const putInImage =
+  "copy the node_modules that `ovid export folder` writes to /node_modules in your image, and add --packages-in-image";
+
+/**
+ * The user's `own` files, and what they need of their packages.
+ *
+ * @throws {BadGridError} if a package has a native addon.
+ */
+export async function podFiles(
+  own: GridFiles,
+  graph: ImportGraph,
+  areInImage: boolean,
+): Promise<GridFiles> {
+  const root = commonFolder(own);
+  const packages = new CarriedPackages(graph);
+  if (areInImage) return new Map([...own, ...packages.ownMap(root, "/node_modules")]);
+  const addon = packages.whole(root).keys().find((path) => path.endsWith(".node"));
+  if (addon !== undefined) {
+    throw new BadGridError(
+      `Cannot write a kubernetes file: a ConfigMap cannot hold the native addon ${
+        basename(addon)
+      }; ${putInImage}`,
+    );
+  }
+  return new Map([...own, ...packages.ownMap(root), ...await shortened(packages.imported(root))]);
+}
+
+async function shortened(files: ReadonlyMap<string, Uint8Array>): Promise<[string, string][]> {
+  if (files.size === 0) return [];
+  const esbuild = await import("esbuild");
+  try {
+    return await Promise.all(Array.from(files, async ([path, bytes]): Promise<[string, string]> => {
+      const text = new TextDecoder().decode(bytes);
+      if (!/\.[cm]?js$/.test(path)) return [path, text];
+      const { code } = await esbuild.transform(text, {
+        minifyWhitespace: true,
+        minifySyntax: true,
+      });
+      return [path, code];
+    }));
+  } finally {
+    await esbuild.stop();
+  }
+}

@@ -1,0 +1,74 @@
+// The configuration with which `ovid test --check` finds the types of a project's packages, beside those of Ovid.
+
+import { dirname, join, toFileUrl } from "@std/path";
+import { isFolder } from "../../box/if_there.ts";
+import { type Fields, foldersAbove, isPath, Projects } from "../../box/plugins/project.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
+
+/** Writes a configuration for `file` and its project into an empty folder, and returns its path. */
+export async function writeTypesConfig(file: string, folder: string): Promise<string> {
+  const projects = new Projects();
+  // With a node_modules, the compiler insists on Node's types, and looks for them beside its configuration.
+  const nodeTypes = join(folder, "node_modules/@types/node");
+  const installed = projects.installed("@types/node", file);
+  await Deno.mkdir(installed === undefined ? nodeTypes : dirname(nodeTypes), { recursive: true });
+  if (installed !== undefined) await Deno.symlink(installed, nodeTypes);
+  else {
+    await Deno.writeTextFile(
+      join(nodeTypes, "package.json"),
+      '{ "name": "@types/node", "version": "24.0.0" }',
+    );
+    await Deno.writeTextFile(join(nodeTypes, "index.d.ts"), 'declare module "node:*";');
+  }
+  const config = join(folder, "deno.json");
+  await Deno.writeTextFile(config, configText(projects, file));
+  return config;
+}
+
+function configText(projects: Projects, file: string): string {
+  const ours = isBuilt ? typesConfig() : configFile();
+  const importsOf = (config: string) =>
+    Object.fromEntries(
+      Object.entries(fieldsOf(projects.read(config)?.imports)).map((
+        [name, target],
+      ) => [name, absolute(target, config)]),
+    );
+  const isOffered = ([name]: [string, unknown]) =>
+    /^(ovid|@std\/assert$)/.test(name) || (/^zod/.test(name) && !projects.mayHaveOwnZod(file));
+  const maps = projects.above(file, "deno.json", "deno.jsonc").toReversed().map(importsOf);
+  // Ovid's sources find their own packages in Deno's cache, so there the project's must come from it, too.
+  const isManual = isBuilt &&
+    foldersAbove(file).some((folder) => isFolder(join(folder, "node_modules")));
+  const options = fieldsOf(projects.read(ours)?.compilerOptions);
+  return JSON.stringify({
+    imports: Object.assign(
+      isManual ? {} : installedVersions(projects, file),
+      ...maps,
+      Object.fromEntries(Object.entries(importsOf(ours)).filter(isOffered)),
+    ),
+    scopes: { [toFileUrl(`${dirname(ours)}/${isBuilt ? "source/" : ""}`).href]: importsOf(ours) },
+    compilerOptions: {
+      ...options,
+      types: [options.types].flat().map((path) => absolute(path, ours)),
+    },
+    nodeModulesDir: isManual ? "manual" : "none",
+    unstable: ["sloppy-imports"],
+  });
+}
+
+/** A path in `config` as a URL; anything else as it is. */
+function absolute(target: unknown, config: string): unknown {
+  const isRelative = typeof target === "string" && isPath(target);
+  return isRelative ? new URL(target, toFileUrl(config)).href : target;
+}
+
+/** An import map from the dependencies of a project to the versions that it has installed. */
+function installedVersions(projects: Projects, file: string): Fields {
+  const names = projects.above(file, "package.json").flatMap((each) => projects.dependencies(each));
+  return Object.fromEntries(names.flatMap((name) => {
+    const folder = projects.installed(name, file);
+    const manifest = folder === undefined ? undefined : projects.manifest(folder);
+    return manifest === undefined ? [] : [[name, `npm:${manifest.name}@${manifest.version}`]];
+  }));
+}
