@@ -164,9 +164,11 @@ export async function readGraph(
 ): Promise<{ graph: Graph; errors: string[] }> {
   const base = toFileUrl(`${root}/`);
   const imports = files.map((path) => `import ${JSON.stringify(new URL(path, base).href)};`);
-  const all = `data:text/typescript,${encodeURIComponent(imports.join(""))}`;
+  // In a file, since Linux allows an argument only 128 KiB.
+  const all = await Deno.makeTempFile({ suffix: ".ts" });
+  await Deno.writeTextFile(all, imports.join("\n"));
   const info: { modules: readonly ModuleInfo[] } = JSON.parse(
-    await runDeno(["info", "--json", all], "", root),
+    await runDeno(["info", "--json", all], "", root).finally(() => Deno.remove(all)),
   );
   const here = (specifier: string | undefined) =>
     specifier?.startsWith(base.href) ? decodeURIComponent(specifier.slice(base.href.length)) : "";
