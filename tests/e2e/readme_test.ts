@@ -74,6 +74,11 @@ function moveToFreePorts(grid: string): void {
   Deno.writeTextFileSync(grid, onFreePorts(Deno.readTextFileSync(grid)));
 }
 
+async function npmSetting(name: string): Promise<string> {
+  const { stdout } = await new Deno.Command("npm", { args: ["config", "get", name] }).output();
+  return new TextDecoder().decode(stdout).trim();
+}
+
 /** Copies the project into `home`, and returns a terminal in that copy. */
 async function openClone(home: string): Promise<Terminal> {
   const clone = join(home, "ovid");
@@ -91,6 +96,8 @@ async function openClone(home: string): Promise<Terminal> {
     PATH: `${join(home, "bin")}:${Deno.env.get("PATH")}`,
     // The packages stay where they are, though the home has moved.
     DENO_DIR: JSON.parse(new TextDecoder().decode(info.stdout)).denoDir,
+    npm_config_cache: await npmSetting("cache"),
+    npm_config_userconfig: await npmSetting("userconfig"),
     OVID_CACHE: join(home, "cache"),
     // With this base, the build downloads nothing, and writes the self-extracting executable.
     DENORT_BIN: "/bin/echo",
@@ -109,35 +116,44 @@ Deno.test("README.md: every command works, and prints what the page says", async
   const first = await openClone(workspace.path);
   const clone = first.cwd;
   const [npx] = /npx -y deno@\S+ task/.exec(readme) ?? [];
-  await first.run(next(`${npx} box`));
   await first.run(next(`${npx} compile`));
+
+  await first.run(next("cd ~ && ovid new service"));
+  const grid = join(first.cwd, "grid.json");
+  moveToFreePorts(grid);
+  const { meter, web } = JSON.parse(Deno.readTextFileSync(grid)).agents;
+  await first.run(next("npm install"));
+  await first.run(next("npm test"));
+  await using boxes = first.start(next("npm start").line);
+  const logged = (what: RegExp) =>
+    eventually(`the log has ${what}`, () => what.exec(boxes.stdout + boxes.stderr)?.[1]);
+  await logged(/listens at (http)/);
+  const second = new Terminal(clone, first.env);
+  const curl = () => {
+    const command = next("curl");
+    const line = `${command.line.replace("8080", web.attrs.port)} && echo`;
+    return second.run({ ...command, line });
+  };
+  await curl();
+  // Until then, the loss of a box may stop the group.
+  for (const box of meter.boxes) await logged(new RegExp(`${box} \\| info (linked) to`));
+  const pid = await logged(new RegExp(`^${meter.boxes[0]} \\| .* process (\\d+)`, "m"));
+  Deno.kill(Number(pid), "SIGKILL");
+  await curl();
+  await curl();
+  boxes.kill("SIGINT");
+  await boxes.end();
+
+  await second.run(next(`${npx} box`));
   // The tests cannot run themselves. CI runs this very line.
   assertStringIncludes(Deno.readTextFileSync(projectPath(".ci/run")), next(`${npx} test`).line);
+  assertEquals(commands, []);
 
-  await first.run(next("ovid new"));
-  moveToFreePorts(join(first.cwd, "counter.json"));
-  const second = new Terminal(clone, first.env);
-  const { line: box } = next("ovid box");
-  await using crashed = first.start(box);
-  await crashed.up();
-  await second.run(next("cd "));
-  await second.run(next("ovid send"));
-  const logged = () => /\bprocess (\d+)/.exec(crashed.stdout + crashed.stderr)?.[1];
-  Deno.kill(Number(await eventually("the box logs its process id", logged)), "SIGKILL");
-  await crashed.end();
-  assertStringIncludes(readme, `run \`${box}\` again`);
-  await using restarted = first.start(box);
-  await restarted.up();
-  await second.run(next("ovid send"));
-  await second.run(next("ovid send"));
-  restarted.kill("SIGINT");
-  await restarted.end();
-
-  await new Terminal(clone, first.env).run(next("ovid sim"));
+  const line = "ovid sim examples/guide/03_counter/broken.json 2 --shrink --diagram run.svg";
+  await second.run({ line, typed: "", printed: undefined, code: 10 });
   assertEquals(
     Deno.readTextFileSync(join(clone, "run.svg")),
     Deno.readTextFileSync(projectPath("docs/lost_total.svg")),
-    "docs/lost_total.svg is stale: run the README's command, and move run.svg there",
+    `docs/lost_total.svg is stale: run ${line}, and move run.svg there`,
   );
-  assertEquals(commands, []);
 });
