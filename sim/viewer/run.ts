@@ -193,18 +193,22 @@ export const eventsWith = (run: Run, text: string): ReadonlySet<number> =>
   withLosses(run, new Set(eventsOf(run, text)));
 
 /**
- * What a failure is about, if no answers contradict each other: of the names in its first line, such as t1 or key7, the
- * one that the fewest events have.
+ * What a failure is about, if no answers contradict each other: of the names in what was seen, or else in its first line,
+ * such as t1 or key7, the one that the fewest events have.
  */
 export function subjectOf(run: Run): string {
   if (eventsBehindFailure(run).length > 0) return "";
-  const [first = ""] = (run.head.failure ?? "").split("\n");
+  const { seen = "", failure = "" } = run.head;
+  return rarestNameIn(run, seen) ?? rarestNameIn(run, failure.split("\n", 1)[0] ?? "") ?? "";
+}
+
+function rarestNameIn(run: Run, text: string): string | undefined {
   const agents = new Set(Object.values(run.head.boxes).flat());
-  const names = [...new Set(first.match(/\b[a-z]+_?\d+\b/gi) ?? [])].filter((name) =>
+  const names = [...new Set(text.match(/\b[a-z]+_?\d+\b/gi) ?? [])].filter((name) =>
     !agents.has(name)
   );
   const found = names.map((name) => ({ name, count: eventsOf(run, name).length }));
-  return found.filter(({ count }) => count > 1).sort((a, b) => a.count - b.count)[0]?.name ?? "";
+  return found.filter(({ count }) => count > 1).sort((a, b) => a.count - b.count)[0]?.name;
 }
 
 /** The events that explain the failure, as far as that is known. */

@@ -46,6 +46,9 @@ Deno.test("subjectOf() and eventsWith(): a failure without answers is about the 
   ));
   const run = readRun({ head, calls: [], events }, "");
   assertEquals(subjectOf(run), "t1");
+  const seeing = (seen: string) =>
+    readRun({ head: { ...head, failure: "t10 or t2 waits", seen }, calls: [], events }, "");
+  assertEquals(subjectOf(seeing("t1 has had no answer")), "t1", "the headline names the subject");
   assertEquals([...eventsWith(run, "T1")].sort(), [0, 3, 4]);
   assertEquals([...eventsWith(run, "comm")].sort(), [0, 1, 2]);
 });
