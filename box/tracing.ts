@@ -209,10 +209,11 @@ export class Tracing {
       const { parts, filter: { agent, type, text } } = tracer;
       const isAgent = (name: string) => name === agent || (parts && whole.nameOf(name) === agent);
       if (agent !== undefined && !isAgent(from) && !isAgent(to)) continue;
-      if (type !== undefined && type !== envelope.message.type) continue;
       const shown = parts === false ? whole.ownMail(envelope, "deliveries") : envelope;
-      if (shown === undefined && type === undefined) continue;
-      const { message } = shown ?? envelope;
+      const message = type === undefined || type === shown?.message.type
+        ? shown?.message
+        : envelope.message;
+      if (message === undefined || (type !== undefined && type !== message.type)) continue;
       if (last?.message !== message) last = { message, body: JSON.stringify(message) };
       const { body } = last;
       if (text !== undefined && !body.includes(text)) continue;

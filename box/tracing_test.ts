@@ -61,6 +61,22 @@ Deno.test("Tracing: nothing is watched before the first tracer comes and after t
   assertEquals(watched(), false);
 });
 
+Deno.test("Tracing: without parts, an event has its own type, and either type finds it", () => {
+  const { tracing, mail, got } = rig();
+  const filters = {
+    all: {},
+    own: { type: "said" },
+    raw: { type: "ovid.event" },
+    other: { type: "x" },
+  };
+  for (const [name, trace] of Object.entries(filters)) {
+    tracing.admit(agentId(name), { hello: { trace, parts: false }, remote: here });
+  }
+  mail("1", "2", { type: "ovid.event", shard: 0, feed: "f", count: 1, event: { type: "said" } });
+  const types = Object.keys(filters).map((name) => got(name).map(({ mail }) => mail));
+  assertEquals(types, [["said"], ["said"], ["ovid.event"], []]);
+});
+
 Deno.test("Tracing: tells each tracer the mail that fits its filter", () => {
   const { join, mail, got } = rig();
   join("all", {});

@@ -3,9 +3,11 @@
 
 import type { AnyMessage } from "../agent.ts";
 import type { Envelope } from "../envelope.ts";
+import { eventProtocol, eventType } from "../events.ts";
 import { failureType } from "../failure.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { nameOfDoor } from "../parts.ts";
+import { validate } from "../schema.ts";
 import { withoutTags } from "../tags.ts";
 import type { Host } from "./host.ts";
 
@@ -43,14 +45,16 @@ export class WholeAgents {
   }
 
   /**
-   * A message as its sender and receiver know it: between their own names, unwrapped and without tags. Undefined for
-   * Ovid's own mail (consensus, heartbeats, doors, receipts, subscriptions), and for the hop that does not count.
+   * A message as its sender and receiver know it: between their own names, unwrapped and without tags. An event is
+   * shown as it was published. Undefined for Ovid's own mail (consensus, heartbeats, doors, receipts, subscriptions), and
+   * for the hop that does not count.
    */
   ownMail(envelope: Envelope, vantage: Vantage): Envelope | undefined {
     const isOfParts = this.isPart(envelope.from) || this.isPart(envelope.to);
     const own = !isOfParts ? envelope : vantage === "crossings" && this.#unwrap(envelope);
-    if (!own || isInternalType(own.message.type)) return undefined;
-    const message = withoutTags(own.message);
+    if (!own) return undefined;
+    const message = eventIn(own.message) ?? withoutTags(own.message);
+    if (isInternalType(message.type)) return undefined;
     return message === own.message ? own : { ...own, message };
   }
 
@@ -63,6 +67,12 @@ export class WholeAgents {
     if (type !== "ovid.hand") return undefined;
     return { ...envelope, from: this.nameOf(envelope.from), to: to as AgentId, message };
   }
+}
+
+function eventIn(message: AnyMessage): AnyMessage | undefined {
+  if (message.type !== eventType) return undefined;
+  const verdict = validate(eventProtocol[eventType], message);
+  return verdict.ok ? verdict.value.event : undefined;
 }
 
 /** Whether messages of this type are Ovid's own. A failure is not: it stands for an answer. */

@@ -43,6 +43,16 @@ Deno.test("WholeAgents.ownMail() hides Ovid's own mail, but not a failure", () =
   }
 });
 
+Deno.test("WholeAgents.ownMail() shows an event as it was published, and hides one that is broken", () => {
+  const event = { type: "counted", n: 1 };
+  const message = { type: "ovid.event", shard: 0, feed: "f", count: 1, key: "k", event };
+  const shown = { from: "votes", to: "ann", message: event };
+  assertEquals<unknown>(own("votes", "ann", message, "deliveries"), shown);
+  const handed = { type: "ovid.hand", to: "ann", message };
+  assertEquals<unknown>(own("votes/1", "votes/at/b:1", handed, "crossings"), shown);
+  assertEquals(own("votes", "ann", { ...message, event: null }, "deliveries"), undefined);
+});
+
 Deno.test("ownState() leaves out the ledger, and agentIn() an actor that runs nothing", () => {
   assertEquals(ownState({ durable: 1, [ledgerField]: newLedger() }), { durable: 1 });
   assertEquals(agentIn({ status: "idle" }), undefined);

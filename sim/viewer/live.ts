@@ -203,7 +203,8 @@ export class LiveTrace {
     if (own === undefined) return this.#passOver(told);
     const body = own.message === message ? told.body : JSON.stringify(own.message);
     const sender = this.#handed?.id === told.cause ? this.#handed?.box : undefined;
-    this.#deliver({ ...told, body }, atUs, sender, this.#runnerOf(told.to, message));
+    const shown = { ...told, mail: own.message.type, body };
+    this.#deliver(shown, atUs, sender, this.#runnerOf(told.to, message));
   }
 
   /** What follows from an internal message has that message's own cause. */

@@ -142,6 +142,15 @@ Deno.test("LiveTrace: without internals, heartbeats and subscriptions neither sh
   assertEquals(byAgents?.boxes, ["web", "votes"]);
 });
 
+Deno.test("LiveTrace: without internals, an event is shown as it was published", () => {
+  const { live, mail, runs } = votesRig();
+  runs("votes/topic/1of2/2", 1, {});
+  const event = { type: "counted", count: 1 };
+  const message = { type: "ovid.event", shard: 0, feed: "f", count: 1, event };
+  mail(a, "votes", "web", message);
+  assertEquals(live.read().events.at(-1)?.text, 'votes -> web  counted {"count":1}');
+});
+
 Deno.test("runningAt(): each shard has the state of its latest actor, and none while its box is down", () => {
   const { live, runs, running } = votesRig();
   runs("votes/topic/2of2/2", 1, { count: 2 });
