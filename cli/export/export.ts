@@ -38,7 +38,7 @@ compose: each box is a service in a private network. The grid's folder and its p
 gateway can reach other systems. The port of a gateway is published. To type to an agent, run docker compose attach SERVICE.
 kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, its plugins, activities and packages, but no private keys.
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
-folder: a copy of the grid, its plugins, activities and packages, but no keys. It runs without the project, and can be exported in turn.
+folder: a copy of the grid, its plugins, activities and packages, but no keys and no "simulation". It runs without the project, and can be exported in turn.
 
 For compose and kubernetes, a file beside the grid, such as grid.volumes, records which box has which volume. Keep it.
 

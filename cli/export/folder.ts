@@ -1,8 +1,10 @@
 // Writes a grid, its plugins, its activities and their packages into a folder that runs without their project.
 
 import { dirname, join, relative } from "@std/path";
+import { applyEdits, modify } from "jsonc-parser";
 import { ifThere } from "../../box/if_there.ts";
 import type { ImportGraph } from "../../box/plugins/graph.ts";
+import { parseGrid } from "../../core/config/parse.ts";
 import { quote } from "../../core/config/wording.ts";
 import { UsageError } from "../shell/command.ts";
 import { describeFileError } from "../shell/files.ts";
@@ -15,6 +17,7 @@ export async function writeFolder(
   graph: ImportGraph,
   out: string,
 ): Promise<string> {
+  const [[grid, gridText] = ["", ""], ...modules] = files;
   const root = commonFolder(files);
   const packages = new CarriedPackages(graph);
   const placeOf = (path: string) => join(out, relative(root, path));
@@ -28,7 +31,9 @@ export async function writeFolder(
       await Deno.mkdir(dirname(placeOf(path)), { recursive: true });
     }
     // A copy keeps its mode, and a grid may hold passwords.
-    for (const path of files.keys()) await Deno.copyFile(path, placeOf(path));
+    const mode = (await Deno.stat(grid)).mode ?? 0o600;
+    await Deno.writeTextFile(placeOf(grid), withoutSimulation(gridText, grid), { mode });
+    for (const [path] of modules) await Deno.copyFile(path, placeOf(path));
     for (const [path, content] of made) {
       await Deno.writeFile(
         placeOf(path),
@@ -39,6 +44,11 @@ export async function writeFolder(
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${cannot}: ${describeFileError(error, "folder")}`);
   }
-  const [grid = ""] = files.keys();
   return placeOf(grid);
+}
+
+/** The modules of a simulation stay in the project, and a grid that names missing ones would not pass a check. */
+function withoutSimulation(text: string, path: string): string {
+  if (parseGrid(text, path).draft.simulation === undefined) return text;
+  return applyEdits(text, modify(text, ["simulation"], undefined, {}));
 }

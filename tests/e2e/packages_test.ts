@@ -318,6 +318,20 @@ Deno.test("an activity imports packages and Node's modules", async () => {
   await eventually("the result", () => (box.stdout + box.stderr).includes("beside it1"));
 });
 
+Deno.test("an exported folder passes a check without its simulation, and its grid stays private", async () => {
+  const agents = { it: { type: "dummy", box: "127.0.0.1:1" } };
+  using project = new Project().write({
+    "grid.json": { agents, simulation: { workload: "./workload.ts" } },
+    "workload.ts": 'import "only-for-tests";',
+  });
+  Deno.chmodSync(project.file("grid.json"), 0o400);
+  await project.fine("export", "folder", "grid.json", "--out", "out");
+  await project.fine("check", "out/grid.json");
+  const copy = project.file("out/grid.json");
+  assertEquals(JSON.parse(Deno.readTextFileSync(copy)), { agents });
+  assertEquals((Deno.statSync(copy).mode ?? 0) & 0o777, 0o400);
+});
+
 Deno.test("errors name the author's line, and advise what helps", async () => {
   using project = new Project().write({
     "package.json": { dependencies: { listed: "1" } },
