@@ -40,7 +40,7 @@ function manifest(name: string): string {
       // All boxes keep their data in .ovid: without it, no group can be founded twice. By exec, npm's signals reach Ovid.
       start: "exec ovid box grid.json $(test -d .ovid || echo --new)",
       test: "vitest run",
-      check: "tsc && ovid check grid.json",
+      check: "tsc && ovid check grid.json --run-plugins",
     },
     dependencies: { ovid: `file:${VENDORED}`, zod: zodVersion },
     devDependencies: { "@types/node": "20.19.43", typescript: "6.0.3", vitest: "4.1.12" },
@@ -137,6 +137,12 @@ The log has the process id of each box. \`kill -9\` one of the boxes 5101 to 510
 
 To add a request, give \`agent.ts\` its schema under \`protocol\`, its answer under \`requests\`, and its
 handler under \`on\`. The gateway then serves it. To simulate it, add it to \`messages\` in \`grid.json\`.
+If it changes the total, give it an \`operation\` and \`answers\` as \`add\` has them, so that the model
+\`counter\` can judge its answers. If not, leave it to \`invariant.ts\`:
+
+\`\`\`json
+{ "message": { "type": "rename", "name": "{value}" }, "judged": false }
+\`\`\`
 
 The manual is in \`node_modules/ovid/docs\`; begin with \`testing.md\` and \`services/requests.md\`.
 `;

@@ -95,6 +95,9 @@ const mail = z.strictObject({
       "The types of the messages that answer it; default: the one that its agent declares",
       "the message",
     ).default([]),
+    judged: z.boolean().optional().describe(
+      "false for a request that the model does not know, and that changes nothing that it knows: it must be answered, and is left out of the history; default: true",
+    ),
   })).min(1).max(simulationLimits.choicesMax)
     .describe(
       "The requests to draw from, in which {key}, {otherKey}, {value}, {amount} and {id} are filled in",

@@ -271,8 +271,8 @@ function historyOf(script: Script, calls: GridSeen["calls"]): Call[] {
   const sumOf = ({ since }: SeenCall) => since.reduce((sum, count) => sum + count, 0);
   return calls.flatMap((own, client) =>
     own.flatMap((told, turn): Call[] => {
-      const operation = script[client]?.[turn]?.[told.choice]?.operation;
-      if (operation === undefined) return [];
+      const { operation, isJudged = true } = script[client]?.[turn]?.[told.choice] ?? {};
+      if (operation === undefined || !isJudged) return [];
       const later = all.filter(({ since }) => (since[client] ?? 0) > turn).map(sumOf);
       return [{
         client: `client${client + 1}`,

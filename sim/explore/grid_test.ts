@@ -89,6 +89,17 @@ Deno.test("gridSubject(): a wrong answer is shown with the calls that do not exp
   assertEquals(violation?.what.split("\n").slice(1), calls);
 });
 
+Deno.test("gridSubject(): the model does not see a request that is not judged", () => {
+  const messages = [{
+    message: { type: "add", id: "{id}", amount: 1 },
+    answers: ["total"],
+    judged: false,
+  }];
+  const subject = subjectOf(counterOf("memory"), undefined, { messages });
+  const { complete, violation } = explore(subject, { losses: 1, timers: 0, crashes: 1 });
+  assertEquals([complete, violation], [true, undefined]);
+});
+
 const oneCrash = { losses: 0, timers: 0, crashes: 1 };
 
 Deno.test("gridSubject(): a request that is repeated after a crash counts twice, unless the disk knows it", () => {

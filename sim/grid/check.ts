@@ -204,6 +204,7 @@ interface Request {
   readonly path: Path;
   readonly template: unknown;
   readonly operation?: unknown;
+  readonly judged?: boolean | undefined;
   readonly answers?: readonly string[] | { readonly [answer: string]: unknown } | undefined;
 }
 
@@ -229,18 +230,23 @@ function checkTemplates(
   const isTerminal = workload.type === "terminal";
   const drawn = [...Object.keys(drawnHoles), ...isTerminal ? [] : ["id"]];
   const found = isTerminal ? ["text", "number"] : ["reply."];
-  for (const { path, template, operation, answers = [] } of requestsOf(workload)) {
+  for (const { path, template, operation, answers = [], judged = true } of requestsOf(workload)) {
     checkHoles(template, [...path, isTerminal ? "line" : "message"], drawn, checking);
     checkHoles(operation, [...path, "operation"], drawn, checking);
     const named: readonly string[] = isList(answers) ? answers : Object.keys(answers);
     const results: readonly unknown[] = isList(answers) ? [] : Object.values(answers);
     if (isTerminal) checkHoles(named, [...path, "answers"], [...drawn, ...found], checking);
     checkHoles(results, [...path, "answers"], [...drawn, ...found], checking);
-    if (!modelNames.some((name) => name === model)) continue;
+    if (!judged && (operation !== undefined || !isList(answers))) {
+      const wanted = 'no "operation" and no results in "answers", which only a model reads';
+      checking.report([...path, "judged"], { found: "is false", wanted });
+    }
+    if (!judged || !modelNames.some((name) => name === model)) continue;
     if (operation !== undefined && !isList(answers)) continue;
     checking.report(path, {
       found: operation === undefined ? 'has no "operation"' : "has no results for its answers",
       wanted: `what the model ${model} takes and gives, such as ${modelExamples(model)}`,
+      ...isTerminal ? {} : { hint: 'if the model does not know this request, add "judged": false' },
     });
   }
 }

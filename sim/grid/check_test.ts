@@ -194,13 +194,27 @@ Deno.test("checkSimulation: knows the holes of each place", () => {
 });
 
 Deno.test("checkSimulation: a built-in model needs operations and results that it knows", () => {
-  const lines = ["get", { line: "put", operation: { kind: "put" }, answers: ["ok"] }];
+  const lines = ["get", { line: "put", operation: { kind: "put" }, answers: ["ok"] }, {
+    line: "get",
+    answers: { ok: null },
+  }];
   const told = words({ workload: { ...terminal, lines }, model: "kv" });
   assertEquals(told.map((line) => line.split(",", 1)[0]), [
     '.workload.lines[0] has no "operation"',
     ".workload.lines[1] has no results for its answers",
+    '.workload.lines[2] has no "operation"',
   ]);
   assertEquals(words({ workload: { ...terminal, lines }, model: "./own.ts" }), []);
+});
+
+Deno.test("checkSimulation: a request that the model does not know says so", () => {
+  const told = (request: object) =>
+    words({ workload: { ...mail, messages: [request] }, model: "kv" });
+  assertEquals(told(get).map((line) => line.endsWith('add "judged": false')), [true]);
+  assertEquals(told({ ...get, judged: false }), []);
+  assertEquals(told({ ...get, judged: false, operation: 1 }), [
+    '.workload.messages[0].judged is false, expected no "operation" and no results in "answers", which only a model reads',
+  ]);
 });
 
 Deno.test("checkSimulation: answers and their fields are those of the messages that there are", () => {

@@ -42,6 +42,8 @@ interface Request {
   readonly message: { readonly type: string; readonly [field: string]: unknown };
   readonly operation: unknown;
   readonly answers: Answers;
+  /** Whether the history has it. */
+  readonly isJudged: boolean;
   /** The field that tells which request an answer belongs to, if any does. */
   readonly idField: string | undefined;
   /** Whether its agent declares it as a request or a query. It then has a number, which its answer repeats. */
@@ -55,7 +57,8 @@ interface Sent {
   readonly request: Request;
   readonly message: AnyMessage;
   readonly holes: Holes;
-  readonly call: number;
+  /** Undefined unless the request is judged. */
+  readonly call: number | undefined;
   /** Undefined unless the request is declared. */
   readonly number: number | undefined;
   /** Whether the old code of an upgrade may answer it. */
@@ -159,7 +162,7 @@ export function mailWorkload(
 }
 
 function requestOf(
-  { message, operation = message, answers }: MailSettings["messages"][number],
+  { message, operation = message, answers, judged = true }: MailSettings["messages"][number],
   index: number,
   all: MailSettings["messages"],
   declared: ReadonlySet<string>,
@@ -168,6 +171,7 @@ function requestOf(
     message,
     operation,
     answers: answersOf(answers),
+    isJudged: judged,
     idField: idFieldOf(message),
     isDeclared: declared.has(message.type),
     mark: markOf(index, all),
@@ -216,6 +220,7 @@ function askedIn(
     lines,
     again: retryMs === undefined && !request.isDeclared ? [] : lines,
     operation: fill(request.operation, holes),
+    isJudged: request.isJudged,
     resultOf: (printed) =>
       numberIn(printed) === number
         ? resultIn({ request, message, holes }, parseMessage(printed))
@@ -374,7 +379,9 @@ class MailClient implements Client {
     const holes = drawHoles(random, sizes.keys, ++this.#shared.values).set("id", this.#asked);
     const message = messageOf(request, holes);
     const operation = fill(request.operation, holes);
-    const call = history.invoke(`client${this.#number}.${this.#lives}`, operation, world.nowUs);
+    const call = request.isJudged
+      ? history.invoke(`client${this.#number}.${this.#lives}`, operation, world.nowUs)
+      : undefined;
     const asker = askerOf(this.#number, haveIds(all) ? 1 : this.#asked);
     const { duplicated } = world.mail;
     const number = request.isDeclared ? this.#asked : undefined;
@@ -423,7 +430,7 @@ class MailClient implements Client {
   #withdraw(sent: Sent): void {
     if (!this.#isOnlyCopy(sent) || !this.#mayGiveUp(extraRequests / 2)) return;
     this.#sent = undefined;
-    this.#stage.history.fail(sent.call);
+    if (sent.call !== undefined) this.#stage.history.fail(sent.call);
     this.#plan();
   }
 
@@ -443,8 +450,8 @@ class MailClient implements Client {
         }: ${why}`,
       );
     }
-    if (this.#isOnlyCopy(sent)) history.fail(sent.call);
-    else this.#lives++;
+    if (!this.#isOnlyCopy(sent)) this.#lives++;
+    else if (sent.call !== undefined) history.fail(sent.call);
     this.#sent = undefined;
     this.committed++;
     this.#owed = false;
@@ -471,7 +478,9 @@ class MailClient implements Client {
     count(sent.request.mark);
     // The model describes the new code. That the request has taken effect is all that it can say of this answer.
     const isOldForm = sent.isEarly && lacksNewField(sent.request, reply, this.#repertoire);
-    history.answer(sent.call, isOldForm ? anyResult : result, world.nowUs);
+    if (sent.call !== undefined) {
+      history.answer(sent.call, isOldForm ? anyResult : result, world.nowUs);
+    }
     this.#plan();
   }
 }

@@ -40,8 +40,8 @@ export function validateOperations({ model, workload }: Simulation): WorkloadPro
     ? ["lines", workload.lines.map((each) => typeof each === "string" ? { line: each } : each)]
     : ["messages", workload.messages];
   return requests.flatMap(({ operation, answers }, index) => {
-    // A line without an answer is not judged.
-    if (Array.isArray(answers) && answers.length === 0) return [];
+    // Such a request is not judged, or `checkSimulation` has said what it lacks.
+    if (operation === undefined || answers === undefined || Array.isArray(answers)) return [];
     const steps = ["workload", key, index];
     return [
       ...operationProblems(machine, [...steps, "operation"], operation),
@@ -56,17 +56,12 @@ function operationProblems(
   operation: unknown,
 ): WorkloadProblem[] {
   const wanted = `an operation of the model ${machine.name}`;
-  if (operation === undefined) return [{ steps, found: "is missing", wanted }];
   const hint = describeMismatch(machine.operation, fill(operation, sample));
   return hint === undefined ? [] : [{ steps, found: `is ${show(operation)}`, wanted, hint }];
 }
 
-function resultProblems(machine: AnyMachine, steps: Path, answers: unknown): WorkloadProblem[] {
+function resultProblems(machine: AnyMachine, steps: Path, answers: object): WorkloadProblem[] {
   const wanted = `a result of the model ${machine.name}`;
-  if (typeof answers !== "object" || answers === null || Array.isArray(answers)) {
-    const found = answers === undefined ? "is missing" : `is ${show(answers)}`;
-    return [{ steps, found, wanted: `an object with ${wanted} for each answer` }];
-  }
   return Object.entries(answers).flatMap(([answer, result]) => {
     if (answer === failureType) return [];
     const verdict = validate(machine.result, fill(result, sample));

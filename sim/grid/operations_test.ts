@@ -69,29 +69,24 @@ Deno.test("validateOperations() finds results that the model never gives", () =>
         { total: { kind: "totl", total: "{reply.total}" } },
         { total: { kind: "total", totl: "{reply.total}" } },
         { total: { kind: "total", total: "{key}" } },
-        ["total"],
       ),
     ),
     [
       "workload.messages.0.answers.total is an object",
       "workload.messages.1.answers.total is an object",
       "workload.messages.2.answers.total is an object",
-      "workload.messages.3.answers is an array",
     ],
   );
 });
 
-Deno.test("validateOperations() finds requests whose answers no model can judge", () => {
+Deno.test("validateOperations() does not repeat what checkSimulation says of a missing part", () => {
   const answers = { "{number}": { kind: "total", total: "{number}" } };
   const lines = [
     { line: "1", operation: { kind: "read" }, answers },
     { line: "no answer", answers: [] },
     { line: "2", answers },
     "3",
+    { line: "4", operation: { kind: "read" }, answers: ["ok"] },
   ];
-  assertEquals(judgedFaults("counter", { type: "terminal", agents: ["a"], lines }), [
-    "workload.lines.2.operation is missing",
-    "workload.lines.3.operation is missing",
-    "workload.lines.3.answers is missing",
-  ]);
+  assertEquals(judgedFaults("counter", { type: "terminal", agents: ["a"], lines }), []);
 });

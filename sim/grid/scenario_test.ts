@@ -112,6 +112,27 @@ Deno.test("mail: the model finds a counter that forgets, one that counts twice, 
   );
 });
 
+Deno.test("mail: a request that is not judged is made, and the model does not see it", () => {
+  const withOne = (amount: number) => {
+    const messages = [...adding.workload.messages, {
+      message: { type: "add", amount },
+      answers: ["total"],
+      judged: false,
+    }];
+    return scenarioOf(counterGrid, counter(), {
+      ...adding,
+      workload: { ...adding.workload, messages, clients: [1, 2] },
+    });
+  };
+  const harmless = withOne(0);
+  assertEquals(failures(harmless, 10), []);
+  const summary = new Summary(harmless);
+  for (let seed = 1n; seed <= 10n; seed++) summary.add(runScenario(harmless, seed));
+  assert(summary.tallies.has("answered.add.2"));
+  // To the model, the total then grows by itself.
+  assertEquals(failures(withOne(100), 10)[0]?.verdict, "safety");
+});
+
 Deno.test("mail: with ids one agent asks for each client, again and again until it is answered", () => {
   const echo = defineAgent({
     type: "echo",

@@ -22,6 +22,8 @@ export interface Asked {
   readonly again?: readonly string[];
   /** The request as the model takes it. Without it, the client awaits no answer. */
   readonly operation?: Json | undefined;
+  /** Whether the model is told of it; default: true. */
+  readonly isJudged?: boolean;
   /** The result that a printed line stands for; undefined if the line does not answer this request. */
   resultOf?(printed: string): Json | undefined;
 }
