@@ -114,6 +114,7 @@ async function explain(path: string, failed: Result, settings: Settings): Promis
     ? failed
     : confirmFailure(failed, inOwnFiles(checkDeterminism(scenario, seed, { changes }), modules));
   let isShrunk = false;
+  const notes = modules.needsNpx ? ["In your project, put npx before ovid."] : [];
   if (settings.shrink && (result.verdict === "safety" || result.verdict === "liveness")) {
     const enough = new AbortController();
     const tried = async () => {
@@ -127,13 +128,17 @@ async function explain(path: string, failed: Result, settings: Settings): Promis
       signal: enough.signal,
     }));
     isShrunk = !enough.signal.aborted;
+    if (!isShrunk) {
+      notes.push("Shrinking was cut short, so this failure may need fewer faults than it has.");
+    }
     result = runScenario(scenario, seed, { changes, storyLines: shrunkStoryLines });
   }
   const named = { scenario, name: path };
   const { verdict, failure = "" } = inOwnFiles(result, modules);
   assert(verdict !== "fine", "a shrunk run still fails");
   const report = modules.inOwnFiles(formatFailure(named, result, changes, isShrunk));
-  const message = `${path} fails with seed ${seed}: ${failure.split("\n", 1)[0]}\n\n${report}`;
+  const title = `${path} fails with seed ${seed}: ${failure.split("\n", 1)[0]}`;
+  const message = [title, "", report, ...notes].join("\n");
   const story = tellStory(named, result, changes).slice(1).map(modules.inOwnFiles);
   const command = repeatCommand(path, result.seed, changes);
   return withPlace(

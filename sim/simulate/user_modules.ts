@@ -7,6 +7,8 @@ import type { LoadOptions } from "../../box/plugins/load.ts";
 export interface UserModules extends Disposable {
   /** Runs one; default: as a box does. */
   readonly importModule?: LoadOptions["importModule"];
+  /** Whether Ovid is a package of the user's project, whose command is not on the path. */
+  readonly needsNpx?: boolean;
   /** Replaces each place in the code that was run by that in the user's file. */
   inOwnFiles(text: string): string;
 }

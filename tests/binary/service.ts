@@ -91,7 +91,9 @@ async function addBrokenRequest(cwd: string): Promise<void> {
     operation: { kind: "add", amount: "{amount}" },
     answers: { usage: { kind: "total", total: "{reply.total}" } },
   };
-  await edit(join(cwd, "grid.json"), '"messages": [', `"messages": [${JSON.stringify(message)},`);
+  const unjudged = { message: { type: "get" }, judged: false };
+  const added = [message, unjudged].map((each) => JSON.stringify(each)).join();
+  await edit(join(cwd, "grid.json"), '"messages": [', `"messages": [${added},`);
 }
 
 /** @param installed A folder in which npm has installed the archive. */
@@ -117,6 +119,7 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
     assertEquals(code, 1);
     assertMatch(stderr, /SimulationError: grid\.json fails with seed \d+: /);
     const [, command = ""] = /^ {2}(ovid sim grid\.json \d+.*)$/m.exec(stderr) ?? [];
+    assertStringIncludes(stderr, "put npx before");
     assertEquals((await run("npx", command.split(" "), { cwd, env: npmEnv })).code, 10);
     await edit(join(cwd, "agent.ts"), "ms(time)", "ms(time) / 1000");
     assertMatch((await fine("npm", ["test"], { cwd })).stdout, /Tests +3 passed/);

@@ -24,6 +24,7 @@ export function openUserModules(): UserModules {
 }
 
 class CompiledModules implements UserModules {
+  readonly needsNpx = true;
   readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), "ovid-modules-")));
   /** The user's files. The module of each is named after its index. */
   readonly #files: string[] = [];
