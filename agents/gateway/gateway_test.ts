@@ -227,7 +227,11 @@ Deno.test("gateway refuses a wrong request, certainly, and names the field", () 
     const [found, body] = post(...request);
     assertEquals([found, body.certain, body.field], [status, true, field], body.error);
   }
-  assertMatch(post("/counter/ad", good)[1].error ?? "", /one of \/counter\/add, \/counter\/slow/);
+  for (const path of ["/counter/ad", "/counter"]) {
+    assertMatch(post(path, good)[1].error ?? "", /one of \/counter\/add, .*\/counter\/events$/);
+  }
+  assertMatch(post("/counter/add", "{name:1}")[1].error ?? "", /is not valid JSON/);
+  assertEquals(post("/counter/add", "[]")[1].error, "The body is an array, expected a JSON object");
   assertEquals(marks(), []);
   assertEquals(post("/counter/%61dd", { ...good, type: "add" }), [200, { marks: [1] }]);
 });

@@ -57,9 +57,20 @@ export function targetOf(path: string, ctx: GatewayContext): Target | undefined 
   return definition && { agent, definition, name };
 }
 
-export function unknownPath(path: string, { attrs: { expose } }: GatewayContext): GatewayAnswer {
-  const known = [...expose.map((agent) => `${pathOf(agent, "")}...`), openApiPath];
-  return notFound(path, known);
+export function unknownPath(path: string, ctx: GatewayContext): GatewayAnswer {
+  // Who asks for /AGENT wants to know what it serves.
+  const target = targetOf(`${path}/`, ctx);
+  if (target !== undefined) return notFound(path, pathsOf(target.agent, target.definition));
+  return notFound(path, [
+    ...ctx.attrs.expose.map((agent) => `${pathOf(agent, "")}...`),
+    openApiPath,
+  ]);
+}
+
+function pathsOf(agent: string, definition: AgentDefinition): string[] {
+  const names = new Set(exposedBy(definition).map(({ type }) => type));
+  if (takesSubscribers(definition)) names.add(eventsName);
+  return [...names].map((name) => pathOf(agent, name));
 }
 
 /** Whether a request is for a stream of events. The agent may have a request or a query of the same name. */
@@ -73,7 +84,7 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
   const { agent, definition, name: type } = target;
   const exposed = findExposed(definition, type);
   if (exposed === undefined) {
-    return notFound(request.path, exposedBy(definition).map(({ type }) => pathOf(agent, type)));
+    return notFound(request.path, pathsOf(agent, definition));
   }
   if (request.method !== "POST") return wrongMethod(request.method, "POST");
   const body = request.body === "" ? { fields: {} } : readBody(request);

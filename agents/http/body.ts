@@ -20,10 +20,12 @@ export function readBody({ headers, body }: HttpRequest): Body {
   try {
     value = readJson(body);
   } catch {
-    // It is no JSON at all.
+    // The parser's own words differ between runtimes, and a simulated run must not.
+    return refuse(400, 'The body is not valid JSON, expected an object such as {"name":"value"}');
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    return refuse(400, "The body is no JSON object");
+    const found = value === null ? "null" : Array.isArray(value) ? "an array" : `a ${typeof value}`;
+    return refuse(400, `The body is ${found}, expected a JSON object`);
   }
   if (!isWithinDepth(value, messageDepthMax)) {
     return refuse(400, `The body is nested deeper than ${messageDepthMax} levels`);
