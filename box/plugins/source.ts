@@ -40,7 +40,7 @@ export class PluginSource {
   describe(error: unknown): string {
     const stack = this.stackOf(error);
     const place = this.#placeIn(stack);
-    return place === undefined ? stack : `${place}: ${stack}`;
+    return place === undefined ? stack : `${place}: ${this.#withoutCallers(stack)}`;
   }
 
   /** The stack of an error, with its frames mapped to the author's files. */
@@ -72,6 +72,17 @@ export class PluginSource {
       const position = `${place.originalLine + 1}:${place.originalColumn + 1}`;
       return `${file}:${position}${part.slice(found[0].length)}`;
     }).join("");
+  }
+
+  /** Leaves out the frames by which Ovid has called the plugin: they are the same for every error. */
+  #withoutCallers(stack: string): string {
+    // Of the sources, or of the bundled program.
+    const ovidFolder = import.meta.url.replace(/(box\/plugins\/)?[^/]*$/, "");
+    const isOvids = (line: string) =>
+      /^\s+at /.test(line) && (line.includes(ovidFolder) || !line.includes("file:")) &&
+      this.#placeIn(line) === undefined;
+    const lines = stack.split("\n");
+    return lines.slice(0, lines.findLastIndex((line) => !isOvids(line)) + 1).join("\n");
   }
 
   // The first frame in the plugin's folder: the plugin itself, or a file of its author that it imports.
