@@ -20,8 +20,8 @@ export const command: Command = {
   doc:
     `Runs the tests in these files, and in every NAME_test.ts in and below these folders; by default in this folder. Tests
 may import "ovid", "ovid/sim", Ovid's other entry points, "zod", "@std/assert", other files, and the packages of your
-project. A test that leaves a file open fails; so does one that leaves a timer, unless tests import packages. Exit code 1
-if a test fails.`,
+project. A test that leaves a file open fails; so does one that leaves a timer, unless tests import packages. Files that
+import vitest are left to it. Exit code 1 if a test fails.`,
   operands: [0, 1000],
   flags: {
     "--check": "Check types first, which takes some seconds",
@@ -40,29 +40,34 @@ if a test fails.`,
   async run(call) {
     const filter = call.value("filter");
     const paths = call.operands.length === 0 ? ["."] : call.operands;
-    if (Deno.build.standalone) return await runAlone(paths, call);
+    const all = await findTests(paths);
+    const files = all.filter((file) => !isForVitest(file));
+    const left = all.filter((file) => !files.includes(file));
+    if (left.length > 0) printError(`Left to vitest: ${left.join(", ")}; run npx vitest run`);
+    if (Deno.build.standalone) return await runAlone(files, call);
     if (call.has("check") && await checkTypes(paths) !== 0) return exitCodes.failure;
-    const files = await findTests(paths);
     if (files.length === 0) {
-      const found = `no test in ${paths.join(", ")}, expected a file NAME_test.ts`;
+      const found = `no ${left.length > 0 ? "other " : ""}test in ${
+        paths.join(", ")
+      }, expected a file NAME_test.ts`;
       printError(call.has("check") ? `All types are right; ${found}` : `Found ${found}`);
       return call.has("check") ? exitCodes.fine : exitCodes.failure;
     }
     const flags = filter === undefined ? [] : [`--filter=${filter}`];
     const code = files.some(mayLoadPackages)
       ? await runInProject(files, flags)
-      : await runTool(testCommand([...flags, ...paths]));
+      : await runTool(testCommand([...flags, ...left.length > 0 ? files : paths]));
     return code === 0 ? exitCodes.fine : exitCodes.failure;
   },
 };
 
 // An executable made by `deno compile` does not contain Deno's own tools.
-async function runAlone(paths: readonly string[], call: Call): Promise<number> {
+async function runAlone(files: readonly string[], call: Call): Promise<number> {
   if (call.has("check")) {
     throw new UsageError("Cannot use --check: this executable has no compiler inside");
   }
   const filter = call.value("filter");
-  const fine = await runTests(await findTests(paths), {
+  const fine = await runTests(files, {
     ...filter === undefined ? {} : { filter },
     load: (file) => importDefault(resolve(file), "test"),
     print,
@@ -80,6 +85,11 @@ async function checkTypes(paths: readonly string[]): Promise<number> {
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
+}
+
+/** Such a test works only in vitest's own runner. */
+function isForVitest(test: string): boolean {
+  return /^(?:import\b.*|\}) from ["']vitest["']/m.test(Deno.readTextFileSync(test));
 }
 
 /** Whether a test imports packages, or names a grid whose plugins may. */

@@ -232,6 +232,13 @@ Deno.test("valibot, arktype and another zod, installed by npm", withBrowser, asy
     assertMatch(stdout, /2 tests from \.\/a_test\.ts[^]*in a passing test[^]*in a failing test/);
     assertMatch(stdout, /a_test\.ts:10:9[^]*1 passed \| 1 failed/);
   });
+  await test.step("ovid test leaves vitest's files to it", async () => {
+    await Deno.writeTextFile(project.file("b.test.ts"), 'import { test } from "vitest";');
+    const { stdout, stderr } = await project.run("test");
+    await Deno.remove(project.file("b.test.ts"));
+    assertStringIncludes(stderr, "Left to vitest: b.test.ts; run npx vitest run");
+    assertMatch(stdout, /1 passed \| 1 failed/);
+  });
   await test.step("a pod has them all", async () => {
     using pod = await podOf(project, "grid.json");
     assertEquals(await pod.said("grid/grid.json"), "zod 3");
