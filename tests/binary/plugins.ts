@@ -148,11 +148,11 @@ Deno.test("the faults of a plugin name its own file and line", async () => {
     const [source, reason] of [
       ["export default 3 +;\n", /answers\.ts:1:\d+/],
       ['\nimport { nothing } from "ovid";\nnothing();\n', /nothing.*answers\.ts:2:\d+/],
-      ['\nimport "./missing.ts";\n', /missing\.ts".*answers\.ts:2:\d+/],
+      ['\nimport "./missing.ts";\n', /missing\.ts: there is no such file.*answers\.ts:2:\d+/],
       ['\nimport "nowhere";\n', /nowhere.*answers\.ts:2:\d+/],
       // Nothing is downloaded.
       ['\nimport "npm:chalk";\n', /npm/],
-      ['\nimport "https://127.0.0.1:1/x.ts";\n', /remote/],
+      ['\nimport "https://127.0.0.1:1/x.ts";\n', /has not downloaded it/],
       ['\n\nthrow new Error("early");\n', /early/],
     ] as const
   ) {

@@ -39,6 +39,8 @@ class Shell implements Disposable {
 
   constructor() {
     copyTree(projectPath("examples"), join(this.path, "examples"));
+    // Its types are wrong until its package is installed.
+    Deno.removeSync(join(this.path, "examples/hono"), { recursive: true });
     // One of the original's tests; conformance_test.ts runs all of them.
     for (const end of ["input", "output"]) {
       const original = `tests/conformance/goovid/chatroom/alive.${end}`;

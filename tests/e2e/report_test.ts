@@ -157,13 +157,21 @@ test("ovid sim --report: no labels overlap in the reports of the guide", async (
     await page.evaluate(() => {
       const [one, other] = document.querySelectorAll(".clash .label");
       other?.setAttribute("x", String(Number(one?.getAttribute("x")) + 20));
-      const label = Object.assign(document.createElement("span"), { textContent: "hidden" });
-      label.style.cssText = "left: calc(50% - 56px); top: 50%; width: 8px; overflow: hidden";
-      document.getElementById("mail")?.append(label);
     });
-    const found = (await overlapsOn(page)).join("\n");
-    assertMatch(found, /^add \d → \d \| add \d → \d$/m);
-    assertMatch(found, /^hidden \| counter/m);
+    assertMatch((await overlapsOn(page)).join("\n"), /^add \d → \d \| add \d → \d$/m);
+    await page.goto(urlOf("05_two_copies"));
+    await page.waitForSelector(".box");
+    await page.evaluate(() => {
+      const label = Object.assign(document.createElement("span"), { textContent: "hidden" });
+      const mail = document.getElementById("mail")!;
+      const frame = mail.getBoundingClientRect();
+      const box = document.querySelector(".box:not(.person)")!.getBoundingClientRect();
+      // Inside the frame of the box, beside its text.
+      label.style.cssText = `left: ${box.left - frame.left}px; top: ${box.top - frame.top}px; ` +
+        "width: 8px; overflow: hidden";
+      mail.append(label);
+    });
+    assertMatch((await overlapsOn(page)).join("\n"), /^hidden \| /m);
   });
 });
 
