@@ -199,6 +199,13 @@ export function formatSummary(
     (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
     "",
   ];
+  // The failure stands above, and should stay on the screen.
+  const hasFailure = summary.failed > verdicts.unknown;
+  if (hasFailure && options.askForAll !== undefined) {
+    return [...lines.slice(0, -1), `  to see what the runs reached, ${options.askForAll}`].join(
+      "\n",
+    );
+  }
   const rare = unreached.filter(({ runsMin }) => runs < runsMin)
     .map(({ mark, runsMin }) => `${mark} (in ${runsMin} seeds)`);
   const columns = options.askForAll === undefined ? Infinity : screen.columns - 2;

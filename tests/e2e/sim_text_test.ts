@@ -85,3 +85,10 @@ Deno.test("ovid sim: a broken invariant shows the entity that it names, and its 
   assertMatch(storyIn(stdout), /charge #\w+ acts$/);
   assertNotMatch(stdout, ofParts);
 });
+
+Deno.test("ovid sim: no table of counts pushes a batch's failure off the screen", async () => {
+  using counter = broken("survivor", "counter.ts", "+= amount", "= amount");
+  const batch = ["--runs=2", "--jobs=1", "--set=clients=1,requests=2", "--without=all"];
+  assertMatch((await counter.sim(...batch)).stdout, /--shrink\n\n2 seeds in .*\n.*\n.*--counts\n$/);
+  assertMatch((await counter.sim(...batch, "--counts")).stdout, /reached +times +in runs/);
+});
