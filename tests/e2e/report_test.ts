@@ -163,9 +163,11 @@ test("ovid sim --report: no labels overlap in the reports of the guide", async (
     await page.waitForSelector(".box");
     await page.evaluate(() => {
       const label = Object.assign(document.createElement("span"), { textContent: "hidden" });
-      const mail = document.getElementById("mail")!;
+      const mail = document.getElementById("mail");
+      const shape = document.querySelector(".box:not(.person)");
+      if (mail === null || shape === null) throw new Error("The report has no stage");
       const frame = mail.getBoundingClientRect();
-      const box = document.querySelector(".box:not(.person)")!.getBoundingClientRect();
+      const box = shape.getBoundingClientRect();
       // Inside the frame of the box, beside its text.
       label.style.cssText = `left: ${box.left - frame.left}px; top: ${box.top - frame.top}px; ` +
         "width: 8px; overflow: hidden";
