@@ -85,6 +85,13 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~isIdle"?: true;
+  /**
+   * Set if the definition was made for one grid. When that changes, the new definition takes the place of the old one
+   * without a restart, and this runs.
+   *
+   * @internal
+   */
+  readonly "~regrid"?: (state: object, ctx: unknown) => Done;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

@@ -24,6 +24,7 @@ import {
   parts,
   submitToGroup,
 } from "./actor_state.ts";
+import { rerouteAgent } from "./inner_host.ts";
 import { parseResult } from "./protocol.ts";
 import { type ActorRules, actorRules } from "./rules.ts";
 import {
@@ -87,6 +88,9 @@ export function actorOf(
       "~activity": (state: Actor, event: ActivityEvent, ctx: ActorContext) =>
         onAttemptEnd(stepOf(state, ctx), event),
     },
+    ...{
+      "~regrid": (state: Actor, ctx: ActorContext) => rerouteAgent(stepOf(state, ctx)),
+    } as object,
     status: (state, ctx) => statusOfAgent(state, ctx.now),
   });
 }

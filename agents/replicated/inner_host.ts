@@ -16,8 +16,8 @@ import { stepLengthMax } from "./protocol.ts";
 const here = "here" as BoxId;
 const elsewhere = "elsewhere" as BoxId;
 
-/** A host with the actor's agent, which is not built yet. */
-export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep): Host {
+/** The grid as the actor's agent sees it. */
+function innerGridOf({ ctx, grid }: ActorStep): Grid {
   const { name } = ctx.attrs;
   const agents = new Map<AgentId, AgentEntry>();
   for (const entry of grid.agents.values()) {
@@ -30,12 +30,26 @@ export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep
   const routes = grid.agents.get(ctx.self)?.routes ?? new Map();
   const attrs = ctx.attrs.agent as { [name: string]: Json };
   agents.set(name, { id: name, type: "own", box: here, routes, attrs });
-  return new Host({
+  return { file: "", agents, boxes: [], plugins: new Map() };
+}
+
+const innerDefinitionsOf = ({ definitions, inner }: ActorStep) =>
+  new Map([...definitions, ["own", inner]]);
+
+/** Lets the agent go by the actor's present grid. */
+export function rerouteAgent(step: ActorStep): void {
+  step.state.host?.reroute(innerGridOf(step), innerDefinitionsOf(step));
+}
+
+/** A host with the actor's agent, which is not built yet. */
+export function newInnerHost(step: ActorStep): Host {
+  const { state, ctx, grid } = step;
+  const host: Host = new Host({
     box: here,
-    grid: { file: "", agents, boxes: [], plugins: new Map() },
-    definitions: new Map([...definitions, ["own", inner]]),
+    grid: innerGridOf(step),
+    definitions: innerDefinitionsOf(step),
     seed: BigInt(Math.floor(ctx.random() * 2 ** 52)),
-    isGuest: (id) => !agents.has(id),
+    isGuest: (id) => !host.grid.agents.has(id),
     wallNow: () => state.wallNow,
     checks: internalsOf(ctx).checks,
     audiences: state.audiences,
@@ -43,6 +57,7 @@ export function newInnerHost({ state, ctx, inner, grid, definitions }: ActorStep
     handlerLengthMax: stepLengthMax,
     ...shardingOf(grid, ctx.self),
   });
+  return host;
 }
 
 /** The shard of an actor, and which of the messages that its agent sends to its own name are for another one. */

@@ -18,7 +18,7 @@ import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
 import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
 import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
-import { newInnerHost } from "./inner_host.ts";
+import { newInnerHost, rerouteAgent } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
 import { type formerProtocol, parseResult } from "./protocol.ts";
 import { beginText, nextPart } from "./state_text.ts";
@@ -213,6 +213,8 @@ function buildAgent(step: ActorStep): void {
   }
   if (state.host === undefined) return pauseTakeover(step);
   state.building = undefined;
+  // The grid may have changed meanwhile.
+  rerouteAgent(step);
   if (state.agreed >= versionOf(inner)) return startAgent(step, state.host);
   state.status = "upgrading";
   state.text = beginText(state.host.inspect(ctx.attrs.name)?.state);

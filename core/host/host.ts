@@ -3,27 +3,27 @@
 
 import type { AgentStatus } from "../agent.ts";
 import { type Capture, finish, type Slicing } from "../data/capture.ts";
-import { AgentFailure, AgentInstance, type Intake } from "./instance.ts";
+import { AgentInstance, type Intake } from "./instance.ts";
 import { RecordingContext } from "./context.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../define.ts";
-import { ownFailure } from "./durable_questions.ts";
 import { Effects, type HostCounters } from "./effects.ts";
+import { takeFault } from "./faults.ts";
 import type { ActivityEvent } from "../activity.ts";
 import { optionsOf, receiptType, requestTagOf } from "../tags.ts";
 import { onAttemptEnd } from "./activities.ts";
 import { resumeWork, workTimers } from "./pending.ts";
 import { Queue } from "./queue.ts";
+import { definitionFor, succession } from "./regrid.ts";
 import { failureTo } from "./requests.ts";
 import { Router } from "./router.ts";
 import { statusOf } from "./status.ts";
-import { postponement } from "./work.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../envelope.ts";
 import { assert } from "../error.ts";
 import { failureType } from "../failure.ts";
-import { agentsOf, typeOf } from "../grid.ts";
+import { agentsOf, type Grid, typeOf } from "../grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { doorOn, roleOf } from "../parts.ts";
+import { doorOn } from "../parts.ts";
 import type { SnapshotContent } from "./journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
@@ -31,12 +31,7 @@ import type { Acting, HostOptions } from "./options.ts";
 import { type Timer, Timers } from "./timers.ts";
 
 export type { Acting, HostOptions };
-
-/** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. What it throws for others does not count. */
-export const faultsMax = 5;
-
-/** See {@linkcode faultsMax}. */
-export const faultWindowMs = 10_000;
+export { faultsMax, faultWindowMs } from "./faults.ts";
 
 /** How many dropped messages share a note. */
 const overflowsPerNote = 1000;
@@ -67,7 +62,8 @@ export class Host {
    * of what the agent sends in answer.
    */
   observer: ((envelope: Envelope) => string | void) | undefined;
-  readonly #options: HostOptions;
+  #options: HostOptions;
+  readonly #router: Router;
   /** Each agent's context, which has its instance. */
   readonly #contexts = new Map<AgentId, RecordingContext>();
   /** The last agent looked up: many hosts have only one agent. */
@@ -87,18 +83,20 @@ export class Host {
   constructor(options: HostOptions) {
     this.#options = options;
     this.box = options.box;
+    this.#router = new Router(options.grid, options.box);
     this.#effects = new Effects({
       box: options.box,
-      router: new Router(options.grid, options.box),
+      router: this.#router,
       timers: this.#timers,
       audiences: options.audiences ?? new Map(),
       counters: this.counters,
       definitionOf: (agent) => {
-        const entry = options.grid.agents.get(agent);
+        const entry = this.#options.grid.agents.get(agent);
         return entry &&
-          (this.#contexts.get(agent)?.instance.definition ?? options.definitions.get(entry.type));
+          (this.#contexts.get(agent)?.instance.definition ??
+            this.#options.definitions.get(entry.type));
       },
-      declaredBy: (agent) => options.definitions.get(typeOf(agent, options.grid) ?? ""),
+      declaredBy: (agent) => this.#options.definitions.get(typeOf(agent, this.#options.grid) ?? ""),
       seed: options.seed,
       loss: options.loss ?? 0,
       takesTyped: options.takesTyped ?? (() => true),
@@ -113,12 +111,7 @@ export class Host {
       next: () => this.#queue.first,
     });
     for (const entry of agentsOf(options.grid, options.box)) {
-      const definition = options.definitions.get(entry.type);
-      if (definition === undefined) {
-        throw new TypeError(
-          `Cannot make agent ${entry.id}: type ${JSON.stringify(entry.type)} is not defined`,
-        );
-      }
+      const definition = definitionFor(entry, options.definitions);
       const instance = new AgentInstance(entry, definition, this.#randomOf(entry.id));
       this.#contexts.set(entry.id, new RecordingContext(instance, this.#effects));
     }
@@ -239,6 +232,47 @@ export class Host {
     return this.step(now, []);
   }
 
+  /** Sends mail by another grid from now on, which has the same agents on this box. */
+  reroute(grid: Grid, definitions: HostOptions["definitions"]): void {
+    this.#options = { ...this.#options, grid, definitions };
+    this.#router.follow(grid, this.box);
+  }
+
+  /**
+   * Runs another grid from now on, as regrid.ts says; or, if it throws, goes on unchanged. No agent may be waiting for
+   * {@linkcode revive}. The driver stops the devices of the agents in `ended` before it carries out the batch.
+   *
+   * @throws {Error} if a definition is missing, or cannot take the attrs or the durable state of its agent.
+   */
+  regrid(
+    now: number,
+    grid: Grid,
+    definitions: HostOptions["definitions"],
+  ): { readonly ended: readonly AgentId[]; readonly batch: Batch } {
+    const running = new Map(Array.from(this.#contexts, ([id, { instance }]) => [id, instance]));
+    const next = { grid, box: this.box, definitions };
+    const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id));
+    this.#begin(now);
+    this.reroute(grid, definitions);
+    this.#last = undefined;
+    for (const agent of ended) {
+      this.#timers.clearAll(agent);
+      this.#contexts.delete(agent);
+      this.#effects.audiences.delete(agent);
+    }
+    const contexts = begun.map((instance) => new RecordingContext(instance, this.#effects));
+    for (const context of contexts) this.#contexts.set(context.self, context);
+    for (const [agent, definition] of rebound) {
+      this.#contexts.get(agent)?.instance.rebind(definition);
+      const context = this.#running(agent);
+      const handler = definition["~regrid"] as Handler;
+      if (context !== undefined) this.#run(context, agent, handler, context, undefined);
+    }
+    // At once, so that queued mail finds them running.
+    for (const context of contexts) this.#start(context);
+    return { ended, batch: this.#work(now, this.#options.stepMailMax ?? 1024) };
+  }
+
   /**
    * The durable state of every agent that has one, for a snapshot of the journal. Undefined while an agent waits for
    * {@linkcode revive}, since its state holds changes that were never written.
@@ -270,6 +304,11 @@ export class Host {
   /** Counts the appends of an agent that another host runs: see `Release.writes`. */
   countWrite(): void {
     this.#effects.writes++;
+  }
+
+  /** The grid by which it sends mail. */
+  get grid(): Grid {
+    return this.#options.grid;
   }
 
   /** How many inputs and messages wait for a step. */
@@ -476,59 +515,13 @@ export class Host {
       }
       this.#effects.settle(instance);
     } catch (error) {
-      this.#takeBack(context, queued, error);
+      this.#effects.rollBack();
+      this.#queue.truncate(queued);
+      takeFault(context, error, this.#effects, this.#options);
     } finally {
       context.close();
       acting?.end();
     }
-  }
-
-  /**
-   * A message fails alone. Otherwise any sender could stop an agent by repeating it. The context says whom the agent
-   * served: for the answer to a question, that is whom it served when it asked.
-   */
-  #takeBack(context: RecordingContext, queued: number, error: unknown): void {
-    const { instance, from, asked, scope } = context;
-    this.#effects.rollBack();
-    this.#queue.truncate(queued);
-    instance.tainted = true;
-    const agent = instance.entry.id;
-    const { now } = this.#effects;
-    const { isGuest, grid, checks } = this.#options;
-    const isOfClient = scope?.work === undefined &&
-      (isGuest?.(from) === true || grid.agents.get(from)?.isClient === true);
-    // A replica that cannot follow its group must end, so that its operator hears of it.
-    const isPart = instance.definition.replica !== undefined ||
-      roleOf(instance.entry.type) !== undefined;
-    const delay = scope?.work === undefined
-      ? ownFailure(context, error)
-      : postponement(...scope.work, context.wallNow, error);
-    const isOfSender = isOfClient || (delay ?? scope?.caller?.number) !== undefined ||
-      (from !== agent && !isPart);
-    if (!isOfSender) {
-      instance.faultsAt = [...instance.faultsAt.filter((at) => at >= now - faultWindowMs), now];
-    } else if (delay !== undefined) {
-      context.appendToLedger(delay);
-      this.#effects.settle(instance);
-    } else if (isOfClient || (asked ?? scope?.caller?.number) !== undefined) {
-      const { caller = { id: asked, slot: undefined }, answer } = scope ?? {};
-      // The first step of its request has taken effect.
-      const isLater = caller.slot !== undefined && answer === undefined;
-      const failure = failureTo(caller, error, isLater ? { code: "later" } : undefined);
-      this.#effects.mail(agent, from, failure, undefined);
-    }
-    this.#end(instance);
-    instance.faultedAt = now;
-    const stopped = error instanceof AgentFailure || instance.faultsAt.length >= faultsMax;
-    instance.status = stopped ? "failed" : "faulted";
-    const then = stopped ? "stopped" : "rebuild";
-    this.#effects.fault({
-      agent,
-      error,
-      then,
-      ...isOfSender && { isOfSender },
-      ...isOfClient && checks && { client: from },
-    });
   }
 
   #end(instance: AgentInstance): void {

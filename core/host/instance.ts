@@ -64,7 +64,7 @@ const isAnything = () => true;
  */
 export class AgentInstance {
   readonly entry: AgentEntry;
-  readonly definition: AgentDefinition;
+  definition: AgentDefinition;
   readonly attrs: unknown;
   readonly random: Random;
   status: InstanceStatus = "idle";
@@ -249,16 +249,23 @@ export class AgentInstance {
   }
 
   /**
-   * Makes the instance that replaces this one under another definition, with the same durable state.
+   * Makes the instance that replaces this one under another definition or entry, with the same durable state.
    *
    * @throws {Error} if the definition cannot take the attrs or the durable state.
    */
-  successor(definition: AgentDefinition, random: Random): AgentInstance {
-    const instance = new AgentInstance(this.entry, definition, random);
+  successor(definition: AgentDefinition, random: Random, entry = this.entry): AgentInstance {
+    const instance = new AgentInstance(entry, definition, random);
     const snapshot = this.snapshot();
     finish(instance.rebuild(snapshot && { snapshot, records: [] }));
     instance.writes = this.writes;
     return instance;
+  }
+
+  /** Goes on under a definition of the same code, made for another grid. */
+  rebind(definition: AgentDefinition): void {
+    this.definition = definition;
+    this.#intakes.clear();
+    this.#lastType = undefined;
   }
 
   /** Changes the durable state by one record. */

@@ -19,6 +19,13 @@ export class Router {
 
   /** @param here The box whose agents ask. Its doors have the names of the agents that they stand for. */
   constructor(grid: Grid, here?: BoxId) {
+    this.follow(grid, here);
+  }
+
+  /** Goes by this grid from now on. */
+  follow(grid: Grid, here?: BoxId): void {
+    for (const table of [this.#routes, this.#boxes, this.#names]) table.clear();
+    this.#last = undefined;
     for (const entry of grid.agents.values()) {
       this.#routes.set(entry.id, entry.routes);
       this.#boxes.set(entry.id, entry.box);

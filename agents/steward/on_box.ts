@@ -1,0 +1,82 @@
+// What a box does for its steward, whether it is real or simulated: which grid it runs, and which replicas begin.
+
+import {
+  boxesOfChange,
+  isFinished,
+  type Progress,
+  stewardOn,
+  stewardType,
+} from "../../core/change.ts";
+import { finish } from "../../core/data/capture.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { DurableImage } from "../../core/envelope.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { AgentInstance } from "../../core/host/instance.ts";
+import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
+import { asNew } from "../new_group.ts";
+import type { Steward, StewardAttrs, Stored } from "./protocol.ts";
+import { steward } from "./steward.ts";
+
+function entryOf(attrs: StewardAttrs): AgentEntry {
+  const box = attrs.box as BoxId;
+  return { id: stewardOn(box), type: stewardType, box, attrs, routes: new Map() };
+}
+
+/** The grid for the host and the links of a box: with a steward on each box, also on those of its last change. */
+export function withStewards(grid: Grid, own: StewardAttrs, progress?: Progress): Grid {
+  const former = progress === undefined ? [] : boxesOfChange(progress.change);
+  const boxes = [...new Set([...grid.boxes, ...former, own.box as BoxId])].sort(compareBytes);
+  const stewards = boxes.map((box) => entryOf({ ...own, box }));
+  const agents = new Map([...grid.agents, ...stewards.map((each) => [each.id, each] as const)]);
+  return { ...grid, agents, boxes };
+}
+
+/** What the steward of a box has stored, from what the disk has of it. */
+export function readSteward(box: BoxId, image: DurableImage | undefined): Readonly<Stored> {
+  const instance = new AgentInstance(entryOf({ box, fingerprint: "" }), steward, () => 0);
+  finish(instance.rebuild(image));
+  return (instance.state as Steward).durable;
+}
+
+/**
+ * How the grid file of a starting box relates to what the box has stored. It runs its file if that is `current` or
+ * `edited`, and otherwise the stage of its progress.
+ */
+export function standingOf(
+  fingerprint: string,
+  progress: Progress | undefined,
+): "current" | "older" | "edited" | "changing" {
+  if (progress === undefined) return "current";
+  if (!isFinished(progress)) return "changing";
+  const { from, to, earlier } = progress.change;
+  if (fingerprint === to.fingerprint) return "current";
+  return fingerprint === from.fingerprint || earlier.includes(fingerprint) ? "older" : "edited";
+}
+
+/** A box that enters a stage, or starts in it. */
+export interface Founding {
+  readonly box: BoxId;
+  readonly stored: Readonly<Stored>;
+  /** The replicas whose groups the change has founded so far. */
+  readonly founded: ReadonlySet<AgentId>;
+  /** Whether a replica of this box has stored anything as a member of its group. */
+  readonly hasTakenPart: (replica: AgentEntry) => boolean;
+}
+
+/**
+ * Lets the replicas of new groups begin without data. That is safe only on the disk that the box had before the change:
+ *
+ * 1. A and B begin a new group, and commit a request.
+ * 2. B loses its disk, and hears of the change from C.
+ * 3. If B began again, B and C would be a majority that knows nothing of the request.
+ */
+export function withFounders(
+  grid: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+  { box, stored: { disk, progress }, founded, hasTakenPart }: Founding,
+): Grid {
+  if (disk === undefined || progress?.change.disks[box] !== disk) return grid;
+  const others = [...grid.agents.values()]
+    .filter((entry) => entry.box !== box || !founded.has(entry.id) || hasTakenPart(entry));
+  return asNew(grid, definitions, new Set(others.map(({ id }) => id)));
+}

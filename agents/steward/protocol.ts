@@ -1,0 +1,179 @@
+// The messages of a steward: with the other stewards, with its own box, and with the program that applies a change.
+// The schemas are written by hand, so that a box need not load a library for them.
+
+import type { Context, State } from "../../core/agent.ts";
+import type { Change, GridVersion, Progress } from "../../core/change.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { plainSchema, type Schema } from "../../core/schema.ts";
+
+/** A round, and the box that leads it. */
+export type Ballot = readonly [round: number, box: string];
+
+export type Vote = { readonly ballot: Ballot; readonly change: Change };
+
+/** Where a box is, without the change itself. */
+export type Position = {
+  readonly number: number;
+  readonly stage: number;
+  readonly done: readonly string[];
+};
+
+/** What a steward says of itself. */
+export type Report = {
+  /** Undefined before the first change. */
+  readonly progress?: Progress;
+  /** That of the version that the box runs, or has run before the change that is under way. */
+  readonly fingerprint: string;
+  /** Whether the box has entered the stage of `progress`, and has discarded the data that it no longer needs. */
+  readonly hasEntered: boolean;
+  /** The name of its disk, once it has been asked to take part in a change. */
+  readonly disk?: string;
+  /** The id of a change that it has proposed or voted for, and that is not known to be agreed yet. */
+  readonly pending?: string;
+};
+
+type Test = (value: unknown) => boolean;
+
+const text: Test = (value) => typeof value === "string";
+const integer: Test = Number.isSafeInteger;
+const optional = (test: Test): Test => (value) => value === undefined || test(value);
+const listOf = (test: Test): Test => (value) => Array.isArray(value) && value.every(test);
+const having = (fields: Readonly<Record<string, Test>>): Test => (value) =>
+  typeof value === "object" && value !== null &&
+  Object.entries(fields).every(([name, test]) => test(fieldsOf(value)[name]));
+
+const texts = listOf(text);
+const ballot: Test = (value) => Array.isArray(value) && integer(value[0]) && text(value[1]);
+const version = having({ text, fingerprint: text, file: text, boxes: texts });
+const change = having({
+  number: integer,
+  id: text,
+  from: version,
+  to: version,
+  earlier: texts,
+  stages: listOf(having({ words: text, tasks: texts })),
+  disks: having({}),
+});
+const progress = having({ change, stage: integer, done: texts });
+
+function schema<T>(fields: { readonly [K in keyof T]-?: Test }): Schema<T> {
+  return plainSchema<T>((value) => {
+    const issues = Object.entries<Test>(fields)
+      .filter(([name, test]) => !test(fieldsOf(value)[name]))
+      .map(([name]) => ({ message: "is not what a steward expects", path: [name] }));
+    return issues.length > 0 ? { issues } : { value: value as T };
+  }, { type: "object" });
+}
+
+type Round = { number: number; ballot: Ballot };
+
+export const stewardProtocol = {
+  // From the program that applies a change. Each is answered by a report.
+  /** With `enrol`, the box names its disk. */
+  "ovid.inquire": schema<{ enrol?: boolean }>({ enrol: () => true }),
+  /** For a new box: run nothing, and wait for this change. */
+  "ovid.standBy": schema<{ change: Change }>({ change }),
+  /** For a box of the running grid: let the boxes agree on this change, or on one that came first. */
+  "ovid.propose": schema<{ change: Change }>({ change }),
+  "ovid.report": schema<{ report: Report }>({ report: having({ fingerprint: text }) }),
+
+  // Between stewards.
+  "ovid.prepare": schema<Round & { from: string }>({ number: integer, ballot, from: text }),
+  "ovid.promise": schema<Round & { vote?: Vote }>({
+    number: integer,
+    ballot,
+    vote: optional(having({ ballot, change })),
+  }),
+  "ovid.accept": schema<Vote>({ ballot, change }),
+  "ovid.accepted": schema<Round>({ number: integer, ballot }),
+  "ovid.outbid": schema<Round>({ number: integer, ballot }),
+  /** With `asks`, the sender wants to hear the receiver's position. */
+  "ovid.position": schema<Position & { asks?: boolean }>({
+    number: integer,
+    stage: integer,
+    done: texts,
+    asks: () => true,
+  }),
+  "ovid.progress": schema<{ progress: Progress }>({ progress }),
+
+  // With its own box, and the agents there.
+  /** To the box: run the grid of this stage. It answers with `ovid.entered`, also if it has done so before. */
+  "ovid.enter": schema<{ progress: Progress }>({ progress }),
+  "ovid.entered": schema<{ id: string; stage: number }>({ id: text, stage: integer }),
+  /** From the box: there is a new link to that box, which may have lost its disk meanwhile. */
+  "ovid.linked": schema<{ box: string }>({ box: text }),
+  "ovid.done": schema<{ task: string }>({ task: text }),
+};
+
+export type StewardAttrs = {
+  readonly box: string;
+  /** That of the box's grid file. */
+  readonly fingerprint: string;
+  /** Set if the box runs a file that was edited by hand after the last change. That version then replaces the stored one. */
+  readonly edited?: GridVersion;
+};
+
+export const stewardAttrs: Schema<StewardAttrs> = schema<StewardAttrs>({
+  box: text,
+  fingerprint: text,
+  edited: optional(version),
+});
+
+/** What a steward stores. */
+export type Stored = {
+  disk?: string;
+  progress?: Progress;
+  /** Its part in the agreement on the next change. */
+  promised?: Ballot;
+  vote?: Vote;
+};
+
+/** A record sets fields of {@linkcode Stored}, or moves its progress on. */
+export type StewardRecord = Stored & { stage?: number; done?: readonly string[] };
+
+export const stewardRecord: Schema<StewardRecord> = schema<StewardRecord>({
+  disk: optional(text),
+  progress: optional(progress),
+  promised: optional(ballot),
+  vote: optional(having({ ballot, change })),
+  stage: optional(integer),
+  done: optional(texts),
+});
+
+/** The attempt of a steward to get a change agreed. */
+export interface Proposal {
+  /** Its own change, until it hears of a vote. */
+  change: Change;
+  /** The highest ballot of such a vote. */
+  votedAt?: Ballot;
+  ballot: Ballot;
+  /** The stewards that have answered in the present phase. */
+  answered: string[];
+  phase: "prepare" | "accept";
+}
+
+export interface Volatile {
+  proposal: Proposal | undefined;
+  /** The highest round that it has heard of. */
+  round: number;
+  /** By box: where the others have said that they are. */
+  positions: Map<string, Position>;
+  /** By box: when it was last heard. */
+  heardAt: Map<string, number>;
+  /** When this steward came to its stage. */
+  stageAt: number;
+  hasEntered: boolean;
+  /** How long it waits before it tells the others again. */
+  tellMs: number;
+}
+
+export type Steward = State<Stored, Volatile>;
+
+export type StewardContext = Context<
+  StewardAttrs,
+  typeof stewardProtocol,
+  never,
+  "propose" | "tell",
+  StewardRecord,
+  never
+>;

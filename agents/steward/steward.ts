@@ -1,0 +1,137 @@
+// The steward of a box: the agent that takes it from one version of its grid to the next (see core/change.ts). It stores
+// and sends nothing until the first change. This file is the wiring: agreement.ts decides which change is next, and
+// progress.ts carries it through its stages. The box does the rest when its steward tells it to enter one.
+
+import { entering, isFinished, standingBy, stewardType } from "../../core/change.ts";
+import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import {
+  awaitOutcome,
+  fingerprintAt,
+  onAccept,
+  onAccepted,
+  onOutbid,
+  onPrepare,
+  onPromise,
+  propose,
+  proposeAgain,
+} from "./agreement.ts";
+import { adopt, enter, finishTask, onPosition, tell, tellAnew, tellMs } from "./progress.ts";
+import {
+  type Steward,
+  stewardAttrs,
+  type StewardContext,
+  stewardProtocol,
+  type StewardRecord,
+  stewardRecord,
+  type Stored,
+  type Volatile,
+} from "./protocol.ts";
+
+function applyRecord(stored: Stored, { stage, done = [], ...fields }: StewardRecord): void {
+  if (fields.progress !== undefined) {
+    // These were for the change that is now agreed, or for an earlier one.
+    delete stored.promised;
+    delete stored.vote;
+  }
+  Object.assign(stored, fields);
+  if (stage !== undefined && stored.progress) stored.progress = { ...stored.progress, stage, done };
+}
+
+function start(state: Steward, ctx: StewardContext): void {
+  const { edited } = ctx.attrs;
+  const { progress } = state.durable;
+  if (edited && progress && isFinished(progress)) {
+    const { from, earlier } = progress.change;
+    const older = earlier.includes(from.fingerprint) ? earlier : [...earlier, from.fingerprint];
+    const change = { ...progress.change, from: edited, to: edited, earlier: older };
+    if (progress.change.to.fingerprint !== edited.fingerprint) {
+      ctx.append({ progress: { ...progress, change } });
+    }
+  }
+  if (progress !== undefined) enter(state, ctx);
+  if (state.durable.vote !== undefined) awaitOutcome(ctx);
+}
+
+function report(state: Steward, ctx: StewardContext): void {
+  const { progress, disk, vote } = state.durable;
+  const pending = (state.proposal ?? vote)?.change.id;
+  ctx.reply({
+    type: "ovid.report",
+    report: {
+      fingerprint: fingerprintAt(state, ctx),
+      hasEntered: progress === undefined || state.hasEntered,
+      ...progress && { progress },
+      ...disk && { disk },
+      ...pending && { pending },
+    },
+  });
+}
+
+export const steward: AgentDefinition = defineAgent({
+  type: stewardType,
+  doc: "Takes its box from one version of the grid to the next.",
+  attrs: stewardAttrs,
+  protocol: stewardProtocol,
+  fromClients: [],
+  timers: ["propose", "tell"],
+  record: stewardRecord,
+  durable: (): Stored => ({}),
+  apply: applyRecord,
+  init: (): Volatile => ({
+    proposal: undefined,
+    round: 0,
+    positions: new Map(),
+    heardAt: new Map(),
+    stageAt: 0,
+    hasEntered: false,
+    tellMs: tellMs.least,
+  }),
+  start,
+  on: {
+    "ovid.inquire"(state, { enrol }, ctx) {
+      if (enrol && state.durable.disk === undefined) {
+        const drawn = [ctx.random(), ctx.random()].map((each) => Math.floor(each * 2 ** 32));
+        ctx.append({ disk: drawn.map((each) => each.toString(36)).join("-") });
+      }
+      report(state, ctx);
+    },
+    "ovid.standBy"(state, { change }, ctx) {
+      const { progress } = state.durable;
+      const isNew = !change.from.boxes.includes(ctx.attrs.box);
+      // A box that an earlier change has removed may come back.
+      const isFree = progress === undefined || progress.stage === standingBy ||
+        (progress.change.number < change.number &&
+          !progress.change.to.boxes.includes(ctx.attrs.box));
+      if (isNew && isFree && progress?.change.id !== change.id) {
+        ctx.append({ progress: { change, stage: standingBy, done: [] } });
+        enter(state, ctx);
+      }
+      report(state, ctx);
+    },
+    "ovid.propose"(state, { change }, ctx) {
+      propose(state, change, ctx);
+      report(state, ctx);
+    },
+    "ovid.prepare": onPrepare,
+    "ovid.promise": onPromise,
+    "ovid.accept": onAccept,
+    "ovid.accepted": onAccepted,
+    "ovid.outbid": onOutbid,
+    "ovid.position": onPosition,
+    "ovid.progress": (state, { progress }, ctx) => adopt(state, progress, ctx),
+    "ovid.entered"(state, { id, stage }, ctx) {
+      const { progress } = state.durable;
+      if (progress?.change.id !== id || progress.stage !== stage) return;
+      state.hasEntered = true;
+      tellAnew(state, ctx);
+      finishTask(state, entering(ctx.attrs.box), ctx);
+    },
+    "ovid.linked"(state, { box }, ctx) {
+      if (state.durable.progress === undefined) return;
+      state.positions.delete(box);
+      tellAnew(state, ctx);
+    },
+    "ovid.done": (state, { task }, ctx) => finishTask(state, task, ctx),
+  },
+  onTimer: { propose: proposeAgain, tell },
+});

@@ -1,0 +1,115 @@
+// Stewards alone, on hosts that lose mail and are killed: they agree on one change, and all go through it.
+
+import { assert, assertEquals } from "@std/assert";
+import { boxItself, entering, isFinished, stewardOn, stewardType } from "../../core/change.ts";
+import { Host } from "../../core/host/host.ts";
+import { randomInteger, seededRandom } from "../../core/random.ts";
+import { readSteward, standingOf, withStewards } from "./on_box.ts";
+import { steward } from "./steward.ts";
+
+const old = ["a", "b", "c"];
+const next = ["b", "c", "d"];
+const boxes = ["a", "b", "c", "d"];
+const version = (fingerprint, boxes) => ({ text: "{}", fingerprint, file: "grid.json", boxes });
+const changeOf = (id) => ({
+  number: 1,
+  id,
+  from: version("old", old),
+  to: version(id, next),
+  earlier: [],
+  stages: [{ words: "add", tasks: next.map(entering) }, { words: "move", tasks: ["moved"] }],
+  disks: {},
+});
+
+/** Runs two changes at once for a minute; faults end after ten seconds. Returns what each box has entered. */
+function race(seed, { forgetsVotes = false } = {}) {
+  const random = seededRandom(BigInt(seed));
+  const grid = { file: "", agents: new Map(), boxes, plugins: new Map() };
+  const disks = new Map(boxes.map((box) => [box, []]));
+  const entered = new Map(boxes.map((box) => [box, []]));
+  const hosts = new Map();
+  let flying = [];
+  let now = 0;
+  let sent = 0;
+  const post = (box, from, message) =>
+    flying.push({ at: now + randomInteger(random, 0, 40), box, from, message });
+  function carry(box, { appends, sends, faults }) {
+    assertEquals(faults, []);
+    disks.get(box).push(...appends.map(({ record }) => record));
+    for (const { box: to, from, to: agent, message } of sends) {
+      sent++;
+      if (agent === boxItself) {
+        const { change: { id }, stage } = message.progress;
+        entered.get(box).push([id, stage]);
+        post(box, boxItself, { type: "ovid.entered", id, stage });
+        if (stage === 1 && box === "d") post(box, boxItself, { type: "ovid.done", task: "moved" });
+      } else if (agent !== "user" && (now > 10_000 || random() > 0.2)) post(to, from, message);
+    }
+  }
+  const imageOf = (box) => ({ snapshot: undefined, records: [...disks.get(box)] });
+  function start(box) {
+    if (forgetsVotes) disks.set(box, disks.get(box).filter((each) => !each.includes("promised")));
+    const host = new Host({
+      box,
+      grid: withStewards(grid, { box, fingerprint: "old" }),
+      definitions: new Map([[stewardType, steward]]),
+      seed: BigInt(randomInteger(random, 0, 1e9)),
+      isGuest: (id) => id === boxItself || id === "user",
+      checks: true,
+    });
+    hosts.set(box, host);
+    carry(box, host.boot(now, new Map([[stewardOn(box), imageOf(box)]])));
+  }
+  boxes.forEach(start);
+  for (; now < 60_000; now += now < 20_000 ? 10 : 100) {
+    if (now % 500 === 0 && now <= 11_000) {
+      post("a", "user", { type: "ovid.propose", change: changeOf("x") });
+      post("c", "user", { type: "ovid.propose", change: changeOf("y") });
+    }
+    if (now === 30_000) sent = 0;
+    if (now < 10_000 && random() < 0.1) start(boxes[randomInteger(random, 0, 3)]);
+    const due = flying.filter(({ at }) => at <= now);
+    flying = flying.filter(({ at }) => at > now);
+    for (const [box, host] of hosts) {
+      const inputs = due.filter((each) => each.box === box).map(({ from, message }) => (
+        { kind: "mail", envelope: { from, to: stewardOn(box), message } }
+      ));
+      carry(box, host.step(now, inputs));
+    }
+  }
+  const stored = boxes.map((box) => readSteward(box, imageOf(box)));
+  return { entered, stored, sent };
+}
+
+const winnersOf = ({ entered }) => new Set([...entered.values()].flat().map(([id]) => id));
+
+Deno.test("stewards agree on one of two changes, finish it, and fall silent", () => {
+  const winners = new Set();
+  for (let seed = 1; seed <= 30; seed++) {
+    const run = race(seed);
+    assertEquals(winnersOf(run).size, 1, `seed ${seed}`);
+    winners.add(...winnersOf(run));
+    assert(run.stored.every(({ progress }) => isFinished(progress)), `seed ${seed}`);
+    for (const stages of run.entered.values().map((all) => all.map(([, stage]) => stage))) {
+      assertEquals(stages, stages.toSorted(), `seed ${seed}: no box goes back`);
+    }
+    assertEquals(run.sent, 0, `seed ${seed}`);
+  }
+  assertEquals(winners, new Set(["x", "y"]));
+});
+
+Deno.test("canary: stewards that forget their votes let both changes begin", () => {
+  const seeds = Array.from({ length: 300 }, (_, seed) => seed);
+  assert(seeds.some((seed) => winnersOf(race(seed, { forgetsVotes: true })).size > 1));
+});
+
+Deno.test("standingOf() tells an older file from one that was edited by hand", () => {
+  const change = { ...changeOf("new"), earlier: ["first"] };
+  const standing = (fingerprint, stage) => standingOf(fingerprint, { change, stage, done: [] });
+  assertEquals(standingOf("any", undefined), "current");
+  assertEquals(
+    ["first", "old", "new", "other"].map((each) => standing(each, 2)),
+    ["older", "older", "current", "edited"],
+  );
+  assertEquals([standing("new", -1), standing("other", 1)], ["changing", "changing"]);
+});

@@ -1,0 +1,157 @@
+// What differs between two grid files, entry by entry: in words, and as what a running grid can or cannot do about it.
+
+import { digestOf } from "../../data/digest.ts";
+import type { AgentDefinition } from "../../define.ts";
+import type { Grid } from "../../grid.ts";
+import type { AgentId } from "../../id.ts";
+import { doorOn, isPartOf, roleOf } from "../../parts.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
+import { builtInServices } from "../service.ts";
+import type { Passage, Placed, Planner, Refusal } from "./passage.ts";
+
+/** A grid without errors, and the entries that it was expanded from. */
+export interface WrittenGrid {
+  readonly draft: Draft;
+  readonly grid: Grid;
+}
+
+export interface Difference {
+  /** By the names of entries. */
+  readonly before: ReadonlyMap<AgentId, Placed>;
+  readonly after: ReadonlyMap<AgentId, Placed>;
+  readonly passages: ReadonlyMap<AgentId, Passage>;
+  /** The lines of the plan; none if the grids are the same. */
+  readonly words: readonly string[];
+  /** The entries that are removed, and whose types keep data. */
+  readonly losses: readonly AgentId[];
+  readonly refusals: readonly Refusal[];
+}
+
+const planners: readonly Planner[] = [];
+
+const restart = "Change the grid file, and restart the boxes one after another";
+
+const differs = (a: unknown, b: unknown): boolean => digestOf([a]) !== digestOf([b]);
+
+export function differenceOf(
+  from: WrittenGrid,
+  to: WrittenGrid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): Difference {
+  const [before, after] = [placedOf(from), placedOf(to)];
+  const passages = new Map<AgentId, Passage>();
+  const refusals = refusalsOfGrid(from.grid, to.grid);
+  const words = to.grid.boxes.filter((box) => !from.grid.boxes.includes(box))
+    .map((box) => `add box ${box}`);
+  for (const [name, now] of after) {
+    const was = before.get(name);
+    if (was === undefined) {
+      words.push(`add ${name}, of type ${now.entry.type}, on ${boxesOf(now.entry)}`);
+      continue;
+    }
+    const definition = definitions.get(now.entry.type ?? "");
+    const way = refusalOfEntry(was.entry, now.entry) ??
+      (differs(placeOf(was.entry), placeOf(now.entry))
+        ? relocate({ before: was, after: now, definition })
+        : undefined);
+    if (way !== undefined && "found" in way) refusals.push(way);
+    else if (way !== undefined) passages.set(name, way);
+    words.push(...passages.get(name)?.words ?? [], ...settingsChanged(was.entry, now.entry));
+  }
+  const removed = [...before].filter(([name]) => !after.has(name));
+  const losses = removed.filter(([, { entry }]) => keepsData(entry, definitions))
+    .map(([name]) => name);
+  for (const [name] of removed) {
+    words.push(`remove ${name}${losses.includes(name) ? ", and delete its data" : ""}`);
+  }
+  const left = from.grid.boxes.filter((box) => !to.grid.boxes.includes(box));
+  words.push(...left.map((box) => `remove box ${box}`));
+  return { before, after, passages, words, losses, refusals };
+}
+
+/** The entries of a file. The agents of a user's service count one by one. */
+function placedOf({ draft: { agents, services = builtInServices }, grid }: WrittenGrid) {
+  const isBuiltIn = ({ type = "" }: DraftEntry) => builtInServices.has(type);
+  const wholes = [...agents.values()].filter(isBuiltIn);
+  const entries = [...agents.values()].filter((entry) =>
+    isBuiltIn(entry) ||
+    !(services.has(entry.type ?? "") || wholes.some(({ id }) => isPartOf(entry.id, id)))
+  );
+  const all = [...grid.agents.values()];
+  return new Map(entries.map((entry): [AgentId, Placed] => {
+    const { id: name } = entry;
+    const own = grid.agents.get(name);
+    if (own !== undefined) return [name, { entry, agents: [own] }];
+    const parts = all.filter(({ id, type }) => isPartOf(id, name) && roleOf(type) !== "door");
+    const door = entry.box && grid.agents.get(doorOn(entry.box, name));
+    return [name, { entry, agents: parts, door: door && { type: door.type, attrs: door.attrs } }];
+  }));
+}
+
+const boxesOf = ({ box, boxes = box === undefined ? [] : [box] }: DraftEntry): string =>
+  boxes.join(", ");
+
+/** All that decides which agents an entry has, and where. */
+function placeOf({ type, box, boxes, former, founders, consensus, shard, attrs }: DraftEntry) {
+  const members = builtInServices.has(type ?? "") ? attrs?.replicas : founders;
+  return [box, boxes, former, members ?? boxes?.length, consensus ?? "vr", shard];
+}
+
+function relocate(relocation: Parameters<Planner>[0]): Passage | Refusal {
+  for (const planner of planners) {
+    const way = planner(relocation);
+    if (way !== undefined) return way;
+  }
+  return {
+    found: `${relocation.after.entry.id} would get other boxes, shards or another protocol`,
+    advice: 'Stop the grid, and follow "Move an agent" in docs/backup.md',
+  };
+}
+
+function refusalsOfGrid(from: Grid, to: Grid): Refusal[] {
+  const stop = "Stop all boxes, change the grid file, and start them again";
+  const refusals = (["security", "links"] as const).filter((key) => differs(from[key], to[key]))
+    .map((key) => ({ found: `"${key}" would change`, advice: stop }));
+  for (const [name, path] of from.plugins) {
+    const other = to.plugins.get(name) ?? path;
+    if (other === path) continue;
+    const found = `the plugin ${name} would change from ${path} to ${other}`;
+    refusals.push({ found, advice: `${restart}: see docs/upgrades.md` });
+  }
+  return refusals;
+}
+
+function refusalOfEntry(was: DraftEntry, now: DraftEntry): Refusal | undefined {
+  for (const key of ["type", "activities", "sandbox"] as const) {
+    if ((was[key] ?? false) === (now[key] ?? false)) continue;
+    const [a, b] = [was, now].map((entry) => JSON.stringify(entry[key] ?? null));
+    const found = `${now.id} would change its "${key}" from ${a} to ${b}`;
+    return { found, advice: `${restart}: see docs/upgrades.md` };
+  }
+  // Two masters would reckon with leases of different lengths.
+  if (builtInServices.has(now.type ?? "") && differs(was.attrs?.leaseMs, now.attrs?.leaseMs)) {
+    const advice = "Stop all its boxes, change the grid file, and start them again";
+    return { found: `${now.id} would change its "leaseMs"`, advice };
+  }
+  return undefined;
+}
+
+/** Attrs are named without their values, which may be secrets. */
+function settingsChanged(was: DraftEntry, now: DraftEntry): string[] {
+  const attrs = Object.keys({ ...was.attrs, ...now.attrs })
+    .filter((key) => differs(was.attrs?.[key], now.attrs?.[key]));
+  const routes = [...new Set([...was.routes.keys(), ...now.routes.keys()])]
+    .filter((route) => differs(was.routes.get(route), now.routes.get(route)));
+  return [
+    ...routes.map((route) => {
+      const targets = now.routes.get(route)?.map(({ agent }) => agent).join(", ");
+      return `lead the route ${route} of ${now.id} to ${targets || "nobody"}`;
+    }),
+    ...attrs.length > 0 ? [`restart ${now.id} with other attrs: ${attrs.join(", ")}`] : [],
+  ];
+}
+
+function keepsData({ type = "" }: DraftEntry, definitions: ReadonlyMap<string, AgentDefinition>) {
+  const { durable, requests, activities } = definitions.get(type) ?? {};
+  return builtInServices.has(type) || (durable ?? requests ?? activities) !== undefined;
+}

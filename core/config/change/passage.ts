@@ -1,0 +1,55 @@
+// The terms in which changes are planned. Each entry of the grid file that differs gets a passage of its own.
+
+import type { AgentDefinition } from "../../define.ts";
+import type { AgentEntry } from "../../grid.ts";
+import type { AgentId } from "../../id.ts";
+import type { DraftEntry } from "../draft.ts";
+
+/** The agents that stand for one entry of a grid file, at one time. */
+export interface Placement {
+  /** Without doors. */
+  readonly agents: readonly AgentEntry[];
+  /** The door that every box has for it, except one on which an agent has its name. */
+  readonly door?: Pick<AgentEntry, "type" | "attrs"> | undefined;
+}
+
+/** An entry of a grid file, with what it is expanded to. Gobby counts as one. */
+export interface Placed extends Placement {
+  readonly entry: DraftEntry;
+}
+
+/** A part of a passage, which takes one stage. An id that leaves a box must not return to it in a later leg. */
+export interface Leg extends Placement {
+  /** What happens, for people: `copy the data of counter to its new boxes`. */
+  readonly words: string;
+  /** What its agents report by `taskDone`, under names that no other leg has. With none, the leg ends once the boxes have entered it. */
+  readonly tasks: readonly string[];
+  /** The replicas that begin a new group in this leg. */
+  readonly founds?: readonly AgentId[];
+}
+
+/** How an entry gets to other boxes. After its last leg it is placed as the new file says. */
+export interface Passage {
+  /** The lines of the plan. */
+  readonly words: readonly string[];
+  readonly legs: readonly Leg[];
+}
+
+/** Why a difference cannot be applied to a running grid. */
+export interface Refusal {
+  /** What differs: `counter would change its type from a to b`. */
+  readonly found: string;
+  /** How to get there all the same. */
+  readonly advice: string;
+}
+
+/** An entry that both files have, in other places. */
+export interface Relocation {
+  readonly before: Placed;
+  readonly after: Placed;
+  /** Of its type; undefined for a service. */
+  readonly definition: AgentDefinition | undefined;
+}
+
+/** Plans one kind of relocation; undefined for other kinds. All boxes must come to the same result. */
+export type Planner = (relocation: Relocation) => Passage | Refusal | undefined;

@@ -1,0 +1,121 @@
+// Plans the change from one grid to another (see ../../change.ts). Every box plans it for itself, from the same texts.
+//
+//   add      new agents start, before anything leads to them
+//   legs     agents go to other boxes, all at the same time
+//   switch   routes and attrs change; only if agents are removed, so that nothing leads to them when they stop
+//   last     the new grid
+
+import { entering } from "../../change.ts";
+import type { AgentDefinition } from "../../define.ts";
+import { assert } from "../../error.ts";
+import type { AgentEntry, Grid } from "../../grid.ts";
+import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
+import { doorOn, formerOf } from "../../parts.ts";
+import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
+import type { Placement, Refusal } from "./passage.ts";
+
+/** One of the grids that a change goes through. */
+export interface Stage {
+  readonly words: string;
+  readonly grid: Grid;
+  /** What must be done before the next stage; none for the last. */
+  readonly tasks: readonly string[];
+  /** The replicas whose groups the change has founded, up to this stage. */
+  readonly founded: ReadonlySet<AgentId>;
+}
+
+export interface Plan extends Pick<Difference, "words" | "losses"> {
+  readonly from: Grid;
+  /** If there are any, there are no stages. */
+  readonly refusals: readonly Refusal[];
+  /** The last one has the new grid. */
+  readonly stages: readonly Stage[];
+}
+
+/** @param definitions Those of the types that both files name. */
+export function planChange(
+  from: WrittenGrid,
+  to: WrittenGrid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): Plan {
+  const difference = differenceOf(from, to, definitions);
+  const { words, losses, refusals } = difference;
+  const stages = refusals.length > 0 ? [] : stagesOf(from.grid, to.grid, difference);
+  return { from: from.grid, words, losses, refusals, stages };
+}
+
+function stagesOf(from: Grid, to: Grid, { before, after, passages }: Difference): Stage[] {
+  const boxes = [...new Set([...from.boxes, ...to.boxes])].sort(compareBytes);
+  const plugins = new Map([...from.plugins, ...to.plugins]);
+  const added = [...after].filter(([name]) => !before.has(name));
+  const placements = new Map<AgentId, Placement>([...before, ...added]);
+  const founded = new Set(added.flatMap(([, { agents }]) => agents.map(({ id }) => id)));
+  const stages: Stage[] = [];
+  const addStage = (words: string, tasks: readonly string[] = []) =>
+    stages.push({
+      words,
+      grid: { ...to, agents: agentsOf(placements, boxes), boxes, plugins },
+      tasks: [...tasks, ...to.boxes.map(entering)],
+      founded: new Set(founded),
+    });
+
+  addStage(added.length > 0 ? "start the new agents" : "tell the boxes");
+  for (let index = 0; passages.values().some(({ legs }) => index < legs.length); index++) {
+    const legs = [...passages].flatMap(([name, { legs: { [index]: leg } }]) => {
+      if (leg !== undefined) placements.set(name, leg);
+      return leg ?? [];
+    });
+    for (const id of legs.flatMap(({ founds = [] }) => founds)) founded.add(id);
+    addStage(legs.map(({ words }) => words).join("; "), legs.flatMap(({ tasks }) => tasks));
+  }
+  if (before.keys().some((name) => !after.has(name))) {
+    for (const [name, placed] of after) placements.set(name, placed);
+    addStage("lead all routes away from the agents that go");
+  }
+  stages.push({ words: "run the new grid", grid: to, tasks: [], founded });
+  assertNoneReturns([from, ...stages.map(({ grid }) => grid)]);
+  return stages;
+}
+
+function agentsOf(
+  placements: ReadonlyMap<AgentId, Placement>,
+  boxes: readonly BoxId[],
+): Map<AgentId, AgentEntry> {
+  const agents = [...placements.values()].flatMap(({ agents }) => agents);
+  const doors = [...placements].flatMap(([name, { agents, door }]) =>
+    boxes.flatMap((box): AgentEntry[] =>
+      door === undefined || agents.some((each) => each.id === name && each.box === box)
+        ? []
+        : [{ ...door, id: doorOn(box, name), box, routes: new Map() }]
+    )
+  );
+  return new Map([...agents, ...doors].map((entry) => [entry.id, entry]));
+}
+
+/** A box that skips a stage would keep data that the others have discarded. */
+function assertNoneReturns(grids: readonly Grid[]): void {
+  const lastSeen = new Map<string, number>();
+  for (const [index, { agents }] of grids.entries()) {
+    for (const { id, box } of agents.values()) {
+      const place = `${id} on ${box}`;
+      const isBack = (lastSeen.get(place) ?? index) < index - 1;
+      assert(
+        !isBack || id.endsWith(doorOn(box, "" as AgentId)),
+        `${place} never leaves and returns`,
+      );
+      lastSeen.set(place, index);
+    }
+  }
+}
+
+/** The agents whose data a box no longer needs in a stage, by the names that the disk may have for them. */
+export function discardedIn({ from, stages }: Plan, stage: number, box: BoxId): AgentId[] {
+  const grids = [from, ...stages.slice(0, stage + 1).map(({ grid }) => grid)];
+  const isHere = (id: AgentId) => grids.at(-1)?.agents.get(id)?.box === box;
+  const ids = grids.flatMap(({ agents }) => [...agents.values()])
+    .filter((entry) => entry.box === box)
+    .flatMap(({ id }) =>
+      id.endsWith(formerOf("" as AgentId)) ? [id, id.slice(0, -4) as AgentId] : id
+    );
+  return [...new Set(ids)].filter((id) => !isHere(id) && !isHere(formerOf(id)));
+}

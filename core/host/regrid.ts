@@ -1,0 +1,68 @@
+// What becomes of the agents of a box when its grid changes while it runs:
+//
+//   same type and attrs    goes on undisturbed, also with other routes
+//   other type or attrs    starts again with its durable state
+//   new on this box        starts without data; a "former" part takes those of the agent that it stands for
+//   no longer on this box  ends, as if the box had been killed
+
+import { finish } from "../data/capture.ts";
+import { digestOf } from "../data/digest.ts";
+import type { AgentDefinition } from "../define.ts";
+import { assert } from "../error.ts";
+import { type AgentEntry, agentsOf, byPresentNames } from "../grid.ts";
+import type { AgentId } from "../id.ts";
+import type { Random } from "../random.ts";
+import { AgentInstance } from "./instance.ts";
+import type { HostOptions } from "./options.ts";
+
+export interface Succession {
+  /** Also those that start again. */
+  readonly ended: readonly AgentId[];
+  /** Built, and not started yet. */
+  readonly begun: readonly AgentInstance[];
+  /** The agents that go on, and whose definitions were made for the new grid. */
+  readonly rebound: ReadonlyMap<AgentId, AgentDefinition>;
+}
+
+/** @throws {TypeError} if the type of an entry is not defined. */
+export function definitionFor(
+  { id, type }: AgentEntry,
+  definitions: HostOptions["definitions"],
+): AgentDefinition {
+  const definition = definitions.get(type);
+  if (definition !== undefined) return definition;
+  throw new TypeError(`Cannot make agent ${id}: type ${JSON.stringify(type)} is not defined`);
+}
+
+/** `bootstrap` counts only at the first start of a replica. */
+const settingsOf = ({ type, attrs: { bootstrap: _, ...attrs } }: AgentEntry): number =>
+  digestOf([type, attrs]);
+
+/** Makes the agents that the next grid needs. It changes none of those that run. */
+export function succession(
+  running: ReadonlyMap<AgentId, AgentInstance>,
+  { grid, box, definitions }: Pick<HostOptions, "grid" | "box" | "definitions">,
+  randomOf: (agent: AgentId) => Random,
+): Succession {
+  const ended = new Set(running.keys());
+  const begun: AgentInstance[] = [];
+  const rebound = new Map<AgentId, AgentDefinition>();
+  const predecessors = byPresentNames(running, grid);
+  for (const entry of agentsOf(grid, box)) {
+    const { id } = entry;
+    const definition = definitionFor(entry, definitions);
+    const before = predecessors.get(id);
+    assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
+    if (before === undefined) {
+      const instance = new AgentInstance(entry, definition, randomOf(id));
+      finish(instance.rebuild(undefined));
+      begun.push(instance);
+    } else if (before.entry.id !== id || settingsOf(before.entry) !== settingsOf(entry)) {
+      begun.push(before.successor(definition, randomOf(id), entry));
+    } else {
+      ended.delete(id);
+      if (definition["~regrid"] !== undefined) rebound.set(id, definition);
+    }
+  }
+  return { ended: [...ended], begun, rebound };
+}
