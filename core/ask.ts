@@ -81,6 +81,8 @@ interface AskingContext {
   disarmTimer(timer: string, key: string): void;
   takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined;
   takeDurableFailure(failure: Failure): unknown;
+  /** Whether a message names an entity of another shard. */
+  isForOtherShard(message: AnyMessage): boolean;
   note(event: string, detail: { readonly type: string; readonly id: number }): void;
 }
 
@@ -209,7 +211,10 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
       const durable = ctx.takeDurableAnswer(id, answer);
       if (durable !== undefined) return durable.result as Done;
       const own = on[answer.type];
-      if (own !== undefined) return own(state, withoutTags(answer), context);
+      const body = withoutTags(answer);
+      // It was sent to the shard that had asked, and not to the one that has its key now.
+      const isAstray = own !== undefined && body !== answer && ctx.isForOtherShard(body);
+      if (own !== undefined && !isAstray) return own(state, body, context);
       return ctx.note("ask.late", { type: answer.type, id: id || 0 });
     }
     const { answers, enough, message: asked } = question;

@@ -50,7 +50,10 @@ export function optionsOf(tag: RequestTag | undefined): TagOptions | undefined {
 export type TagOptions = {
   /** The caller's own idempotency key, which counts in place of the session. */
   readonly key?: string;
-  /** Tells apart the sessions of one sender: an agent has a new one at each start. */
+  /**
+   * Tells apart the sessions of one sender: an agent has a new one at each start. For a durable question it counts in
+   * place of the shard, and is set once the number of shards has changed.
+   */
   readonly session?: string;
   /** The sender's shard. */
   readonly shard?: number;

@@ -62,7 +62,8 @@ export type AnswerRecord =
   /** A session forgets the older half of its answers, but not a few that are not given yet. With `refuses` it refuses their numbers from now on. */
   | readonly [kind: "trim", session: string, refuses: boolean];
 
-const sessionWeight = 10;
+/** The room that a session takes without its answers. */
+export const sessionWeight = 10;
 
 /** In a record, the name of the session that was served last. Requests come in runs, and names are long. */
 export const sameSession = "";

@@ -389,6 +389,10 @@ export class RecordingContext implements HostingContext, Step {
     return takeDurableFailure(this, failure);
   }
 
+  isForOtherShard(message: AnyMessage): boolean {
+    return this.instance.definition.keyedBy !== undefined && this.#effects.leavesBox(message);
+  }
+
   #requireDeclared(kind: "timer" | "alarm", name: string): void {
     if (this.instance.definition.timers?.includes(name)) return;
     throw new TypeError(

@@ -125,12 +125,16 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
   open.set(number, tries + 1);
   if (tries === 0 || retryMs !== null) {
     const [lowest = number] = open.keys();
+    const session = question.session ?? step.instance.ledger?.session;
     const more = {
       durable: true as const,
+      ...session !== undefined && { session },
       ...shard !== undefined && { shard },
       ...addedId && { addedId },
     };
-    const tag: RequestTag = [number, Math.max(0, since), lowest - 1, more];
+    // Other shards may have lower numbers of a session that has been divided.
+    const acked = question.session === undefined ? lowest - 1 : 0;
+    const tag: RequestTag = [number, Math.max(0, since), acked, more];
     step.sendChecked(to, { ...message, [requestField]: tag });
   }
   const growth = Math.min(2 ** tries, waitsGrowBy);

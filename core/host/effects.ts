@@ -187,6 +187,10 @@ export class Effects {
     return this.#options.isGuest(agent);
   }
 
+  leavesBox(message: AnyMessage): boolean {
+    return this.#options.leavesBox?.(message) ?? false;
+  }
+
   get wallNow(): number {
     return this.#options.wallNow?.() ?? this.now;
   }

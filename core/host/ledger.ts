@@ -57,6 +57,8 @@ export type Intent =
     readonly retryMs: number | null;
     /** The time of day at which it times out. */
     readonly endsAt?: number;
+    /** The session in which it began, if that is not the one of its present shard. */
+    readonly session?: string;
   };
 
 /** An alarm, an activity or a durable question that has begun and not ended. */
@@ -81,6 +83,8 @@ export interface Ledger {
   readonly work: Map<string, Work>;
   /** The highest number that an activity or a durable question has had. */
   last: number;
+  /** The session of its durable questions, once the number of shards has changed: see division.ts. */
+  readonly session?: string;
 }
 
 /** A change of a ledger. */

@@ -119,7 +119,9 @@ function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): S
     const entity = keyedBy === undefined ? null : entityKeyOf(message[keyedBy]);
     return ["keys", JSON.stringify([entity, more.key]), digestOf(message)];
   }
-  if (more.durable && !step.isClient(from)) return ["peers", `${from} ${more.shard ?? ""}`, number];
+  if (more.durable && !step.isClient(from)) {
+    return ["peers", `${from} ${more.session ?? more.shard ?? ""}`, number];
+  }
   return ["sessions", `${from} ${more.shard ?? ""} ${more.session ?? ""}`, number];
 }
 
@@ -131,10 +133,10 @@ function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefin
     step.note("request.repeated");
     if (kept !== null) sendAnswer(step, caller, kept);
     else sendReceipt(step, caller);
-    if (kept === null && slot[0] === "keys") addWaiter(step, slot[1], caller);
+    if (kept === null && (slot[0] === "keys" || mayHaveMoved(tag))) addWaiter(step, slot, caller);
     return false;
   }
-  if (table !== undefined && isAhead(table, slot)) {
+  if (table !== undefined && isAhead(table, slot) && !(mayHaveMoved(tag) && tag?.[2] === 0)) {
     step.note("request.held_back", { from: caller.agent });
     return false;
   }
@@ -146,7 +148,16 @@ function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefin
   return false;
 }
 
-/** No answer to a durable question may be forgotten. So while too many are kept, later questions have to wait. */
+/** Whether a durable question may come from another shard than its first copy did. */
+function mayHaveMoved(tag: RequestTag | undefined): boolean {
+  const more = optionsOf(tag);
+  return more?.durable === true && more.session !== undefined;
+}
+
+/**
+ * No answer to a durable question may be forgotten. So while too many are kept, later questions have to wait. Not those of a
+ * session that has been divided: they acknowledge nothing, and would wait for ever.
+ */
 function isAhead(table: AnswerTable, slot: Slot): boolean {
   const session = slot[0] === "peers" ? findSession(table, slot) : undefined;
   return session !== undefined && session.answers.size >= requestLimits.answersOfSession &&
@@ -234,9 +245,12 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
   if (isInHand) scope.answer = answer;
   else if (kept === null) step.appendToLedger(["answered", ...slot, answer]);
   sendAnswer(step, caller, answer);
-  if (slot[0] !== "keys" || isInHand) return;
-  for (const waiter of waitersOf(step).get(slot[1]) ?? []) sendAnswer(step, waiter, answer);
-  waitersOf(step).delete(slot[1]);
+  if (isInHand || slot[0] === "sessions") return;
+  const waiters = slot[0] === "keys" ? waitersOf(step) : knownWaitersOf(step);
+  for (const waiter of waiters?.get(waitedAs(slot)) ?? []) {
+    if (slot[0] === "keys" || waiter.shard !== caller.shard) sendAnswer(step, waiter, answer);
+  }
+  waiters?.delete(waitedAs(slot));
 }
 
 function isSameSlot(a: Slot | undefined, b: Slot): boolean {
@@ -256,13 +270,25 @@ function sendReceipt(step: Step, { agent, number }: Caller): void {
   step.sendUnchecked(agent, { type: receiptType, asked: number });
 }
 
-/** The callers that have repeated an idempotency key whose answer is not there yet. */
-function waitersOf(step: Step): Map<string, Caller[]> {
-  return volatilePart(step, "ovid.waiters", () => new Map());
+type Waiters = Map<string, Caller[]>;
+
+const waitersField = "ovid.waiters";
+
+/** Who has repeated a request whose answer is not there yet: by its idempotency key, or from another shard. */
+function waitersOf(step: Step): Waiters {
+  return volatilePart(step, waitersField, () => new Map());
 }
 
-function addWaiter(step: Step, key: string, caller: Caller): void {
-  const waiters = waitersOf(step);
+function knownWaitersOf({ instance }: Step): Waiters | undefined {
+  return fieldsOf(instance.state)[waitersField] as Waiters | undefined;
+}
+
+function waitedAs([table, name, number]: Slot): string {
+  return table === "keys" ? name : `${name} ${number}`;
+}
+
+function addWaiter(step: Step, slot: Slot, caller: Caller): void {
+  const [waiters, key] = [waitersOf(step), waitedAs(slot)];
   // They ask again, and some requests are never answered.
   if (waiters.size >= requestLimits.answersById) waiters.clear();
   const isOther = ({ agent, number }: Caller) => agent !== caller.agent || number !== caller.number;

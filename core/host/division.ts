@@ -1,0 +1,183 @@
+// Divides what is stored of an agent with `keyedBy` among another number of shards. Each new shard takes a share of each
+// old one, follows the later records that concern this share, and joins its shares when the old shards have closed.
+//
+//   entities, their pending work, their idempotency keys   go with their keys
+//   sessions of callers                                    go to all, since a session does not say which key it asked
+//
+// All of it depends on its arguments alone, so that the replicas of a shard come to the same state.
+
+import { readJson } from "../data/json.ts";
+import { keepShared } from "../data/sharing.ts";
+import type { AgentDefinition } from "../definition.ts";
+import type { Entities } from "../entities.ts";
+import { assert } from "../error.ts";
+import { shardOf } from "../shard.ts";
+import { joinAnswers } from "./joined_answers.ts";
+import {
+  isLedgerRecord,
+  type Ledger,
+  ledgerOf,
+  ownOf,
+  parseLedgerRecord,
+  storedOf,
+  type Work,
+} from "./ledger.ts";
+
+/** A new shard in a change of their number. An agent without `shard` has no number, and counts as shard 0. */
+export interface Division {
+  readonly from: number | undefined;
+  readonly into: number | undefined;
+  readonly shard: number;
+}
+
+/** Whether the entity with this key belongs to a new shard. */
+export type IsMine = (key: string) => boolean;
+
+type Keyed = Pick<AgentDefinition, "keyedBy">;
+
+/** The keys of a new shard. */
+export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
+  return (key) => into === 1 || shardOf(key, into) === shard;
+}
+
+/** The old shards that can have keys of a new one. From 4 to 2, these are 0 and 2 for shard 0. */
+export function sourcesOf({ from = 1, into = 1, shard }: Division): number[] {
+  const divisor = greatestCommonDivisor(from, into);
+  return Array.from({ length: from / divisor }, (_, index) => index * divisor + shard % divisor);
+}
+
+function greatestCommonDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestCommonDivisor(b, a % b);
+}
+
+/** What a new shard gets of an old one. It has the objects of `stored`, so encode it before that changes. */
+export function shareOf({ keyedBy }: Keyed, stored: unknown, isMine: IsMine): unknown {
+  if (keyedBy === undefined) return stored;
+  const entities = keepShared(filtered(entitiesIn(stored), isMine));
+  const ledger = ledgerOf(stored);
+  if (ledger === undefined) return entities;
+  const { recent, older, since } = ledger.answers.keys;
+  const isMineByName = (name: string) => isMine(entityOfKey(name));
+  const keys = {
+    recent: filtered(recent, isMineByName),
+    older: filtered(older, isMineByName),
+    since,
+  };
+  const work = filtered(ledger.work, (_id, each) => isMine(entityOfWork(each)));
+  return storedOf(entities, { ...ledger, answers: { ...ledger.answers, keys }, work });
+}
+
+/** Whether a later record of an old shard must be applied to a share of it. */
+export function concerns({ keyedBy }: Keyed, text: string, isMine: IsMine): boolean {
+  if (keyedBy === undefined) return true;
+  if (!isLedgerRecord(text)) return isMine(firstStringOf(text));
+  const record = parseLedgerRecord(text);
+  switch (record[0]) {
+    case "served":
+    case "answered":
+      return record[1] !== "keys" || isMine(entityOfKey(record[2]));
+    case "begun":
+      // Its number must never be drawn again, by any shard. The work of other keys is dropped when shares are joined.
+      return record[3] !== undefined || isMine(entityOfWork(record[2]));
+    default:
+      return true;
+  }
+}
+
+/**
+ * What a new shard begins with. It takes the shares over.
+ *
+ * @param shares One for each of {@linkcode sourcesOf}, in any fixed order; null or undefined for one without data.
+ */
+export function joinShares(
+  { keyedBy }: Keyed,
+  shares: readonly unknown[],
+  division: Division,
+): unknown {
+  if (division.from === division.into && shares.length === 1) return shares[0];
+  assert(keyedBy !== undefined, "only entities are divided");
+  // The largest share stays in place.
+  const [entities = new Map(), ...others] = shares.map(entitiesIn).sort((a, b) => b.size - a.size);
+  for (const other of others) other.forEach((entity, key) => entities.set(key, entity));
+  const ledgers = shares.flatMap((share) => ledgerOf(share) ?? []);
+  const ledger = ledgers.length === 0 ? undefined : joinLedgers(ledgers, division);
+  return storedOf(keepShared(entities), ledger);
+}
+
+/**
+ * A shard asks its durable questions in a session of its own, in which it acknowledges all below its oldest open one.
+ * So a new shard must not go on with the session of an old one:
+ *
+ * 1. Shard 1 of 2 has asked question 100, which is lost. Its entity goes to shard 3 of 4.
+ * 2. Shard 1 of 4 asks question 200 in the old session, and so acknowledges all below 200.
+ * 3. Shard 3 of 4 repeats question 100, and is refused for ever.
+ *
+ * A session is named after the keys that it asks for. Whenever a shard has these keys again, it also has all open questions
+ * of that session, and goes on with it. So receivers do not gather sessions with each change.
+ */
+function joinLedgers(ledgers: readonly Ledger[], division: Division): Ledger {
+  const { from, into = 1, shard } = division;
+  const isMine = keysOf(division);
+  const session = `${shard + 1}of${into}`;
+  const work: [string, Work][] = [];
+  for (const ledger of ledgers) {
+    for (const [id, each] of ledger.work) {
+      if (each.kind !== "alarm" && !isMine(entityOfWork(each))) continue;
+      if (each.kind !== "question") {
+        work.push([id, each]);
+        continue;
+      }
+      // Before the first change, a session has the name of its shard, in which the numbers of its questions end.
+      const first = from === undefined ? "" : String(each.number % 100);
+      const { session: own = ledger.session ?? first, ...question } = each;
+      work.push([id, own === session ? question : { ...question, session: own }]);
+    }
+  }
+  return {
+    answers: joinAnswers(ledgers.map(({ answers }) => answers)),
+    work: new Map(inOrder(work)),
+    last: Math.max(...ledgers.map(({ last }) => last)),
+    session,
+  };
+}
+
+/** Questions come by their numbers, whatever the clocks of the old shards said: the first open one is the lowest. */
+function inOrder(work: [string, Work][]): [string, Work][] {
+  const beginOf = (each: Work) => each.kind === "question" ? each.number : each.since * 1000;
+  // Alarms have no order, and may be many.
+  const { alarm = [], other = [] } = Object.groupBy(
+    work,
+    ([, { kind }]) => kind === "alarm" ? kind : "other",
+  );
+  return [...alarm, ...other.sort(([, a], [, b]) => beginOf(a) - beginOf(b))];
+}
+
+function entitiesIn(stored: unknown): Entities {
+  const own = ownOf(stored) ?? new Map();
+  assert(own instanceof Map, "an agent with keyedBy stores a Map");
+  return own;
+}
+
+function entityOfWork({ origin: { entity } }: Work): string {
+  assert(entity !== undefined, "each handler of an agent with keyedBy acts for an entity");
+  return entity;
+}
+
+/** The name of an idempotency key is `[ENTITY,KEY]`. */
+const entityOfKey = firstStringOf;
+
+/** The string with which a JSON array begins. The rest may be long, and is not read. */
+function firstStringOf(text: string): string {
+  const [, literal] = /^\[("[^"\\]*(?:\\.[^"\\]*)*")/.exec(text) ?? [];
+  assert(literal !== undefined, "records and idempotency keys begin with their entity");
+  return literal.includes("\\") ? readJson(literal) as string : literal.slice(1, -1);
+}
+
+function filtered<V>(map: Map<string, V>, keeps: (key: string, value: V) => boolean) {
+  const kept = new Map<string, V>();
+  // Not by the Map's own method, which would make a snapshot that is under way write all entries at once.
+  Map.prototype.forEach.call(map, (value: V, key: string) => {
+    if (keeps(key, value)) kept.set(key, value);
+  });
+  return kept;
+}
