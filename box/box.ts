@@ -126,7 +126,7 @@ export class Box {
     this.#options = options;
     this.#log = log;
     this.#journal = journal;
-    this.#images = byPresentNames(images, grid);
+    this.#images = byPresentNames(images, grid, options.box);
     this.#lineage = new Lineage(options, this.#images.keys());
     this.#definitions = new Map(options.definitions);
     this.#logger = new BoxLogger(log, options, (agent) => this.#guests.hasBeen(agent));

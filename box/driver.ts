@@ -218,7 +218,8 @@ export class Driver {
 
   async #rebuild(agent: AgentId): Promise<void> {
     const { host, journal, now, revived } = this.#options;
-    await inTurns(host.rebuild(agent, await journal.read(agent)));
+    const image = await journal.read(host.instanceOf(agent)?.diskName ?? agent);
+    await inTurns(host.rebuild(agent, image));
     this.#commit.rebuilt(agent);
     if (this.#closed) return;
     this.#step(() => host.revive(now(), agent));

@@ -92,6 +92,22 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~regrid"?: (state: object, ctx: unknown) => Done;
+  /**
+   * Runs when a change of the grid restarts the agent with other attrs, with what it was before.
+   *
+   * @internal
+   */
+  readonly "~inherit"?: (
+    state: object,
+    ctx: unknown,
+    before: { readonly state: object; readonly attrs: unknown },
+  ) => Done;
+  /**
+   * Runs when a change of the grid ends the agent for good. Its mail goes by the new grid.
+   *
+   * @internal
+   */
+  readonly "~leave"?: (state: object, ctx: unknown) => Done;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

@@ -1,8 +1,9 @@
 // The grid as the rest of Ovid sees it: all boxes and agents of one config file, parsed and checked.
 
 import type { Json } from "./data/data.ts";
+import type { Handover } from "./handover.ts";
 import type { AgentId, BoxId, VirtualId } from "./id.ts";
-import { doorOn, formerOf, groupOf, nameOfDoor, roleOf, wholeType } from "./parts.ts";
+import { doorOn, formerOf, groupOf, heirOf, nameOfDoor, roleOf, wholeType } from "./parts.ts";
 
 /** One agent behind a virtual destination, and the port at which text reaches it. */
 export interface Target {
@@ -34,6 +35,12 @@ export interface AgentEntry {
    * @internal
    */
   readonly isClient?: true;
+  /**
+   * Set in the stages of a change in which it helps to move an agent. Unlike its attrs, this changes without a restart.
+   *
+   * @internal
+   */
+  readonly handover?: Handover;
 }
 
 /**
@@ -76,16 +83,24 @@ export interface Grid {
 
 /**
  * What a box has by the names of agents, by their names in this grid: the old data of an agent that now lives on several
- * boxes are those of a part of it.
+ * boxes are those of a part of it, and so are the data that arrive on `box` for an agent that moves there.
  */
 export function byPresentNames<T>(
   entries: Iterable<readonly [AgentId, T]>,
   { agents }: Grid,
+  box?: BoxId,
 ): Map<AgentId, T> {
-  const isFormer = (id: AgentId) => roleOf(agents.get(id)?.type ?? "") === "former";
-  return new Map(
-    Array.from(entries, ([id, value]) => [isFormer(formerOf(id)) ? formerOf(id) : id, value]),
-  );
+  function presentName(id: AgentId): AgentId {
+    const heir = agents.get(heirOf(id));
+    if (heir?.handover !== undefined && heir.box === box) return heir.id;
+    return roleOf(agents.get(formerOf(id))?.type ?? "") === "former" ? formerOf(id) : id;
+  }
+  return new Map(Array.from(entries, ([id, value]) => [presentName(id), value]));
+}
+
+/** The name under which an agent's records are written. */
+export function diskNameOf({ id, type }: AgentEntry): AgentId {
+  return roleOf(type) === "heir" ? groupOf(id) as AgentId : id;
 }
 
 /** The name that an agent has in its grid file. For an actor, that of the agent that it runs. */

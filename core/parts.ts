@@ -7,6 +7,8 @@
 //   GROUP/c1     vr_client       the actor's client of the replicas
 //   votes/at/BOX TYPE#door       has the agent's name on that box
 //   votes/old    TYPE#former     has its data from when it lived on one box
+//   votes/out    TYPE#courier    during a handover: supplies the data of the single box that it leaves
+//   votes/new    TYPE#heir       during a handover: takes them on the single box that it goes to
 
 import type { AgentId, BoxId } from "./id.ts";
 import type { Sharding } from "./shard.ts";
@@ -15,7 +17,7 @@ import type { Sharding } from "./shard.ts";
 export type Consensus = "vr" | "paxos";
 
 /** What a part does. */
-export type Role = "actor" | "replica" | "door" | "former";
+export type Role = "actor" | "replica" | "door" | "former" | "courier" | "heir";
 
 /** A replica of a journal, as its name describes it. */
 export interface ReplicaPart {
@@ -27,7 +29,7 @@ export interface ReplicaPart {
   readonly founders: number;
 }
 
-const typePattern = /#(actor|door|former|vr|paxos)$/;
+const typePattern = /#(actor|door|former|courier|heir|vr|paxos)$/;
 const replicaPattern = /^(.+)\/([rp])(\d+)of(\d+)$/;
 const shardPattern = /\/[^/]+\/\d+of\d+$/;
 
@@ -62,6 +64,12 @@ export function nameOfDoor(box: BoxId, id: AgentId): AgentId | undefined {
 /** The part that has an agent's data from when it lived on one box. */
 export const formerOf = (name: AgentId): AgentId => `${name}/old` as AgentId;
 
+/** The part that supplies the data of an agent that leaves a single box. */
+export const courierOf = (name: AgentId): AgentId => `${name}/out` as AgentId;
+
+/** The part that takes the data of an agent on the single box that it goes to. It stores them under the agent's name. */
+export const heirOf = (name: AgentId): AgentId => `${name}/new` as AgentId;
+
 /** The group of a shard. Its name says how the agent is divided, so that it never loads the data of another division. */
 export function shardName(agent: string, { by, into }: Sharding, shard: number): string {
   return `${agent}/${by}/${shard + 1}of${into}`;
@@ -69,7 +77,13 @@ export function shardName(agent: string, { by, into }: Sharding, shard: number):
 
 /** The field by which an agent is divided that has a shard of this name; undefined if it is not one. */
 export function fieldIn(name: string, agent: string): string | undefined {
-  return /^\/(.+)\/\d+of\d+$/.exec(name.slice(agent.length))?.[1];
+  return shardIn(name, agent)?.by;
+}
+
+/** Which shard of an agent a group is, from 0; undefined if the agent is not divided. */
+export function shardIn(group: string, agent: string): Sharding & { shard: number } | undefined {
+  const [, by, number, into] = /^\/(.+)\/(\d+)of(\d+)$/.exec(group.slice(agent.length)) ?? [];
+  return by === undefined ? undefined : { by, into: Number(into), shard: Number(number) - 1 };
 }
 
 /** The actor on the box with this index, from 0. */

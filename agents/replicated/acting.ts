@@ -147,11 +147,14 @@ function takeFault(step: ActorStep, fault: Fault): void {
 }
 
 /** Asks the group to commit all steps that wait, as far as one operation can hold them. */
-function commitHeld(step: ActorStep): void {
+export function commitHeld(step: ActorStep): void {
   const { state, ctx } = step;
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
   if (state.committing !== undefined) return;
+  if (state.held.length === 0 && state.status === "closing") {
+    return submitToGroup(step, { kind: "close", term: state.term });
+  }
   if (state.held.length === 0) return state.status === "acting" ? undefined : resign(step);
   assert(hasOpenTerm(state), "an actor that has resigned commits nothing more");
   let length = 0;
@@ -165,9 +168,10 @@ function commitHeld(step: ActorStep): void {
   state.committing = { request: state.request, term, steps };
 }
 
-/** Whether the agent runs here, or has thrown and left steps that are still to be committed. */
+/** Whether the agent runs here, or has thrown or closes, and may have left steps that are still to be committed. */
 function hasOpenTerm({ status }: Actor): boolean {
-  return status === "acting" || status === "faulted" || status === "failing";
+  return status === "acting" || status === "faulted" || status === "failing" ||
+    status === "closing";
 }
 
 /**
@@ -231,6 +235,7 @@ export function resign(step: ActorStep): void {
   const cancels = step.inner.activities !== undefined && state.status !== "faulted";
   state.status = isFinal ? "failed" : "idle";
   state.host = state.building = state.text = undefined;
+  if (state.supply ?? state.arriving) state.supply = state.arriving = undefined;
   if (cancels) internalsOf(ctx).commandActivity({ type: "cancelAll" });
   state.copied = nothingCopied();
   // What the group is committing comes first.

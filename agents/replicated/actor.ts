@@ -24,6 +24,8 @@ import {
   parts,
   submitToGroup,
 } from "./actor_state.ts";
+import { followHandover, onPart, onPull, onPullTimer } from "./handing_over.ts";
+import { prepareMore } from "./handover/supply.ts";
 import { rerouteAgent } from "./inner_host.ts";
 import { parseResult } from "./protocol.ts";
 import { type ActorRules, actorRules } from "./rules.ts";
@@ -36,6 +38,7 @@ import {
   onOldPart,
   onSlice,
   onTakeoverResult,
+  sayBusy,
   takeOver,
 } from "./takeover.ts";
 
@@ -65,6 +68,10 @@ export function actorOf(
       result: (state, message, ctx) => onResult(stepOf(state, ctx), message),
       looked: (state, message, ctx) => onSlice(stepOf(state, ctx), message),
       "ovid.oldPart": (state, part, ctx) => onOldPart(stepOf(state, ctx), part),
+      "ovid.pull": (state, pull, ctx) => onPull(stepOf(state, ctx), pull),
+      "ovid.part"(state, part, ctx) {
+        if (onPart(stepOf(state, ctx), part)) sayBusy(stepOf(state, ctx));
+      },
       "ovid.busy": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, followMs),
       "ovid.acting": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, 0),
       "ovid.who": (state, { door, term }, ctx) => onWho(stepOf(state, ctx), door, term),
@@ -79,26 +86,36 @@ export function actorOf(
     onTimer: {
       look(state: Actor, ctx) {
         if (state.status === "failed") ctx.fail(`${ctx.attrs.name} has failed`);
-        if (!continueTakeover(stepOf(state, ctx))) followReplica(stepOf(state, ctx));
+        if (continueTakeover(stepOf(state, ctx))) return;
+        followReplica(stepOf(state, ctx));
+        followHandover(stepOf(state, ctx));
       },
       wake: (state: Actor, ctx) => stepAgent(stepOf(state, ctx)),
       commit: (state: Actor, ctx) => onGatheringEnd(stepOf(state, ctx)),
+      prepare: (state: Actor, ctx) => prepareMore(state, ctx),
+      pull: (state: Actor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
     },
     ...inner.activities && {
       "~activity": (state: Actor, event: ActivityEvent, ctx: ActorContext) =>
         onAttemptEnd(stepOf(state, ctx), event),
     },
     ...{
-      "~regrid": (state: Actor, ctx: ActorContext) => rerouteAgent(stepOf(state, ctx)),
+      "~regrid"(state: Actor, ctx: ActorContext) {
+        rerouteAgent(stepOf(state, ctx));
+        followHandover(stepOf(state, ctx));
+      },
     } as object,
     status: (state, ctx) => statusOfAgent(state, ctx.now),
   });
 }
 
 function onResult(step: ActorStep, { id, outcome }: GroupMessage<"result">): void {
-  const { state } = step;
-  const term = outcome.kind === "applied" ? parseResult(outcome.result).term : undefined;
-  if (id === state.committing?.request) onCommitResult(step, term);
+  const { state, rules } = step;
+  const result = outcome.kind === "applied" ? parseResult(outcome.result) : undefined;
+  const term = result?.term;
+  // A closed journal has committed nothing, as if a later term had begun.
+  const isRefused = !rules.mayWrite(result?.closed ?? false);
+  if (id === state.committing?.request) onCommitResult(step, isRefused ? Infinity : term);
   else if (id === state.request) onTakeoverResult(step, term);
 }
 
@@ -128,6 +145,7 @@ const awaitedIn: { readonly [status in Actor["status"]]?: string } = {
   taking: "to begin its term",
   reading: "to copy its state",
   adopting: "the data from its former box",
+  arriving: "the data from its old place",
   building: "to build its state",
   upgrading: "to store its upgraded state",
   faulted: "to start again",

@@ -8,11 +8,16 @@ import type { Copy } from "../../core/data/copy.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Outgoing, Output } from "../../core/envelope.ts";
 import type { Grid } from "../../core/grid.ts";
+import type { Arrival, Piece } from "../../core/host/arrival.ts";
 import type { Audience } from "../../core/host/audience.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
+import type { QuickChecks } from "../../core/quick_check.ts";
 import { groupProtocol } from "../group/protocol.ts";
 import { agentIdAttr } from "../ids.ts";
+import type { Intake } from "./handover/intake.ts";
+import { handoverProtocol } from "./handover/protocol.ts";
+import type { Supply } from "./handover/supply.ts";
 import { versionOf } from "./journal.ts";
 import { doorProtocol, formerProtocol } from "./protocol.ts";
 import type { ActorRules } from "./rules.ts";
@@ -53,16 +58,19 @@ export interface Actor {
   /**
    * `idle`: another actor runs the agent, or none. From `taking` to `upgrading`: this one begins to; see takeover.ts.
    * `faulted`: the agent has thrown, and its earlier steps are being committed. `failing`: the same, but it has failed
-   * for good. `failed`: this actor is about to, as well.
+   * for good. `failed`: this actor is about to, as well. `arriving`, `closing`, `closed`: see handing_over.ts.
    */
   status:
     | "idle"
     | "taking"
     | "reading"
     | "adopting"
+    | "arriving"
     | "building"
     | "upgrading"
     | "acting"
+    | "closing"
+    | "closed"
     | "faulted"
     | "failing"
     | "failed";
@@ -106,13 +114,30 @@ export interface Actor {
   adopted: { length: number; of: number };
   /** When this actor last asked the group to make its replica the leader. */
   ledAt: number;
+  /** Whether the journal is known to be closed. */
+  isClosed?: boolean;
+  /** What it has for the targets of a handover. */
+  supply?: Supply | undefined;
+  arriving?: Arriving | undefined;
+}
+
+/** What an actor has while it is `arriving`. */
+interface Arriving {
+  readonly intake: Intake;
+  readonly arrival: Arrival;
+  /** The pieces that are not committed yet: those that the group is asked to commit, and later ones. */
+  readonly committing: Piece[];
+  readonly waiting: Piece[];
+  readonly quick: QuickChecks;
 }
 
 export const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
 
-const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol };
+const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol, ...handoverProtocol };
 
-export const parts = { attrs, protocol, timers: ["look", "wake", "commit"] } as const;
+const timers = ["look", "wake", "commit", "prepare", "pull"] as const;
+
+export const parts = { attrs, protocol, timers } as const;
 
 export type ActorContext = ContextOf<typeof parts>;
 

@@ -9,6 +9,7 @@ import { makeVrReplica } from "../vr/replica.ts";
 import { actorOf } from "./actor.ts";
 import { doorOf, type DoorRules } from "./door.ts";
 import { formerDataOf } from "./former.ts";
+import { courierFor, heirFor } from "./handover/single_box.ts";
 import { journalOf } from "./journal.ts";
 import type { ActorRules } from "./rules.ts";
 
@@ -25,6 +26,8 @@ export function withParts(
     if (part === undefined || inner === undefined || all.has(type)) continue;
     if (part === "door") all.set(type, doorOf(inner, rules));
     else if (part === "former") all.set(type, formerDataOf(inner));
+    else if (part === "courier") all.set(type, courierFor(inner, grid));
+    else if (part === "heir") all.set(type, heirFor(inner, grid, rules));
     else if (part === "actor") all.set(type, actorOf(inner, grid, definitions, rules));
     else {
       const make = consensusOfType(type) === "vr" ? makeVrReplica : makePaxosMember;

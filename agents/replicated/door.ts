@@ -6,14 +6,14 @@ import { z } from "zod";
 import { assert } from "../../core/error.ts";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { passTo } from "../../core/host/context.ts";
+import { internalsOf, passTo } from "../../core/host/context.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { KnownActor } from "../../core/doors.ts";
-import { eventProtocol, type Subscribe } from "../../core/events.ts";
+import { eventProtocol, type Subscribe, subscribeType } from "../../core/events.ts";
 import { failureType } from "../../core/failure.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
-import { partType } from "../../core/parts.ts";
+import { groupOf, partType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { askingShardOf, receiptType } from "../../core/tags.ts";
 import { agentIdAttr } from "../ids.ts";
@@ -41,6 +41,8 @@ export const doorAttrs = z.strictObject({
   actors: z.array(z.array(agentIdAttr)),
   /** The field that says which shard a message belongs to. */
   by: z.string().optional(),
+  /** While the agent is handed over: the actors of its old place. They get no mail, but may answer or return some. */
+  leaving: z.array(agentIdAttr).optional(),
 });
 
 /** What a door knows of one shard. */
@@ -86,6 +88,9 @@ type DoorContext = ContextOf<typeof parts>;
 
 type Doors = readonly Door[];
 
+/** The door that had the same name before the grid changed. */
+type Before = { readonly state: Doors; readonly attrs: z.infer<typeof doorAttrs> };
+
 /** The rules of a door. A test can break one to check that the error is noticed. */
 export type DoorRules = typeof doorRules;
 
@@ -98,11 +103,7 @@ export const doorRules = {
 /** The door for agents of a type. */
 export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): AgentDefinition {
   const forward = (state: Doors, message: AnyMessage, ctx: DoorContext) => {
-    const { actors, by } = ctx.attrs;
-    const shard = by === undefined
-      ? 0
-      : askingShardOf(message) ?? rules.shardOf(message[by], actors.length, ctx.self);
-    const door = state[shard];
+    const door = state[shardFor(message, ctx, rules)];
     if (door !== undefined) admitMail(door, message, ctx);
   };
   // A failure has no key, and only the shard that asked has the question.
@@ -119,12 +120,19 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
     ...inner.fromClients && { fromClients: inner.fromClients },
     ...inner.asks && { "~failed": toAll },
     "~subscribe": passSubscription,
+    "~inherit": (state: Doors, ctx: DoorContext, before: Before) =>
+      inherit(state, before, ctx, rules),
+    "~leave": relayHeld,
     init: ({ actors }: z.infer<typeof doorAttrs>): Doors => actors.map(newDoor),
     on: {
       ...Object.fromEntries(taken.map((type) => [type, forward])),
       "ovid.acting": onActing,
       "ovid.busy": onBusy,
-      "ovid.back": onReturned,
+      "ovid.back"(state: Doors, mail: Returned, ctx: DoorContext) {
+        if (!ctx.attrs.leaving?.includes(ctx.from)) return onReturned(state, mail, ctx);
+        const { from, message, number = 0 } = mail;
+        readmit(state, { from, message, number }, ctx, rules);
+      },
       "ovid.hand": onHanded,
     },
     onTimer: { ask: askWhoActs },
@@ -147,6 +155,47 @@ function newDoor(): Door {
     lastSender: undefined,
     lastReceiver: undefined,
   };
+}
+
+function shardFor(message: AnyMessage, { attrs, self }: DoorContext, rules: DoorRules): number {
+  const { actors, by } = attrs;
+  if (by === undefined) return 0;
+  return askingShardOf(message) ?? rules.shardOf(message[by], actors.length, self);
+}
+
+/** The grid has changed. The door goes on where it was if it leads to the same groups; otherwise only its mail stays. */
+function inherit(state: Doors, before: Before, ctx: DoorContext, rules: DoorRules): void {
+  const { actors } = ctx.attrs;
+  const [was, now] = [before.attrs.actors, actors].map(([[first = ""] = []]) => groupOf(first));
+  if (was === now) {
+    for (const [shard, door] of state.entries()) {
+      Object.assign(door, before.state[shard]);
+      if (!actors[shard]?.some((actor) => actor === door.actor)) door.actor = undefined;
+    }
+    return ctx.setTimer("ask", 0);
+  }
+  // What the old actors return then comes before newer mail.
+  for (const door of state) door.count = Math.max(...before.state.map(({ count }) => count));
+  for (const mail of before.state.flatMap(({ held }) => held)) readmit(state, mail, ctx, rules);
+}
+
+/** Holds mail that was meant for the old place of the agent, and has had no effect there. */
+function readmit(state: Doors, mail: Mail, ctx: DoorContext, rules: DoorRules): void {
+  const { message } = mail;
+  // Its keys were picked by the old shards. The subscriber repeats it.
+  if (message.type === subscribeType) return;
+  const isForAll = message.type === failureType && askingShardOf(message) === undefined;
+  for (const door of isForAll ? state : [state[shardFor(message, ctx, rules)]]) {
+    if (door !== undefined && !isOvertaken(door, mail, 0)) holdMail(door, mail, ctx);
+  }
+}
+
+/** The agent lives on a single box from now on. Clients of other boxes are told where, and ask there again. */
+function relayHeld(state: Doors, ctx: DoorContext): void {
+  const name = ctx.self.slice(0, ctx.self.lastIndexOf("/at/")) as AgentId;
+  for (const { from, message } of state.flatMap(({ held }) => held)) {
+    internalsOf(ctx).relay(from, name, message);
+  }
 }
 
 /** A subscriber learns from its first answer how many shards there are. Until then it speaks to all of them. */
@@ -185,9 +234,13 @@ function onHanded(
   ctx: DoorContext,
 ): void {
   const door = doorTo(state, ctx);
-  if (door === undefined) return;
-  learnActor(door, term, ctx);
-  if (isInOrder(door, to, term)) passTo(ctx, to, message);
+  if (door !== undefined) {
+    learnActor(door, term, ctx);
+    if (isInOrder(door, to, term)) passTo(ctx, to, message);
+  } else if (ctx.attrs.leaving?.includes(ctx.from)) {
+    // The old place comes before the first term of the new one.
+    if (state.every((each) => isInOrder(each, to, 0))) passTo(ctx, to, message);
+  }
 }
 
 /** Asks the actors of each shard for which mail waits. */

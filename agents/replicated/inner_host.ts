@@ -6,11 +6,10 @@ import type { Json } from "../../core/data/data.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { roleOf, wholeType } from "../../core/parts.ts";
+import { groupOf, roleOf, shardIn, wholeType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { askingShardOf } from "../../core/tags.ts";
-import type { ActorStep } from "./actor_state.ts";
-import { doorAttrs } from "./door.ts";
+import type { ActorContext, ActorStep } from "./actor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
 
 const here = "here" as BoxId;
@@ -43,7 +42,7 @@ export function rerouteAgent(step: ActorStep): void {
 
 /** A host with the actor's agent, which is not built yet. */
 export function newInnerHost(step: ActorStep): Host {
-  const { state, ctx, grid } = step;
+  const { state, ctx } = step;
   const host: Host = new Host({
     box: here,
     grid: innerGridOf(step),
@@ -55,23 +54,18 @@ export function newInnerHost(step: ActorStep): Host {
     audiences: state.audiences,
     needsCopies: true,
     handlerLengthMax: stepLengthMax,
-    ...shardingOf(grid, ctx.self),
+    ...shardingOf(ctx),
   });
   return host;
 }
 
 /** The shard of an actor, and which of the messages that its agent sends to its own name are for another one. */
-function shardingOf({ agents }: Grid, actor: AgentId): Pick<HostOptions, "shard" | "leavesBox"> {
-  for (const { type, attrs } of agents.values()) {
-    const { actors = [], by } = roleOf(type) === "door" ? doorAttrs.parse(attrs) : {};
-    const shard = actors.findIndex((each) => each.includes(actor));
-    if (shard < 0) continue;
-    if (by === undefined) break;
-    return {
-      shard,
-      leavesBox: (message) =>
-        (askingShardOf(message) ?? shardOf(message[by], actors.length)) !== shard,
-    };
-  }
-  return {};
+function shardingOf({ self, attrs }: ActorContext): Pick<HostOptions, "shard" | "leavesBox"> {
+  const own = shardIn(groupOf(self), attrs.name);
+  if (own === undefined) return {};
+  const { by, into, shard } = own;
+  return {
+    shard,
+    leavesBox: (message) => (askingShardOf(message) ?? shardOf(message[by], into)) !== shard,
+  };
 }

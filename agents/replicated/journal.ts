@@ -19,6 +19,7 @@ import { keepShared } from "../../core/data/sharing.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { assert } from "../../core/error.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
+import { type Arrival, hasArrived, storedAfter, takePiece } from "../../core/host/arrival.ts";
 import { applyStored, upgraded } from "../../core/host/replay.ts";
 import { type Infer, validate } from "../../core/schema.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
@@ -35,8 +36,12 @@ interface Journal {
   durable: Data;
   /** The text of data from before that has arrived so far. */
   old?: string;
-  /** Whether the durable state began with such data. */
+  /** What a handover has brought so far. */
+  arrival?: Arrival;
+  /** Whether the durable state began with data of either kind. */
   adopted?: boolean;
+  /** Whether the agent has left for another place. Actors may still take over, to supply the state. */
+  closed?: boolean;
   /** The group's version, which never falls; left out for 1. */
   agreed?: number;
   /** The records that follow `durable`, if the code was too old for them, and how many characters they have. */
@@ -46,6 +51,8 @@ interface Journal {
 }
 
 type Operation<K> = Extract<Infer<typeof journalOperation>, { kind: K }>;
+
+type JournalRules = Pick<ActorRules, "isLatest"> & Partial<ActorRules>;
 
 /** How many characters a backlog may have. */
 export const backlogLengthMax = 64 * 1024 * 1024;
@@ -88,7 +95,7 @@ interface Code {
  */
 export function journalOf(
   definition: AgentDefinition,
-  rules: Pick<ActorRules, "isLatest"> = actorRules,
+  { isLatest, mayWrite = actorRules.mayWrite }: JournalRules = actorRules,
   present: readonly unknown[] = [],
 ): AnyMachine {
   const version = versionOf(definition);
@@ -120,14 +127,15 @@ export function journalOf(
         if (state.term++ === 0) raiseAgreed(state, operation.version);
         state.attrs = operation.attrs;
         delete state.next;
+        delete state.arrival;
       } else if (operation.kind === "read") {
         const { term, version, durable, adopted = false } = state;
         if (version === 0) return { term };
         return { term, snapshot: { version, durable: [encodeData(durable)] }, adopted };
-      } else if (operation.kind !== "confirm" && rules.isLatest(operation.term, state.term)) {
-        applyWrite(state, operation, code);
+      } else if (operation.kind !== "confirm" && isLatest(operation.term, state.term)) {
+        if (mayWrite(state.closed ?? false)) applyWrite(state, operation, code);
       }
-      return { term: state.term };
+      return state.closed ? { term: state.term, closed: true } : { term: state.term };
     },
     isRead: ({ kind }) => kind === "confirm" || kind === "read" || kind === "copy",
     journal: {
@@ -137,7 +145,7 @@ export function journalOf(
         const { kind } = operation;
         const isFinal = kind === "upgrade"
           ? operation.isLast
-          : kind === "append" || kind === "adopt";
+          : kind === "append" || kind === "adopt" || kind === "arrive";
         return isFinal && "version" in operation ? counted(operation.version ?? 1) : 1;
       },
       shared: ({ version, agreed = 1, backlog, durable }) =>
@@ -173,15 +181,17 @@ function applyRecords(state: Journal, records: readonly string[], code: Code): v
 
 function applyWrite(
   state: Journal,
-  operation: Operation<"append" | "adopt" | "upgrade">,
+  operation: Operation<"append" | "adopt" | "upgrade" | "arrive" | "close">,
   code: Code,
 ): void {
   const { version, cursors } = code;
   if (operation.kind === "adopt") return adoptOldPart(state, operation);
+  if (operation.kind === "close") return void (state.closed = true);
   cursors.delete(state);
   if (operation.kind === "upgrade") return takeUpgrade(state, operation);
   raiseAgreed(state, operation.version);
-  if (heldVersion(state) > version) keepForLater(state, operation.records, version);
+  if (operation.kind === "arrive") takePieces(state, operation, code);
+  else if (heldVersion(state) > version) keepForLater(state, operation.records, version);
   else applyRecords(state, operation.records, code);
 }
 
@@ -190,8 +200,8 @@ function copySlice(
   { term, slice }: Operation<"copy">,
   { cursors }: Code,
 ): Infer<typeof journalResult> {
-  const { version, adopted = false, agreed } = state;
-  const result = { term: state.term, ...agreed !== undefined && { agreed } };
+  const { version, adopted = false, agreed, closed } = state;
+  const result = { term: state.term, ...agreed && { agreed }, ...closed && { closed } };
   if (term !== state.term || version === 0) return result;
   const cursor = moveTo(slice, state.durable, cursors.get(state));
   cursors.set(state, cursor);
@@ -264,6 +274,26 @@ function adoptOldPart(
   if (state.old.length < length) return;
   Object.assign(state, { version, durable: decodeData(state.old), adopted: true });
   delete state.old;
+}
+
+/** Takes what a handover brings. Each actor begins anew, so that it has the same arrival as the journal. */
+function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code): void {
+  const { definition, version, quick } = code;
+  if (state.version > 0) return;
+  if (heldVersion(state) > version) {
+    throw new RangeError(
+      `The agent arrives with version ${
+        heldVersion(state)
+      }, and this box has version ${version}. ` +
+        "Install the new one",
+    );
+  }
+  const arrival = state.arrival ??= [];
+  for (const piece of pieces) takePiece(arrival, piece, definition, quick);
+  if (!hasArrived(arrival)) return;
+  const durable = storedAfter(arrival, definition);
+  Object.assign(state, { version: definition.version, durable, adopted: true });
+  delete state.arrival;
 }
 
 /** The attrs that the agent may have. The log may have those of older code. Then those of the grid count, as on a single box. */

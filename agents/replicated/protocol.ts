@@ -8,6 +8,7 @@ import type { CopyStep } from "../../core/data/copy.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { quickParse } from "../../core/quick_check.ts";
 import { agentSchema } from "../group/protocol.ts";
+import { pieceSchema } from "./handover/protocol.ts";
 
 const json = z.unknown() as unknown as z.ZodType<Json>;
 const count = z.int().nonnegative();
@@ -80,6 +81,10 @@ export const journalOperation = z.discriminatedUnion("kind", [
   }),
   /** Begins with the data from before, in parts, unless there are data already. */
   formerProtocol["ovid.oldPart"].extend({ kind: z.literal("adopt"), term: count }),
+  /** Takes pieces of the data that another place hands over, unless there are data already. The last one completes them. */
+  z.object({ kind: z.literal("arrive"), term: count, pieces: z.array(pieceSchema), version }),
+  /** Ends the agent's life in this group, unless another actor has taken over. Nothing is written after it, in any term. */
+  z.object({ kind: z.literal("close"), term: count }),
   /** Asks for the current term. */
   z.object({ kind: z.literal("confirm") }),
   /** Reads the durable state. */
@@ -91,7 +96,7 @@ export const journalOperation = z.discriminatedUnion("kind", [
 /**
  * The result of any operation: the term, and the durable state or a slice of it, if that was asked for and there is
  * one. `adopted` says that it began with data from before. `agreed` is the group's version, in the answer to `copy`;
- * left out for 1.
+ * left out for 1. `closed` says that the journal takes nothing any more.
  */
 export const journalResult = z.object({
   term: count,
@@ -103,6 +108,7 @@ export const journalResult = z.object({
   }).optional(),
   adopted: z.boolean().optional(),
   agreed: count.optional(),
+  closed: z.boolean().optional(),
 });
 
 /** Reads the result of an operation. */

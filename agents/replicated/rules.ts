@@ -1,5 +1,7 @@
 // The rules of an actor that depend only on their arguments.
 
+import { handoverRules } from "./handover/rules.ts";
+
 /** The rules of an actor. A test can break one to check that the error is noticed. */
 export type ActorRules = typeof actorRules;
 
@@ -13,4 +15,5 @@ export const actorRules = {
   isLatest: (own: number, latest: number | undefined) => own === latest,
   /** Whether an actor keeps the agent's subscribers, by its last term and the one that it begins. */
   keepsFeeds: (last: number, next: number) => next === last + 1,
+  ...handoverRules,
 };

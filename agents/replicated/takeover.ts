@@ -3,6 +3,7 @@
 //   taking      It ends the term of every other actor, by an entry of the log.
 //   reading     It copies the state from the replica beside it, slice by slice.
 //   adopting    Only once: it gives the group the data that the agent had on a single box.
+//   arriving    Only once, in a handover: it gives the group the data of the agent's old place.
 //   building    It builds the agent from the copy.
 //   upgrading   Only with newer code than the group's: it gives the group the upgraded state.
 
@@ -12,12 +13,15 @@ import type { Json } from "../../core/data/data.ts";
 import { type Copy, endCopy, takeStep } from "../../core/data/copy.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { storedAfter } from "../../core/host/arrival.ts";
+import { internalsOf } from "../../core/host/context.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
 import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
 import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
+import { beginArrival, followHandover, handoverAs, onPiecesCommitted } from "./handing_over.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
 import { type formerProtocol, parseResult } from "./protocol.ts";
@@ -108,6 +112,8 @@ export function onTakeoverResult(step: ActorStep, latest: number | undefined): v
   if (state.status === "idle" || state.status === "failed") return;
   if (!rules.isLatest(state.term, latest)) return resign(step);
   if (state.status === "upgrading") return sendUpgrade(step);
+  if (state.status === "closing") return stayClosed(step);
+  if (state.status === "arriving") return openIfArrived(step);
   if (state.status !== "adopting") return resign(step);
   if (state.adopted.length < state.adopted.of) fetchOld(step);
   else readSlice(step);
@@ -136,13 +142,16 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   const { state, ctx, inner } = step;
   if (state.status === "acting" && parseResult(result).term > state.term) return resign(step);
   if (id !== state.request || state.status !== "reading") return;
-  const { term, slice, adopted, agreed = 1 } = parseResult(result);
+  const { term, slice, adopted, agreed = 1, closed } = parseResult(result);
   if (term > state.term || ++state.reads > readsMax) return resign(step);
   // The replica on this box has not executed the beginning of the term yet.
   if (term < state.term) return ctx.setTimer("look", readMs);
   // Old code never runs on newer data. The replica on this box hands over to one with the new code.
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.agreed = agreed;
+  if (closed) state.isClosed = true;
+  const handover = slice === undefined ? handoverAs("targets", step) : undefined;
+  if (handover !== undefined && handover.sources.length > 0) return beginArrival(step, handover);
   if (ctx.attrs.former !== undefined && !adopted) {
     if (slice === undefined) return fetchOld(step);
     const { name } = ctx.attrs;
@@ -161,6 +170,23 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   }
   state.copied = nothingCopied();
   beginBuilding(step, { version: slice.version, copy });
+}
+
+/** The group has committed more of what a handover brings. */
+function openIfArrived(step: ActorStep): void {
+  const { state, inner } = step;
+  const arrival = onPiecesCommitted(step);
+  if (arrival === undefined) return;
+  state.arriving = undefined;
+  beginBuilding(step, { version: inner.version, copy: [[storedAfter(arrival, inner)]] });
+}
+
+/** The journal is closed, and this actor has the agent's last state. The new place repeats its activities. */
+function stayClosed(step: ActorStep): void {
+  const { state, ctx, inner, rules } = step;
+  state.isClosed = true;
+  state.status = rules.mayWrite(true) ? "acting" : "closed";
+  if (inner.activities !== undefined) internalsOf(ctx).commandActivity({ type: "cancelAll" });
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */
@@ -215,6 +241,7 @@ function buildAgent(step: ActorStep): void {
   state.building = undefined;
   // The grid may have changed meanwhile.
   rerouteAgent(step);
+  if (state.isClosed && !step.rules.mayWrite(true)) return stayClosed(step);
   if (state.agreed >= versionOf(inner)) return startAgent(step, state.host);
   state.status = "upgrading";
   state.text = beginText(state.host.inspect(ctx.attrs.name)?.state);
@@ -248,6 +275,7 @@ function startAgent(step: ActorStep, host: Host): void {
   state.wallNow = ctx.wallNow;
   announceTerm(step, "ovid.acting");
   holdUntilCommitted(step, host.boot(ctx.now));
+  followHandover(step);
 }
 
 /**
@@ -262,7 +290,7 @@ function pauseTakeover(step: ActorStep): void {
   sayBusy(step);
 }
 
-function sayBusy(step: ActorStep): void {
+export function sayBusy(step: ActorStep): void {
   const { state, ctx } = step;
   if (state.busyAt !== undefined && ctx.now < state.busyAt + busyMs) return;
   state.busyAt = ctx.now;

@@ -39,6 +39,10 @@ export interface HostingContext {
   declaredBy(agent: AgentId): AgentDefinition | undefined;
   /** Like `ctx.sendTo`, for a message that is not in the sender's protocol. */
   sendUnchecked(agent: AgentId, message: AnyMessage): void;
+  /** Another agent of this box, to read its data. What the handler sends then waits until they are on the disk. */
+  neighbour(agent: AgentId): AgentInstance | undefined;
+  /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
+  relay(from: AgentId, to: AgentId, message: AnyMessage): void;
   /** Passes on a note of that host, under the name that it has there. */
   passOn(note: Note): void;
   /** Reports a fault of that agent as the box reports those of its own. */
@@ -292,6 +296,17 @@ export class RecordingContext implements HostingContext, Step {
 
   declaredBy(agent: AgentId): AgentDefinition | undefined {
     return this.#effects.declaredBy(agent);
+  }
+
+  neighbour(agent: AgentId): AgentInstance | undefined {
+    const other = this.#effects.instanceOf(agent);
+    this.instance.writes = Math.max(this.instance.writes, other?.writes ?? 0);
+    return other;
+  }
+
+  relay(from: AgentId, to: AgentId, message: AnyMessage): void {
+    this.#requireOpen();
+    this.#effects.relay(from, to, message);
   }
 
   passOn({ agent, event, detail }: Note): void {

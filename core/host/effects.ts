@@ -59,6 +59,7 @@ export interface EffectsOptions {
   readonly definitionOf: (agent: AgentId) => AgentDefinition | undefined;
   /** The same by its name in the grid file, also for an agent on several boxes or in a sandbox. */
   readonly declaredBy: (agent: AgentId) => AgentDefinition | undefined;
+  readonly instanceOf: (agent: AgentId) => AgentInstance | undefined;
   readonly seed: bigint;
   readonly loss: number;
   readonly takesTyped: (box: BoxId) => boolean;
@@ -147,6 +148,10 @@ export class Effects {
     const first = this.#marked.appends;
     if (this.#appends.length > first) {
       instance.writes = this.writes + 1;
+      const { tap } = instance;
+      if (tap !== undefined) {
+        for (const { record } of this.#appends.slice(first)) tap.add(record);
+      }
       const append = first > 0 && this.#options.marksHandlers ? this.#appends[first] : undefined;
       if (append !== undefined) this.#appends[first] = { ...append, begins: true };
     }
@@ -281,6 +286,18 @@ export class Effects {
     return this.#options.declaredBy(agent);
   }
 
+  instanceOf(agent: AgentId): AgentInstance | undefined {
+    return this.#options.instanceOf(agent);
+  }
+
+  /** See `HostingContext.relay`. */
+  relay(from: AgentId, to: AgentId, message: AnyMessage): void {
+    const { router, box } = this.#options;
+    if (router.boxOf(to) === box || this.instanceOf(from) !== undefined) {
+      this.mail(from, to, message, undefined, undefined, true);
+    } else this.#drop("unknown", from, to, message.type);
+  }
+
   accepts(agent: AgentId, type: string): boolean {
     const { router, box: here, definitionOf, takesTyped, isGuest } = this.#options;
     if (isGuest(agent)) return true;
@@ -356,7 +373,7 @@ export class Effects {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }
     instance.apply(read);
-    this.#appends.push({ agent: instance.entry.id, record: text });
+    this.#appends.push({ agent: instance.diskName, record: text });
   }
 
   appendToLedger(instance: AgentInstance, record: LedgerRecord): void {
@@ -366,7 +383,7 @@ export class Effects {
     if (!instance.tainted) {
       instance.applyToLedger(record[0] === "served" ? record : parseLedgerRecord(text));
     }
-    this.#appends.push({ agent: instance.entry.id, record: text });
+    this.#appends.push({ agent: instance.diskName, record: text });
   }
 
   output(agent: AgentId, device: DeviceOutput["device"], output: Json): void {

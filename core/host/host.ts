@@ -97,6 +97,7 @@ export class Host {
             this.#options.definitions.get(entry.type));
       },
       declaredBy: (agent) => this.#options.definitions.get(typeOf(agent, this.#options.grid) ?? ""),
+      instanceOf: (agent) => this.instanceOf(agent),
       seed: options.seed,
       loss: options.loss ?? 0,
       takesTyped: options.takesTyped ?? (() => true),
@@ -178,7 +179,7 @@ export class Host {
    * that other agents can run their steps meanwhile. Call {@linkcode revive} after a fault.
    */
   rebuild(agent: AgentId, image: DurableImage | undefined): Generator<void, void> {
-    const instance = this.#contexts.get(agent)?.instance;
+    const instance = this.instanceOf(agent);
     assert(instance !== undefined && instance.tainted, `agent ${agent} waits to be rebuilt`);
     return instance.rebuild(image);
   }
@@ -191,7 +192,7 @@ export class Host {
    */
   revive(now: number, agent: AgentId, ...given: [image?: DurableImage | undefined]): Batch {
     if (given.length > 0) finish(this.rebuild(agent, given[0]));
-    const instance = this.#contexts.get(agent)?.instance;
+    const instance = this.instanceOf(agent);
     assert(instance !== undefined && !instance.tainted, `agent ${agent} has been rebuilt`);
     if (instance.status === "faulted") {
       // Only the time in which it ran counts. Otherwise one with a large state could fail and be rebuilt for ever.
@@ -212,7 +213,7 @@ export class Host {
    */
   replace(now: number, agents: readonly AgentId[], definition: AgentDefinition): Batch {
     const successors = agents.map((agent) => {
-      const instance = this.#contexts.get(agent)?.instance;
+      const instance = this.instanceOf(agent);
       assert(
         instance !== undefined && !instance.tainted,
         `the state of agent ${agent} is what was written`,
@@ -249,28 +250,47 @@ export class Host {
     grid: Grid,
     definitions: HostOptions["definitions"],
   ): { readonly ended: readonly AgentId[]; readonly batch: Batch } {
-    const running = new Map(Array.from(this.#contexts, ([id, { instance }]) => [id, instance]));
+    const before = new Map(this.#contexts);
+    const running = new Map(Array.from(before, ([id, { instance }]) => [id, instance]));
     const next = { grid, box: this.box, definitions };
     const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id));
     this.#begin(now);
     this.reroute(grid, definitions);
-    this.#last = undefined;
     for (const agent of ended) {
+      if (grid.agents.get(agent)?.box !== this.box) this.#runHook(before.get(agent), "~leave");
       this.#timers.clearAll(agent);
       this.#contexts.delete(agent);
       this.#effects.audiences.delete(agent);
     }
+    this.#last = undefined;
     const contexts = begun.map((instance) => new RecordingContext(instance, this.#effects));
     for (const context of contexts) this.#contexts.set(context.self, context);
     for (const [agent, definition] of rebound) {
-      this.#contexts.get(agent)?.instance.rebind(definition);
-      const context = this.#running(agent);
-      const handler = definition["~regrid"] as Handler;
-      if (context !== undefined) this.#run(context, agent, handler, context, undefined);
+      before.get(agent)?.instance.rebind(definition);
+      this.#runHook(before.get(agent), "~regrid");
     }
     // At once, so that queued mail finds them running.
-    for (const context of contexts) this.#start(context);
+    for (const context of contexts) {
+      this.#start(context);
+      const predecessor = running.get(context.self);
+      if (predecessor !== undefined) this.#runHook(context, "~inherit", predecessor);
+    }
     return { ended, batch: this.#work(now, this.#options.stepMailMax ?? 1024) };
+  }
+
+  #runHook(
+    context: RecordingContext | undefined,
+    hook: "~leave" | "~regrid" | "~inherit",
+    predecessor?: AgentInstance,
+  ): void {
+    const handler = context?.instance.definition[hook] as Handler | undefined;
+    if (handler === undefined || context?.instance.status !== "running") return;
+    this.#run(context, context.self, handler, context, predecessor);
+  }
+
+  /** @internal */
+  instanceOf(agent: AgentId): AgentInstance | undefined {
+    return this.#contexts.get(agent)?.instance;
   }
 
   /**
@@ -280,9 +300,9 @@ export class Host {
   snapshot(): SnapshotContent["agents"] | undefined {
     if ([...this.#contexts.values()].some(({ instance }) => instance.tainted)) return undefined;
     const snapshot = new Map<AgentId, NonNullable<DurableImage["snapshot"]>>();
-    for (const [id, { instance }] of this.#contexts) {
+    for (const { instance } of this.#contexts.values()) {
       const part = instance.snapshot();
-      if (part !== undefined) snapshot.set(id, part);
+      if (part !== undefined) snapshot.set(instance.diskName, part);
     }
     return snapshot;
   }
@@ -296,7 +316,7 @@ export class Host {
     for (const [id, { instance }] of this.#contexts) {
       assert(!instance.tainted, `the state of agent ${id} is what was written`);
       const part = instance.capture(slicing);
-      if (part !== undefined) captured.set(id, part);
+      if (part !== undefined) captured.set(instance.diskName, part);
     }
     return captured;
   }
@@ -325,7 +345,7 @@ export class Host {
   inspect(
     agent: AgentId,
   ): Pick<AgentInstance, "status" | "state" | "definition" | "tainted"> | undefined {
-    const instance = this.#contexts.get(agent)?.instance;
+    const instance = this.instanceOf(agent);
     if (instance === undefined) return undefined;
     const { status, state, definition, tainted } = instance;
     return { status, state, definition, tainted };
@@ -333,7 +353,7 @@ export class Host {
 
   /** The state of an agent that is running, to read only. Unlike `inspect`, this allocates nothing. */
   stateOf(agent: AgentId): object | undefined {
-    const instance = this.#contexts.get(agent)?.instance;
+    const instance = this.instanceOf(agent);
     return instance?.status === "running" ? instance.state : undefined;
   }
 

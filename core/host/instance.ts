@@ -2,7 +2,7 @@
 
 import type { AnyMessage, StartReason } from "../agent.ts";
 import { Capture, finish, type Slicing } from "../data/capture.ts";
-import { copyJson, encodeData } from "../data/data.ts";
+import { copyJson, type Data, encodeData } from "../data/data.ts";
 import type { AgentDefinition } from "../define.ts";
 import type { DurableImage } from "../envelope.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -10,9 +10,11 @@ import { validateEntityKey } from "../entities.ts";
 import { messageOf } from "../error.ts";
 import { eventProtocol, subscribeType } from "../events.ts";
 import { failureSchema, failureType } from "../failure.ts";
-import type { AgentEntry } from "../grid.ts";
+import { type AgentEntry, diskNameOf } from "../grid.ts";
+import type { AgentId } from "../id.ts";
 import { type QuickCheck, QuickChecks } from "../quick_check.ts";
 import type { Random } from "../random.ts";
+import { afterArrival } from "./arrival.ts";
 import { takeSubscription } from "./audience.ts";
 import {
   applyToLedger,
@@ -35,6 +37,7 @@ import {
   toJsonSchema,
   validate,
 } from "../schema.ts";
+import { Tap } from "./tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
 
 /**
@@ -64,6 +67,7 @@ const isAnything = () => true;
  */
 export class AgentInstance {
   readonly entry: AgentEntry;
+  readonly diskName: AgentId;
   definition: AgentDefinition;
   readonly attrs: unknown;
   readonly random: Random;
@@ -90,6 +94,8 @@ export class AgentInstance {
   hasApplied = false;
   /** See ledger.ts. Its state has it too, for tools that copy or compare states. */
   ledger: Ledger | undefined;
+  /** Gets its records while it is handed over. */
+  tap: Tap | undefined;
   #durable: unknown;
   /** By types of questions: whether their schemas want a number `id`. */
   readonly #numbered = new Map<string, boolean>();
@@ -104,6 +110,7 @@ export class AgentInstance {
   /** @throws {TypeError} if the grid's attrs do not satisfy the definition. */
   constructor(entry: AgentEntry, definition: AgentDefinition, random: Random) {
     this.entry = entry;
+    this.diskName = diskNameOf(entry);
     this.definition = definition;
     const attrs = validate(definition.attrs, entry.attrs);
     if (!attrs.ok) {
@@ -118,6 +125,10 @@ export class AgentInstance {
   /** Builds the state from what the disk holds, with fresh volatile state. Pauses, since that can take long. */
   *rebuild(image: DurableImage | undefined): Generator<void, void> {
     const { definition, entry } = this;
+    // Only an heir writes under another name, and the arrival is its own state.
+    if (this.diskName === entry.id) {
+      image = yield* this.#named(afterArrival(image, definition, this.#quick));
+    }
     const empty = image === undefined ||
       ((image.snapshot ?? image.copy) === undefined && image.records.length === 0);
     const stored = yield* this.#named(replay(definition, this.#quick, image, this.attrs));
@@ -259,6 +270,24 @@ export class AgentInstance {
     finish(instance.rebuild(snapshot && { snapshot, records: [] }));
     instance.writes = this.writes;
     return instance;
+  }
+
+  /**
+   * Like {@linkcode successor}, for a part that takes the place of an agent or the other way round. Their code is the
+   * same, so the state need not be copied: this instance must not run again.
+   */
+  renamed(definition: AgentDefinition, random: Random, entry: AgentEntry): AgentInstance {
+    const instance = new AgentInstance(entry, definition, random);
+    const stored = this.#stored;
+    const copy = stored && { version: this.definition.version, durable: stored.data as Data };
+    finish(instance.rebuild(copy && { copy, records: [] }));
+    return Object.assign(instance, { writes: this.writes, tap: this.tap });
+  }
+
+  /** Begins to tap the agent anew. */
+  beginTap(): Tap {
+    this.tap?.state.release();
+    return this.tap = new Tap(this.#stored?.data ?? null);
   }
 
   /** Goes on under a definition of the same code, made for another grid. */

@@ -2,7 +2,8 @@
 //
 //   same type and attrs    goes on undisturbed, also with other routes
 //   other type or attrs    starts again with its durable state
-//   new on this box        starts without data; a "former" part takes those of the agent that it stands for
+//   new on this box        starts without data; a "former" part takes those of the agent that it stands for, and
+//                          an agent those of its heir
 //   no longer on this box  ends, as if the box had been killed
 
 import { finish } from "../data/capture.ts";
@@ -11,6 +12,7 @@ import type { AgentDefinition } from "../define.ts";
 import { assert } from "../error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../grid.ts";
 import type { AgentId } from "../id.ts";
+import { heirOf, roleOf } from "../parts.ts";
 import type { Random } from "../random.ts";
 import { AgentInstance } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
@@ -34,9 +36,10 @@ export function definitionFor(
   throw new TypeError(`Cannot make agent ${id}: type ${JSON.stringify(type)} is not defined`);
 }
 
-/** `bootstrap` counts only at the first start of a replica. */
-const settingsOf = ({ type, attrs: { bootstrap: _, ...attrs } }: AgentEntry): number =>
-  digestOf([type, attrs]);
+/** `bootstrap` counts only at the first start of a replica, and `former` only until the group of an actor has data. */
+function settingsOf({ type, attrs: { bootstrap: _, ...attrs } }: AgentEntry): number {
+  return digestOf([type, roleOf(type) === "actor" ? { ...attrs, former: null } : attrs]);
+}
 
 /** Makes the agents that the next grid needs. It changes none of those that run. */
 export function succession(
@@ -51,13 +54,16 @@ export function succession(
   for (const entry of agentsOf(grid, box)) {
     const { id } = entry;
     const definition = definitionFor(entry, definitions);
-    const before = predecessors.get(id);
+    const heir = running.get(heirOf(id));
+    const before = running.get(id) ?? (heir?.diskName === id ? heir : predecessors.get(id));
     assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
     if (before === undefined) {
       const instance = new AgentInstance(entry, definition, randomOf(id));
       finish(instance.rebuild(undefined));
       begun.push(instance);
-    } else if (before.entry.id !== id || settingsOf(before.entry) !== settingsOf(entry)) {
+    } else if (before.entry.id !== id) {
+      begun.push(before.renamed(definition, randomOf(id), entry));
+    } else if (settingsOf(before.entry) !== settingsOf(entry)) {
       begun.push(before.successor(definition, randomOf(id), entry));
     } else {
       ended.delete(id);

@@ -282,7 +282,7 @@ export class InvariantWatch {
     const views: AgentView<unknown>[] = [];
     for (const { id, type, box } of this.#grid.agents.values()) {
       // The data that an agent has left on its old box have its type, but never change.
-      if (roleOf(type) === "former") continue;
+      if (roleOf(type) === "former" || roleOf(type) === "heir") continue;
       const view = this.#agent(id, box, guard);
       if (view !== undefined) views.push(view);
     }

@@ -172,7 +172,7 @@ export class SimulatedBox {
     );
     let batch: Batch;
     try {
-      batch = host.boot(this.#now, byPresentNames(images, grid));
+      batch = host.boot(this.#now, byPresentNames(images, grid, box));
     } catch (error) {
       if (this.#hasNewCode) throw refusal(box, error);
       if (this.#old === undefined || !isNewerData(error)) throw error;

@@ -7,6 +7,7 @@ import type { AgentId } from "../../id.ts";
 import { doorOn, isPartOf, roleOf } from "../../parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInServices } from "../service.ts";
+import { planMove, withoutFormer } from "./handover.ts";
 import type { Passage, Placed, Planner, Refusal } from "./passage.ts";
 
 /** A grid without errors, and the entries that it was expanded from. */
@@ -27,7 +28,7 @@ export interface Difference {
   readonly refusals: readonly Refusal[];
 }
 
-const planners: readonly Planner[] = [];
+const planners: readonly Planner[] = [planMove];
 
 const restart = "Change the grid file, and restart the boxes one after another";
 
@@ -98,6 +99,14 @@ function placeOf({ type, box, boxes, former, founders, consensus, shard, attrs }
 }
 
 function relocate(relocation: Parameters<Planner>[0]): Passage | Refusal {
+  const first = withoutFormer(relocation);
+  if (first !== undefined) {
+    const { before, passage } = first;
+    if (!differs(placeOf(before.entry), placeOf(relocation.after.entry))) return passage;
+    const rest = relocate({ ...relocation, before });
+    if ("found" in rest) return rest;
+    return { words: [...passage.words, ...rest.words], legs: [...passage.legs, ...rest.legs] };
+  }
   for (const planner of planners) {
     const way = planner(relocation);
     if (way !== undefined) return way;

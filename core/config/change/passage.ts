@@ -26,6 +26,8 @@ export interface Leg extends Placement {
   readonly tasks: readonly string[];
   /** The replicas that begin a new group in this leg. */
   readonly founds?: readonly AgentId[];
+  /** Set for a last leg in which the entry may not answer. Its stage waits for nothing but its own tasks. */
+  readonly pauses?: boolean;
 }
 
 /** How an entry gets to other boxes. After its last leg it is placed as the new file says. */

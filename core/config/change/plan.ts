@@ -1,7 +1,7 @@
 // Plans the change from one grid to another (see ../../change.ts). Every box plans it for itself, from the same texts.
 //
 //   add      new agents start, before anything leads to them
-//   legs     agents go to other boxes, all at the same time
+//   legs     agents go to other boxes, all at the same time; but those that pause meanwhile go afterwards, one by one
 //   switch   routes and attrs change; only if agents are removed, so that nothing leads to them when they stop
 //   last     the new grid
 
@@ -10,9 +10,9 @@ import type { AgentDefinition } from "../../define.ts";
 import { assert } from "../../error.ts";
 import type { AgentEntry, Grid } from "../../grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
-import { doorOn, formerOf } from "../../parts.ts";
+import { doorOn, formerOf, heirOf } from "../../parts.ts";
 import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
-import type { Placement, Refusal } from "./passage.ts";
+import type { Passage, Placement, Refusal } from "./passage.ts";
 
 /** One of the grids that a change goes through. */
 export interface Stage {
@@ -51,22 +51,31 @@ function stagesOf(from: Grid, to: Grid, { before, after, passages }: Difference)
   const placements = new Map<AgentId, Placement>([...before, ...added]);
   const founded = new Set(added.flatMap(([, { agents }]) => agents.map(({ id }) => id)));
   const stages: Stage[] = [];
-  const addStage = (words: string, tasks: readonly string[] = []) =>
+  const addStage = (words: string, tasks: readonly string[] = [], isUrgent = false) =>
     stages.push({
       words,
       grid: { ...to, agents: agentsOf(placements, boxes), boxes, plugins },
-      tasks: [...tasks, ...to.boxes.map(entering)],
+      tasks: isUrgent ? tasks : [...tasks, ...to.boxes.map(entering)],
       founded: new Set(founded),
     });
 
   addStage(added.length > 0 ? "start the new agents" : "tell the boxes");
-  for (let index = 0; passages.values().some(({ legs }) => index < legs.length); index++) {
-    const legs = [...passages].flatMap(([name, { legs: { [index]: leg } }]) => {
-      if (leg !== undefined) placements.set(name, leg);
-      return leg ?? [];
-    });
-    for (const id of legs.flatMap(({ founds = [] }) => founds)) founded.add(id);
-    addStage(legs.map(({ words }) => words).join("; "), legs.flatMap(({ tasks }) => tasks));
+  const pauses = ([, { legs }]: [AgentId, Passage]) => legs.some((leg) => leg.pauses);
+  const [together, alone] = [
+    [...passages].filter((each) => !pauses(each)),
+    [...passages].filter(pauses),
+  ];
+  for (const travellers of [together, ...alone.map((each) => [each])]) {
+    for (let index = 0; travellers.some(([, { legs }]) => index < legs.length); index++) {
+      const legs = travellers.flatMap(([name, { legs: { [index]: leg } }]) => {
+        if (leg !== undefined) placements.set(name, leg);
+        return leg ?? [];
+      });
+      for (const id of legs.flatMap(({ founds = [] }) => founds)) founded.add(id);
+      const words = legs.map(({ words }) => words).join("; ");
+      addStage(words, legs.flatMap(({ tasks }) => tasks), legs.some((leg) => leg.pauses));
+    }
+    for (const [name] of travellers) placements.set(name, after.get(name) as Placement);
   }
   if (before.keys().some((name) => !after.has(name))) {
     for (const [name, placed] of after) placements.set(name, placed);
@@ -117,5 +126,5 @@ export function discardedIn({ from, stages }: Plan, stage: number, box: BoxId): 
     .flatMap(({ id }) =>
       id.endsWith(formerOf("" as AgentId)) ? [id, id.slice(0, -4) as AgentId] : id
     );
-  return [...new Set(ids)].filter((id) => !isHere(id) && !isHere(formerOf(id)));
+  return [...new Set(ids)].filter((id) => ![id, formerOf(id), heirOf(id)].some(isHere));
 }

@@ -1,0 +1,129 @@
+// What an actor does in a handover.
+//
+//   as a source   It supplies the state and the records of its term. To close, it takes no more mail, commits what it has
+//                 held, and then an entry after which the journal takes no record. An actor that takes over a closed
+//                 journal builds the state only to supply it.
+//   as a target   It commits the pieces to the journal, and reads them itself too. So when the last one is committed,
+//                 it has the state at hand, and need not copy it from its replica.
+//
+// An actor that is cut off may supply records that are never committed. But it never closes, so its text never ends.
+
+import { jsonLength, lengths } from "../../core/data/lengths.ts";
+import { assert } from "../../core/error.ts";
+import { type Handover, placeOf } from "../../core/handover.ts";
+import { type Arrival, hasArrived, type Piece, takePiece } from "../../core/host/arrival.ts";
+import { QuickChecks } from "../../core/quick_check.ts";
+import { commitHeld, resign } from "./acting.ts";
+import { type ActorStep, submitToGroup, versionField } from "./actor_state.ts";
+import {
+  beginIntake,
+  hasCaughtUp,
+  type IntakeStep,
+  onStored,
+  pull,
+  pullNow,
+  silenceMs,
+  takePart,
+} from "./handover/intake.ts";
+import { type Part, type Pull, reportTask } from "./handover/protocol.ts";
+import { answerPull } from "./handover/supply.ts";
+
+/** After so long without an answer from a source, a target lets another of its boxes try. The link may be broken. */
+const silenceMsMax = 5000;
+
+/** The handover in which this actor is on that side, if any. */
+export function handoverAs(
+  side: "sources" | "targets",
+  { grid, ctx }: ActorStep,
+): Handover | undefined {
+  const handover = grid.agents.get(ctx.self)?.handover;
+  return handover && placeOf(handover[side], ctx.self) !== undefined ? handover : undefined;
+}
+
+/** Does what the present stage asks of this actor. It is called again and again, since mail may be lost. */
+export function followHandover(step: ActorStep): void {
+  const { state, ctx, grid } = step;
+  if (state.status === "acting") {
+    const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
+    if (!closes) return reportTask(ctx, grid);
+    state.status = "closing";
+    return commitHeld(step);
+  }
+  const intakeStep = intakeStepOf(step);
+  if (intakeStep === undefined) return;
+  pullNow(intakeStep);
+  if (hasCaughtUp(intakeStep)) reportTask(ctx, grid);
+}
+
+export function onPull(step: ActorStep, message: Pull): void {
+  const { state, ctx, inner: definition } = step;
+  const { status, host, isClosed = false } = state;
+  const handover = handoverAs("sources", step);
+  const instance = host?.instanceOf(ctx.attrs.name);
+  const hasState = status === "acting" || status === "closing" || status === "closed";
+  if (!hasState || handover === undefined || instance === undefined) return;
+  answerPull(state, { instance, definition, handover, isClosed }, message, ctx);
+}
+
+/** The journal is empty, and this actor has the latest term. */
+export function beginArrival({ state, ctx }: ActorStep, handover: Handover): void {
+  state.status = "arriving";
+  const intake = beginIntake(handover, ctx);
+  state.arriving = { intake, arrival: [], waiting: [], committing: [], quick: new QuickChecks() };
+}
+
+function intakeStepOf(step: ActorStep): IntakeStep | undefined {
+  const { state: { arriving }, ctx } = step;
+  const handover = handoverAs("targets", step);
+  return arriving && handover && { intake: arriving.intake, ctx, handover };
+}
+
+export function onPullTimer(step: ActorStep, source: number): void {
+  const intakeStep = intakeStepOf(step);
+  if (intakeStep === undefined) return;
+  if (silenceMs(intakeStep) < silenceMsMax) return pull(intakeStep, source);
+  resign(step);
+  step.ctx.sendTo(step.ctx.attrs.replica, { type: "stepDown" });
+}
+
+/** A source has answered. Returns whether this actor has asked. */
+export function onPart(step: ActorStep, part: Part): boolean {
+  const { state: { arriving }, ctx, grid, inner, rules } = step;
+  const intakeStep = intakeStepOf(step);
+  if (arriving === undefined || intakeStep === undefined) return false;
+  const hadCaughtUp = hasCaughtUp(intakeStep);
+  const piece = takePart(intakeStep, part, inner.version, rules);
+  if (piece !== undefined) {
+    // First, so that what the agent's code refuses never reaches the replicas.
+    takePiece(arriving.arrival, piece, inner, arriving.quick);
+    arriving.waiting.push(piece);
+    commitPieces(step);
+  }
+  if (!hadCaughtUp && hasCaughtUp(intakeStep)) reportTask(ctx, grid);
+  return true;
+}
+
+/** The group has committed the pieces that it was asked to. Returns the arrival if they were the last. */
+export function onPiecesCommitted(step: ActorStep): Arrival | undefined {
+  const { arriving } = step.state;
+  assert(arriving !== undefined, "pieces are committed while the data arrive");
+  const { arrival, waiting, committing } = arriving;
+  const intakeStep = intakeStepOf(step);
+  for (const piece of committing.splice(0)) if (intakeStep) onStored(intakeStep, piece);
+  if (waiting.length === 0 && hasArrived(arrival)) return arrival;
+  commitPieces(step);
+  return undefined;
+}
+
+/** Asks the group to commit as many of the waiting pieces as one operation holds. */
+function commitPieces(step: ActorStep): void {
+  const { arriving, term } = step.state;
+  if (arriving === undefined || arriving.committing.length > 0) return;
+  const { waiting, committing } = arriving;
+  let room = lengths.operation / 2;
+  const end = waiting.findIndex((piece: Piece) => (room -= jsonLength(piece)) < 0);
+  committing.push(...waiting.splice(0, end === -1 ? waiting.length : Math.max(1, end)));
+  if (committing.length === 0) return;
+  const pieces = committing.map((piece) => ({ ...piece })) as never;
+  submitToGroup(step, { kind: "arrive", term, pieces, ...versionField(step) });
+}

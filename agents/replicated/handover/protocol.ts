@@ -1,0 +1,54 @@
+// The messages of a handover (see core/handover.ts). A target pulls the text of each source, part by part.
+
+import { z } from "zod";
+import type { ContextOf } from "../../../core/agent.ts";
+import { stewardOn, taskDone } from "../../../core/change.ts";
+import type { Grid } from "../../../core/grid.ts";
+import { placeOf, taskOfTarget } from "../../../core/handover.ts";
+import { internalsOf } from "../../../core/host/context.ts";
+import type { AgentId } from "../../../core/id.ts";
+import type { Infer } from "../../../core/schema.ts";
+
+const count = z.int().nonnegative();
+
+export const handoverProtocol = {
+  /** Asks for a part of the text that has this name; for the first part of another one, if that text is gone. */
+  "ovid.pull": z.object({ id: count, supply: z.string(), index: count, isClosing: z.boolean() }),
+  /** The answer. Its text is empty if there is nothing new, and then it does not count as a part. */
+  "ovid.part": z.object({
+    id: count,
+    supply: z.string(),
+    index: count,
+    /** Of the source's code. */
+    version: count,
+    text: z.string(),
+    /** What follows: more at once, more when the source has appended it, or nothing ever. */
+    then: z.enum(["more", "later", "end"]),
+  }),
+};
+
+export type Pull = Infer<typeof handoverProtocol["ovid.pull"]>;
+export type Part = Infer<typeof handoverProtocol["ovid.part"]>;
+
+/** See `Piece` in core/host/arrival.ts. */
+export const pieceSchema = z.object({
+  source: count,
+  sources: count,
+  version: count.optional(),
+  text: z.string(),
+  isLast: z.boolean().optional(),
+});
+
+/** What a side with this timer needs of the context of its agent. */
+export type HandoverContext<Timer extends string> = Pick<
+  ContextOf<{ protocol: typeof handoverProtocol; timers: readonly [Timer] }>,
+  "self" | "from" | "now" | "wallNow" | "random" | "sendTo" | "setTimer" | "note"
+>;
+
+/** Tells the steward of its box that a target has done the task of this stage. Nothing happens for other agents. */
+export function reportTask(ctx: { readonly self: AgentId }, { agents }: Grid): void {
+  const { box, handover } = agents.get(ctx.self) ?? {};
+  const target = handover && placeOf(handover.targets, ctx.self);
+  if (box === undefined || handover === undefined || target === undefined) return;
+  internalsOf(ctx).sendUnchecked(stewardOn(box), taskDone(taskOfTarget(handover, target)));
+}

@@ -1,0 +1,135 @@
+// A handover on a single box. The agent itself knows nothing of it:
+//
+//   as a source   A courier beside it reads its state and its records. The agent closes when the box enters the stage in
+//                 which a "former" part has its data, and the box does that only once the stage is on its disk.
+//   as a target   An heir stores the pieces under the agent's name. The agent begins with them in the next stage.
+
+import { z } from "zod";
+import { awaitsField, type ContextOf } from "../../../core/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
+import { assert } from "../../../core/error.ts";
+import type { Grid } from "../../../core/grid.ts";
+import type { Handover } from "../../../core/handover.ts";
+import { type Arrival, arrivalField, hasArrived, takePiece } from "../../../core/host/arrival.ts";
+import { internalsOf } from "../../../core/host/context.ts";
+import { formerOf, partType } from "../../../core/parts.ts";
+import { QuickChecks } from "../../../core/quick_check.ts";
+import {
+  beginIntake,
+  hasCaughtUp,
+  type Intake,
+  type IntakeStep,
+  onStored,
+  pull,
+  pullNow,
+  takePart,
+} from "./intake.ts";
+import { handoverProtocol, pieceSchema, reportTask } from "./protocol.ts";
+import { type HandoverRules, handoverRules } from "./rules.ts";
+import { answerPull, prepareMore, type Supply } from "./supply.ts";
+
+/** How often an heir repeats that its task is done. */
+const reportMs = 1000;
+
+function handoverIn({ agents }: Grid, { self }: Pick<HeirContext, "self">): Handover {
+  const handover = agents.get(self)?.handover;
+  assert(handover !== undefined, "couriers and heirs live only during a handover");
+  return handover;
+}
+
+/** The courier for agents of a type. */
+export function courierFor(inner: AgentDefinition, grid: Grid): AgentDefinition {
+  return defineAgent({
+    type: partType(inner.type, "courier"),
+    doc: `Supplies the data of a ${inner.type} that leaves its box.`,
+    protocol: handoverProtocol,
+    fromClients: [],
+    timers: ["prepare"],
+    init: (): { supply?: Supply | undefined } => ({}),
+    on: {
+      "ovid.pull"(state, message, ctx) {
+        const handover = handoverIn(grid, ctx);
+        const { name, isClosing: isClosed } = handover;
+        const instance = internalsOf(ctx).neighbour(isClosed ? formerOf(name) : name);
+        if (instance === undefined) return;
+        answerPull(state, { instance, definition: inner, handover, isClosed }, message, ctx);
+      },
+    },
+    onTimer: { prepare: (state, ctx) => prepareMore(state, ctx) },
+    ...{ "~regrid"() {} } as object,
+  });
+}
+
+const heirParts = {
+  protocol: handoverProtocol,
+  timers: ["pull", "report"],
+  record: z.object({ [arrivalField]: pieceSchema }),
+} as const;
+
+type HeirContext = ContextOf<typeof heirParts>;
+
+interface Heir {
+  readonly durable: { readonly [arrivalField]: Readonly<Arrival> };
+  intake: Intake;
+  /** Whether it has reported the task of this stage. */
+  hasReported: boolean;
+}
+
+/** The heir for agents of a type. It has their name and version, since what it writes are their data. */
+export function heirFor(
+  inner: AgentDefinition,
+  grid: Grid,
+  rules: HandoverRules = handoverRules,
+): AgentDefinition {
+  const quick = new QuickChecks();
+  const stepOf = ({ intake }: Heir, ctx: HeirContext): IntakeStep => (
+    { intake, ctx, handover: handoverIn(grid, ctx) }
+  );
+  function report(state: Heir, ctx: HeirContext): void {
+    state.hasReported = hasArrived(state.durable[arrivalField]) || hasCaughtUp(stepOf(state, ctx));
+    if (!state.hasReported) return;
+    reportTask(ctx, grid);
+    ctx.setTimer("report", reportMs);
+  }
+  return defineAgent({
+    ...heirParts,
+    type: inner.type,
+    version: inner.version,
+    doc: `Takes the data of a ${inner.type} that comes to this box.`,
+    fromClients: [],
+    durable: () => ({ [arrivalField]: [] as Arrival }),
+    apply: (durable, record) =>
+      takePiece(durable[arrivalField], record[arrivalField], inner, quick),
+    // Each share knows its own version.
+    upgrade: (durable) => durable as { [arrivalField]: Arrival },
+    init: (): Omit<Heir, "durable"> => ({ intake: [], hasReported: false }),
+    start(state, ctx) {
+      // Once it may have reported that it has everything, the sources may be gone.
+      if (hasArrived(state.durable[arrivalField] as Arrival)) report(state as Heir, ctx);
+      else state.intake = beginIntake(handoverIn(grid, ctx), ctx);
+    },
+    on: {
+      "ovid.part"(state, part, ctx) {
+        const step = stepOf(state as Heir, ctx);
+        const piece = takePart(step, part, inner.version, rules);
+        if (piece !== undefined) {
+          ctx.append({ [arrivalField]: piece });
+          onStored(step, piece);
+        }
+        if (!state.hasReported) report(state as Heir, ctx);
+      },
+    },
+    onTimer: {
+      pull: (state, ctx, source) => pull(stepOf(state as Heir, ctx), Number(source)),
+      report: (state, ctx) => report(state as Heir, ctx),
+    },
+    ...{
+      "~regrid"(state: Heir, ctx: HeirContext) {
+        pullNow(stepOf(state, ctx));
+        report(state, ctx);
+      },
+    } as object,
+    status: ({ hasReported }) =>
+      hasReported ? {} : { [awaitsField]: "the data from its old place" },
+  });
+}

@@ -1,0 +1,177 @@
+// Plans how an entry gets to another place with its data: see ../../handover.ts. The old and the new place run side by
+// side for two legs, so their agents must have different names:
+//
+//            single box as source   group as source   single box as target   group as target   doors lead to
+//   copy     NAME and NAME/out      acts              NAME/new               is founded        the source
+//   close    NAME/old and NAME/out  closes            NAME/new               opens             the target
+
+import { entering } from "../../change.ts";
+import type { AgentDefinition } from "../../define.ts";
+import type { AgentEntry } from "../../grid.ts";
+import { type Handover, taskOfTarget } from "../../handover.ts";
+import type { AgentId } from "../../id.ts";
+import { courierOf, formerOf, groupOf, heirOf, partType, roleOf } from "../../parts.ts";
+import type { DraftEntry } from "../draft.ts";
+import type { Leg, Passage, Placed, Placement, Planner, Refusal, Relocation } from "./passage.ts";
+
+const offline = 'Stop the grid, and follow "Move an agent" in docs/backup.md';
+
+/** Plans a move to or from a single box, unless the number of shards changes too. */
+export const planMove: Planner = (relocation) => {
+  const { before: { entry: was }, after: { entry: now }, definition } = relocation;
+  if (definition === undefined || (was.shard ?? now.shard) !== undefined) return undefined;
+  if (was.boxes === undefined || now.boxes === undefined) return handoverOf(relocation);
+  if ((was.consensus ?? "vr") === (now.consensus ?? "vr")) return undefined;
+  return {
+    found: `${now.id} would change its "consensus"`,
+    advice: 'Apply a grid in which it has one "box" first, and then this one',
+  };
+};
+
+/** The passage from any place to any other whose agents have other names. */
+export function handoverOf(relocation: Relocation): Passage | Refusal {
+  const { before, after, definition } = relocation;
+  const refusal = refusalOf(relocation);
+  if (refusal !== undefined) return refusal;
+  const name = after.entry.id;
+  const way = `from ${placeInWords(before.entry)} to ${placeInWords(after.entry)}`;
+  const [single] = before.agents;
+  const isPlain = (before.entry.boxes ?? after.entry.boxes) === undefined;
+  if (single !== undefined && isPlain && definition !== undefined && !mayStore(definition)) {
+    // Nothing must be fetched, so its old box may be gone for good.
+    const door = { type: partType(single.type, "door"), attrs: { actors: [[]] } };
+    const leg = { words: `stop ${name}`, agents: [], door, tasks: [entering(single.box)] };
+    return { words: [`move ${name} ${way}`], legs: [{ ...leg, pauses: true }] };
+  }
+  const legs = [legOf(relocation, false), legOf(relocation, true)];
+  return { words: [`move ${name} with its data ${way}`], legs };
+}
+
+/**
+ * For an entry that keeps its `boxes` and loses the `box` beside them: the passage in which its group shows that it has
+ * adopted the data of that box, and what the entry is afterwards.
+ */
+export function withoutFormer(
+  { before, after }: Relocation,
+): { readonly passage: Passage; readonly before: Placed } | undefined {
+  const { former, ...entry } = before.entry;
+  const { id: name, boxes, former: kept } = after.entry;
+  if (former === undefined || kept !== undefined || boxes === undefined) return undefined;
+  const handover = { name, sources: [], targets: placesIn(before.agents), isClosing: true };
+  const leg = {
+    words: `see that ${name} has the data of its former box`,
+    agents: before.agents.map((each) => takesPart(each) ? { ...each, handover } : each),
+    door: before.door,
+    tasks: [taskOfTarget(handover, 0)],
+  };
+  const agents = before.agents.filter(({ type }) => roleOf(type) !== "former")
+    .map(({ attrs: { former: _, ...attrs }, ...each }) => ({ ...each, attrs }));
+  return {
+    passage: { words: [`delete the old copy of ${name} on ${former}`], legs: [leg] },
+    before: { ...before, entry, agents },
+  };
+}
+
+function placeInWords({ box, boxes, shard }: DraftEntry): string {
+  return `${shard === undefined ? "" : `${shard.into} shards on `}${boxes?.join(", ") ?? box}`;
+}
+
+/** Any timer may be an alarm, and any question a durable one. A gateway, which relays, has neither. */
+function mayStore(definition: AgentDefinition): boolean {
+  const { durable, requests, activities, timers = [], "~relay": relay } = definition;
+  return (durable ?? requests ?? activities) !== undefined || (timers.length > 0 && !relay);
+}
+
+function refusalOf({ before, after, definition }: Relocation): Refusal | undefined {
+  const [{ entry: was }, { entry: now }] = [before, after];
+  const { id: name } = now;
+  if (definition?.devices?.includes("file")) {
+    return {
+      found: `${name} would leave ${was.box}, and its files would stay there`,
+      advice: `${offline}. Copy its files yourself`,
+    };
+  }
+  // Only the stand-in for a sandbox has that field.
+  if (was.sandbox || (definition !== undefined && "~served" in definition)) {
+    return { found: `${name} would move, but its data are in a sandbox`, advice: offline };
+  }
+  if (definition?.replica !== undefined) {
+    const advice = "Add a spare on the new box, and reconfigure the group";
+    return { found: `${name} would move, but it is a member of a group`, advice };
+  }
+  if (now.former !== undefined && now.former !== was.box) {
+    const found = `${name} would get "box" beside "boxes", but has no data on ${now.former}`;
+    return { found, advice: 'Leave out "box"' };
+  }
+  if (was.former !== undefined && was.former === now.box) {
+    return {
+      found: `${name} would return to ${now.box}, which still has its data from before`,
+      advice: 'Apply a grid without "box" beside its "boxes" first, and then this one',
+    };
+  }
+  const ids = new Set(before.agents.map(({ id }) => id));
+  if (was.boxes === undefined || !after.agents.some(({ id }) => ids.has(id))) return undefined;
+  return { found: `${name} would get new groups with the names of its old ones`, advice: offline };
+}
+
+function legOf({ before, after }: Relocation, isClosing: boolean): Leg {
+  const name = after.entry.id;
+  const [old, next] = [sourceAgents(before, isClosing), targetAgents(after)];
+  const handover: Handover = {
+    name,
+    sources: placesIn(old),
+    targets: placesIn(next),
+    ...before.entry.shard && { from: before.entry.shard.into },
+    ...after.entry.shard && { into: after.entry.shard.into },
+    isClosing,
+  };
+  return {
+    words: isClosing
+      ? `close the old place of ${name}, and open the new one`
+      : `copy the data of ${name} to its new place`,
+    agents: [...old, ...next].map((entry) => takesPart(entry) ? { ...entry, handover } : entry),
+    door: isClosing ? doorWhileClosing(before, after) : before.door,
+    tasks: handover.targets.map((_, target) => taskOfTarget(handover, target)),
+    founds: next.map(({ id }) => id),
+    ...isClosing && { pauses: true },
+  };
+}
+
+function takesPart({ type }: AgentEntry): boolean {
+  const role = roleOf(type);
+  return role === "actor" || role === "courier" || role === "heir";
+}
+
+function placesIn(agents: readonly AgentEntry[]): AgentId[][] {
+  const places = Map.groupBy(agents.filter(takesPart), ({ id }) => groupOf(id));
+  return Array.from(places.values(), (parts) => parts.map(({ id }) => id));
+}
+
+function sourceAgents({ entry, agents }: Placed, isClosing: boolean): readonly AgentEntry[] {
+  if (entry.boxes !== undefined) return agents;
+  return agents.flatMap((own) => [
+    isClosing ? { ...partOf(own, formerOf, "former"), attrs: own.attrs } : own,
+    partOf(own, courierOf, "courier"),
+  ]);
+}
+
+function targetAgents({ entry, agents }: Placed): readonly AgentEntry[] {
+  // With "box" beside "boxes", the source itself is the former part.
+  if (entry.boxes !== undefined) return agents.filter(({ type }) => roleOf(type) !== "former");
+  return agents.map((own) => partOf(own, heirOf, "heir"));
+}
+
+function partOf(
+  { id, type, box }: AgentEntry,
+  nameOf: (name: AgentId) => AgentId,
+  role: Parameters<typeof partType>[1],
+): AgentEntry {
+  return { id: nameOf(id), type: partType(type, role), box, attrs: {}, routes: new Map() };
+}
+
+/** For a single box as the target it has no actors, and holds the mail until the agent is there. */
+function doorWhileClosing(before: Placed, after: Placed): Placement["door"] {
+  const type = partType(after.entry.type ?? "", "door");
+  const leaving = placesIn(before.agents).flat();
+  return { type, attrs: { actors: [[]], ...after.door?.attrs, leaving } };
+}
