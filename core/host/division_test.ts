@@ -260,7 +260,7 @@ Deno.test("a later answer finds the shard that has taken its question over, whic
   assertEquals(plant.open, []);
 });
 
-Deno.test("a question that has moved is not held back, though nobody acknowledges its session", () => {
+Deno.test("a question that has moved is not held back, though no shard acknowledges its session", () => {
   const plant = new Plant(undefined, undefined);
   const ask = (number, acked, session) => {
     const tag = [number, 0, acked, { durable: true, ...session !== undefined && { session } }];
