@@ -82,6 +82,8 @@ export interface Subscriber {
   sent: number;
   /** One for each shard; a single one until the agent has told how many it has. */
   sources: Source[];
+  /** Its latest message when their number last changed. Answers up to this one may still name the number before. */
+  dividedAt?: number;
 }
 
 /** @param session Must differ from that of each earlier subscriber with the same name. */
@@ -177,8 +179,11 @@ function takeEvent(subscriber: Subscriber, mail: EventMail, ports: SubscriberPor
 
 function takeAnswer(subscriber: Subscriber, answer: Subscribed, ports: SubscriberPorts): void {
   if (answer.session !== subscriber.session) return;
-  if (subscriber.sources.length === 1 && answer.shards > 1) divide(subscriber, answer.shards);
-  const { feed, number } = answer;
+  const { feed, number, shards } = answer;
+  if (shards !== subscriber.sources.length) {
+    if (shards === 0 || number <= (subscriber.dividedAt ?? 0)) return;
+    divide(subscriber, shards, ports);
+  }
   const source = subscriber.sources[answer.shard];
   if (source === undefined || isIdle(source) || number <= source.answered) return;
   if (feed === null) return refuse(subscriber, [...source.asked.keys()], "full", ports);
@@ -203,17 +208,25 @@ function takeAnswer(subscriber: Subscriber, answer: Subscribed, ports: Subscribe
   }
 }
 
-/** The agent has shards. Its door has passed all messages so far to each of them. */
-function divide(subscriber: Subscriber, shards: number): void {
-  const [{ asked, held, sent, answered } = newSource()] = subscriber.sources;
+/**
+ * The agent has another number of shards than the subscriber believed. Their new feeds tell the topics that have started of
+ * the gap. The door has passed the messages so far to each shard, but only those of a single source had all topics.
+ */
+function divide(subscriber: Subscriber, shards: number, ports: SubscriberPorts): void {
+  const { sources: before, sent: latest } = subscriber;
+  const whole = before.length === 1 ? before[0] : undefined;
+  const { sent, answered } = whole ?? { sent: latest, answered: latest };
   subscriber.sources = Array.from({ length: shards }, () => ({ ...newSource(), sent, answered }));
-  // There are some only if a grid with shards has replaced one without. The new feeds tell them of the gap.
-  for (const topic of held) {
+  subscriber.dividedAt = latest;
+  const asked = new Map(before.flatMap(({ asked }) => [...asked]).sort(([, a], [, b]) => a - b));
+  for (const topic of before.flatMap(({ held }) => [...held])) {
+    if (asked.has(topic)) continue;
     for (const [, source] of sourcesOf(subscriber, topic)) source.held.add(topic);
   }
   for (const [topic, since] of asked) {
     for (const [, source] of sourcesOf(subscriber, topic)) source.asked.set(topic, since);
   }
+  if (whole === undefined) renewFeeds(subscriber, ports);
 }
 
 function beginFeed(source: Source, feed: string, count: number): void {

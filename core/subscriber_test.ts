@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { eventLimits, type Subscribe } from "./events.ts";
+import { shardOf } from "./shard.ts";
 import {
   hearAgent,
   newSubscriber,
@@ -112,4 +113,45 @@ Deno.test("a subscriber passes on a refusal, and ignores an answer that makes no
   it.answer("f", 0, { shards: 1e9 });
   it.answer(null, 0);
   assertEquals(it.take(), ["full a"]);
+});
+
+Deno.test("a subscriber follows to another number of shards, and tells each topic once of the gap", () => {
+  const keys = ["a", "b", "c", "d", "e"];
+  const it = start(...keys);
+  /** The shards answer all messages so far, which a door passes on. */
+  const answerAll = (shards: number) => {
+    for (let wish; (wish = it.sent.shift()) !== undefined;) {
+      for (let shard = 0; shard < shards; shard++) {
+        if (wish.shards === shards && wish.shard !== shard) continue;
+        it.answer(`${shard} of ${shards}`, 0, { ...wish, type: "ovid.subscribed", shard, shards });
+      }
+    }
+  };
+  answerAll(1);
+  assertEquals(it.take().length, keys.length);
+  for (const [before, shards] of [[1, 4], [4, 2], [2, 3], [3, 1]] as const) {
+    it.tick(4);
+    const late = { ...it.sent.at(-1), type: "ovid.subscribed", shards: before };
+    answerAll(shards);
+    it.answer("old", 0, late);
+    assertEquals(it.take(), keys.map(() => "ovid.missed"));
+    it.tick(4);
+    const wanted = it.sent.flatMap(({ shard, keys }) => keys?.map((key) => `${key} ${shard}`));
+    assertEquals(wanted.sort(), keys.map((key) => `${key} ${shardOf(key, shards)}`));
+    answerAll(shards);
+    assertEquals(it.take(), []);
+  }
+});
+
+Deno.test("a subscriber trusts no feed that began with the keys of an old shard", () => {
+  const it = start(null);
+  it.answer("f", 0, { shard: 0, shards: 2 });
+  it.tick(1);
+  const before = it.sent.length;
+  it.answer("g", 0, { shard: 0, shards: 1 });
+  it.events("g", 1);
+  assertEquals([it.take(), it.sent.length], [[], before + 1]);
+  it.answer("g", 1);
+  it.events("g", 2);
+  assertEquals(it.take(), ["started null", 2]);
 });

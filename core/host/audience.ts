@@ -78,7 +78,9 @@ export function sendEvent(step: EventStep, published: Published): void {
 
 /** The handler of `ovid.subscribe`, which every agent has. */
 export function takeSubscription(_state: object, message: unknown, context: unknown): void {
-  const [wish, step] = [message as Subscribe, context as EventStep];
+  const [given, step] = [message as Subscribe, context as EventStep];
+  // An agent on one box has no door that could tell a subscriber that its shards are gone.
+  const wish = step.shard === undefined ? { ...given, shard: 0, shards: 1 } : given;
   const { from, now } = step;
   const audience = step.audiences.getOrInsertComputed(
     step.self,

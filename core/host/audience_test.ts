@@ -94,3 +94,8 @@ Deno.test("an agent refuses a subscriber too many, and one with too many keys", 
   assertEquals(typeof subscribe("p0", wish(2, ["a"]))?.feed, "string");
   assertThrows(() => it.deliver("p0", wish(3, peers.slice(0, 101))), TypeError, "a subscription");
 });
+
+Deno.test("an agent without shards says so to a subscriber that knew it with shards", () => {
+  const answer = start().subscribe("ann", { ...wish(1, null), shard: 2, shards: 4 });
+  assertEquals([answer?.shard, answer?.shards], [0, 1]);
+});

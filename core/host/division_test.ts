@@ -236,16 +236,24 @@ Deno.test("old shards without data give an empty one", () => {
   assertEquals(joinShares(worker, [null, undefined], { from: 2, into: 1, shard: 0 }), new Map());
 });
 
-Deno.test("a shard does not acknowledge a question that another shard has taken over", () => {
-  const plant = new Plant(2, undefined);
-  plant.begin({ key: keyIn(3, 4), way: "other" });
-  plant.around.mail.length = 0;
-  plant.a.copy(4)();
-  const later = plant.begin({ key: keyIn(1, 4), way: "other" });
-  plant.deliverAll();
-  assertEquals(plant.open.includes(later), false);
-  plant.settle();
-  assertEquals([plant.open, plant.around.notes.includes("request.refused")], [[], false]);
+Deno.test("no shard acknowledges a question that is still open, wherever that has moved", () => {
+  for (const changes of [[4], [4, 2], [3, undefined]]) {
+    const plant = new Plant(2, undefined);
+    plant.begin({ key: "k", way: "now" });
+    // From here on, the questions are asked in a session that a later shard can go on with.
+    for (const into of [1, 2]) plant.a.copy(into)();
+    const begin = (shard) => plant.begin({ key: keyIn(shard, 4), way: "other" });
+    const lost = begin(3);
+    begin(1);
+    for (const into of changes) plant.a.copy(into)();
+    plant.around.mail.length = 0;
+    plant.advance(1);
+    begin(1);
+    const others = plant.around.mail.splice(0).filter(({ message }) => message.job !== lost.job);
+    for (const each of others) plant.deliver(each);
+    plant.settle();
+    assertEquals([plant.open, plant.around.notes.includes("request.refused")], [[], false]);
+  }
 });
 
 Deno.test("a later answer finds the shard that has taken its question over, which asks only once", () => {
