@@ -53,6 +53,12 @@ function written(place: object) {
   return { grid, draft };
 }
 
+function on<T>(box: BoxId, all: ReadonlyMap<BoxId, T>): T {
+  const found = all.get(box);
+  assert(found !== undefined, box);
+  return found;
+}
+
 /** The boxes of a change. The test takes the part of their stewards. */
 class Boxes {
   code = notes;
@@ -81,7 +87,7 @@ class Boxes {
   }
 
   #optionsOf(box: BoxId) {
-    const plain = this.#grids.get(box)!;
+    const plain = on(box, this.#grids);
     const definitions = withParts(new Map([...builtIns, ["./notes.ts", this.code]]), plain);
     return { box, grid: asNew(plain, definitions), definitions };
   }
@@ -91,11 +97,11 @@ class Boxes {
     const isGuest = (id: string) => id === "ann" || isSteward(id);
     const host = new Host({ ...options, isGuest, seed: BigInt(this.now), checks: true });
     this.hosts.set(box, host);
-    this.#take(box, host.boot(this.now, byPresentNames(this.disks.get(box)!, options.grid, box)));
+    this.#take(box, host.boot(this.now, byPresentNames(on(box, this.disks), options.grid, box)));
   }
 
   snapshot(box: BoxId): void {
-    const parts = [...this.hosts.get(box)!.snapshot()!];
+    const parts = [...on(box, this.hosts).snapshot() ?? []];
     this.disks.set(box, new Map(parts.map(([id, snapshot]) => [id, { snapshot, records: [] }])));
   }
 
@@ -103,7 +109,7 @@ class Boxes {
     for (const box of boxes) {
       this.#grids.set(box, this.stages[stage].grid);
       const { grid, definitions } = this.#optionsOf(box);
-      this.#take(box, this.hosts.get(box)!.regrid(this.now, grid, definitions).batch);
+      this.#take(box, on(box, this.hosts).regrid(this.now, grid, definitions).batch);
     }
   }
 
@@ -122,7 +128,7 @@ class Boxes {
   }
 
   send(box: BoxId, message: AnyMessage): void {
-    this.#take(box, this.hosts.get(box)!.step(this.now, [mail("ann", "notes", message)]));
+    this.#take(box, on(box, this.hosts).step(this.now, [mail("ann", "notes", message)]));
   }
 
   put(box: BoxId, number: number, text = `note ${number}`): void {
@@ -158,7 +164,7 @@ class Boxes {
 
   #take(box: BoxId, { appends, sends, faults }: Batch): void {
     for (const { error } of faults) throw error;
-    const disk = this.disks.get(box)!;
+    const disk = on(box, this.disks);
     for (const { agent, record } of appends) {
       const { snapshot, records = [] } = disk.get(agent) ?? {};
       disk.set(agent, { snapshot, records: [...records, record] });
@@ -247,7 +253,7 @@ Deno.test("a single box reads an arrival from its disk at every point, from reco
     for (const number of [1, 2, 3]) boxes.put(a, number, long(number));
     boxes.enter(1);
     boxes.until(() =>
-      (boxes.disks.get(b)!.values().next().value?.records.length ?? 0) >= Math.min(parts, 3)
+      (on(b, boxes.disks).values().next().value?.records.length ?? 0) >= Math.min(parts, 3)
     );
     if (parts % 2 === 1) boxes.snapshot(b);
     boxes.restart(b);
@@ -262,7 +268,7 @@ Deno.test("a single box reads an arrival from its disk at every point, from reco
     boxes.put(b, 4);
     boxes.restart(b);
     assertEquals(boxes.texts, [...[1, 2, 3].map(long), "note 4"]);
-    assertEquals([...boxes.disks.get(b)!.keys()], ["notes"]);
+    assertEquals([...on(b, boxes.disks).keys()], ["notes"]);
   }
 });
 
@@ -292,7 +298,7 @@ Deno.test('a group loses the "box" beside its "boxes" once it has shown that it 
   boxes.finish(0, 1, 2);
   boxes.put(b, 2);
   boxes.run(10);
-  assertEquals([boxes.answers, boxes.hosts.get(a)!.agents], [[1, 2], []]);
+  assertEquals([boxes.answers, on(a, boxes.hosts).agents], [[1, 2], []]);
 });
 
 Deno.test("a move that cannot be made is refused, with the way to do it", () => {
