@@ -13,7 +13,7 @@ import { eventProtocol, type Subscribe, subscribeType } from "../../core/events.
 import { failureType } from "../../core/failure.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
-import { groupOf, partType } from "../../core/parts.ts";
+import { groupOf, partType, shardIn } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { askingShardOf, receiptType } from "../../core/tags.ts";
 import { agentIdAttr } from "../ids.ts";
@@ -98,6 +98,8 @@ export type DoorRules = typeof doorRules;
 export const doorRules = {
   /** The shard of a message, by a field of it. All doors must agree. */
   shardOf: (value: Json | undefined, into: number, _door: AgentId) => shardOf(value, into),
+  /** The shard of a message that was on its way when the map changed, by its shards on the old and on the new map. */
+  shardAfterChange: (_old: number, present: number) => present,
 };
 
 /** The door for agents of a type. */
@@ -131,7 +133,8 @@ export function doorOf(inner: AgentDefinition, rules: DoorRules = doorRules): Ag
       "ovid.back"(state: Doors, mail: Returned, ctx: DoorContext) {
         if (!ctx.attrs.leaving?.includes(ctx.from)) return onReturned(state, mail, ctx);
         const { from, message, number = 0 } = mail;
-        readmit(state, { from, message, number }, ctx, rules);
+        const old = shardIn(groupOf(ctx.from), nameOf(ctx))?.shard ?? 0;
+        readmit(state, { from, message, number }, old, ctx, rules);
       },
       "ovid.hand": onHanded,
     },
@@ -176,27 +179,32 @@ function inherit(state: Doors, before: Before, ctx: DoorContext, rules: DoorRule
   }
   // What the old actors return then comes before newer mail.
   for (const door of state) door.count = Math.max(...before.state.map(({ count }) => count));
-  for (const mail of before.state.flatMap(({ held }) => held)) readmit(state, mail, ctx, rules);
+  for (const [old, { held }] of before.state.entries()) {
+    for (const mail of held) readmit(state, mail, old, ctx, rules);
+  }
 }
 
-/** Holds mail that was meant for the old place of the agent, and has had no effect there. */
-function readmit(state: Doors, mail: Mail, ctx: DoorContext, rules: DoorRules): void {
+/** Holds mail that was meant for a shard of the agent's old place, and has had no effect there. */
+function readmit(state: Doors, mail: Mail, old: number, ctx: DoorContext, rules: DoorRules): void {
   const { message } = mail;
   // Its keys were picked by the old shards. The subscriber repeats it.
   if (message.type === subscribeType) return;
   const isForAll = message.type === failureType && askingShardOf(message) === undefined;
-  for (const door of isForAll ? state : [state[shardFor(message, ctx, rules)]]) {
+  const shard = rules.shardAfterChange(old, shardFor(message, ctx, rules));
+  for (const door of isForAll ? state : [state[shard]]) {
     if (door !== undefined && !isOvertaken(door, mail, 0)) holdMail(door, mail, ctx);
   }
 }
 
 /** The agent lives on a single box from now on. Clients of other boxes are told where, and ask there again. */
 function relayHeld(state: Doors, ctx: DoorContext): void {
-  const name = ctx.self.slice(0, ctx.self.lastIndexOf("/at/")) as AgentId;
   for (const { from, message } of state.flatMap(({ held }) => held)) {
-    internalsOf(ctx).relay(from, name, message);
+    internalsOf(ctx).relay(from, nameOf(ctx), message);
   }
 }
+
+/** The agent that a door stands for. */
+const nameOf = ({ self }: DoorContext) => self.slice(0, self.lastIndexOf("/at/")) as AgentId;
 
 /** A subscriber learns from its first answer how many shards there are. Until then it speaks to all of them. */
 function passSubscription(state: Doors, wish: Subscribe, ctx: DoorContext): void {

@@ -9,6 +9,7 @@ import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInServices } from "../service.ts";
 import { planMove, withoutFormer } from "./handover.ts";
 import type { Passage, Placed, Planner, Refusal } from "./passage.ts";
+import { planShards } from "./shards.ts";
 
 /** A grid without errors, and the entries that it was expanded from. */
 export interface WrittenGrid {
@@ -28,7 +29,7 @@ export interface Difference {
   readonly refusals: readonly Refusal[];
 }
 
-const planners: readonly Planner[] = [planMove];
+const planners: readonly Planner[] = [planShards, planMove];
 
 const restart = "Change the grid file, and restart the boxes one after another";
 

@@ -12,6 +12,7 @@ import { type Handover, taskOfTarget } from "../../handover.ts";
 import type { AgentId } from "../../id.ts";
 import { courierOf, formerOf, groupOf, heirOf, partType, roleOf } from "../../parts.ts";
 import type { DraftEntry } from "../draft.ts";
+import { plural } from "../wording.ts";
 import type { Leg, Passage, Placed, Placement, Planner, Refusal, Relocation } from "./passage.ts";
 
 const offline = 'Stop the grid, and follow "Move an agent" in docs/backup.md';
@@ -73,7 +74,9 @@ export function withoutFormer(
 }
 
 function placeInWords({ box, boxes, shard }: DraftEntry): string {
-  return `${shard === undefined ? "" : `${shard.into} shards on `}${boxes?.join(", ") ?? box}`;
+  return `${shard === undefined ? "" : `${plural(shard.into, "shard")} on `}${
+    boxes?.join(", ") ?? box
+  }`;
 }
 
 /** Any timer may be an alarm, and any question a durable one. A gateway, which relays, has neither. */
