@@ -32,7 +32,7 @@ import { answerPull } from "./handover/supply.ts";
 const silenceMsMax = 5000;
 
 /** The handover in which this actor is on that side, if any. */
-export function handoverAs(
+function handoverAs(
   side: "sources" | "targets",
   { grid, ctx }: ActorStep,
 ): Handover | undefined {
@@ -65,8 +65,23 @@ export function onPull(step: ActorStep, message: Pull): void {
   answerPull(state, { instance, definition, handover, isClosed }, message, ctx);
 }
 
-/** The journal is empty, and this actor has the latest term. */
-export function beginArrival({ state, ctx }: ActorStep, handover: Handover): void {
+/** The handover that brings data to this actor's group, if any. */
+export function incoming(step: ActorStep): Handover | undefined {
+  const handover = handoverAs("targets", step);
+  return handover?.sources.length === 0 ? undefined : handover;
+}
+
+/**
+ * The journal awaits its data, and this actor has the latest term. It may know of no handover:
+ *
+ * 1. Its box loses its disk during the change, and starts again from the new grid file.
+ * 2. Its replica joins the group and leads it, before the box hears of the change.
+ * 3. If the actor took the journal for empty, the agent would open without its data.
+ */
+export function beginArrival(step: ActorStep): void {
+  const { state, ctx } = step;
+  const handover = incoming(step);
+  if (handover === undefined) return giveWay(step);
   state.status = "arriving";
   const intake = beginIntake(handover, ctx);
   state.arriving = { intake, arrival: [], waiting: [], committing: [], quick: new QuickChecks() };
@@ -81,7 +96,11 @@ function intakeStepOf(step: ActorStep): IntakeStep | undefined {
 export function onPullTimer(step: ActorStep, source: number): void {
   const intakeStep = intakeStepOf(step);
   if (intakeStep === undefined) return;
-  if (silenceMs(intakeStep) < silenceMsMax) return pull(intakeStep, source);
+  if (silenceMs(intakeStep) < silenceMsMax) pull(intakeStep, source);
+  else giveWay(step);
+}
+
+function giveWay(step: ActorStep): void {
   resign(step);
   step.ctx.sendTo(step.ctx.attrs.replica, { type: "stepDown" });
 }

@@ -233,6 +233,20 @@ Deno.test("the new place does not open while the old one has not closed", () => 
   assertEquals(boxes.texts, ["note 1", "note 2"]);
 });
 
+Deno.test("boxes that run the new file too early do not open a group whose data are still to come", () => {
+  const boxes = new Boxes({ box: a }, { boxes: [b, c, d] });
+  boxes.put(a, 1);
+  boxes.finish(0, 1);
+  boxes.enter(3, [b, c, d]);
+  for (const box of [b, c, d]) boxes.restart(box);
+  boxes.put(b, 2);
+  boxes.run(3000);
+  assertEquals(boxes.answers, [1]);
+  boxes.finish(2, 3);
+  boxes.until(() => boxes.answers.length === 2);
+  assertEquals(boxes.texts, ["note 1", "note 2"]);
+});
+
 Deno.test("a box that lags behind cannot make a closed group write, and its mail waits", () => {
   const boxes = new Boxes({ boxes: [a, b, c] }, { box: b });
   boxes.put(a, 1);

@@ -36,7 +36,7 @@ interface Journal {
   durable: Data;
   /** The text of data from before that has arrived so far. */
   old?: string;
-  /** What a handover has brought so far. */
+  /** What a handover has brought so far, while it is awaited. */
   arrival?: Arrival;
   /** Whether the durable state began with data of either kind. */
   adopted?: boolean;
@@ -127,7 +127,7 @@ export function journalOf(
         if (state.term++ === 0) raiseAgreed(state, operation.version);
         state.attrs = operation.attrs;
         delete state.next;
-        delete state.arrival;
+        if (state.version === 0 && (operation.awaits || state.arrival)) state.arrival = [];
       } else if (operation.kind === "read") {
         const { term, version, durable, adopted = false } = state;
         if (version === 0) return { term };
@@ -202,6 +202,7 @@ function copySlice(
 ): Infer<typeof journalResult> {
   const { version, adopted = false, agreed, closed } = state;
   const result = { term: state.term, ...agreed && { agreed }, ...closed && { closed } };
+  if (state.arrival !== undefined) return { ...result, awaits: true };
   if (term !== state.term || version === 0) return result;
   const cursor = moveTo(slice, state.durable, cursors.get(state));
   cursors.set(state, cursor);
@@ -279,7 +280,8 @@ function adoptOldPart(
 /** Takes what a handover brings. Each actor begins anew, so that it has the same arrival as the journal. */
 function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code): void {
   const { definition, version, quick } = code;
-  if (state.version > 0) return;
+  const { arrival } = state;
+  if (arrival === undefined) return;
   if (heldVersion(state) > version) {
     throw new RangeError(
       `The agent arrives with version ${
@@ -288,7 +290,6 @@ function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code)
         "Install the new one",
     );
   }
-  const arrival = state.arrival ??= [];
   for (const piece of pieces) takePiece(arrival, piece, definition, quick);
   if (!hasArrived(arrival)) return;
   const durable = storedAfter(arrival, definition);

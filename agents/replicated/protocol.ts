@@ -66,8 +66,11 @@ const version = count.optional();
 
 /** The operations of a journal. */
 export const journalOperation = z.discriminatedUnion("kind", [
-  /** An actor begins to run the agent, and so ends the term of every other. */
-  z.object({ kind: z.literal("take"), attrs: json, version }),
+  /**
+   * An actor begins to run the agent, and so ends the term of every other. `awaits` says that a handover brings the data:
+   * until then no actor may run the agent.
+   */
+  z.object({ kind: z.literal("take"), attrs: json, version, awaits: z.boolean().optional() }),
   /** Commits records, as JSON, unless another actor has taken over. */
   z.object({ kind: z.literal("append"), term: count, records: z.array(z.string()), version }),
   /** A part of the text of the state with which a new version begins. The last one raises the group's version. */
@@ -96,7 +99,7 @@ export const journalOperation = z.discriminatedUnion("kind", [
 /**
  * The result of any operation: the term, and the durable state or a slice of it, if that was asked for and there is
  * one. `adopted` says that it began with data from before. `agreed` is the group's version, in the answer to `copy`;
- * left out for 1. `closed` says that the journal takes nothing any more.
+ * left out for 1. `closed` says that the journal takes nothing any more, and `awaits` that its data are still to come.
  */
 export const journalResult = z.object({
   term: count,
@@ -109,6 +112,7 @@ export const journalResult = z.object({
   adopted: z.boolean().optional(),
   agreed: count.optional(),
   closed: z.boolean().optional(),
+  awaits: z.boolean().optional(),
 });
 
 /** Reads the result of an operation. */

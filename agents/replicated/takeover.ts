@@ -21,7 +21,7 @@ import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
 import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
 import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
-import { beginArrival, followHandover, handoverAs, onPiecesCommitted } from "./handing_over.ts";
+import { beginArrival, followHandover, incoming, onPiecesCommitted } from "./handing_over.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
 import { type formerProtocol, parseResult } from "./protocol.ts";
@@ -92,7 +92,8 @@ export function takeOver(step: ActorStep): void {
   assert(state.status === "idle" && state.host === undefined, "a term begins without an agent");
   state.status = "taking";
   state.hesitatesSince = undefined;
-  submitToGroup(step, { kind: "take", attrs: ctx.attrs.agent as Json, ...versionField(step) });
+  const take = { kind: "take", attrs: ctx.attrs.agent as Json, ...versionField(step) };
+  submitToGroup(step, incoming(step) === undefined ? take : { ...take, awaits: true });
 }
 
 /** The group has answered the latest operation of a takeover; `latest` is its term, if known. */
@@ -142,7 +143,7 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   const { state, ctx, inner } = step;
   if (state.status === "acting" && parseResult(result).term > state.term) return resign(step);
   if (id !== state.request || state.status !== "reading") return;
-  const { term, slice, adopted, agreed = 1, closed } = parseResult(result);
+  const { term, slice, adopted, agreed = 1, closed, awaits } = parseResult(result);
   if (term > state.term || ++state.reads > readsMax) return resign(step);
   // The replica on this box has not executed the beginning of the term yet.
   if (term < state.term) return ctx.setTimer("look", readMs);
@@ -150,8 +151,12 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.agreed = agreed;
   if (closed) state.isClosed = true;
-  const handover = slice === undefined ? handoverAs("targets", step) : undefined;
-  if (handover !== undefined && handover.sources.length > 0) return beginArrival(step, handover);
+  if (awaits) return beginArrival(step);
+  if (incoming(step) !== undefined && !adopted) {
+    // Its term began before its box had entered the stage.
+    if (slice === undefined) return resign(step);
+    ctx.fail(`${ctx.attrs.name} has other data on its new boxes than in its old place`);
+  }
   if (ctx.attrs.former !== undefined && !adopted) {
     if (slice === undefined) return fetchOld(step);
     const { name } = ctx.attrs;
