@@ -36,6 +36,17 @@ export function crc32c(bytes: Uint8Array, before = 0): number {
   return ~crc >>> 0;
 }
 
+/** The same for a short text, which is several times as fast as encoding it first; undefined unless it is ASCII. */
+export function crc32cOfAscii(text: string): number | undefined {
+  let crc = ~0;
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code > 0x7f) return undefined;
+    crc = (crc >>> 8) ^ crcOf(0, crc ^ code);
+  }
+  return ~crc >>> 0;
+}
+
 // Finds the single wrong bit in bytes whose CRC-32C does not match. Disks and memory mostly flip single bits, and each
 // of 2^31 - 1 bits in a row changes the checksum differently. So a damaged record can often be repaired.
 

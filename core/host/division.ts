@@ -4,7 +4,8 @@
 //   entities, their pending work, their idempotency keys   go with their keys
 //   sessions of callers                                    go to all, since a session does not say which key it asked
 //
-// All of it depends on its arguments alone, so that the replicas of a shard come to the same state.
+// The replicas of a shard join its shares each for itself, and again when they read their logs. So a change to how shares
+// are joined is a change of the stored format.
 
 import { readJson } from "../data/json.ts";
 import { keepShared } from "../data/sharing.ts";
@@ -35,6 +36,9 @@ export type IsMine = (key: string) => boolean;
 
 type Keyed = Pick<AgentDefinition, "keyedBy">;
 
+/** How many keys are sorted between two pauses. */
+const keysAtOnce = 10_000;
+
 /** The keys of a new shard. */
 export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
   return (key) => into === 1 || shardOf(key, into) === shard;
@@ -50,20 +54,24 @@ function greatestCommonDivisor(a: number, b: number): number {
   return b === 0 ? a : greatestCommonDivisor(b, a % b);
 }
 
-/** What a new shard gets of an old one. It has the objects of `stored`, so encode it before that changes. */
-export function shareOf({ keyedBy }: Keyed, stored: unknown, isMine: IsMine): unknown {
+/** What a new shard gets of an old one. Pauses. It has the objects of `stored`, which must not change while it is used. */
+export function* shareOf(
+  { keyedBy }: Keyed,
+  stored: unknown,
+  isMine: IsMine,
+): Generator<void, unknown> {
   if (keyedBy === undefined) return stored;
-  const entities = keepShared(filtered(entitiesIn(stored), isMine));
+  const entities = keepShared(yield* filtered(entitiesIn(stored), isMine));
   const ledger = ledgerOf(stored);
   if (ledger === undefined) return entities;
   const { recent, older, since } = ledger.answers.keys;
   const isMineByName = (name: string) => isMine(entityOfKey(name));
   const keys = {
-    recent: filtered(recent, isMineByName),
-    older: filtered(older, isMineByName),
+    recent: yield* filtered(recent, isMineByName),
+    older: yield* filtered(older, isMineByName),
     since,
   };
-  const work = filtered(ledger.work, (_id, each) => isMine(entityOfWork(each)));
+  const work = yield* filtered(ledger.work, (_id, each) => isMine(entityOfWork(each)));
   return storedOf(entities, { ...ledger, answers: { ...ledger.answers, keys }, work });
 }
 
@@ -173,11 +181,15 @@ function firstStringOf(text: string): string {
   return literal.includes("\\") ? readJson(literal) as string : literal.slice(1, -1);
 }
 
-function filtered<V>(map: Map<string, V>, keeps: (key: string, value: V) => boolean) {
+function* filtered<V>(
+  map: ReadonlyMap<string, V>,
+  keeps: (key: string, value: V) => boolean,
+): Generator<void, Map<string, V>> {
   const kept = new Map<string, V>();
-  // Not by the Map's own method, which would make a snapshot that is under way write all entries at once.
-  Map.prototype.forEach.call(map, (value: V, key: string) => {
+  let count = 0;
+  for (const [key, value] of map) {
+    if (++count % keysAtOnce === 0) yield;
     if (keeps(key, value)) kept.set(key, value);
-  });
+  }
   return kept;
 }

@@ -2,6 +2,7 @@ import { assert, assertEquals, assertLess, assertStrictEquals } from "@std/asser
 import { z } from "zod";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { ShardHosts, Surroundings } from "../../tests/rigs/shard_hosts.ts";
+import { finish } from "../data/capture.ts";
 import { defineAgent } from "../define.ts";
 import { shardOf } from "../shard.ts";
 import { concerns, joinShares, shareOf, sourcesOf } from "./division.ts";
@@ -30,7 +31,7 @@ const worker = defineAgent({
   on: {
     begin(state, { job, way, target, retryMs = 100 }, ctx) {
       ctx.append(`begun ${job}`);
-      if (way === "now") return finish(state, job, ctx);
+      if (way === "now") return end(state, job, ctx);
       if (way === "alarm") return ctx.setAlarm("own", ctx.wallNow + 500, `${job}`);
       if (way === "activity") return ctx.append(`runs ${job} ${ctx.run("work", job)}`);
       const to = way === "self" ? ctx.self : ctx.self === "a" ? "b" : "a";
@@ -45,20 +46,20 @@ const worker = defineAgent({
     // A late answer. It would leave an entity behind in a shard that does not have its key.
     passed: (_state, _message, ctx) => ctx.append("late"),
   },
-  onAnswer: { pass: (state, [{ job }], ctx) => finish(state, job, ctx) },
+  onAnswer: { pass: (state, [{ job }], ctx) => end(state, job, ctx) },
   onResult: {
     work(state, { value }, ctx, job) {
       ctx.append(`ran ${job} ${value}`);
-      finish(state, job, ctx);
+      end(state, job, ctx);
     },
   },
   onTimer: {
-    own: (state, ctx, job) => finish(state, job, ctx),
+    own: (state, ctx, job) => end(state, job, ctx),
     passed: (_state, ctx, job) => ctx.answer({ type: "passed", key: ctx.key, job: Number(job) }),
   },
 });
 
-function finish({ durable }, job, ctx) {
+function end({ durable }, job, ctx) {
   ctx.append(`done ${job}`);
   ctx.answer({ type: "done", marks: durable.marks.length });
 }
@@ -226,7 +227,7 @@ Deno.test("sourcesOf() names exactly the old shards that have keys of a new one"
 
 Deno.test("an agent without keyedBy is handed over whole", () => {
   const stored = { total: 5 };
-  assertStrictEquals(shareOf({}, stored, () => false), stored);
+  assertStrictEquals(finish(shareOf({}, stored, () => false)), stored);
   assert(concerns({}, '{"amount":1}', () => false));
   const division = { from: undefined, into: undefined, shard: 0 };
   assertStrictEquals(joinShares({}, [stored], division), stored);

@@ -2,6 +2,7 @@
 
 import type { ActivityEvent, ActivityStart } from "../../core/activity.ts";
 import type { AnyMessage } from "../../core/agent.ts";
+import { finish } from "../../core/data/capture.ts";
 import { decodeData, encodeData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Batch, Envelope, Input } from "../../core/envelope.ts";
@@ -78,9 +79,10 @@ export class ShardHosts {
     const stored = this.states.map(storedIn);
     const targets = Array.from({ length: into ?? 1 }, (_, shard) => {
       const division = { from, into, shard };
-      const shares = sourcesOf(division).map((source) =>
-        [source, encodeData(shareOf(definition, stored[source], keysOf(division)))] as const
-      );
+      const shares = sourcesOf(division).map((source) => {
+        const share = finish(shareOf(definition, stored[source], keysOf(division)));
+        return [source, encodeData(share)] as const;
+      });
       return { division, shares };
     });
     return (skewMs = 0) => {

@@ -121,7 +121,7 @@ function* writeState(
     if (outbox.isMine === undefined) { for (const piece of pieces) write(outbox, piece); }
     else {
       stored ??= yield* readPieces(pieces);
-      const slices = sliceData(shareOf(definition, stored, outbox.isMine));
+      const slices = sliceData(yield* shareOf(definition, stored, outbox.isMine));
       while (!isComplete(slices)) yield write(outbox, nextSlice(slices, partLength));
     }
     write(outbox, "\n");
