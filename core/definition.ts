@@ -108,6 +108,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~leave"?: (state: object, ctx: unknown) => Done;
+  /**
+   * The attrs that a change of the grid can set without a restart. `~regrid` then runs with the new ones.
+   *
+   * @internal
+   */
+  readonly "~liveAttrs"?: readonly string[];
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

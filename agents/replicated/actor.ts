@@ -100,6 +100,7 @@ export function actorOf(
         onAttemptEnd(stepOf(state, ctx), event),
     },
     ...{
+      "~liveAttrs": ["former"],
       "~regrid"(state: Actor, ctx: ActorContext) {
         rerouteAgent(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));

@@ -3,7 +3,7 @@
 import type { ActivityOutput } from "../activity.ts";
 import { type AnyMessage, type AskOptions, timerMsMax } from "../agent.ts";
 import { ask, withId } from "../ask.ts";
-import { AgentFailure, type AgentInstance } from "./instance.ts";
+import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import type { AgentDefinition } from "../definition.ts";
@@ -66,7 +66,7 @@ export function passTo(ctx: { readonly self: AgentId }, agent: AgentId, message:
 /** Each agent has one, which is open only while a handler runs. */
 export class RecordingContext implements HostingContext, Step {
   readonly self: AgentId;
-  readonly attrs: unknown;
+  attrs: unknown;
   #from: AgentId;
   #open = false;
   /** For the host only, like `asked`; the types that handlers see do not have it. */
@@ -83,6 +83,11 @@ export class RecordingContext implements HostingContext, Step {
     this.attrs = instance.attrs;
     this.instance = instance;
     this.#effects = effects;
+  }
+
+  rebind(binding: Binding): void {
+    this.instance.rebind(binding);
+    this.attrs = binding.attrs;
   }
 
   open(from: AgentId): void {

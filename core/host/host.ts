@@ -265,8 +265,8 @@ export class Host {
     this.#last = undefined;
     const contexts = begun.map((instance) => new RecordingContext(instance, this.#effects));
     for (const context of contexts) this.#contexts.set(context.self, context);
-    for (const [agent, definition] of rebound) {
-      before.get(agent)?.instance.rebind(definition);
+    for (const [agent, binding] of rebound) {
+      before.get(agent)?.rebind(binding);
       this.#runHook(before.get(agent), "~regrid");
     }
     // At once, so that queued mail finds them running.

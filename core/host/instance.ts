@@ -60,16 +60,27 @@ export interface Intake {
 
 const isAnything = () => true;
 
+/** What ties an agent to a grid. */
+export type Binding = Pick<AgentInstance, "entry" | "definition" | "attrs">;
+
+/** @throws {TypeError} if the grid's attrs do not satisfy the definition. */
+export function attrsOf(entry: AgentEntry, definition: AgentDefinition): unknown {
+  const attrs = validate(definition.attrs, entry.attrs);
+  if (attrs.ok) return deepFreeze(attrs.value);
+  const why = describeIssues(attrs.issues, "attrs");
+  throw new TypeError(`Cannot make agent ${entry.id} of type ${definition.type}: ${why}`);
+}
+
 /**
  * An agent's definition and state. Only its host calls it.
  *
  * @internal
  */
 export class AgentInstance {
-  readonly entry: AgentEntry;
+  entry: AgentEntry;
   readonly diskName: AgentId;
   definition: AgentDefinition;
-  readonly attrs: unknown;
+  attrs: unknown;
   readonly random: Random;
   status: InstanceStatus = "idle";
   /**
@@ -112,12 +123,7 @@ export class AgentInstance {
     this.entry = entry;
     this.diskName = diskNameOf(entry);
     this.definition = definition;
-    const attrs = validate(definition.attrs, entry.attrs);
-    if (!attrs.ok) {
-      const why = describeIssues(attrs.issues, "attrs");
-      throw new TypeError(`Cannot make agent ${entry.id} of type ${definition.type}: ${why}`);
-    }
-    this.attrs = deepFreeze(attrs.value);
+    this.attrs = attrsOf(entry, definition);
     this.random = random;
     this.#quick = definition["~quick"] ?? new QuickChecks();
   }
@@ -290,9 +296,11 @@ export class AgentInstance {
     return this.tap = new Tap(this.#stored?.data ?? null);
   }
 
-  /** Goes on under a definition of the same code, made for another grid. */
-  rebind(definition: AgentDefinition): void {
+  /** Goes on in another grid, under a definition of the same code. */
+  rebind({ entry, definition, attrs }: Binding): void {
+    this.entry = entry;
     this.definition = definition;
+    this.attrs = attrs;
     this.#intakes.clear();
     this.#lastType = undefined;
   }

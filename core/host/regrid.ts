@@ -1,6 +1,6 @@
 // What becomes of the agents of a box when its grid changes while it runs:
 //
-//   same type and attrs    goes on undisturbed, also with other routes
+//   same type and attrs    goes on undisturbed, also with other routes, or other `~liveAttrs`
 //   other type or attrs    starts again with its durable state
 //   new on this box        starts without data; a "former" part takes those of the agent that it stands for, and
 //                          an agent those of its heir
@@ -12,9 +12,9 @@ import type { AgentDefinition } from "../define.ts";
 import { assert } from "../error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../grid.ts";
 import type { AgentId } from "../id.ts";
-import { heirOf, roleOf } from "../parts.ts";
+import { heirOf } from "../parts.ts";
 import type { Random } from "../random.ts";
-import { AgentInstance } from "./instance.ts";
+import { AgentInstance, attrsOf, type Binding } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 
 export interface Succession {
@@ -22,8 +22,8 @@ export interface Succession {
   readonly ended: readonly AgentId[];
   /** Built, and not started yet. */
   readonly begun: readonly AgentInstance[];
-  /** The agents that go on, and whose definitions were made for the new grid. */
-  readonly rebound: ReadonlyMap<AgentId, AgentDefinition>;
+  /** The agents that go on, and follow the new grid by `~regrid` or `~liveAttrs`. */
+  readonly rebound: ReadonlyMap<AgentId, Binding>;
 }
 
 /** @throws {TypeError} if the type of an entry is not defined. */
@@ -36,9 +36,10 @@ export function definitionFor(
   throw new TypeError(`Cannot make agent ${id}: type ${JSON.stringify(type)} is not defined`);
 }
 
-/** `bootstrap` counts only at the first start of a replica, and `former` only until the group of an actor has data. */
-function settingsOf({ type, attrs: { bootstrap: _, ...attrs } }: AgentEntry): number {
-  return digestOf([type, roleOf(type) === "actor" ? { ...attrs, former: null } : attrs]);
+/** `bootstrap` counts only at the first start of a replica. */
+function settingsOf({ type, attrs }: AgentEntry, live: readonly string[]): number {
+  const fixed = Object.entries(attrs).filter(([key]) => key !== "bootstrap" && !live.includes(key));
+  return digestOf([type, Object.fromEntries(fixed)]);
 }
 
 /** Makes the agents that the next grid needs. It changes none of those that run. */
@@ -49,11 +50,12 @@ export function succession(
 ): Succession {
   const ended = new Set(running.keys());
   const begun: AgentInstance[] = [];
-  const rebound = new Map<AgentId, AgentDefinition>();
+  const rebound = new Map<AgentId, Binding>();
   const predecessors = byPresentNames(running, grid);
   for (const entry of agentsOf(grid, box)) {
     const { id } = entry;
     const definition = definitionFor(entry, definitions);
+    const live = definition["~liveAttrs"] ?? [];
     const heir = running.get(heirOf(id));
     const before = running.get(id) ?? (heir?.diskName === id ? heir : predecessors.get(id));
     assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
@@ -63,11 +65,12 @@ export function succession(
       begun.push(instance);
     } else if (before.entry.id !== id) {
       begun.push(before.renamed(definition, randomOf(id), entry));
-    } else if (settingsOf(before.entry) !== settingsOf(entry)) {
+    } else if (settingsOf(before.entry, live) !== settingsOf(entry, live)) {
       begun.push(before.successor(definition, randomOf(id), entry));
     } else {
       ended.delete(id);
-      if (definition["~regrid"] !== undefined) rebound.set(id, definition);
+      if (definition["~regrid"] === undefined && live.length === 0) continue;
+      rebound.set(id, { entry, definition, attrs: attrsOf(entry, definition) });
     }
   }
   return { ended: [...ended], begun, rebound };
