@@ -141,6 +141,8 @@ export type FaultAct =
     readonly boxes?: readonly string[];
     /** Until all faults end, each box that makes the note is cut off from these boxes, until another one makes it. */
     readonly chasedFrom?: readonly string[];
+    /** Set if `at` is a moment of a change: the boxes that crash then. */
+    readonly victims?: readonly string[];
   }
   | { readonly kind: "fullDisk"; readonly box: string; readonly roomBytes: number }
   /** `isSuspended`: its monotonic clock stands still, too. */
@@ -412,6 +414,9 @@ export function describeAct(act: FaultAct): string {
     case "lostDisk":
       return `${act.box} loses its disk`;
     case "ambush":
+      if (act.victims !== undefined) {
+        return `the power of ${act.victims.join(", ")} fails ${act.delayUs} us after ${act.at}`;
+      }
       if (act.chasedFrom !== undefined) {
         return `each box to reach "${act.at}" is cut off from ${
           act.chasedFrom.join(", ")

@@ -6,7 +6,7 @@ import type { Done } from "../../core/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
@@ -142,9 +142,18 @@ export type Shown = (definition: AgentDefinition, state: object) => object | und
 /** Wraps a state before others get it. */
 type Guard = (state: object | undefined, definition: AgentDefinition) => unknown;
 
+type Placed = readonly [view: AgentView<unknown>, since: number];
+
 /** Checks the invariants of one run. */
 export class InvariantWatch {
   shown: Shown = (_definition, state) => state;
+  /**
+   * In a change: since which stage an agent or its group has been where it is. Once an agent has run in its new place,
+   * the old one is not shown, though it may not know yet that it is over.
+   *
+   * @internal
+   */
+  sinceOf: (entry: AgentEntry) => number = () => 0;
   /** The invariant that was broken, or not true yet, at the last look. */
   broken: Mismatch | undefined;
   readonly #world: Watched;
@@ -154,6 +163,8 @@ export class InvariantWatch {
   readonly #readOnly = new ReadOnly();
   /** The latest term of each agent on several boxes, by shard. An actor of an earlier one may not know that it is over. */
   readonly #terms = new Map<string, number>();
+  /** By agent: the latest {@linkcode sinceOf} of a place in which it has run. */
+  readonly #places = new Map<string, number>();
   /** How many records of each box a crash could still take. */
   readonly #unsynced = new Map<string, number>();
 
@@ -279,29 +290,39 @@ export class InvariantWatch {
   }
 
   #agents(guard: Guard): AgentView<unknown>[] {
-    const views: AgentView<unknown>[] = [];
-    for (const { id, type, box } of this.#grid.agents.values()) {
+    const views: Placed[] = [];
+    for (const entry of this.#grid.agents.values()) {
+      const { id, type, box } = entry;
       // The data that an agent has left on its old box have its type, but never change.
       if (roleOf(type) === "former" || roleOf(type) === "heir") continue;
       const view = this.#agent(id, box, guard);
-      if (view !== undefined) views.push(view);
+      if (view !== undefined) views.push([view, this.sinceOf(entry)]);
     }
-    return [...views, ...this.#replicated(guard)];
+    views.push(...this.#replicated(guard));
+    for (const [{ id }, since] of views) {
+      if (since > (this.#places.get(id) ?? 0)) this.#places.set(id, since);
+    }
+    return views.filter(([{ id }, since]) => since >= (this.#places.get(id) ?? 0)).map(([view]) =>
+      view
+    );
   }
 
   /** The agents that live on several boxes, by their own names, as the latest actor of each shard has them. */
-  #replicated(guard: Guard): AgentView<unknown>[] {
-    const views = new Map<string, AgentView<unknown>>();
-    for (const { id: actor, type, box } of this.#grid.agents.values()) {
+  #replicated(guard: Guard): Placed[] {
+    const views = new Map<string, Placed>();
+    for (const entry of this.#grid.agents.values()) {
+      const { id: actor, type, box } = entry;
       const state = roleOf(type) === "actor" ? this.#world.inspect(actor)?.state : undefined;
       const running = state && agentIn(state);
-      const shard = groupOf(actor);
-      if (running === undefined || (this.#terms.get(shard) ?? 0) > running.term) continue;
+      if (running === undefined) continue;
+      const since = this.sinceOf(entry);
+      const shard = `${groupOf(actor)} ${since}`;
+      if ((this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, definition, isCommitted: synced } = running;
       const shown = guard(this.shown(definition, running.state), definition);
       this.#terms.set(shard, term);
       if (shown === undefined) views.delete(shard);
-      else views.set(shard, { id, box, type: definition.type, state: shown, synced });
+      else views.set(shard, [{ id, box, type: definition.type, state: shown, synced }, since]);
     }
     return [...views.values()];
   }

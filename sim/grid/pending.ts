@@ -10,6 +10,7 @@ import type { Host } from "../../core/host/host.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/ledger.ts";
 import type { Timer } from "../../core/host/timers.ts";
 import { dueTimer } from "../../core/host/work.ts";
+import type { AgentId } from "../../core/id.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
 import { describeWork, formatSpan } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
@@ -194,6 +195,8 @@ export class PendingWatch {
     const all = [...this.#grid.agents.values()]
       .filter(({ id, type }) => roleOf(type) === "actor" && groupOf(id) === name);
     if (all.length > 0) return 2 * (inCore.get(name) ?? 0) > all.length;
+    // A change has removed it.
+    if (!this.#grid.agents.has(name as AgentId)) return false;
     const { status = "idle" } = this.#world.inspect(name) ?? {};
     return this.#core?.includes(this.#world.boxOf(name)) === true &&
       status !== "stopped" && status !== "failed";

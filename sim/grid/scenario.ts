@@ -124,7 +124,9 @@ export function workloadOf(
 }
 
 /** The model that judges the answers; undefined if none does. */
-export function modelOf({ simulation, model }: GridSimulation): Model<unknown> | undefined {
+export function modelOf(
+  { simulation, model }: Pick<GridSimulation, "simulation" | "model">,
+): Model<unknown> | undefined {
   if (model !== undefined) return model;
   if (simulation.model === "kv") return kvModel;
   return simulation.model === "counter" ? counterModel : undefined;
@@ -176,10 +178,10 @@ function homesOf(name: string, { agents }: Grid): BoxId[] {
 }
 
 /** A play with its invariants. `done` is called after every event, so they are checked there. */
-function watched(
+export function watched(
   play: Play,
   watch: InvariantWatch,
-  replicated: Replicated,
+  replicated: Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">,
   pending: PendingWatch,
 ): Play {
   let core: readonly string[] = [];

@@ -27,7 +27,7 @@ const compareMs = 20;
 export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: Program): Play {
   const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
   const groups = groupsIn(next);
-  const agreement = new Agreement(world, groups.map((group) => judgeOf(group, next, stage)));
+  const hasAgreed = agreementIn(next, stage);
   // During the upgrade of an agent to another version, its replicas hold the state in different forms.
   const comparable = groups.filter((group) => group.every(({ id }) => !isRaised(id, old, next)))
     .map((group) =>
@@ -57,8 +57,15 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
       isHealed = true;
       play.healed?.(core);
     },
-    converged: () => (play.converged?.() ?? true) && agreement.isReached(),
+    converged: () => (play.converged?.() ?? true) && hasAgreed(),
   };
+}
+
+/** Makes the test of whether the replicas of every group have agreed. Call that after each event, once all is answered. */
+export function agreementIn(program: Program, stage: Stage<string>): () => boolean {
+  const judges = groupsIn(program).map((group) => judgeOf(group, program, stage));
+  const agreement = new Agreement(stage.world, judges);
+  return () => agreement.isReached();
 }
 
 /** Whether a replica keeps the records of an agent whose version the upgrade raises. */

@@ -13,6 +13,7 @@ import {
   withoutFaults,
   withSpecialCases,
 } from "../faults/schedule.ts";
+import { drawAimed } from "../faults/aimed.ts";
 import { drawRollout, type UpgradeStep } from "../faults/rollout.ts";
 import { formatScript, type ScriptStep } from "../faults/script.ts";
 import type { Exposure, Scenario, Sizes } from "./scenario.ts";
@@ -52,6 +53,8 @@ export interface Plan {
 }
 
 export const calmMsDefault = 20;
+/** A grid that spares one of these has no crashes that are aimed at its change. */
+const crashes = ["kill", "powerCut", "ambush"] as const;
 const safetyMsDefault = [500, 3000] as const;
 
 /**
@@ -81,6 +84,11 @@ export function makePlan(scenario: Scenario, seed: bigint, changes: Changes = {}
   };
   const sizes = { ...drawn, ...checkSizes(scenario, changes.sizes ?? {}) };
   const drawnSteps = drawSchedule(seed, weather, scene);
+  if (scene.aims !== undefined && !crashes.some((kind) => climate.spares?.includes(kind))) {
+    for (const step of drawAimed(seed, scene.aims, scene.victims)) {
+      drawnSteps.push({ id: drawnSteps.length + 1, ...step });
+    }
+  }
   const ownSteps = script.map((step, index): FaultStep => ({
     id: drawnSteps.length + index + 1,
     ...step,

@@ -14,6 +14,7 @@ import { causesOf } from "./causes.ts";
 import { strokeAt } from "../diagram/layout.ts";
 import { describeWrongAnswer, findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import { type Call, History } from "../checker/history.ts";
+import { AimedCrashes, isAimed } from "../faults/aimed.ts";
 import { ColdStart } from "../faults/cold_start.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
 import { Rollout } from "../faults/rollout.ts";
@@ -27,7 +28,7 @@ import {
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
 import { describeStandingBy, unansweredIn } from "./liveness.ts";
-import type { Exposure, Play, Scenario } from "./scenario.ts";
+import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade, sameVersionAdvice } from "../world/upgrade.ts";
@@ -221,6 +222,7 @@ class Run {
       ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
       definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
       ...scenario.old === undefined ? {} : { old: scenario.old(sizes) },
+      ...scenario.course && { course: scenario.course(sizes) },
       ...scenario.standIns && { standIns: scenario.standIns },
       seed,
       network,
@@ -303,18 +305,28 @@ class Run {
       unjudged: (what) => void (unjudged ??= what),
     });
     const injector = new Injector(world, exposure, this.#count, play);
-    injector.plan(schedule);
+    injector.plan(schedule.filter((step) => !isAimed(step)));
+    const { change } = play;
+    const aimed = change &&
+      new AimedCrashes(world, schedule.filter(isAimed), this.#count, change.momentsOf);
     new Rollout(world, upgrades, this.#count);
     world.start();
     const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
-    world.runUntil(() => (play.done() && isUpgraded()) || world.now >= safetyMs, {
+    const isChanged = () => isUpgraded() && (change?.isOver() ?? true);
+    world.runUntil(() => (play.done() && isChanged()) || world.now >= safetyMs, {
       withinMs: safetyMs,
     });
     // An upgrade is over only when it has reached every box.
-    const core = this.#plan.isCalm || upgrades.length > 0
-      ? boxes
-      : play.core?.(this.#random) ?? drawCore(this.#random, boxes, exposure.quorum);
-    if (upgrades.length > 0) {
+    const core = change?.core ??
+      (this.#plan.isCalm || upgrades.length > 0
+        ? boxes
+        : play.core?.(this.#random) ?? drawCore(this.#random, boxes, exposure.quorum));
+    if (change !== undefined) {
+      injector.heal(core);
+      this.#awaitChange(play, change);
+      aimed?.end();
+      play.healed?.(core);
+    } else if (upgrades.length > 0) {
       // First, so that each client has an answer from the new code.
       injector.heal(core);
       world.runUntil(() => (play.done(), isUpgraded()), {
@@ -333,6 +345,16 @@ class Run {
     play.conclude?.();
     if (play.model !== undefined) this.#explain(play.model);
     if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
+  }
+
+  #awaitChange(play: Play, change: ChangePlay): void {
+    const withinMs = Math.max(livenessMsDefault, this.#scenario.livenessMs ?? 0);
+    this.world.runUntil(() => (play.done(), change.isOver()), {
+      withinMs,
+      get what() {
+        return `the change to finish: ${change.waitsFor()}`;
+      },
+    });
   }
 
   /** Cuts one link for good, as long as there is a way around it. */

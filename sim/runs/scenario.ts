@@ -10,8 +10,11 @@ import type { Random } from "../../core/random.ts";
 import type { Mismatch } from "../checker/expected.ts";
 import type { History } from "../checker/history.ts";
 import type { Model } from "../checker/model.ts";
+import type { Aim } from "../faults/aimed.ts";
 import type { Count, Quorum } from "../faults/injector.ts";
 import type { Chase, Climate, Groups, Isolation } from "../faults/schedule.ts";
+import type { WorldEvent } from "../world/event.ts";
+import type { Course } from "../world/staging.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { OldCode } from "../world/upgrade.ts";
@@ -33,6 +36,12 @@ export interface Exposure {
    * the disk; default: `append` and `sync`. At an `Isolation` the box does not crash, but is cut off.
    */
   readonly ambushes?: readonly (string | Isolation)[];
+  /**
+   * The moments of a change at which boxes crash, by kind: see {@linkcode Play.change}.
+   *
+   * @internal
+   */
+  readonly aims?: readonly (readonly Aim[])[];
   /** The leaders that some runs cut off, one after the other; default: none. */
   readonly chase?: Chase;
   /** The replicated groups, for the faults that only they have; default: none. */
@@ -70,8 +79,26 @@ export interface Stage<S extends string> {
   readonly unjudged?: (what: string) => void;
 }
 
+/**
+ * The change of the grid in a run.
+ *
+ * @internal
+ */
+export interface ChangePlay {
+  /** The boxes that are not lost for good. */
+  readonly core: readonly string[];
+  /** Whether all of them run the last grid. */
+  isOver(): boolean;
+  /** Where they are instead. */
+  waitsFor(): string | undefined;
+  /** Which of `Exposure.aims` an event is. */
+  momentsOf(event: WorldEvent): readonly string[];
+}
+
 /** The workload of one run, and its checks. */
 export interface Play {
+  /** @internal */
+  readonly change?: ChangePlay;
   /** How many operations were answered; a run that ends with none has failed. */
   committed(): number;
   /** Whether all requests are answered; called after every event. */
@@ -142,6 +169,12 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly hasAlarms?: boolean;
   /** Makes each run the rehearsal of an upgrade: its boxes begin with this code, and get the new one in turn. */
   old?(sizes: Sizes<S>): OldCode;
+  /**
+   * See `WorldOptions.course`.
+   *
+   * @internal
+   */
+  course?(sizes: Sizes<S>): Course;
   /** Faults that it does not promise to survive. */
   readonly spares?: readonly FaultKind[];
   /** Where faults may strike a grid of these sizes; default: everywhere. */

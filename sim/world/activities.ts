@@ -4,14 +4,23 @@
 import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/activity.ts";
 import type { ActivityFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { type Grid, ownNameOf } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/parts.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { type Delay, drawDelay } from "./chance.ts";
-import { failed, playAttempt, type StandIns, statesOf, unplayed } from "./stand_in.ts";
+import {
+  failed,
+  playAttempt,
+  type StandIn,
+  type StandIns,
+  statesOf,
+  unplayed,
+} from "./stand_in.ts";
 import type { HttpWorld } from "./http.ts";
+import { enteredNote } from "./service_words.ts";
 import type { Transcript } from "./transcript.ts";
 
 /** For each fault of activities, the share of attempts that have it; default 0. */
@@ -39,8 +48,9 @@ export interface ActivityWorld extends HttpWorld {
 interface Attempt {
   readonly box: BoxId;
   readonly agent: AgentId;
-  /** How often its box had crashed before. */
+  /** How often its box had crashed before, or a change had ended its agent there. */
   readonly life: number;
+  readonly standIn: StandIn | undefined;
   readonly start: ActivityStart;
 }
 
@@ -80,7 +90,7 @@ export class SimulatedActivities {
   readonly #world: ActivityWorld;
   readonly #standIns: StandIns;
   readonly #random: Random;
-  readonly #lives = new Map<BoxId, number>();
+  readonly #lives = new Map<string, number>();
   /** The attempts that go on only once their hosts have given them up. */
   readonly #hanging = new Map<Attempt, () => void>();
   #underWay = 0;
@@ -94,8 +104,10 @@ export class SimulatedActivities {
     if (this.states.size === 0) return;
     world.observe((event) => {
       if (event.kind === "crash") {
-        this.#lives.set(event.box, this.#lifeOf(event.box) + 1);
-        this.#release(({ box }) => box === event.box);
+        this.#end(event.box);
+      } else if (event.kind === "note" && event.note.event === enteredNote) {
+        const { ended } = fieldsOf(event.note.detail);
+        for (const agent of Array.isArray(ended) ? ended : []) this.#end(event.box, agent);
       } else if (event.kind === "output" && event.output.output.device === "activity") {
         this.#take(event.box, event.output.agent, event.output.output.output);
       }
@@ -107,13 +119,28 @@ export class SimulatedActivities {
     return this.#underWay > 0;
   }
 
-  #lifeOf(box: BoxId): number {
-    return this.#lives.get(box) ?? 0;
+  #lifeOf({ box, agent }: Pick<Attempt, "box" | "agent">): number {
+    return (this.#lives.get(box) ?? 0) + (this.#lives.get(`${box} ${agent}`) ?? 0);
+  }
+
+  /** Gives up the attempts of a box, or of one agent there. */
+  #end(box: BoxId, agent?: AgentId): void {
+    const key = agent === undefined ? box : `${box} ${agent}`;
+    this.#lives.set(key, (this.#lives.get(key) ?? 0) + 1);
+    this.#release((each) => each.box === box && each.agent === (agent ?? each.agent));
   }
 
   #take(box: BoxId, agent: AgentId, output: ActivityOutput): void {
     if (output.type === "start") {
-      return this.#begin({ box, agent, life: this.#lifeOf(box), start: output });
+      const entry = this.#world.grid.agents.get(agent);
+      const standIn = entry && this.#standIns[ownNameOf(entry)];
+      return this.#begin({
+        box,
+        agent,
+        life: this.#lifeOf({ box, agent }),
+        standIn,
+        start: output,
+      });
     }
     this.#release((each) =>
       each.agent === agent && (output.type === "cancelAll" || each.start.id === output.id)
@@ -153,7 +180,7 @@ export class SimulatedActivities {
     if (!isLate) return this.#after(usual, arrive);
     this.#after(usual, () => {
       this.#note(attempt, "fault.lateAnswer");
-      const hangs = this.#random() < hangingShare && attempt.life === this.#lifeOf(attempt.box);
+      const hangs = this.#random() < hangingShare && attempt.life === this.#lifeOf(attempt);
       if (hangs) this.#hanging.set(attempt, arrive);
       else this.#after(late, arrive);
     });
@@ -168,17 +195,17 @@ export class SimulatedActivities {
   }
 
   #act(attempt: Attempt): ActivityEvent {
-    const entry = this.#world.grid.agents.get(attempt.agent);
-    const standIn = entry && this.#standIns[ownNameOf(entry)];
-    const { start } = attempt;
+    const { start, standIn } = attempt;
     // Only the old code of an upgrade can have an activity that the grid does not know.
     if (standIn?.activities[start.name] === undefined) return failed(start, "no stand-in plays it");
     this.#note(attempt, "activity.acts", { input: start.input });
     return playAttempt(standIn, this.states.get(standIn.name), start, this.#random);
   }
 
-  #answer({ box, agent, life }: Attempt, event: ActivityEvent): void {
-    if (life === this.#lifeOf(box)) this.#world.tell(agent, { device: "activity", event });
+  #answer(attempt: Attempt, event: ActivityEvent): void {
+    const { box, agent, life } = attempt;
+    if (life !== this.#lifeOf(attempt) || this.#world.grid.agents.get(agent)?.box !== box) return;
+    this.#world.tell(agent, { device: "activity", event });
   }
 
   #note({ box, agent, start }: Attempt, event: string, more?: { readonly input: Json }): void {

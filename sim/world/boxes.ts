@@ -12,7 +12,7 @@ export interface OneWay {
 
 /** Reads the state of one agent without looking for its box. Judges do that many times for each event. */
 export class Probe {
-  readonly box: SimulatedBox;
+  box: SimulatedBox;
   readonly #agent: AgentId;
 
   constructor(box: SimulatedBox, agent: AgentId) {
@@ -27,13 +27,26 @@ export class Probe {
 }
 
 export class Boxes {
-  readonly #grid: Grid;
+  #grid: Grid;
+  readonly #all: Grid;
   readonly #boxes = new Map<string, SimulatedBox>();
   readonly #probes = new Map<string, Probe>();
 
-  constructor(grid: Grid, make: (box: BoxId) => SimulatedBox) {
+  /** @param all Also has the agents that a change adds or removes. */
+  constructor(grid: Grid, all: Grid, make: (box: BoxId) => SimulatedBox) {
     this.#grid = grid;
+    this.#all = all;
     for (const box of grid.boxes) this.#boxes.set(box, make(box));
+  }
+
+  get grid(): Grid {
+    return this.#grid;
+  }
+
+  /** A change has put agents on other boxes. */
+  follow(grid: Grid): void {
+    this.#grid = grid;
+    for (const [agent, probe] of this.#probes) probe.box = this.get("find", this.entry(agent).box);
   }
 
   all(): Iterable<SimulatedBox> {
@@ -94,7 +107,7 @@ export class Boxes {
 
   /** @throws {RangeError} if the grid has no such agent. */
   entry(name: string): AgentEntry {
-    const entry = this.#grid.agents.get(name as AgentId);
+    const entry = this.#grid.agents.get(name as AgentId) ?? this.#all.agents.get(name as AgentId);
     if (entry !== undefined) return entry;
     const names = [...this.#grid.agents.keys()].join(", ");
     throw new RangeError(`Cannot find agent "${name}", expected one of ${names}`);

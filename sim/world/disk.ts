@@ -238,6 +238,11 @@ export class Disk {
     return this.#read().images.get(agent);
   }
 
+  /** The same of all agents. */
+  images(): ReadonlyMap<AgentId, DurableImage> {
+    return this.#read().images;
+  }
+
   /** What it holds of each agent, and how many records its journals have. */
   #read(): { readonly images: ReadonlyMap<AgentId, DurableImage>; readonly records: number } {
     const journals = [...this.#earlier, concat(this.#chunks)];

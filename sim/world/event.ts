@@ -1,12 +1,18 @@
 // What happens in a simulated world, as observers, the transcript and its hash see it.
 
 import { plural } from "../../core/config/wording.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { DeviceEvent, DeviceOutput } from "../../core/devices.ts";
 import type { Append, Envelope, Fault, Note, Output } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { withoutTags } from "../../core/tags.ts";
-import { describeAttempt, describeRecord, describeServiceNote } from "./service_words.ts";
+import {
+  describeAttempt,
+  describeRecord,
+  describeServiceNote,
+  enteredNote,
+} from "./service_words.ts";
 import { standstillPpm } from "./clock.ts";
 import type { RunningHash } from "./running_hash.ts";
 
@@ -315,6 +321,8 @@ function describeBoxEvent(event: BoxEvent): string {
     }
     case "note": {
       const { agent, event: name, detail } = event.note;
+      const { stage, words } = fieldsOf(detail);
+      if (name === enteredNote && agent === undefined) return `${box} enters ${stage}: ${words}`;
       return describeServiceNote(event.note) ??
         `${agent ?? box} *  ${name}${detail === undefined ? "" : ` ${JSON.stringify(detail)}`}`;
     }

@@ -2,8 +2,10 @@
 
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
 import type { DiskOptions } from "./disk.ts";
 import type { NetworkOptions } from "./network.ts";
+import type { Course } from "./staging.ts";
 import type { StandIns } from "./stand_in.ts";
 import type { StackOf } from "./thrown.ts";
 import type { OldCode } from "./upgrade.ts";
@@ -23,6 +25,12 @@ export interface WorldOptions {
   readonly standIns?: StandIns;
   /** What some boxes run instead, until `World.upgrade`; default: all have the code above from the beginning. */
   readonly old?: OldCode;
+  /**
+   * What the boxes run if their grid changes in the run. `grid` then has all boxes that ever take part.
+   *
+   * @internal
+   */
+  readonly course?: Course;
   /** From 0 to 2^64 - 1: all randomness comes from it, and equal seeds give equal runs. */
   readonly seed: bigint;
   /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
@@ -55,4 +63,12 @@ export interface RunUntilOptions {
   readonly withinMs?: number;
   /** What it waits for, for the error: `the answer`. */
   readonly what?: string;
+}
+
+/** What a box takes from the options of its world, with the defaults. */
+export function optionsOfBox(box: BoxId, options: WorldOptions) {
+  const { grid, laterGrid = grid, seed, checks = true, loss = 0, disk = {} } = options;
+  const old = options.old?.boxes.includes(box) ? options.old : undefined;
+  const { sendBeforeSync = false } = options;
+  return { box, grid, laterGrid, old, seed, checks, loss, disk, sendBeforeSync };
 }

@@ -11,6 +11,9 @@ export const skipNote = "time.skipped";
 /** A note that only a story has. Its detail is the sentence. */
 export const remarkNote = "story.remark";
 
+/** The note of a box that enters a stage of a change. Its detail has the `stage`, its `words`, and who has `ended`. */
+export const enteredNote = "grid.entered";
+
 /** The end of an idempotency key, which is enough to tell the activities of a story apart. */
 const shortId = (id: string) => `#${id.slice(-4)}`;
 

@@ -15,6 +15,8 @@ import { Inbox } from "./inbox.ts";
 import type { Load } from "./load.ts";
 import type { Network } from "./network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
+import { enteredNote } from "./service_words.ts";
+import type { Images, Setting, Staging } from "./staging.ts";
 import type { Timeline } from "./timeline.ts";
 import type { BoxEvent, WorldEvent } from "./event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
@@ -40,6 +42,8 @@ export interface SimulatedBoxOptions
   readonly laterGrid: Grid;
   /** What it runs until it is upgraded; undefined if it has the code above from the beginning. */
   readonly old: Code | undefined;
+  /** Decides what it runs, if the grid changes in this run. */
+  readonly staging: Staging | undefined;
   readonly loss: number;
   readonly disk: DiskOptions;
   readonly sendBeforeSync: boolean;
@@ -57,10 +61,17 @@ interface Life {
   readonly commit: CommitPath;
   /** While it stops: the agents that have not ended. */
   awaited?: Set<AgentId>;
+  /** What it runs, if the grid changes in this run. */
+  setting: Setting | undefined;
+  /** What waits until a snapshot has replaced the data that it has discarded. */
+  afterSnapshot?: (() => void)[] | undefined;
 }
 
 /** How many places a note names at which a snapshot differs from its state. */
 const placesMax = 3;
+
+/** How soon a box tries again to enter a stage. */
+const busyUs = 200;
 
 /** How a box goes down. */
 export type CrashReason =
@@ -140,7 +151,7 @@ export class SimulatedBox {
 
   /** Starts the box with what its disk holds; `loss` applies to this life. */
   start(loss = this.#options.loss): void {
-    const { box, seed } = this.#options;
+    const { box, seed, staging } = this.#options;
     const atUs = this.#time.nowUs;
     const { images, records, tornBytes } = this.disk.open();
     if (this.#old !== undefined && this.#hasNewCode) {
@@ -149,8 +160,10 @@ export class SimulatedBox {
       this.#emitEvent({ kind: "upgrade", hasSnapshot: this.disk.snapshotBytes > 0, records });
       requireSameStates(box, images, old, this.#options);
     }
-    const { definitions, ...grids } = this.#old ?? this.#options;
-    const plain = this.#starts === 0 ? grids.grid : grids.laterGrid;
+    const setting = staging?.settingAtStart(box, images, this.#starts === 0);
+    const code = this.#old ?? this.#options;
+    const { definitions } = setting ?? code;
+    const plain = setting?.grid ?? (this.#starts === 0 ? code.grid : code.laterGrid);
     const grid = this.load?.scale(plain) ?? plain;
     // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
     // numbers, which the seeds in tests/sim/seeds.txt rely on.
@@ -162,6 +175,7 @@ export class SimulatedBox {
       loss,
       seed: lifeSeed,
       reuseBatch: true,
+      ...staging && { isGuest: staging.isGuest },
       wallNow: () => this.#clock.wallNow(this.#time.nowUs),
     });
     this.#clock = new Clock(
@@ -182,9 +196,53 @@ export class SimulatedBox {
       return this.start(loss);
     }
     const commit = this.#drive(host);
-    this.#life = { host, commit };
+    this.#life = { host, commit, setting };
+    if (setting !== undefined) staging?.runs(box, setting, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
     commit.take(batch);
+    if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
+  }
+
+  /** Takes mail from a guest, unless it is down. */
+  visit(envelope: Envelope): void {
+    if (this.up) this.#at(this.#time.nowUs, () => this.takeMail({ kind: "mail", envelope }));
+  }
+
+  /** Runs a stage of a change, unless it has come further, and deletes the data that it no longer needs. */
+  enter(settingOf: (images: Images) => Setting, entered: () => void, afterUs = 0): void {
+    const life = this.#life;
+    if (life === undefined) return;
+    this.#at(this.#time.nowUs + afterUs, () => {
+      const { host, commit } = life;
+      // Agents that restart get a copy of their state, which must be what was written, and in no other capture.
+      if (commit.isCompacting || host.agents.some((id) => host.inspect(id)?.tainted)) {
+        return this.enter(settingOf, entered, busyUs);
+      }
+      const setting = settingOf(this.disk.images());
+      const { order = 0 } = life.setting ?? {};
+      if (setting.order > 0 && setting.order < order) return;
+      if (setting.order !== order || order === 0) this.#regrid(life, setting);
+      if (life.afterSnapshot === undefined) entered();
+      else life.afterSnapshot.push(entered);
+    });
+  }
+
+  #regrid(life: Life, setting: Setting): void {
+    const { ended, batch } = life.host.regrid(this.#now, setting.grid, setting.definitions);
+    life.setting = setting;
+    this.#options.staging?.runs(this.id, setting, false);
+    if (setting.title !== undefined) {
+      const detail = { ...setting.title, ended: [...ended] };
+      this.#emitEvent({ kind: "note", note: { agent: undefined, event: enteredNote, detail } });
+    }
+    this.#carryOut(batch);
+    this.#discard(setting.discarded.filter((id) => ended.includes(id)));
+  }
+
+  #discard(agents: readonly AgentId[]): void {
+    if (agents.length === 0 || this.#life === undefined) return;
+    this.#life.afterSnapshot ??= [];
+    this.#life.commit.compact();
   }
 
   /** Ends the box at once. It loses its memory, and what its disk had not synced, or not even written. */
@@ -205,7 +263,7 @@ export class SimulatedBox {
    * in another box sees no difference to a box that was killed then.
    */
   stop(): void {
-    const { grid, definitions } = this.#old ?? this.#options;
+    const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
     const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
     const { nowUs } = this.#time;
     const end = () => this.crash("stopped", "written");
@@ -329,7 +387,8 @@ export class SimulatedBox {
   }
 
   #drive(host: Host): CommitPath {
-    const { sendBeforeSync, network, disk: { compactBytes = compactBytesDefault } } = this.#options;
+    const { sendBeforeSync, network, staging } = this.#options;
+    const { compactBytes = compactBytesDefault } = this.#options.disk;
     return drive({
       host,
       clock: this.#clock,
@@ -338,7 +397,12 @@ export class SimulatedBox {
       compactBytes,
       ...sendBeforeSync ? { mayLeave: () => true } : {},
       at: (atUs, act) => this.#at(atUs, act),
-      tell: (event) => this.#emitEvent(event),
+      tell: (event) => {
+        this.#emitEvent(event);
+        if (event.kind !== "snapshot" || this.#life?.afterSnapshot === undefined) return;
+        for (const act of this.#life.afterSnapshot) act();
+        this.#life.afterSnapshot = undefined;
+      },
       full: () => this.crash("its disk is full"),
       wake: () => {
         this.#emitEvent({ kind: "wake", timer: host.nextTimer });
@@ -349,7 +413,10 @@ export class SimulatedBox {
         this.#emitEvent({ kind: "fault", fault });
         this.#options.fault(fault);
       },
-      send: (outgoing) => network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
+      send: (outgoing) =>
+        staging?.isGuest(outgoing.to)
+          ? staging.take(this.id, outgoing)
+          : network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
       output: (output) => {
         this.#emitEvent({ kind: "output", output });
         this.#options.output(output);

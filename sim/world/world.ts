@@ -21,8 +21,9 @@ import { Devices, Processes } from "./devices.ts";
 import type { DiskCounters } from "./disk.ts";
 import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
-import type { RunUntilOptions, WorldOptions } from "./options.ts";
+import { optionsOfBox, type RunUntilOptions, type WorldOptions } from "./options.ts";
 import { SimulatedBox } from "./simulated_box.ts";
+import { Staging } from "./staging.ts";
 import type { StackOf } from "./thrown.ts";
 import { Timeline, toUs } from "./timeline.ts";
 import { type Observer, Transcript } from "./transcript.ts";
@@ -65,8 +66,10 @@ const eventsAtOnceMax = 1_000_000;
  * ```
  */
 export class World {
-  /** The grid that it simulates. */
-  readonly grid: Grid;
+  /** @internal */
+  readonly staging: Staging | undefined;
+  /** The types of its agents, as their definitions call them. */
+  readonly types: ReadonlySet<string>;
   /** The seed of all its randomness. */
   readonly seed: bigint;
   /** Randomness for the test itself: independent of what the world draws. */
@@ -100,7 +103,6 @@ export class World {
       throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
     }
     requireProbability(options.loss ?? 0, "loss");
-    this.grid = grid;
     this.seed = seed;
     this.random = seededRandom(deriveSeed(seed, "test"));
     this.transcript = new Transcript(options.transcriptLines);
@@ -113,10 +115,13 @@ export class World {
       timeline: this.#timeline,
       transcript: this.transcript,
     }, options.network);
-    this.#boxes = new Boxes(grid, (box) => this.#makeBox(box, options));
-    requireStandIns(ownAgentsOf(grid, this.#definitions), options.standIns ?? {});
+    const { course, course: { all } = { all: grid } } = options;
+    this.types = typesIn(all, this.#definitions);
+    this.staging = course && new Staging(course, grid, () => this.#boxes);
+    this.#boxes = new Boxes(grid, all, (box) => this.#makeBox(box, options));
+    requireStandIns(ownAgentsOf(all, this.#definitions), options.standIns ?? {});
     this.activities = new SimulatedActivities(this, options.standIns ?? {});
-    const types = new Set(Array.from(grid.agents.values(), ({ type }) => type));
+    const types = new Set(Array.from(all.agents.values(), ({ type }) => type));
     if ([...types].some((type) => this.#definitions.get(type)?.devices?.includes("process"))) {
       new Processes(this, {
         start: (box, loss) => inHandlers(() => this.#boxes.get("start", box).start(loss)),
@@ -127,16 +132,9 @@ export class World {
 
   #makeBox(box: BoxId, options: WorldOptions): SimulatedBox {
     return new SimulatedBox({
-      box,
-      grid: this.grid,
-      laterGrid: options.laterGrid ?? this.grid,
+      ...optionsOfBox(box, options),
       definitions: this.#definitions,
-      old: options.old?.boxes.includes(box) ? options.old : undefined,
-      seed: this.seed,
-      checks: options.checks ?? true,
-      loss: options.loss ?? 0,
-      disk: options.disk ?? {},
-      sendBeforeSync: options.sendBeforeSync ?? false,
+      staging: this.staging,
       timeline: this.#timeline,
       network: this.#network,
       output: (output) => this.#devices.take(this.#timeline.nowUs, box, output),
@@ -146,9 +144,9 @@ export class World {
     });
   }
 
-  /** The types of its agents, as their definitions call them. */
-  get types(): ReadonlySet<string> {
-    return typesIn(this.grid, this.#definitions);
+  /** The grid that it simulates. During a change: the agents that each box runs now. */
+  get grid(): Grid {
+    return this.#boxes.grid;
   }
 
   /** Virtual milliseconds since the world was made, to the microsecond. */
@@ -529,7 +527,8 @@ export class World {
   #reach(due: Exclude<Due, Action>): boolean {
     if (due.kind === "mail") {
       const { link: { addressee }, fate } = due;
-      if (this.#network.arrive(this.#timeline.nowUs, due, addressee.up)) addressee.takeMail(due);
+      const isOpen = addressee.up && this.staging?.isLinked(due.to, due.from) !== false;
+      if (this.#network.arrive(this.#timeline.nowUs, due, isOpen)) addressee.takeMail(due);
       return fate === "flying";
     }
     if (due.kind !== "input") return due.box.takeWakeUp(due);

@@ -1,0 +1,138 @@
+// What the boxes of a world do for their stewards, if their grid changes in a run (see core/change.ts). Other worlds
+// have no stewards.
+
+import { readSteward } from "../../agents/steward/on_box.ts";
+import { boxItself, isSteward, type Progress, stewardOn } from "../../core/change.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { DurableImage, Envelope } from "../../core/envelope.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+
+export type Images = ReadonlyMap<AgentId, DurableImage>;
+
+/** What one box runs at one time. */
+export interface Setting {
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  /** The agents whose data it deletes. */
+  readonly discarded: readonly AgentId[];
+  /** Grows from each stage to the next, also across changes; 0 before the first. */
+  readonly order: number;
+  /** What stories call its stage, and what happens in it; undefined outside a change. */
+  readonly title?: { readonly stage: string; readonly words: string };
+}
+
+/** All that the boxes of a world may come to run. */
+export interface Course {
+  /** The agents of all stages. Of those with one name, the last. */
+  readonly all: Grid;
+  /** What a box runs at this progress, or by its own file if it has none. */
+  settingOf(box: BoxId, progress: Progress | undefined, images: Images, isNew?: boolean): Setting;
+}
+
+/** A box, as far as its changes need it. */
+interface Staged {
+  readonly disk: { images(): Images };
+  visit(envelope: Envelope): void;
+  enter(settingOf: (images: Images) => Setting, entered: () => void): void;
+}
+
+interface StagedBoxes {
+  get(act: string, box: string): Staged;
+  /** Is told who lives where, whenever that changes. */
+  follow(grid: Grid): void;
+}
+
+/** The name of the program that applies a change. Several have a number after it. */
+export const applierName = "ovid.apply";
+
+/** Takes the boxes of one world through their stages. */
+export class Staging {
+  /** Gets what stewards answer to the programs that apply changes. */
+  onReport: (box: BoxId, envelope: Envelope) => void = () => {};
+  /** Called when a box runs a stage, and has deleted what it no longer needs. Also after each start. */
+  onEntered: (box: BoxId, progress: Progress) => void = () => {};
+  readonly #course: Course;
+  readonly #first: Grid;
+  readonly #boxes: () => StagedBoxes;
+  readonly #settings = new Map<BoxId, Setting>();
+
+  constructor(course: Course, first: Grid, boxes: () => StagedBoxes) {
+    this.#course = course;
+    this.#first = first;
+    this.#boxes = boxes;
+  }
+
+  /** A box takes no link from one that its grid does not have. */
+  isLinked(box: BoxId, from: BoxId): boolean {
+    return this.#settings.get(box)?.grid.boxes.includes(from) ?? false;
+  }
+
+  /** Of the stage that a box runs, or ran before it went down. */
+  orderOf(box: string): number {
+    return this.#settings.get(box as BoxId)?.order ?? 0;
+  }
+
+  /** What the steward of a box has written of the latest change. */
+  progressOf(box: string): Progress | undefined {
+    const images = this.#boxOf(box as BoxId).disk.images();
+    return readSteward(box as BoxId, images.get(stewardOn(box))).progress;
+  }
+
+  readonly isGuest = (agent: AgentId): boolean =>
+    agent === boxItself || agent.startsWith(applierName);
+
+  /** What a box starts with: its file, unless its steward has stored a change. */
+  settingAtStart(box: BoxId, images: Images, isNew: boolean): Setting {
+    const { progress } = readSteward(box, images.get(stewardOn(box)));
+    return this.#course.settingOf(box, progress, images, isNew);
+  }
+
+  /** A box has begun to run this. Its links to the others are new if it has started. */
+  runs(box: BoxId, setting: Setting, hasStarted: boolean): void {
+    const before = hasStarted ? [] : this.#settings.get(box)?.grid.boxes ?? [];
+    const hasMoved = this.orderOf(box) !== setting.order;
+    this.#settings.set(box, setting);
+    if (hasMoved) this.#boxes().follow(this.#present());
+    for (const [other, { grid, order }] of this.#settings) {
+      const isLinked = grid.boxes.includes(box) && setting.grid.boxes.includes(other);
+      if (other === box || !isLinked || before.includes(other) || order === 0) continue;
+      this.post(other, boxItself, { type: "ovid.linked", box });
+    }
+  }
+
+  /** Hands a message to the steward of a box. It is lost if the box is down, or has none. */
+  post(box: BoxId, from: AgentId, message: AnyMessage): void {
+    const to = stewardOn(box);
+    if (this.#settings.get(box)?.grid.agents.has(to)) this.#boxOf(box).visit({ from, to, message });
+  }
+
+  /** Takes what the steward of a box sends to a guest. */
+  take(box: BoxId, envelope: Envelope): void {
+    if (envelope.to !== boxItself) return this.onReport(box, envelope);
+    this.enter(box, envelope.message.progress as Progress);
+  }
+
+  /** Lets a box run a stage, as soon as it can. */
+  enter(box: BoxId, progress: Progress): void {
+    const { change: { id }, stage } = progress;
+    this.#boxOf(box).enter((images) => this.#course.settingOf(box, progress, images), () => {
+      this.post(box, boxItself, { type: "ovid.entered", id, stage });
+      this.onEntered(box, progress);
+    });
+  }
+
+  #boxOf(box: BoxId): Staged {
+    return this.#boxes().get("change", box);
+  }
+
+  /** The agents that each box runs. If two have one of the same name, the box that has come further counts. */
+  #present(): Grid {
+    const inOrder = this.#first.boxes.toSorted((a, b) => this.orderOf(a) - this.orderOf(b));
+    const entries = inOrder.flatMap((box): AgentEntry[] =>
+      agentsOf(this.#settings.get(box)?.grid ?? this.#first, box)
+    ).filter(({ id }) => !isSteward(id));
+    return { ...this.#first, agents: new Map(entries.map((entry) => [entry.id, entry])) };
+  }
+}
