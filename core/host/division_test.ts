@@ -282,6 +282,22 @@ Deno.test("a question that has moved is not held back, though no shard acknowled
   assertEquals([ask(300, 99), ask(300, 0, "")], [0, 1]);
 });
 
+Deno.test("a durable question takes effect once, though its sender counts as a client for a while", () => {
+  for (const views of [[["b"], ["a", "b"]], [["a", "b"], ["b"]]]) {
+    const plant = new Plant(undefined, undefined);
+    const ask = (job, acked) => {
+      const tag = [job, plant.around.wallNow, acked, { durable: true }];
+      plant.b.deliver("a", { type: "pass", key: "k", job, "ovid.request": tag });
+    };
+    for (const names of views) {
+      plant.around.names = names;
+      ask(2, 1);
+      ask(4, 3);
+    }
+    assertEquals(plant.marks, ["passed 2", "passed 4"]);
+  }
+});
+
 Deno.test("receivers do not gather sessions or answers, however often the askers' shards change", () => {
   const plant = new Plant(2, 2);
   const sizes = [];

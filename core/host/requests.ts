@@ -119,10 +119,25 @@ function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): S
     const entity = keyedBy === undefined ? null : entityKeyOf(message[keyedBy]);
     return ["keys", JSON.stringify([entity, more.key]), digestOf(message)];
   }
-  if (more.durable && !step.isClient(from)) {
-    return ["peers", `${from} ${more.session ?? more.shard ?? ""}`, number];
+  if (more.durable) {
+    return durableSlotOf(step, `${from} ${more.session ?? more.shard ?? ""}`, number);
   }
   return ["sessions", `${from} ${more.shard ?? ""} ${more.session ?? ""}`, number];
+}
+
+/**
+ * A client gets no session that never ends. But while the grid changes, an agent counts as a client where it is not known
+ * yet, or no longer. So a durable question stays in the table that has had it.
+ */
+function durableSlotOf(step: Step, name: string, number: number): Slot {
+  const ofPeer: Slot = ["peers", name, number];
+  const ofClient: Slot = ["sessions", `${name} `, number];
+  const table = step.instance.ledger?.answers;
+  const session = table && findSession(table, ofClient);
+  if (session !== undefined && (session.answers.has(number) || number <= session.floor)) {
+    return ofClient;
+  }
+  return step.isClient(step.from) && !table?.peers.has(name) ? ofClient : ofPeer;
 }
 
 /** Whether the handler must run. Otherwise the caller gets the earlier answer, or a refusal, or has to wait. */

@@ -25,7 +25,8 @@ export class Surroundings {
   readonly attempts: (ActivityStart & { end(event: ActivityEvent): void })[] = [];
   readonly notes: string[] = [];
 
-  constructor(readonly names: readonly string[]) {}
+  /** @param names Those of the agents. All others are clients. */
+  constructor(public names: readonly string[]) {}
 
   get wallNow(): number {
     return 1_800_000_000_000 + this.now;
