@@ -7,6 +7,7 @@ import { checkDeterminism, confirmFailure } from "../../sim/runs/determinism.ts"
 import { Coverage, type Guide, type Moment, type Trial } from "../../sim/runs/guide.ts";
 import type { Changes } from "../../sim/runs/plan.ts";
 import { formatChanges } from "../../sim/runs/repeat_command.ts";
+import { type Origin, originArguments } from "../../sim/runs/repeat_command.ts";
 import { type Result, runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { isFailure } from "../../sim/runs/summary.ts";
@@ -22,7 +23,7 @@ export interface Batch {
   /** As the user wrote it, to pass on to the processes. */
   readonly name: string;
   /** The old grid of a rehearsal, likewise. */
-  readonly from?: string | undefined;
+  readonly from?: Origin | undefined;
   readonly first: bigint;
   readonly runsMax: number;
   /** No seed starts after this time, in milliseconds of real time. */
@@ -118,7 +119,7 @@ async function runWorker(
   recordResult: (result: Covered) => Promise<void> | void,
 ): Promise<void> {
   const flags = [
-    ...from === undefined ? [] : [`--from=${from}`],
+    ...originArguments(from),
     ...formatChanges(changes),
     ...twice ? ["--check-determinism"] : [],
     ...guide ? ["--guided"] : [],

@@ -1,6 +1,7 @@
 // Shares the seeds that `--shrink` tries among processes. They only say which of the runs are worth a look, and the
 // search takes those in order, so its result does not depend on how many processes there are.
 
+import { originArguments } from "../../sim/runs/repeat_command.ts";
 import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/runs/shrink.ts";
 import { selfCommand } from "../shell/self.ts";
 import { isStopCode } from "../shell/signals.ts";
@@ -66,7 +67,7 @@ class ScreeningProcess {
   #asked: readonly Candidate[] = [];
 
   constructor({ name, from }: Batch) {
-    const flags = from === undefined ? [] : [`--from=${from}`];
+    const flags = originArguments(from);
     const { command, args } = selfCommand(["sim", name, "--worker", "--shrink", ...flags]);
     const { signal } = this.#stop;
     this.#child = new Deno.Command(command, { args, stdin: "piped", stdout: "piped", signal })

@@ -13,7 +13,7 @@ import { Guide } from "../../sim/runs/guide.ts";
 import { mermaidText } from "../../sim/diagram/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
 import type { Changes } from "../../sim/runs/plan.ts";
-import { repeatCommand } from "../../sim/runs/repeat_command.ts";
+import { type Origin, repeatCommand } from "../../sim/runs/repeat_command.ts";
 import { findInevitable } from "../../sim/runs/inevitable.ts";
 import { type Result, runScenario, type Verdict } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
@@ -93,11 +93,14 @@ does not always give the same run, 1 a history is too hard to judge or a batch o
 reached what it should, 2 wrong usage, such as a bad seed.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
-  alternatives: [["guided", "steps"]],
+  alternatives: [["guided", "steps"], ["from", "apply-to"]],
   flags: {
     "--seed N": "Seed of a comparison, or in place of SEED; default: random",
     "--from OLD_GRID":
       "Rehearse an upgrade: start with the code of OLD_GRID, and upgrade the boxes one by one",
+    "--apply-to GRID": "Rehearse `ovid apply`: start with GRID, and change it while it runs",
+    "--lost BOX,...": "With --apply-to: these boxes go down for good before the change",
+    "--idle": "With --apply-to: make the change without clients and invariants",
     "--runs N": "Run N seeds, counting up from SEED",
     "--seconds S": "Start no new seed after S seconds",
     "--guided": "Aim more faults at moments that few runs have reached; for long searches",
@@ -140,9 +143,9 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
   async run(call) {
     const [name = "", seed = call.value("seed")] = call.operands;
     refuseSandbox(call, "in a simulation, whose steps cannot wait for another process");
-    const from = call.value("from");
+    const from = readOrigin(call);
     if (name === "compare") {
-      if (from !== undefined) throw new UsageError("Cannot use --from in a comparison");
+      refuseFlags(call, ["from", "apply-to"], "in a comparison");
       for (const flag of given(call, notCompared)) warnIgnored(flag, "in a comparison");
       return runComparison(call);
     }
@@ -153,7 +156,9 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     const first = seed === undefined ? drawSeed() : readSeed(seed);
     const scenario = from === undefined
       ? await findScenario(name, call)
-      : await (await import("./rehearsal.ts")).loadRehearsal(name, from, call);
+      : typeof from === "string"
+      ? await (await import("./rehearsal.ts")).loadRehearsal(name, from, call)
+      : await (await import("./change.ts")).loadChange(name, from, call);
     const batch = readBatch(call, { scenario, name, from, first });
     if (call.has("worker")) {
       await (call.has("shrink") ? screenForPool : work)(batch);
@@ -167,6 +172,15 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     return batch.interruption.code ?? code;
   },
 };
+
+function readOrigin(call: Call): Origin | undefined {
+  const to = call.value("apply-to");
+  if (to !== undefined) {
+    return { to, lost: call.value("lost")?.split(",") ?? [], isIdle: call.has("idle") };
+  }
+  refuseFlags(call, ["lost", "idle"], "without --apply-to GRID");
+  return call.value("from");
+}
 
 /** What to run, with the flags that say how often and how. */
 function readBatch(

@@ -8,7 +8,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
 import type { ChangePlay, Stage } from "../runs/scenario.ts";
 import { drawDelay } from "../world/chance.ts";
-import { remarkNote } from "../world/service_words.ts";
+import { applyNote } from "../world/service_words.ts";
 import { applierName, type Staging } from "../world/staging.ts";
 import { Applier } from "./applier.ts";
 import { type Planned, type Plans, stageName } from "./course.ts";
@@ -222,7 +222,7 @@ export class Changing implements ChangePlay {
 
   #remark(detail: string): void {
     const { transcript, nowUs: atUs, grid: { boxes: [box] } } = this.#stage.world;
-    const note = { agent: undefined, event: remarkNote, detail };
+    const note = { agent: undefined, event: applyNote, detail };
     if (box !== undefined) transcript.record({ kind: "note", atUs, box, note });
   }
 }

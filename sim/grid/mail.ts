@@ -8,7 +8,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { randomInteger } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
 import { equalJson } from "../checker/model.ts";
-import { askerType, type PlainAgent } from "../world/plain_grid.ts";
+import { askerType, boxId, type PlainAgent } from "../world/plain_grid.ts";
 import type { Sizes, Stage } from "../runs/scenario.ts";
 import { usualShare } from "../runs/summary.ts";
 import { paceOf } from "./typist.ts";
@@ -19,6 +19,8 @@ import { type Answers, answersOf, drawHoles, fill, fixedHoles, type Holes } from
 import type { AgentDefinition } from "../../core/define.ts";
 import { failureType } from "../../core/failure.ts";
 import type { Grid } from "../../core/grid.ts";
+import { agentId } from "../../core/id.ts";
+import { doorOn } from "../../core/parts.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
 
@@ -34,6 +36,9 @@ export const withheld = "upgrade.withheld";
 
 /** How long a client waits before it repeats a declared request: the default of AgentClient. */
 const retryMsDefault = 250;
+
+/** How soon a client looks again for an agent that a change has yet to add. */
+const absentMs = 20;
 
 /** The codes of failures after which a request may have taken effect. */
 const unknownOutcomes: readonly unknown[] = ["tooOld", "later"];
@@ -358,17 +363,27 @@ class MailClient implements Client {
     this.#onReply(this.#sent, parseMessage(output.text));
   }
 
-  #plan(): void {
+  #plan(afterMs = this.#think()): void {
     const { world, sizes } = this.#stage;
     const plan = ++this.#plans;
-    world.at(world.now + this.#think(), () => {
+    world.at(world.now + afterMs, () => {
       if (plan !== this.#plans) return;
       this.#finished = this.#asked >= sizes.requests && !this.#owed;
       if (!this.#finished) this.#beginRequest();
     });
   }
 
+  /** In a change, those that are there now. */
+  #targets(): readonly string[] {
+    const { staging, grid: { agents } } = this.#stage.world;
+    return [this.#settings.to].flat().filter((name) =>
+      staging === undefined ||
+      [agentId(name), doorOn(boxId(this.box), agentId(name))].some((id) => agents.has(id))
+    );
+  }
+
   #beginRequest(): void {
+    if (this.#targets().length === 0) return this.#plan(absentMs);
     const { random, sizes, history, world } = this.#stage;
     const { before, during, after, all, isOver } = this.#repertoire;
     const { length: oldBoxes } = world.oldBoxes;
@@ -409,8 +424,9 @@ class MailClient implements Client {
   #send(sent: Sent, only?: string): void {
     if (sent !== this.#sent) return;
     const { world, random } = this.#stage;
-    const { to, retryMs } = this.#settings;
-    const targets = typeof to === "string" ? [to] : to;
+    const { retryMs } = this.#settings;
+    const targets = this.#targets();
+    if (targets.length === 0) return;
     const target = only ?? targets[randomInteger(random, 0, targets.length - 1)] ?? "";
     world.line(sent.asker, formatRequest(target, sent.message, sent.number));
     if (retryMs !== undefined) this.#later(retryMs, () => this.#send(sent));

@@ -2,6 +2,7 @@
 // work of its replicas, and the agent's own messages and records travel inside theirs, some without leaving a box. So
 // the run is repeated, with an eye on the deliveries within the boxes too.
 
+import { isSteward } from "../../core/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/envelope.ts";
 import { isLedgerRecord, parseLedgerRecord } from "../../core/host/ledger.ts";
@@ -10,16 +11,16 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { describeGroup, groupOf, nameOfDoor, roleOf } from "../../core/parts.ts";
 import { askerType } from "../world/plain_grid.ts";
 import { answerField, requestField } from "../../core/tags.ts";
-import type { BoxEvent, Mail, WorldEvent } from "../world/event.ts";
-import { remarkNote } from "../world/service_words.ts";
+import { agentOf, type BoxEvent, type Mail, type WorldEvent } from "../world/event.ts";
+import { enteredNote, remarkNote } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { type Changes, makePlan } from "./plan.ts";
 import { type Result, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
 /**
- * All events of a run that its user's agents took part in, under their own names. Undefined if no agent has `boxes`,
- * or if the run does not repeat.
+ * All events of a run that its user's agents took part in, under their own names. Undefined if no agent has `boxes`
+ * and the grid does not change, or if the run does not repeat.
  */
 export function ownEventsOf(
   scenario: Scenario,
@@ -27,8 +28,9 @@ export function ownEventsOf(
   changes: Changes,
 ): WorldEvent[] | undefined {
   const { sizes } = makePlan(scenario, BigInt(seed), changes);
-  const whole = new WholeAgents(scenario.grid(sizes).agents.values());
-  if (whole.names.size === 0) return undefined;
+  const course = scenario.course?.(sizes);
+  const whole = new WholeAgents((course?.all ?? scenario.grid(sizes)).agents.values());
+  if (whole.names.size === 0 && course === undefined) return undefined;
   let own: OwnEvents | undefined;
   const again = runScenario(scenario, BigInt(seed), {
     changes,
@@ -61,6 +63,7 @@ export class OwnEvents {
   readonly #world: World;
   readonly #whole: WholeAgents;
   readonly #events: WorldEvent[] = [];
+  readonly #stages = new Set<unknown>();
   /** The actor that has run each agent or shard in the latest term. */
   readonly #actors = new Map<string, { readonly actor: AgentId; readonly term: number }>();
   /** The messages that have been told, with their fates. Their hosts take no copy of a tagged one. */
@@ -87,8 +90,17 @@ export class OwnEvents {
   #onEvent(event: WorldEvent): void {
     if (event.kind === "mail") return this.#addMail(event);
     if (event.kind === "start") this.#watchDeliveries(event.box);
+    if (event.kind === "note" && event.note.event === enteredNote) return this.#addStage(event);
     const own = "box" in event ? this.#ownBoxEvent(event) : event;
     if (own !== undefined) this.#add(own);
+  }
+
+  /** Only the first box to enter a stage is told. */
+  #addStage(event: BoxEvent & { readonly kind: "note" }): void {
+    const { stage } = fieldsOf(event.note.detail);
+    this.#watchDeliveries(event.box);
+    if (!this.#stages.has(stage)) this.#add(event);
+    this.#stages.add(stage);
   }
 
   #add(event: WorldEvent): void {
@@ -187,6 +199,7 @@ export class OwnEvents {
 
   #ownBoxEvent(event: BoxEvent): BoxEvent | undefined {
     const whole = this.#whole;
+    if (isSteward(agentOf(event) ?? "")) return undefined;
     switch (event.kind) {
       case "start":
         return event.atUs === 0 ? undefined : event;

@@ -18,9 +18,26 @@ export function formatChanges({ sizes = {}, without = [], steps, script = [] }: 
   ];
 }
 
-/** @param from The old grid of a rehearsal. */
-export function repeatCommand(name: string, seed: string, changes: Changes, from?: string): string {
-  const old = from === undefined ? [] : ["--from", shellWord(from)];
+/** The running grid that another one is applied to, in the rehearsal of a change. */
+export interface Applied {
+  readonly to: string;
+  readonly lost: readonly string[];
+  readonly isIdle: boolean;
+}
+
+/** What a rehearsal begins with: the old grid of an upgrade, or that of a change. */
+export type Origin = string | Applied;
+
+/** The arguments of `ovid sim` for it. */
+export function originArguments(from: Origin | undefined): string[] {
+  if (typeof from !== "object") return from === undefined ? [] : ["--from", from];
+  const { to, lost, isIdle } = from;
+  const flags = [...lost.length > 0 ? ["--lost", lost.join(",")] : [], ...isIdle ? ["--idle"] : []];
+  return ["--apply-to", to, ...flags];
+}
+
+export function repeatCommand(name: string, seed: string, changes: Changes, from?: Origin): string {
+  const old = originArguments(from).map(shellWord);
   return ["ovid", "sim", shellWord(name), seed, ...old, ...formatChanges(changes)].join(" ");
 }
 

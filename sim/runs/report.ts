@@ -1,7 +1,7 @@
 // What `ovid sim` and `simulate` say: failures with the commands that reproduce them, and the summary of a batch.
 
 import { type Changes, makePlan } from "./plan.ts";
-import { closerLook, repeatCommand } from "./repeat_command.ts";
+import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
@@ -9,7 +9,7 @@ import { formatStep } from "../faults/schedule.ts";
 import { shorten } from "../diagram/mermaid.ts";
 import { countTable } from "./count_table.ts";
 import { ownEventsOf } from "./own_story.ts";
-import { tellBriefly } from "./short_story.ts";
+import { tellBriefly, tellChange } from "./short_story.ts";
 import type { Result } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Summary } from "./summary.ts";
@@ -19,7 +19,7 @@ export interface Named {
   readonly scenario: Scenario;
   readonly name: string;
   /** The old grid of a rehearsal. */
-  readonly from?: string | undefined;
+  readonly from?: Origin | undefined;
   /** Whether stories show the parts of agents with `boxes`; default false. */
   readonly showsParts?: boolean;
 }
@@ -107,7 +107,7 @@ export function tellStory(
   changes: Changes,
 ): string[] {
   const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
-  if (own !== undefined) return tellBriefly(own, result);
+  if (own !== undefined) return [...tellChange(own), ...tellBriefly(own, result)];
   const { story = [], storyTitle = `The last ${plural(story.length, "event")}` } = result;
   return [`${storyTitle}:`, ...story];
 }

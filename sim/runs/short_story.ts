@@ -2,7 +2,7 @@
 
 import { plural } from "../../core/config/wording.ts";
 import { formatEvent, type WorldEvent } from "../world/event.ts";
-import { remarkNote, wordsOf } from "../world/service_words.ts";
+import { applyNote, enteredNote, remarkNote, wordsOf } from "../world/service_words.ts";
 import { lastLines, type Result } from "./run.ts";
 
 /** A story with more lines is cut. */
@@ -10,6 +10,14 @@ const linesMax = 24;
 
 /** If a call never gets an answer: how many lines are shown before it, from it on, and of the end. */
 const around = { before: 4, after: 8, last: 4 };
+
+/** When a change was applied, and when it came to each stage; nothing if the run has none. */
+export function tellChange(all: readonly WorldEvent[]): string[] {
+  const steps = all.filter((event) =>
+    event.kind === "note" && [applyNote, enteredNote].includes(event.note.event)
+  );
+  return steps.length === 0 ? [] : ["How the change went:", ...lastLines(steps, Infinity), ""];
+}
 
 /** The story of a failure, with its title. */
 export function tellBriefly(

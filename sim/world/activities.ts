@@ -4,7 +4,6 @@
 import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/activity.ts";
 import type { ActivityFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { type Grid, ownNameOf } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -20,7 +19,7 @@ import {
   unplayed,
 } from "./stand_in.ts";
 import type { HttpWorld } from "./http.ts";
-import { enteredNote } from "./service_words.ts";
+import { endedIn } from "./event.ts";
 import type { Transcript } from "./transcript.ts";
 
 /** For each fault of activities, the share of attempts that have it; default 0. */
@@ -105,9 +104,8 @@ export class SimulatedActivities {
     world.observe((event) => {
       if (event.kind === "crash") {
         this.#end(event.box);
-      } else if (event.kind === "note" && event.note.event === enteredNote) {
-        const { ended } = fieldsOf(event.note.detail);
-        for (const agent of Array.isArray(ended) ? ended : []) this.#end(event.box, agent);
+      } else if (event.kind === "note") {
+        for (const agent of endedIn(event)) this.#end(event.box, agent);
       } else if (event.kind === "output" && event.output.output.device === "activity") {
         this.#take(event.box, event.output.agent, event.output.output.output);
       }
@@ -124,7 +122,7 @@ export class SimulatedActivities {
   }
 
   /** Gives up the attempts of a box, or of one agent there. */
-  #end(box: BoxId, agent?: AgentId): void {
+  #end(box: BoxId, agent?: string): void {
     const key = agent === undefined ? box : `${box} ${agent}`;
     this.#lives.set(key, (this.#lives.get(key) ?? 0) + 1);
     this.#release((each) => each.box === box && each.agent === (agent ?? each.agent));

@@ -162,6 +162,15 @@ export function isLink(event: WorldEvent): event is LinkEvent {
   return event.kind === "cut" || event.kind === "heal" || event.kind === "clog";
 }
 
+const none: readonly string[] = [];
+
+/** The agents that a change ends or restarts in this event. */
+export function endedIn(event: WorldEvent): readonly string[] {
+  if (event.kind !== "note" || event.note.event !== enteredNote) return none;
+  const { ended } = fieldsOf(event.note.detail);
+  return Array.isArray(ended) ? ended : none;
+}
+
 /** The agent that an event of a box is about, if it is about one. */
 export function agentOf(event: BoxEvent): string | undefined {
   switch (event.kind) {

@@ -14,6 +14,9 @@ export const remarkNote = "story.remark";
 /** The note of a box that enters a stage of a change. Its detail has the `stage`, its `words`, and who has `ended`. */
 export const enteredNote = "grid.entered";
 
+/** The same as a remark, on what people do about a change. */
+export const applyNote = "story.apply";
+
 /** The end of an idempotency key, which is enough to tell the activities of a story apart. */
 const shortId = (id: string) => `#${id.slice(-4)}`;
 
@@ -102,7 +105,7 @@ const attemptNotes: ReadonlyMap<string, string> = new Map([
 export function describeServiceNote({ agent, event, detail }: Note): string | undefined {
   const { name, id, ms } = fieldsOf(detail);
   if (event === skipNote && agent === undefined) return `${formatSpan(Number(ms))} pass`;
-  if (event === remarkNote) return String(detail);
+  if (event === remarkNote || event === applyNote) return String(detail);
   const words = attemptNotes.get(event);
   if (words === undefined || typeof id !== "string") return undefined;
   return `${agent} *  ${name} ${shortId(id)} ${words}`;

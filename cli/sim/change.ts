@@ -1,0 +1,67 @@
+// `ovid sim NEW_GRID --apply-to GRID`: reads both grid files, and makes the rehearsal of `ovid apply GRID NEW_GRID`.
+
+import { oneOf } from "../../core/config/wording.ts";
+import { rehearsalOfChange, type Rehearsed } from "../../sim/change/rehearsal.ts";
+import type { Applied } from "../../sim/runs/repeat_command.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
+import { refused } from "../grid/file.ts";
+import { HandlerWatch } from "../grid/handler_watch.ts";
+import { BadGridError, type Call, UsageError } from "../shell/command.ts";
+import { printError } from "../shell/output.ts";
+import { readSimulatedGrid, watchedCode, watchedSimulation } from "./grid_scenario.ts";
+
+/**
+ * The scenario in which the grid of `path` is applied to a running one.
+ *
+ * @throws {UsageError} if one of them is no grid file, or a lost box is not one that leaves.
+ * @throws {BadGridError} if one of them has mistakes, neither has a "simulation", or the change would be refused.
+ */
+export async function loadChange(path: string, applied: Applied, call: Call): Promise<Scenario> {
+  const other = [path, applied.to].find((each) => !each.endsWith(".json"));
+  if (other !== undefined) {
+    throw new UsageError(
+      `Cannot rehearse a change with ${JSON.stringify(other)}, expected two grid files: ` +
+        "ovid sim NEW.json --apply-to OLD.json",
+    );
+  }
+  const watch = new HandlerWatch();
+  const [old, next] = [await read(applied.to, call, watch), await read(path, call, watch)];
+  const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
+  const stranger = applied.lost.find((box) => !leaving.includes(box));
+  if (stranger !== undefined) {
+    const wanted = leaving.length > 0 ? oneOf(leaving) : "a box that the change removes";
+    throw new UsageError(`Cannot use ${JSON.stringify(stranger)} for --lost, expected ${wanted}`);
+  }
+  await watch.start();
+  const cannot = `Cannot rehearse the change from ${JSON.stringify(applied.to)} to ${
+    JSON.stringify(path)
+  }`;
+  let rehearsal;
+  try {
+    rehearsal = rehearsalOfChange(old, next, applied);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new BadGridError(`${cannot}:\n${error.message}`);
+  }
+  if (rehearsal === undefined) throw new BadGridError(`${cannot}: neither has a "simulation"`);
+  const { scenario, whyIdle } = rehearsal;
+  if (whyIdle !== undefined && !applied.isIdle && !call.has("worker")) {
+    printError(`ovid: the change has no clients, since ${whyIdle}`);
+  }
+  return scenario;
+}
+
+async function read(path: string, call: Call, watch: HandlerWatch): Promise<Rehearsed> {
+  const file = await readSimulatedGrid(path, call);
+  const { grid, draft, loaded, problems } = file;
+  if (grid === undefined) throw refused("simulate", path, problems);
+  if (draft.simulation === undefined) {
+    return { grid, draft, parts: undefined, ...watchedCode(loaded, watch, "agent type") };
+  }
+  const { grid: _grid, definitions, ...parts } = watchedSimulation(
+    await requireSimulation(path, file),
+    watch,
+  );
+  return { grid, draft, definitions, parts, ...parts.stackOf && { stackOf: parts.stackOf } };
+}
