@@ -16,6 +16,7 @@ import { startTimer, stopTimer } from "../transport/timer.ts";
 import { ifThere } from "./if_there.ts";
 import type { OpenedJournal, SyncedFile } from "./journal/journal.ts";
 import { fileName as manifestName } from "./journal/manifest.ts";
+import type { Stewardship } from "./box_options.ts";
 import { validateReader } from "./tracing.ts";
 
 /** How long a box waits for the others before it writes again. */
@@ -63,12 +64,15 @@ interface Reader {
 export class Backups {
   readonly #journal: Pick<OpenedJournal, "folder" | "freeze"> | undefined;
   readonly #send: (client: AgentId, message: BackupMessage) => void;
+  readonly #stewardship: Pick<Stewardship, "isChanging" | "standsBy"> | undefined;
   #reader: Reader | undefined;
 
   constructor(
     journal: Pick<OpenedJournal, "folder" | "freeze"> | undefined,
     send: (client: AgentId, message: BackupMessage) => void,
+    stewardship?: Pick<Stewardship, "isChanging" | "standsBy">,
   ) {
+    this.#stewardship = stewardship;
     this.#journal = journal;
     this.#send = send;
   }
@@ -80,11 +84,20 @@ export class Backups {
     if (problem !== undefined) return problem;
     if (this.#journal?.freeze === undefined) return "this box keeps its data in memory";
     if (this.#reader !== undefined) return "another backup is under way";
+    const objection = this.#objection();
+    if (objection !== undefined) return objection;
     const reader = this.#reader = { id, hear() {}, isHere: true };
     void this.#serve(reader, this.#journal).catch((error) => {
       this.#send(id, { type: "backup_failed", why: messageOf(error) });
     }).finally(() => this.#reader = undefined);
     return undefined;
+  }
+
+  /** In the middle of a change, the data fit no grid file. */
+  #objection(): string | undefined {
+    if (this.#stewardship?.standsBy) return "it stands by, and is not a part of the grid yet";
+    if (!this.#stewardship?.isChanging) return undefined;
+    return "a change of the grid is under way; try again when it is finished";
   }
 
   /** Takes mail of a client. Returns whether that client copies the journal. */
@@ -114,6 +127,8 @@ export class Backups {
     let files: readonly OpenFile[] = [];
     await nextOf(reader, readMsMax);
     await freeze?.(async (synced) => {
+      const objection = this.#objection();
+      if (objection !== undefined) throw new Error(objection);
       files = [...synced, ...manifestIn(folder)].map(({ path, bytes }) => {
         const file = open.use(Deno.openSync(path));
         // The journal cuts a file that it removes, unless somebody else has locked it.

@@ -2,52 +2,46 @@
 // port for its masters.
 
 import { type AnyMessage, stopMsMax } from "../core/agent.ts";
-import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { agentsOf, byPresentNames } from "../core/grid.ts";
-import type { Envelope, Fault, Input, Note, Outgoing } from "../core/envelope.ts";
+import type { Envelope, Fault, Input, Note } from "../core/envelope.ts";
 import type { DeviceEvent } from "../core/devices.ts";
 import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
-import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import type { AgentId, BoxId } from "../core/id.ts";
 import { type Answer, Membership } from "../core/membership.ts";
 import { deriveSeed, seededRandom } from "../core/random.ts";
 import { Backlog } from "../transport/backlog.ts";
-import { validateRight } from "../transport/identity.ts";
 import { Mesh } from "../transport/mesh.ts";
-import type { GuestCaller } from "../transport/mesh_options.ts";
 import { tcp } from "../transport/tcp.ts";
 import { pause } from "../transport/pause.ts";
 import { startTimer, stopTimer, type Timer } from "../transport/timer.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Dialect, wireVersion } from "../transport/wire.ts";
 import { activitiesOf, requireActivities } from "./activity_code.ts";
-import { Backups } from "./backup.ts";
-import type { BoxEnd, BoxLog, BoxOptions, Guest, Replacement } from "./box_options.ts";
+import type { BoxEnd, BoxLog, BoxOptions, Guest, Regrid, Replacement } from "./box_options.ts";
+import { Clients } from "./clients.ts";
 import { Lineage } from "./lineage.ts";
 import { BoxLogger, silent } from "./logger.ts";
 import { Devices, standardOutput } from "./devices/devices.ts";
 import { Driver } from "./driver.ts";
-import { follower, welcomeFollower } from "./followers.ts";
 import { Garbage } from "./garbage.ts";
 import { Guests } from "./guests.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links_awaited.ts";
 import { MasterPort } from "./master_port.ts";
 import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
+import { Post } from "./post.ts";
+import { hostGridOf, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
 import { memoryJournal } from "./journal/memory.ts";
 import { enrol } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, statusOf } from "./status.ts";
-import { Tracing } from "./tracing.ts";
 import { waysOf } from "./ways.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
 const lastOutputMs = 1000;
-
-/** How long a status waits for the round trips to other boxes. */
-const roundTripMsMax = 200;
 
 const endOfInput: DeviceEvent = { device: "terminal", event: { type: "eof" } };
 
@@ -89,7 +83,7 @@ export class Box {
   readonly #log: BoxLog;
   /** What the disk held at the start; empty once the agents are built. */
   readonly #images: OpenedJournal["images"];
-  readonly #options: BoxOptions;
+  #options: BoxOptions;
   readonly #journal: Journal;
   readonly #lineage: Lineage;
   /** Why agents were stopped, for the status. */
@@ -99,8 +93,8 @@ export class Box {
   readonly #membership: Membership;
   readonly #devices: Devices;
   readonly #masterPort: MasterPort | undefined;
-  readonly #tracing: Tracing;
-  readonly #backups: Backups;
+  readonly #clients: Clients;
+  readonly #post: Post;
   /** The ends of agents; a caller may wait for one before it comes. */
   readonly #agentEnds = new Map<AgentId, PromiseWithResolvers<void>>();
   readonly #links: LinksAwaited;
@@ -108,7 +102,7 @@ export class Box {
   readonly #guests: Guests;
   readonly #definitions: Map<string, AgentDefinition>;
   readonly #logger: BoxLogger;
-  readonly #sandboxes: Sandboxes | undefined;
+  #sandboxes: Sandboxes | undefined;
   readonly #startedAt = now();
   #tickTimer: Timer | undefined;
   readonly #garbage: Garbage;
@@ -128,12 +122,13 @@ export class Box {
     this.#journal = journal;
     this.#images = byPresentNames(images, grid, options.box);
     this.#lineage = new Lineage(options, this.#images.keys());
-    this.#definitions = new Map(options.definitions);
+    const whole = wholeGridOf(options);
+    const definitions = this.#definitions = new Map(options.definitions);
     this.#logger = new BoxLogger(log, options, (agent) => this.#guests.hasBeen(agent));
     this.#links = new LinksAwaited(box, grid, log);
     const deliver = (envelope: Envelope) => this.#takeInput({ kind: "mail", envelope });
     const dropped = (text: string) => this.#logger.often(text);
-    this.#guests = new Guests({ box, grid, definitions: this.#definitions, dropped, deliver });
+    this.#guests = new Guests({ box, grid: whole, definitions, dropped, deliver });
     this.#membership = new Membership({ self: box, numeric: dialect === "numeric" });
     this.#garbage = new Garbage(options.collector, seededRandom(deriveSeed(seed, "garbage")));
     const network: Network = {
@@ -145,13 +140,19 @@ export class Box {
     this.#sandboxes = makeSandboxes && this.#createSandboxes(makeSandboxes);
     this.host = new Host({
       ...this.#hostOptions(),
-      grid: this.#sandboxes?.rest ?? grid,
+      grid: hostGridOf(box, options),
       isGuest: (agent) => this.#guests.has(agent),
       wallNow: () => Date.now(),
       acting: options.acting,
     });
-    this.#tracing = this.#createTracing();
-    this.#backups = new Backups(options.journal, (to, message) => this.#tellClient(to, message));
+    const parts = { host: this.host, mesh: this.#mesh, guests: this.#guests, now, deliver };
+    this.#clients = new Clients({
+      ...parts,
+      options: () => this.#options,
+      status: () => this.status(),
+    });
+    const { failed } = this.#driverEvents();
+    this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
     this.#devices = this.#createDevices(network);
     this.#driver = this.#createDriver();
     if (masterPort !== undefined) {
@@ -161,10 +162,10 @@ export class Box {
   }
 
   #createMesh({ transport, backlog }: Network, dialect: Dialect): Mesh {
-    const { box, grid, version } = this.#options;
+    const { box, version, stewardship } = this.#options;
     return new Mesh({
       self: box,
-      boxes: grid.boxes,
+      boxes: wholeGridOf(this.#options).boxes,
       dialect,
       ...waysOf(this.#options, transport),
       random: seededRandom(deriveSeed(this.seed, "mesh")),
@@ -174,24 +175,18 @@ export class Box {
         spans: true, // It takes mail that names its span.
         ...this.#lineage.origin.hello,
       },
-      greeting: () => this.#lineage.founders.hello,
-      welcome: (hello) => welcomeFollower(hello, this.#options),
+      greeting: () => ({ ...this.#lineage.hello, ...stewardship?.greeting }),
+      welcome: (hello) => ({ ...this.#lineage.origin.hello, ...this.#clients.welcome(hello) }),
       limits: { backlog },
       events: {
         up: (peer) => this.#onUp(peer),
         heard: (peer) => this.#membership.heard(peer, machineNow()),
         down: (peer, reason) => this.#onDown(peer, reason),
-        mail: (peer, envelope) => this.#onMail(peer, envelope),
+        mail: (peer, envelope) => this.#post.receive(peer, envelope),
         broadcast: (peer, text) => this.#onBroadcast(peer, text),
-        guestCame: (guest, caller) => this.#admit(guest, caller),
-        guestMail: (guest, envelope) => {
-          if (!this.#backups.hear(guest)) this.#guests.hear(envelope);
-        },
-        guestLeft: (guest) => {
-          this.#guests.leave(guest);
-          this.#tracing.remove(guest);
-          this.#backups.remove(guest);
-        },
+        guestCame: (guest, caller) => this.#clients.admit(guest, caller),
+        guestMail: (guest, envelope) => this.#clients.hear(guest, envelope),
+        guestLeft: (guest) => this.#clients.leave(guest),
         note: (event, detail) => {
           // A box that has not started yet is not worth a log line.
           const level = event === "dial.failed" ? "debug" : "info";
@@ -232,19 +227,6 @@ export class Box {
     });
   }
 
-  #createTracing(): Tracing {
-    const { telemetry } = this.#options;
-    return new Tracing({
-      queued: (tracer) => this.#mesh.queuedForGuest(tracer),
-      send: (to, message) => this.#tellClient(to, message),
-      date: () => Date.now(),
-      host: this.host,
-      always: telemetry && ((envelope) => telemetry.mail(envelope)),
-      grid: this.#options.grid,
-      watch: (saw) => this.host.observer = saw,
-    });
-  }
-
   #createDevices(network: Network): Devices {
     const { box, grid, starter, out, interactive, filesFolder } = this.#options;
     return new Devices({
@@ -266,14 +248,22 @@ export class Box {
   }
 
   #createDriver(): Driver {
-    const { telemetry } = this.#options;
+    const { box, telemetry } = this.#options;
     return new Driver({
       ...this.#driverEvents(),
       host: this.host,
       journal: this.#journal,
-      send: (outgoing) => this.#send(outgoing),
-      output: ({ agent, output }) => this.#devices.takeOutput(agent, output),
-      ...this.#sandboxes === undefined ? {} : { elsewhere: this.#sandboxes },
+      send: (outgoing) => this.#post.send(outgoing),
+      output: ({ agent, output }) => {
+        // It has waited for the disk while its agent left the box.
+        const isStale = (output.device === "http" || output.device === "activity") &&
+          this.#options.grid.agents.get(agent)?.box !== box;
+        if (!isStale) this.#devices.takeOutput(agent, output);
+      },
+      elsewhere: {
+        has: (agent) => this.#sandboxes?.has(agent) ?? false,
+        hold: () => this.#sandboxes?.hold(),
+      },
       ended: (agent) => this.#agentEnded(agent),
       patience: 1 + seededRandom(deriveSeed(this.seed, "patience"))() / 2,
       stepped: telemetry && ((from, to) => telemetry.stepped(from, to)),
@@ -307,8 +297,8 @@ export class Box {
   }
 
   async #begin(): Promise<void> {
-    const { box, grid, definitions, journal } = this.#options;
-    if (journal?.folder !== undefined) {
+    const { box, grid, definitions, journal, stewardship } = this.#options;
+    if (journal?.folder !== undefined && !stewardship?.standsBy) {
       const images = this.#images;
       await enrol(journal.folder, { grid, box, definitions, images });
     }
@@ -316,6 +306,7 @@ export class Box {
     journal?.images.clear();
     // Before the others can reach this box, since large states take long.
     await this.#driver.build(this.#images);
+    stewardship?.start(this);
     await this.#mesh.start();
     await this.#masterPort?.start();
     this.#links.start();
@@ -386,7 +377,56 @@ export class Box {
       this.#driver.compact();
     });
     this.#definitions.set(type, by.definition);
+    this.#options.stewardship?.replaced(type, by);
     return agents;
+  }
+
+  /**
+   * Runs another grid from now on, as core/host/regrid.ts says. Resolves when the data of `discarded` are gone for good.
+   *
+   * @param switched Called at the moment from which it runs.
+   * @throws {Error} if an agent cannot take its attrs or its data. The box goes on with its grid then.
+   * @internal
+   */
+  async regrid({ discarded, ...next }: Regrid, switched: () => void): Promise<void> {
+    const { box, activities = {} } = this.#options;
+    const make = next.sandboxes && (await import("./sandbox/sandboxes.ts")).Sandboxes;
+    const paused = await this.#sandboxes?.endFor(next.grid) ?? [];
+    const { kept } = this.#driver;
+    const images = await readForStart(this.#journal, [...kept, ...paused], box, next.grid);
+    await this.#driver.between((at) => {
+      const grid = hostGridOf(box, next);
+      const { ended, batch } = this.host.regrid(at, grid, next.definitions, images);
+      keptAfter(kept, [...ended, ...paused], this.#options, next.grid);
+      switched();
+      // A program may hold that object, to reload the code in it.
+      this.#follow({ ...next, activities: Object.assign(activities, next.activities) });
+      for (const agent of [...ended, ...paused]) {
+        this.#devices.stop(agent);
+        this.#failures.delete(agent);
+        this.#revived(agent);
+      }
+      this.#sandboxes ??= make && this.#createSandboxes(make);
+      this.#sandboxes?.boot(images);
+      return batch;
+    });
+    this.#driver.discard(discarded);
+    await this.#journal.commit();
+  }
+
+  /** Lets all parts but the host go by another grid. */
+  #follow(next: Omit<Regrid, "discarded">): void {
+    const options = this.#options = { ...this.#options, ...next };
+    const { grid, sandboxes } = options;
+    for (const [type, definition] of next.definitions) this.#definitions.set(type, definition);
+    if (sandboxes !== undefined) this.#sandboxes?.follow({ grid, sandboxes });
+    this.#lineage.follow(options);
+    this.#logger.follow(options);
+    this.#links.follow(grid);
+    this.#devices.follow(grid.boxes);
+    this.#mesh.follow(wholeGridOf(options).boxes);
+    this.#post.follow(wholeGridOf(options));
+    this.#clients.follow();
   }
 
   /**
@@ -424,31 +464,6 @@ export class Box {
     });
   }
 
-  /** Lets a client in that has linked to this box, and answers it if its hello asks for the status. */
-  #admit(to: AgentId, caller: GuestCaller): string | undefined {
-    const isLimited = validateRight(caller, "control") !== undefined;
-    const { box, grid } = this.#options;
-    const tell = (message: AnyMessage) => this.#tellClient(to, message);
-    const guide = follower(caller.hello, { box, grid, host: this.host, now, tell });
-    const taken = this.#guests.enter(to, (from, message) => {
-      guide?.();
-      this.#mesh.sendToGuest(to, { from, to, message });
-    }, isLimited);
-    if (taken !== undefined) return taken;
-    const problem = this.#tracing.admit(to, caller) ?? this.#backups.admit(to, caller);
-    if (problem !== undefined) {
-      this.#guests.leave(to);
-      return problem;
-    }
-    if (fieldsOf(caller.hello).status !== true) return undefined;
-    void this.#mesh.measure(roundTripMsMax).then(() => this.#tellClient(to, this.status()));
-  }
-
-  /** Sends a message of the box itself to a client. */
-  #tellClient(to: AgentId, message: AnyMessage): void {
-    this.#mesh.sendToGuest(to, { from: agentId(this.#options.box), to, message });
-  }
-
   /** Resolves when everything that has arrived so far has been carried out. */
   async settle(): Promise<void> {
     // Once to read the sockets, and once to handle what was read.
@@ -466,9 +481,10 @@ export class Box {
   async #close(): Promise<void> {
     stopTimer(this.#tickTimer);
     this.#links.close();
-    this.#backups.close();
+    this.#clients.close();
     this.#devices.stopActivities();
-    await Promise.all([this.#driver.close(), this.#sandboxes?.close()]);
+    const { stewardship } = this.#options;
+    await Promise.all([this.#driver.close(), this.#sandboxes?.close(), stewardship?.close()]);
     // A terminal that has stopped reading must not keep the box from closing.
     await this.#devices.flush(lastOutputMs);
     await Promise.all([this.#masterPort?.close(), this.#mesh.close(), this.#devices.close()]);
@@ -493,36 +509,6 @@ export class Box {
     if (this.#isStopping) this.#takeInput({ kind: "stop", agent });
   }
 
-  #send(outgoing: Outgoing): void {
-    const { box, from, to, message } = outgoing;
-    const home = this.#options.grid.agents.get(to)?.box ?? box;
-    if (home === this.#options.box) {
-      if (!this.#guests.has(to)) return this.#takeInput({ kind: "mail", envelope: outgoing });
-      this.host.observer?.(outgoing);
-      return this.#guests.tell(outgoing);
-    }
-    if (this.#lineage.objections.has(home)) return;
-    const outcome = this.#mesh.send(home, outgoing);
-    if (outcome !== "sent" && this.#options.debug) {
-      this.#log.debug(`mail.${outcome} ${from} -> ${to} ${message.type}`);
-    }
-  }
-
-  #onMail(peer: BoxId, envelope: Envelope): void {
-    if (this.#lineage.objections.has(peer)) return;
-    const { from } = envelope;
-    // A link may only carry mail from agents that live on its own box.
-    if (this.#options.grid.agents.get(from)?.box !== peer) {
-      return this.#logger.often(`dropped mail from ${from}, which does not live on ${peer}`);
-    }
-    try {
-      this.#lineage.heard.hear(envelope);
-    } catch (error) {
-      return this.#end.resolve({ why: "failed", error });
-    }
-    this.#takeInput({ kind: "mail", envelope });
-  }
-
   #onBroadcast(peer: BoxId, text: string): void {
     this.#garbage.stirred = true;
     if (this.#membership.received(text)) return;
@@ -537,6 +523,7 @@ export class Box {
       const { hello } = this.#mesh.links().find((link) => link.peer === peer) ?? {};
       const objection = this.#lineage.meetPeer(peer, hello);
       if (objection !== undefined) this.#log.error(objection);
+      else this.#options.stewardship?.linked(peer, hello);
     } catch (error) {
       return this.#end.resolve({ why: "failed", error });
     }
@@ -563,7 +550,8 @@ export class Box {
     const { ping, drop, nextAt } = this.#membership.tick(machineNow(), !this.#garbage.stirred);
     for (const peer of drop) this.#mesh.drop(peer, "it has been silent for too long");
     if (ping.length > 0) this.#mesh.ping(ping);
-    this.#tracing.tick();
+    this.#clients.tick();
+    this.#post.tick();
     this.#garbage.tick(now());
     this.#tickTimer = startTimer(Math.max(1, nextAt - machineNow()), () => this.#tick());
   }

@@ -1,9 +1,11 @@
 // The options and results of a box: the types around box.ts.
 
 import type { AnyMessage } from "../core/agent.ts";
+import type { Progress } from "../core/change.ts";
+import type { Json } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Grid } from "../core/grid.ts";
-import type { Acting } from "../core/host/host.ts";
+import type { Acting, Host } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { ActivitiesByAgent } from "./devices/activities.ts";
@@ -87,6 +89,24 @@ export interface BoxOptions {
   readonly warnings?: ReadonlyMap<string, string>;
   /** How messages name options, in a program that offers them under other names. */
   readonly nameOption?: OptionNamer;
+  /**
+   * Takes the box through changes of its grid. Default: the grid never changes.
+   *
+   * @internal
+   */
+  readonly stewardship?: Stewardship;
+  /**
+   * The grid with its stewards, and with the boxes that stay linked though they are not in `grid`. Default: `grid`.
+   *
+   * @internal
+   */
+  readonly wholeGrid?: Grid;
+  /**
+   * Is asked for each connection while there is no `secret`.
+   *
+   * @internal
+   */
+  readonly laterSecret?: () => string | undefined;
 }
 
 /** The new version of an agent type. */
@@ -119,4 +139,66 @@ export interface Guest {
   send(to: AgentId, message: AnyMessage): void;
   /** Leaves the box; no more mail arrives. */
   leave(): void;
+}
+
+/**
+ * A grid and its code: what a box runs.
+ *
+ * @internal
+ */
+export type Deployment = Pick<
+  BoxOptions,
+  "grid" | "definitions" | "activities" | "sources" | "sandboxes" | "wholeGrid"
+>;
+
+/**
+ * The part of a box that its stewardship uses.
+ *
+ * @internal
+ */
+export interface StewardedBox {
+  readonly host: Pick<Host, "stateOf">;
+  addGuest(id: AgentId, receive: (from: AgentId, message: AnyMessage) => void): Guest;
+  regrid(next: Regrid, switched: () => void): Promise<void>;
+}
+
+/**
+ * Takes one box through the changes of its grid (see core/change.ts). That means loading grid files, which a box knows
+ * nothing of: admin/stewardship.ts does it.
+ *
+ * @internal
+ */
+export interface Stewardship {
+  /** How far the latest change has come that the box has entered; undefined before the first. */
+  readonly progress: Progress | undefined;
+  /** Whether the box waits to become a part of the grid, and runs no agent. */
+  readonly standsBy: boolean;
+  /** Whether the box is between two versions. */
+  readonly isChanging: boolean;
+  /** Whether other boxes may be in another stage: also just before a change, and just after it. */
+  readonly isUnsettled: boolean;
+  /** Why it cannot enter the stage that its steward has come to. */
+  readonly problem: string | undefined;
+  /** What the hello to another box says besides. */
+  readonly greeting: { readonly [key: string]: Json };
+  /** Called before the agents start. */
+  start(box: StewardedBox): void;
+  /** There is a new link to a box that has said this hello. */
+  linked(peer: BoxId, hello: Json | undefined): void;
+  /** The box runs other code for this type now. */
+  replaced(type: string, by: Replacement): void;
+  /** Takes the mail of a client that may apply changes, if that is for the box itself. */
+  hear(message: AnyMessage, answer: (message: AnyMessage) => void): void;
+  /** Resolves when it no longer uses the box or its data folder. */
+  close(): Promise<void>;
+}
+
+/**
+ * The step to another deployment.
+ *
+ * @internal
+ */
+export interface Regrid extends Deployment {
+  /** The agents whose data the box deletes. It keeps those of all others that end. */
+  readonly discarded: readonly AgentId[];
 }

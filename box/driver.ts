@@ -9,9 +9,12 @@ import {
   CommitPath,
   compactBytesDefault,
 } from "../core/host/commit.ts";
+import { isSteward } from "../core/change.ts";
+import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Batch, DurableImage, Input } from "../core/envelope.ts";
 import { messageOf } from "../core/error.ts";
+import { discarding } from "../core/host/discard.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import type { Snapshot } from "../core/host/journal_format.ts";
@@ -43,8 +46,17 @@ export interface DriverOptions
 /** Agents whose records are in this journal, but whose state is in another host. */
 export interface Elsewhere {
   has(agent: AgentId): boolean;
-  /** Pauses all of them and returns their durable states; undefined if one of them is not available. */
-  hold(): Promise<{ readonly parts: Snapshot; release(): void } | undefined>;
+  /**
+   * Pauses all of them and resolves to their durable states, or to undefined if one of them is not available. Returns
+   * nothing if there is no other host.
+   */
+  hold(): Promise<{ readonly parts: Snapshot; release(): void } | undefined> | undefined;
+}
+
+/** Until its first change, a grid stores nothing of stewards. */
+function isIdleSteward(host: Host, agent: AgentId): boolean {
+  const { durable } = fieldsOf(isSteward(agent) ? host.inspect(agent)?.state : undefined);
+  return durable !== undefined && Object.keys(fieldsOf(durable)).length === 0;
 }
 
 /**
@@ -63,7 +75,8 @@ export class Driver {
   /** Since when that has been so after each step. */
   #busySince: number | undefined;
   #closed = false;
-  #mayCompact = true;
+  /** The agents that have data here, and do not run. A snapshot would drop their data. */
+  readonly #kept = new Set<AgentId>();
   #syncMs: number | undefined;
 
   constructor(options: DriverOptions) {
@@ -102,10 +115,9 @@ export class Driver {
 
   boot(images: ReadonlyMap<AgentId, DurableImage>): void {
     const { host, now, elsewhere } = this.#options;
-    // A snapshot holds only this host's agents, so it would drop the data of agents that have left the grid.
-    this.#mayCompact = [...images.keys()].every((agent) =>
-      host.agents.includes(agent) || elsewhere?.has(agent)
-    );
+    for (const agent of images.keys()) {
+      if (!host.agents.includes(agent) && !elsewhere?.has(agent)) this.#kept.add(agent);
+    }
     this.#step(() => host.boot(now(), images));
   }
 
@@ -137,6 +149,35 @@ export class Driver {
     for (const agent of agents) this.#options.revived(agent);
     // Write the result of `upgrade` to disk soon, or the next start would find records of the old version.
     if (before.some((version) => version !== definition.version)) this.compact();
+  }
+
+  /** The agents that have data here, and do not run. */
+  get kept(): Set<AgentId> {
+    return this.#kept;
+  }
+
+  /**
+   * Calls `act` once no agent waits to be rebuilt, and carries out its batch.
+   *
+   * @throws {Error} what `act` throws, or if the box has ended.
+   */
+  async between(act: (now: number) => Batch): Promise<void> {
+    const { host, now } = this.#options;
+    while (!this.#closed && host.agents.some((agent) => host.inspect(agent)?.tainted)) {
+      await pause(1);
+    }
+    if (this.#closed) throw new Error("the box has ended");
+    const batch = act(now());
+    this.#step(() => batch);
+  }
+
+  /** Deletes the data of agents that do not run. */
+  discard(agents: readonly AgentId[]): void {
+    if (agents.length === 0) return;
+    const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
+    this.carry({ ...nothing, appends: discarding(agents) });
+    for (const agent of agents) this.#kept.delete(agent);
+    this.compact();
   }
 
   /** Carries out the effects of an agent that another host runs, like those of this host. */
@@ -229,18 +270,22 @@ export class Driver {
   /** Replaces the journal by a snapshot. Returns whether that was possible. */
   async #compact(): Promise<boolean> {
     const { host, journal, elsewhere } = this.#options;
-    if (!this.#mayCompact) return false;
-    const others = elsewhere && await elsewhere.hold();
+    if (this.#kept.size > 0) return false;
+    const holding = elsewhere?.hold();
+    const others = holding && await holding;
     // Agents may have faulted while we waited for the others' states.
     const isWhole = host.agents.every((agent) => !host.inspect(agent)?.tainted);
-    if (this.#closed || !isWhole || (elsewhere && !others)) {
+    if (this.#closed || !isWhole || this.#kept.size > 0 || (holding && !others)) {
       others?.release();
       return false;
     }
     const captured = host.capture();
     try {
       // The journal fixes what the snapshot replaces when it is called, so the other agents can be released now.
-      const compacted = journal.compact(new Map([...captured, ...others?.parts ?? []]));
+      const parts = [...captured, ...others?.parts ?? []].filter(([id]) =>
+        !isIdleSteward(host, id)
+      );
+      const compacted = journal.compact(new Map(parts));
       others?.release();
       await compacted;
       return true;

@@ -2,6 +2,7 @@
 // their own. They run inside this program or connect over a link.
 
 import type { AnyMessage } from "../core/agent.ts";
+import { isSteward } from "../core/change.ts";
 import { copyJson, isWithinDepth, messageDepthMax } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
@@ -35,7 +36,7 @@ interface Receiver {
 const leftMax = 10_000;
 
 export class Guests {
-  readonly #options: GuestsOptions;
+  #options: GuestsOptions;
   readonly #receivers = new Map<AgentId, Receive>();
   /** Those that may not write to the parts of agents on several boxes. */
   readonly #limited = new Set<AgentId>();
@@ -46,6 +47,15 @@ export class Guests {
 
   constructor(options: GuestsOptions) {
     this.#options = options;
+  }
+
+  /** Goes by another grid from now on. Returns the guests that must leave, since agents have got their names. */
+  follow(grid: Grid): AgentId[] {
+    this.#options = { ...this.#options, grid };
+    this.#agents.clear();
+    const displaced = [...this.#receivers.keys()].filter((id) => this.#isAgents(id));
+    for (const id of displaced) this.leave(id);
+    return displaced;
   }
 
   has(id: AgentId): boolean {
@@ -107,7 +117,7 @@ export class Guests {
   #refusalOf({ from, to, message }: Envelope): string | undefined {
     const { type } = message;
     const receiver = this.#receiverNamed(to);
-    if (receiver === undefined) return "is not here";
+    if (receiver === undefined || isSteward(to)) return "is not here";
     if (!isWithinDepth(message, messageDepthMax)) {
       return `takes nothing nested deeper than ${messageDepthMax}`;
     }
@@ -142,14 +152,14 @@ export class Guests {
    * @throws {SyntaxError} if the id is not valid.
    */
   add(id: AgentId, receive: Receive): Guest {
-    const { grid, box, deliver } = this.#options;
+    const { box, deliver } = this.#options;
     if (this.enter(agentId(id), receive) !== undefined) {
       throw new RangeError(`Cannot be a guest as ${id}, expected an id that is not in the grid`);
     }
     return {
       id,
       send: (to, message) => {
-        if (!isOn(box, to, grid)) {
+        if (!isOn(box, to, this.#options.grid)) {
           throw new RangeError(`Cannot send to ${to}, expected an agent of box ${box}`);
         }
         deliver({ from: id, to, message: copyJson(message) });

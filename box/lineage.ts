@@ -10,11 +10,14 @@ import { describeRival, Founders } from "./journal/founders.ts";
 import { HeardReplicas } from "./journal/heard.ts";
 import { describeOrigin, Origin } from "./journal/origin.ts";
 
+const replicasOf = ({ grid, box, definitions }: BoxOptions) =>
+  agentsOf(grid, box).filter(({ type }) => definitions.get(type)?.replica);
+
 /** See the top of this file. */
 export class Lineage {
-  readonly heard: HeardReplicas;
+  heard: HeardReplicas;
   readonly origin: Origin;
-  readonly founders: Founders;
+  founders: Founders;
   readonly #box: BoxId;
   /** What the user calls the option `isNew`. */
   readonly #isNewName: string;
@@ -22,18 +25,31 @@ export class Lineage {
 
   /** @param stored The agents that have data on the disk. */
   constructor(options: BoxOptions, stored: Iterable<AgentId>) {
-    const { box, grid, definitions, journal, nameOption = asInCode } = options;
+    const { box, grid, definitions, journal, stewardship, nameOption = asInCode } = options;
     const folder = journal?.folder;
-    const hasReplicatedData = [...stored].some((id) => {
+    // A box from before a restore must not tell the others of its changes either.
+    const isChanged = stewardship?.progress !== undefined && !stewardship.standsBy;
+    const hasReplicatedData = isChanged || [...stored].some((id) => {
       const definition = definitions.get(grid.agents.get(id)?.type ?? "");
       return definition?.replica !== undefined || definition?.type === "vr_client";
     });
-    const replicas = agentsOf(grid, box).filter(({ type }) => definitions.get(type)?.replica);
     this.#box = box;
     this.#isNewName = nameOption("isNew");
     this.heard = new HeardReplicas(grid, box, folder);
     this.origin = new Origin(folder, hasReplicatedData);
-    this.founders = new Founders(folder, replicas);
+    this.founders = new Founders(folder, replicasOf(options));
+  }
+
+  /** Goes by another grid from now on, and by what the files say now. */
+  follow(options: BoxOptions): void {
+    const { box, grid, journal } = options;
+    this.heard = new HeardReplicas(grid, box, journal?.folder);
+    this.founders = new Founders(journal?.folder, replicasOf(options));
+  }
+
+  /** What the box tells another when they link. */
+  get hello(): { readonly [key: string]: Json } {
+    return { ...this.origin.hello, ...this.founders.hello };
   }
 
   /** The boxes whose data do not go with those of this one, each with the reason. No mail passes. */

@@ -13,7 +13,7 @@ const toldMs = 2000;
 
 export class LinksAwaited {
   readonly #missing: Set<BoxId>;
-  readonly #grid: Grid;
+  #grid: Grid;
   readonly #log: BoxLog;
   readonly #all = Promise.withResolvers<void>();
   /** Resolves when all boxes are linked or the wait is over. */
@@ -45,7 +45,13 @@ export class LinksAwaited {
   }
 
   down(peer: BoxId): void {
-    this.#missing.add(peer);
+    if (this.#grid.boxes.includes(peer)) this.#missing.add(peer);
+  }
+
+  /** Waits no longer for boxes that this grid lacks. */
+  follow(grid: Grid): void {
+    this.#grid = grid;
+    for (const box of this.#missing) if (!grid.boxes.includes(box)) this.up(box);
   }
 
   close(): void {

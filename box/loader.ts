@@ -58,6 +58,12 @@ export interface LoaderOptions extends LoadOptions {
    * then left out. By default it is an error. With this, such types are not meant to run, and may declare any device.
    */
   readonly skip?: ((type: string) => void) | undefined;
+  /**
+   * Types that this program runs already, and whose files are not read again.
+   *
+   * @internal
+   */
+  readonly running?: ReadonlyMap<string, LoadedType> | undefined;
 }
 
 /** An agent type that was found. */
@@ -171,6 +177,8 @@ async function loadFrom(
     );
     return { definition: sandboxed.definition, file, sandboxed };
   }
+  const running = options.running?.get(type);
+  if (running?.file === file && running.sandboxed === undefined) return running;
   const { loadPlugin } = await import("./plugins/load.ts");
   const plugin = await loadPlugin(file, options);
   return { definition: plugin.definition, file, plugin };

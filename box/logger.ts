@@ -20,6 +20,10 @@ export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
 /** The notes of a box or its replicas that are always logged as warnings, and the explanation to log for each. */
 const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["journal.full", "the journal goes on, and grows until the disk has room for a snapshot"],
+  [
+    "grid.forked",
+    "the two boxes have taken different changes under one number; stop the one whose data are foreign",
+  ],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [
@@ -41,7 +45,7 @@ const everyMs = 10_000;
 /** Logs the notes of agents, and their faults and mistakes with positions in the author's files. */
 export class BoxLogger {
   readonly #log: BoxLog;
-  readonly #options: Pick<BoxOptions, "debug" | "news" | "warnings" | "grid">;
+  #options: Pick<BoxOptions, "debug" | "news" | "warnings" | "grid" | "stewardship">;
   readonly #sources: Map<string, PluginSource>;
   readonly #wasClient: (agent: string) => boolean;
   readonly #throttle: NoteThrottle;
@@ -49,7 +53,7 @@ export class BoxLogger {
   /** @param wasClient Whether a client of that name is or was connected: an answer to it is not a mistake. */
   constructor(
     log: BoxLog,
-    options: Pick<BoxOptions, "debug" | "news" | "warnings" | "grid" | "sources">,
+    options: Pick<BoxOptions, "debug" | "news" | "warnings" | "grid" | "sources" | "stewardship">,
     wasClient: (agent: string) => boolean,
   ) {
     this.#log = log;
@@ -60,6 +64,12 @@ export class BoxLogger {
       const { leftOut } = fieldsOf(detail);
       log.warn(leftOut === undefined ? text : `${text} (${leftOut} more since the last warning)`);
     });
+  }
+
+  /** Goes by another grid from now on. Types that it knows keep their sources. */
+  follow({ grid, sources = new Map() }: Pick<BoxOptions, "grid" | "sources">): void {
+    this.#options = { ...this.#options, grid };
+    for (const [type, source] of sources) this.#sources.getOrInsert(type, source);
   }
 
   /**
@@ -152,7 +162,8 @@ export class BoxLogger {
       case "mail.invalid":
         return warn(to, type, `${mail} to ${this.#name(to)}: ${why}`);
       case "mail.unknown":
-        if (this.#wasClient(to)) return;
+        // During a change, boxes differ in which agents there are.
+        if (this.#wasClient(to) || this.#options.stewardship?.isUnsettled) return;
         return warn(to, type, `${mail}: there is no agent ${JSON.stringify(to)} here`);
       case "mail.unrouted": {
         const routes = [...this.#options.grid.agents.get(from)?.routes.keys() ?? []];

@@ -98,7 +98,7 @@ export function statusOf(
 ): BoxStatus {
   const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
-  const objections = [...parts.objections];
+  const objections = [...parts.objections, ...[options.stewardship?.problem ?? []].flat()];
   const conditions = host.statuses(now).map((each): AgentCondition => {
     if (definitions.get(grid.agents.get(each.agent)?.type ?? "")?.replica !== undefined) {
       const { members = [], ...says } = each.says;
@@ -116,7 +116,8 @@ export function statusOf(
     const cause = isActor ? failures.get(agentOfGroup(groupOf(each.agent))) : undefined;
     return { ...each, failure: cause ?? failures.get(each.agent) };
   });
-  const links = mesh.links();
+  // Boxes that have left stay linked, but are not expected.
+  const links = mesh.links().filter(({ peer }) => grid.boxes.includes(peer));
   const down = new Set(links.filter(({ up }) => !up).map(({ peer }) => peer));
   const { awaits, lacks } = readinessOf(conditions, grid, down);
   const statuses = conditions.map(({ agent, life, says: { [awaitsField]: needs, ...says } }) => {

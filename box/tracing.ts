@@ -3,6 +3,7 @@
 // states of the agents. They get them in outline, now and then, so that even a large state costs little.
 
 import { z } from "zod";
+import { isSteward } from "../core/change.ts";
 import type { Envelope } from "../core/envelope.ts";
 import { isLoopback, readBox } from "../core/config/address.ts";
 import { crc32c } from "../core/data/crc.ts";
@@ -119,7 +120,7 @@ interface Tracer {
 
 /** The tracers of one box. */
 export class Tracing {
-  readonly #options: TracingOptions;
+  #options: TracingOptions;
   readonly #tracers = new Map<AgentId, Tracer>();
   /** The checksum of the state that all tracers know, for each agent. */
   readonly #known = new Map<AgentId, number>();
@@ -152,6 +153,12 @@ export class Tracing {
     return undefined;
   }
 
+  /** Goes by another grid from now on. */
+  follow(grid: Pick<Grid, "agents">): void {
+    this.#options = { ...this.#options, grid };
+    this.#whole = undefined;
+  }
+
   remove(guest: AgentId): void {
     if (!this.#tracers.delete(guest)) return;
     if (this.#tracers.size > 0) return;
@@ -173,7 +180,7 @@ export class Tracing {
       if (hasRoom) curious.push([id, tracer]);
     }
     if (curious.length === 0) return;
-    const { agents } = this.#options.host;
+    const agents = this.#options.host.agents.filter((agent) => !isSteward(agent));
     for (let left = Math.min(outlinesMax, agents.length); left > 0; left--) {
       const agent = agents[this.#nextAgent++ % agents.length];
       if (agent !== undefined) this.#tellState(agent, curious);
@@ -203,6 +210,8 @@ export class Tracing {
 
   #saw(envelope: Envelope, own: string): void {
     const { from, to, trace } = envelope;
+    // Their mail has whole grid files, which those who may only read need not know.
+    if (isSteward(from) || isSteward(to)) return;
     const whole = this.#whole ??= new WholeAgents(this.#options.grid?.agents.values() ?? []);
     let last: { readonly message: object; readonly body: string } | undefined;
     for (const [id, tracer] of this.#tracers) {
@@ -255,7 +264,7 @@ export function validateReader({ remote, identity, trusted }: GuestCaller): stri
   // The secret also keeps out other users of this machine.
   if (trusted === false) return "it does not know the secret of this grid";
   // Without certificates the wire is not encrypted, so only programs on this machine may read what is private.
-  if (identity === undefined && !isHere(remote)) return "it is on another machine";
+  if (identity === undefined && !isOnThisMachine(remote)) return "it is on another machine";
   return undefined;
 }
 
@@ -270,8 +279,8 @@ let made: ReturnType<typeof makeHelloSchema> | undefined;
 // Built for the first guest: building it takes 3 ms, and most boxes never have a guest.
 const helloSchema = () => made ??= makeHelloSchema();
 
-/** Whether the peer of a connection is on this machine. In a container a box may be unable to listen on loopback. */
-function isHere(remote: string): boolean {
+/** Whether an address is one of this machine. In a container a box may be unable to listen on loopback. */
+export function isOnThisMachine(remote: string): boolean {
   const { box } = readBox(remote);
   if (box === undefined) return false;
   const port = Number(box.slice(box.lastIndexOf(":") + 1));

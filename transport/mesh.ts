@@ -60,6 +60,7 @@ export class Mesh {
   readonly #helloLine: string | undefined;
   readonly #owner: SessionOwner;
   readonly #listeners: Listener[] = [];
+  #isDialling = false;
   #beats = 0;
   #pingedAt = -Infinity;
 
@@ -103,8 +104,27 @@ export class Mesh {
     const { addressOf, self, transport, entrance } = this.#options;
     await this.#listen(transport, addressOf(self));
     if (entrance !== undefined) await this.#listen(entrance.transport, entrance.address, true);
+    this.#isDialling = true;
     for (const peer of this.#peers.values()) {
       if (peer.dialled) this.#run(this.#dial(peer));
+    }
+  }
+
+  /** Links to these boxes from now on, and to no others. Calls `down` for the links that it closes. */
+  follow(boxes: readonly BoxId[]): void {
+    const { self, dialect } = this.#options;
+    if (this.#end.signal.aborted) return;
+    const before = new Map(this.#peers);
+    for (const { box, end, session, contender } of before.values()) {
+      if (boxes.includes(box)) continue;
+      end.abort();
+      for (const each of [contender, session]) each?.link.close("it has left the grid");
+    }
+    this.#peers.clear();
+    for (const box of boxes.filter((each) => each !== self)) {
+      const peer = before.get(box) ?? newPeer(self, box, dialect);
+      this.#peers.set(box, peer);
+      if (this.#isDialling && peer.dialled && !before.has(box)) this.#run(this.#dial(peer));
     }
   }
 
@@ -221,6 +241,11 @@ export class Mesh {
     this.#peer(box).session?.link.close(reason);
   }
 
+  /** Closes the link of a client, if there is one. */
+  dropGuest(guest: AgentId, reason: string): void {
+    this.#guests.get(guest)?.link.close(reason);
+  }
+
   /** Whether `box` takes typed mail: every other box of the grid does, unless it has turned out to be foreign. */
   takesTyped(box: BoxId): boolean {
     const peer = this.#peers.get(box);
@@ -235,6 +260,7 @@ export class Mesh {
   /** Closes everything, without further events. Queued lines still go out to peers that read them at once. */
   async close(): Promise<void> {
     this.#end.abort();
+    for (const { end } of this.#peers.values()) end.abort();
     for (const listener of this.#listeners) listener.close();
     const { closeMs } = this.#limits;
     await Promise.all(
@@ -278,12 +304,14 @@ export class Mesh {
   }
 
   #dial(peer: Peer): Promise<void> {
-    const { transport, addressOf, boxes, random } = this.#options;
+    const { transport, addressOf, self, random } = this.#options;
     const { dialMs, redialMsMax, identifyMs } = this.#limits;
     return keepDialling({
       dial: async (signal) => {
         const connection = await dialFromFreePort(transport, addressOf(peer.box), signal, {
-          isTaken: (address) => boxes.some((box) => addressOf(box) === address),
+          isTaken: (address) =>
+            addressOf(self) === address ||
+            this.#peers.values().some(({ box }) => addressOf(box) === address),
           // The peer closes it after `identifyMs` of silence.
           release: (connection) =>
             this.#run(pause(2 * identifyMs, this.#end.signal).then(() => connection.close())),
@@ -299,7 +327,7 @@ export class Mesh {
       dialMs,
       redialMsMax,
       turns: this.#turns,
-    }, this.#end.signal);
+    }, peer.end.signal);
   }
 
   // Uses a connection until it ends.

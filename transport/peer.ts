@@ -19,6 +19,8 @@ export interface Peer {
   readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
   /** `counts.mailOut` when a ping was last due. */
   mailOutAtPing: number;
+  /** Aborted when it is no longer a peer, or the mesh closes. */
+  readonly end: AbortController;
 }
 
 /** A peer that is not linked yet. */
@@ -30,6 +32,7 @@ export function newPeer(self: BoxId, box: BoxId, dialect: Dialect): Peer {
     session: undefined,
     spares: new Set(),
     mailOutAtPing: 0,
+    end: new AbortController(),
     counts: { ups: 0, mailIn: 0, mailOut: 0, broadcastsIn: 0, broadcastsOut: 0, refused: 0 },
   };
 }

@@ -18,40 +18,49 @@ export function drawSecret(): string {
 /**
  * Wraps `transport` for boxes that know `secret`. Dialling reaches only such boxes. Listening also accepts others, as
  * untrusted connections: programs outside the grid may join, but not as boxes.
+ *
+ * @param secret A function is asked for each connection.
  */
-export function withSecret(transport: Transport, secret: string | undefined): Transport {
+export function withSecret(
+  transport: Transport,
+  secret: string | undefined | (() => string | undefined),
+): Transport {
   if (secret === undefined) return transport;
-  const algorithm = { name: "HMAC", hash: "SHA-256" };
-  const bytes = utf8.encoder.encode(secret);
-  const key = crypto.subtle.importKey("raw", bytes, algorithm, false, ["sign"]);
-  // A proof holds for one direction of one connection to one address, so it cannot be relayed to another box.
-  const prove: Prove = async (...words) => {
-    const signed = await crypto.subtle.sign(
-      "HMAC",
-      await key,
-      utf8.encoder.encode(words.join(" ")),
-    );
-    return new Uint8Array(signed).toHex();
+  const known = typeof secret === "string" ? proverOf(secret) : undefined;
+  const opened = (connection: Connection, address: string, open: typeof askBox) => {
+    const found = typeof secret === "string" ? undefined : secret();
+    const prove = found === undefined ? known : proverOf(found);
+    if (prove === undefined) return connection;
+    return new OpeningConnection(connection, (opening) => open(opening, address, prove));
   };
   return {
-    async dial(address, signal) {
-      const connection = await transport.dial(address, signal);
-      return new OpeningConnection(connection, (opening) => askBox(opening, address, prove));
-    },
+    dial: async (address, signal) => opened(await transport.dial(address, signal), address, askBox),
     async listen(address): Promise<Listener> {
       const listener = await transport.listen(address);
       return {
         address: listener.address,
         async accept() {
           const connection = await listener.accept();
-          return connection && new OpeningConnection(
-            connection,
-            (opening) => answerBox(opening, listener.address, prove),
-          );
+          return connection && opened(connection, listener.address, answerBox);
         },
         close: () => listener.close(),
       };
     },
+  };
+}
+
+function proverOf(secret: string): Prove {
+  const algorithm = { name: "HMAC", hash: "SHA-256" };
+  const bytes = utf8.encoder.encode(secret);
+  const key = crypto.subtle.importKey("raw", bytes, algorithm, false, ["sign"]);
+  // A proof holds for one direction of one connection to one address, so it cannot be relayed to another box.
+  return async (...words) => {
+    const signed = await crypto.subtle.sign(
+      "HMAC",
+      await key,
+      utf8.encoder.encode(words.join(" ")),
+    );
+    return new Uint8Array(signed).toHex();
   };
 }
 

@@ -74,12 +74,16 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox"> {
   readonly importModule?: LoaderOptions["importModule"];
   /** Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
   readonly skipped?: Set<string> | undefined;
+  readonly running?: LoaderOptions["running"];
+  /** The text of the file, which is then not read. */
+  readonly text?: string | undefined;
 }
 
 export interface GridFile {
   /** Undefined if there are errors. */
   readonly grid: Grid | undefined;
   readonly problems: readonly Problem[];
+  readonly text: string;
   readonly draft: Draft;
   readonly source: Source;
   readonly loaded: Loaded;
@@ -94,9 +98,10 @@ export interface GridFile {
  * @throws {OvidError} `grid.unreadable`, or `option.invalid` if the types of `definitions` clash.
  */
 export async function inspectGrid(path: string, options: ReadGridOptions): Promise<GridFile> {
-  const text = options.content === undefined
-    ? await readGridText(path, options)
-    : JSON.stringify(options.content, undefined, 2);
+  const text = options.text ??
+    (options.content === undefined
+      ? await readGridText(path, options)
+      : JSON.stringify(options.content, undefined, 2));
   return await inspectText(text, path, options, builtInServices);
 }
 
@@ -170,6 +175,7 @@ async function inspectText(
   return {
     grid: failed ? undefined : { ...grid, file },
     problems: all,
+    text,
     draft,
     source,
     loaded,
@@ -201,6 +207,7 @@ function loaderOptions(
   const { sandbox, skipped, bundled, pluginFolders = [], nameOption = asInCode } = options;
   return {
     importModule: options.importModule,
+    running: options.running,
     builtIns,
     pluginFolders,
     nameOption,

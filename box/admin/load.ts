@@ -1,5 +1,6 @@
 // Loads a grid that must be free of errors.
 
+import type { Draft } from "../../core/config/draft.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
 import { asInCode, type OptionNamer } from "../../core/option_name.ts";
@@ -9,7 +10,7 @@ import { definitionsOf, type Loaded } from "../loader.ts";
 import type { PluginSource } from "../plugins/source.ts";
 import type { SandboxOptions } from "../sandbox/type.ts";
 import { gridError } from "./error.ts";
-import { inspectGrid, type LoadGridOptions, refused } from "./grid_file.ts";
+import { inspectGrid, type LoadGridOptions, type ReadGridOptions, refused } from "./grid_file.ts";
 
 /** A grid without errors. That is enough for {@linkcode backupGrid} and {@linkcode writeKeys}. */
 export interface CheckedGrid {
@@ -43,6 +44,16 @@ export interface LoadedGrid extends CheckedGrid, RunnableGrid {
   readonly activities?: ActivitiesByAgent | undefined;
   /** The further folders in which its modules may be. */
   readonly pluginFolders?: readonly string[] | undefined;
+  /**
+   * What it was made from. A grid that lacks this cannot be changed while it runs.
+   *
+   * @internal
+   */
+  readonly written?: {
+    readonly text: string;
+    readonly draft: Draft;
+    readonly options: LoadGridOptions;
+  } | undefined;
 }
 
 /**
@@ -63,12 +74,21 @@ export interface LoadedGrid extends CheckedGrid, RunnableGrid {
  *
  * @throws {OvidError} `grid.unreadable`, `option.invalid`, or `grid.invalid` with one line for each mistake.
  */
-export async function loadGrid(path: string, options: LoadGridOptions = {}): Promise<LoadedGrid> {
+export function loadGrid(path: string, options: LoadGridOptions = {}): Promise<LoadedGrid> {
+  return loadGridWith(path, options);
+}
+
+/** The same for a text in place of the file, or beside types that run already. */
+export async function loadGridWith(
+  path: string,
+  options: LoadGridOptions & Pick<ReadGridOptions, "text" | "running">,
+): Promise<LoadedGrid> {
   const { insecure = false, nameOption = asInCode, sandbox, activities, pluginFolders } = options;
-  const { grid, problems, loaded: { types, errors }, serviceFiles } = await inspectGrid(
-    path,
-    options,
-  );
+  const { grid, problems, loaded: { types, errors }, serviceFiles, text, draft } =
+    await inspectGrid(
+      path,
+      options,
+    );
   if (grid === undefined) throw refused("run", path, problems);
   const refuse = (why: string) =>
     gridError("grid.invalid", `Cannot run grid ${JSON.stringify(path)}${why}`);
@@ -93,6 +113,7 @@ export async function loadGrid(path: string, options: LoadGridOptions = {}): Pro
     sandbox,
     activities,
     pluginFolders,
+    written: { text, draft, options },
   };
 }
 

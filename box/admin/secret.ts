@@ -27,10 +27,21 @@ export function findSecret(grid: Grid): string | undefined {
   return ifThere(() => Deno.readTextFileSync(join(gridFolder(grid.file), name))) || undefined;
 }
 
-/** Wraps the connections of a client that reads all mail. The secret may exist only once the grid runs. */
-export function withGridSecret(transport: Transport, grid: Grid): Transport {
+/**
+ * Wraps the connections of a client that reads all mail. The secret may exist only once the grid runs.
+ *
+ * @param grids Versions of one grid. Its boxes may have been started from any of their files.
+ */
+export function withGridSecret(transport: Transport, ...grids: readonly Grid[]): Transport {
+  const secret = () => grids.values().map(findSecret).find((found) => found !== undefined);
   return {
     listen: (address) => transport.listen(address),
-    dial: (address, signal) => withSecret(transport, findSecret(grid)).dial(address, signal),
+    dial: (address, signal) => withSecret(transport, secret()).dial(address, signal),
   };
+}
+
+/** Finds the secret that a new box gets when a change joins the folder of its grid file with that of the running grid. */
+export function laterSecretOf(grid: Grid): () => string | undefined {
+  const first = gridFolder(grid.file);
+  return () => gridFolder(grid.file) === first ? undefined : findSecret(grid);
 }

@@ -2,26 +2,25 @@
 // forgotten what it promised.
 
 import { join } from "@std/path";
-import { assert } from "../../core/error.ts";
-import { byPresentNames, type Grid } from "../../core/grid.ts";
+import { boxesOfChange } from "../../core/change.ts";
+import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
-import { requireActivities } from "../activity_code.ts";
+import { withSecret } from "../../transport/secret.ts";
 import { Box } from "../box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../box_options.ts";
 import { type OpenedJournal, openJournal } from "../journal/journal.ts";
-import { requireAtHome, requireUndivided, unnamedIn } from "../journal/manifest.ts";
+import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
-import type { SandboxedType } from "../sandbox/type.ts";
-import { loadActivities } from "./activities.ts";
-import { addressesOf, boxOf, type ReachOptions } from "./addresses.ts";
-import { claimData } from "./data_owner.ts";
-import { beginReplicas, requireNew } from "./first_start.ts";
-import { dataFolder } from "./folders.ts";
-import { withGatewayHost } from "./gateway_host.ts";
-import { type LoadedGrid, loadGrid, sourcesOf } from "./load.ts";
+import { addressesOf, boxOf, findBox, type ReachOptions } from "./addresses.ts";
+import { deploy } from "./deploy.ts";
+import { firstDeployment } from "./first_deployment.ts";
+import { dataFolder, gridFolder } from "./folders.ts";
+import { type LoadedGrid, loadGrid } from "./load.ts";
 import { groupNews } from "./news.ts";
-import { findSecret } from "./secret.ts";
+import { findSecret, laterSecretOf } from "./secret.ts";
 import { openLinks, openTransport } from "./security.ts";
+import { testimoniesIn } from "./standing.ts";
+import type { GridNews } from "./stewardship.ts";
 import { openTelemetry } from "./telemetry.ts";
 
 /** How to start a box. Those options that {@linkcode BoxOptions} has as well go to the box as they are. */
@@ -46,6 +45,24 @@ export interface StartBoxOptions extends
    * group takes them in. A replica that other boxes have heard from is not new, whatever this says.
    */
   readonly isNew?: boolean | undefined;
+  /**
+   * With true, a box that is not a part of a running grid yet runs no agent until a change adds it. By default, a box
+   * without data asks the other boxes of its file, and does the same if they run a grid that lacks it. With false, it asks
+   * none.
+   */
+  readonly join?: boolean | undefined;
+  /**
+   * Is told which boxes the grid needs.
+   *
+   * @internal
+   */
+  readonly onNews?: ((news: GridNews) => void) | undefined;
+  /**
+   * The address of a box that a change adds. Default: its name.
+   *
+   * @internal
+   */
+  readonly addressOfNew?: ((box: BoxId) => string) | undefined;
   /** The address on which its agents of type `gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
   readonly gatewayHost?: string | undefined;
   /** The folder for the box's data. Default: one in `.ovid/` beside the grid file. */
@@ -68,6 +85,7 @@ export interface RunningBox extends AsyncDisposable {
 
 /**
  * Starts one box of a grid in this process, as `ovid box GRID BOX` does. It listens for no signal and logs only to `log`.
+ * If the grid has been changed since its file was written, the box runs the later version.
  * With `OTEL_DENO=true` it exports traces and metrics.
  *
  * @example
@@ -90,7 +108,30 @@ export async function startBox(
   options: StartBoxOptions = {},
 ): Promise<RunningBox> {
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
-  return runningBox(await Box.start(await prepareBox(loaded, boxOf(loaded.grid, box), options)));
+  return runningBox(
+    await Box.start(
+      await prepareBox(
+        loaded,
+        findOwnBox(loaded, box, options) ?? boxOf(loaded.grid, box),
+        options,
+      ),
+    ),
+  );
+}
+
+/** The box that `text` names: one of the grid file, one that a change has added since, or any that is to join. */
+export function findOwnBox(
+  { path, grid }: LoadedGrid,
+  text: string,
+  { join: joins, dataFolder: given }: Pick<StartBoxOptions, "join" | "dataFolder">,
+): BoxId | undefined {
+  const { box } = readBox(text);
+  if (box === undefined || joins === true || findBox(grid, text) !== undefined) return box;
+  const own = readEntered(join(given ?? dataFolder(path, box), "journal"));
+  const known = [own ?? [], given === undefined ? testimoniesIn(gridFolder(path)) : []].flat();
+  return known.some(({ progress }) => progress && boxesOfChange(progress.change).includes(box))
+    ? box
+    : undefined;
 }
 
 function runningBox(box: Box): RunningBox {
@@ -115,46 +156,42 @@ export async function prepareBox(
   box: BoxId,
   options: StartBoxOptions,
 ): Promise<BoxOptions> {
-  const { path, definitions, types } = loaded;
-  const grid = withGatewayHost(loaded, options.gatewayHost);
-  const { log = silent, isNew = false, useSecret = !loaded.insecure } = options;
+  const { path, grid } = loaded;
+  const { log = silent, useSecret = !loaded.insecure, addressOfNew = (id) => id } = options;
   const addresses = addressesOf(loaded, options);
-  const addressOf = (id: BoxId) => addresses.get(id) ?? id;
+  const addressOf = (id: BoxId) => addresses.get(id) ?? addressOfNew(id);
   const folder = options.dataFolder ?? dataFolder(path, box);
   const note = (text: string) => log.info(text);
-  const given = { ...loaded.activities, ...options.activities };
-  const activities = await loadActivities({ ...loaded, activities: given }, box);
+  const activities = { ...loaded.activities, ...options.activities };
   // Before anything is written, since a refused first start must not count as one.
-  requireActivities({ grid, box, definitions, activities, ...sandboxesOf(loaded) });
+  const own = await deploy(loaded, box, { ...options, activities });
   await using opened = new AsyncDisposableStack();
   const transport = await openTransport(grid, box, note);
   const links = await openLinks(grid, box, note);
   opened.defer(() => links?.close?.());
-  const journal = await openData(folder, grid, log);
+  const journal = await openData(folder, log);
   opened.defer(() => journal.journal.close());
-  const { images } = journal;
-  await requireOwnData(loaded, { box, folder, images }, options);
-  if (!isNew) requireNew(loaded, box, images);
-  const begun = await beginReplicas(
-    { ...loaded, grid },
-    { box, folder: join(folder, "journal"), images, isNew, warn: (text) => log.warn(text) },
-    { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
-  );
   const secret = useSecret ? findSecret(grid) : undefined;
+  const first = await firstDeployment(loaded, own, {
+    ...options,
+    activities,
+    box,
+    folder,
+    journal,
+    witnesses: { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
+    asker: { self: box, transport: withSecret(transport, secret), addressOf },
+  });
   const telemetry = await openTelemetry(box);
   opened.move();
   return {
     ...options,
     ...groupNews(loaded.nameOption),
+    ...first,
     box,
-    grid: begun,
-    definitions,
-    activities,
-    sources: sourcesOf(types),
-    ...sandboxesOf(loaded),
     transport,
     ...links === undefined ? {} : { links },
     ...secret === undefined ? {} : { secret },
+    ...useSecret && options.dataFolder === undefined && { laterSecret: laterSecretOf(grid) },
     ...telemetry === undefined ? { journal } : {
       journal: { ...journal, journal: telemetry.journal(journal.journal) },
       telemetry: telemetry.box,
@@ -165,7 +202,7 @@ export async function prepareBox(
 }
 
 /** Opens the journal in a data folder, and warns of what was wrong with it. */
-async function openData(folder: string, grid: Grid, log: BoxLog): Promise<OpenedJournal> {
+async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
   const journal = await openJournal(join(folder, "journal"));
   if (journal.repaired !== undefined) {
     log.warn(`cut a torn tail off the journal: ${JSON.stringify(journal.repaired)}`);
@@ -176,35 +213,5 @@ async function openData(folder: string, grid: Grid, log: BoxLog): Promise<Opened
   for (const place of journal.mended ?? []) {
     log.warn(`put a wrong bit right in ${place}: the disk may be failing`);
   }
-  return { ...journal, images: byPresentNames(journal.images, grid) };
-}
-
-/** Refuses data that belong to another box, and data that an agent has left elsewhere. */
-async function requireOwnData(
-  { grid, definitions }: LoadedGrid,
-  { box, folder, images }: { box: BoxId; folder: string; images: OpenedJournal["images"] },
-  { claimData: claim = false, dataFolder: given, log = silent }: StartBoxOptions,
-): Promise<void> {
-  if (claim !== false) {
-    claimData(folder, grid, box, images.keys(), claim === true ? undefined : claim);
-  }
-  requireUndivided(folder, { grid, box }, images.keys());
-  if (given === undefined) {
-    const options = { grid, box, definitions, images };
-    const warnings = await requireAtHome(join(folder, "journal"), options);
-    for (const text of warnings.values()) log.warn(text);
-  }
-  const unnamed = unnamedIn({ images, grid }).join(", ");
-  if (unnamed !== "") {
-    log.warn(`keeps the data of ${unnamed}, which the grid file no longer names, in ${folder}`);
-  }
-}
-
-/** The plugins that run in sandboxes, and how, if there are any. */
-function sandboxesOf({ types, sandbox }: LoadedGrid): Pick<BoxOptions, "sandboxes"> {
-  const sandboxed = new Map<string, SandboxedType>();
-  for (const [type, found] of types) if (found.sandboxed) sandboxed.set(type, found.sandboxed);
-  if (sandboxed.size === 0) return {};
-  assert(sandbox !== undefined, "a grid with sandboxed types was loaded with a way to start them");
-  return { sandboxes: { ...sandbox, types: sandboxed } };
+  return journal;
 }

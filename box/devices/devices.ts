@@ -2,7 +2,7 @@
 // their own.
 
 import { type DeviceEvent, type DeviceOutput, httpLimits } from "../../core/devices.ts";
-import type { AgentId } from "../../core/id.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import { ActivityRunner, type ActivityRunnerOptions } from "./activities.ts";
 import { FileDevice } from "./file.ts";
@@ -172,6 +172,11 @@ export class Devices {
   async flush(idleMsMax?: number): Promise<void> {
     await this.#files.flush();
     await this.#options.out.flush(idleMsMax);
+  }
+
+  /** The grid has these boxes from now on. */
+  follow(boxes: readonly BoxId[]): void {
+    this.#processes.follow(boxes);
   }
 
   /** Closes the port of an agent that has ended, and aborts its activities. */

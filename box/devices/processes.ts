@@ -37,11 +37,16 @@ export interface ProcessesOptions {
 
 /** The boxes that the agents of one box have started. */
 export class Processes {
-  readonly #options: ProcessesOptions;
+  #options: ProcessesOptions;
   readonly #started = new Map<BoxId, StartedBox>();
 
   constructor(options: ProcessesOptions) {
     this.#options = options;
+  }
+
+  /** The grid has these boxes from now on. */
+  follow(boxes: readonly BoxId[]): void {
+    this.#options = { ...this.#options, boxes };
   }
 
   takeOutput(agent: AgentId, output: ProcessOutput): void {

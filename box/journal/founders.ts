@@ -92,6 +92,14 @@ export function markFounders(
   if (marks.size > size) write(folder, { marks, drawn });
 }
 
+/** Forgets the founders of groups that the box has left, so that a later group may have the same names. */
+export function forgetFounders(folder: string, founders: ReadonlySet<AgentId>): void {
+  const { marks, drawn } = readFounders(folder);
+  const { size } = marks;
+  for (const id of founders) for (const table of [marks, drawn]) table.delete(id);
+  if (marks.size < size) write(folder, { marks, drawn });
+}
+
 /** A founder of which another box knows a different life. */
 export interface Rival {
   readonly founder: AgentId;

@@ -4,6 +4,7 @@
 
 import type { Append, DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
+import { sinceDiscard } from "../../core/host/discard.ts";
 import { isLedgerRecord } from "../../core/host/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -313,7 +314,7 @@ class FileJournal implements Journal {
         const appends = await readSynced(this.#files, this.#folder, part, agent);
         for (const { record } of appends) records.push(record);
       }
-      return { snapshot, records };
+      return sinceDiscard({ snapshot, records });
     });
   }
 

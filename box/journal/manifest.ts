@@ -3,6 +3,7 @@
 // silently start with no data.
 
 import { basename, dirname, join } from "@std/path";
+import { isSteward } from "../../core/change.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
@@ -51,14 +52,16 @@ export interface ManifestOptions {
   readonly images: ReadonlyMap<AgentId, DurableImage>;
 }
 
+/** Answers and pending activities are data, too. */
+export function keepsData(definition: AgentDefinition | undefined): boolean {
+  return (definition?.durable ?? definition?.requests ?? definition?.activities) !== undefined;
+}
+
 /** The agents of a box that keep data, with what the manifest says of them. */
-function durableAgentsOf({ grid, box, definitions }: ManifestOptions) {
+function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "images">) {
   return agentsOf(grid, box).flatMap(({ id, type }) => {
     const definition = definitions.get(type);
-    // Answers and pending activities are data, too.
-    if (!definition || !(definition.durable ?? definition.requests ?? definition.activities)) {
-      return [];
-    }
+    if (!definition || !keepsData(definition)) return [];
     const of = roleOf(type) === "replica" ? definitions.get(wholeType(type))?.type : undefined;
     const writer: Writer = { type: definition.type, version: definition.version, ...of && { of } };
     return [{ id, writer }];
@@ -191,7 +194,8 @@ function namesake({ type, of }: Writer, left: readonly string[], manifest: Manif
 /** Whether the grid has the agent that this data belongs to, if only with other parts than before. */
 export function isNamed(id: AgentId, { agents, boxes }: Grid): boolean {
   const name = entryOfData(id) as AgentId;
-  return agents.has(id) || agents.has(name) || boxes.some((box) => agents.has(doorOn(box, name)));
+  return isSteward(id) || agents.has(id) || agents.has(name) ||
+    boxes.some((box) => agents.has(doorOn(box, name)));
 }
 
 /** The agents that have data here though the grid no longer names them. */
@@ -217,16 +221,43 @@ export async function enrol(folder: string, options: ManifestOptions): Promise<v
   if (text !== (ifThere(() => Deno.readTextFileSync(path)) ?? textOf({}))) replaceFile(path, text);
 }
 
+/** The same for a box that runs, and is about to start the agents of another grid. */
+export async function enrolMore(
+  folder: string,
+  options: Omit<ManifestOptions, "images">,
+): Promise<void> {
+  const before = await readManifest(folder, options.grid);
+  const added = durableAgentsOf(options).filter(({ id }) => before[id]?.left ?? !(id in before));
+  if (added.length === 0) return;
+  const writers = Object.fromEntries(added.map(({ id, writer }) => [id, writer]));
+  replaceFile(join(folder, fileName), textOf({ ...before, ...writers }));
+}
+
+/** Takes agents whose data are deleted out of the manifest. */
+export async function dismiss(
+  folder: string,
+  grid: Grid,
+  agents: readonly AgentId[],
+): Promise<void> {
+  const before = Object.entries(await readManifest(folder, grid));
+  const rest = before.filter(([id]) => !agents.includes(id as AgentId));
+  if (rest.length < before.length) {
+    replaceFile(join(folder, fileName), textOf(Object.fromEntries(rest)));
+  }
+}
+
 /**
  * Refuses to start an agent if another box of its grid has data for it, or if the grid file has got another name. Returns
  * a warning for each agent without data that another box may have under its former name, by its present one.
  *
  * @param folder The journal of this box; other boxes' journals are at `../../BOX/journal`.
+ * @param counts Whether the folder of another box counts. That of a lost box which a change has removed does not.
  * @throws {OvidError} `journal.elsewhere`
  */
 export async function requireAtHome(
   folder: string,
   options: ManifestOptions,
+  counts: (name: string) => boolean = () => true,
 ): Promise<ReadonlyMap<string, string>> {
   const { box, images } = options;
   const durableAgents = durableAgentsOf(options);
@@ -238,7 +269,7 @@ export async function requireAtHome(
     const other of [...await foldersIn(grid), ...fresh.length > 0 ? await renamedGrids(grid) : []]
   ) {
     const isBox = dirname(other) === grid;
-    if (other === home) continue;
+    if (other === home || (isBox && !counts(basename(other)))) continue;
     const journal = isBox ? join(other, "journal") : join(other, basename(home), "journal");
     const manifest = await readManifest(journal, options.grid).catch((): Manifest => ({}));
     const left = Object.keys(manifest).filter((id) => !options.grid.agents.has(id as AgentId));

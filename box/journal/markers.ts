@@ -9,6 +9,7 @@ export const formatVersions = {
   heard: 1,
   founders: 1,
   restored: 1,
+  version: 1,
   backup: 1,
   gobby: 1,
 } as const;

@@ -4,6 +4,7 @@
 import type { Append, DurableImage } from "../../core/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
 import { assert } from "../../core/error.ts";
+import { sinceDiscard } from "../../core/host/discard.ts";
 import {
   decodeSnapshot,
   encodeRecords,
@@ -102,7 +103,7 @@ class InMemory implements Journal {
     await this.commit();
     const { agents, records } = this.#store;
     const own = records.filter((append) => append.agent === agent);
-    return { snapshot: agents.get(agent), records: own.map(({ record }) => record) };
+    return sinceDiscard({ snapshot: agents.get(agent), records: own.map(({ record }) => record) });
   }
 
   async compact(snapshot: Snapshot): Promise<void> {

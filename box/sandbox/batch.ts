@@ -2,15 +2,18 @@
 // outputs go only to devices that the agent declared.
 
 import type { AnyMessage } from "../../core/agent.ts";
+import { boxItself, isSteward } from "../../core/change.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Envelope, Output } from "../../core/envelope.ts";
 import { type AgentId, isToken } from "../../core/id.ts";
 import type { SandboxBatch, SandboxOutput } from "./protocol.ts";
 
-/** Its mail. The box looks up where the receivers live. */
+/** Its mail, except what could change the grid. The box looks up where the receivers live. */
 export function sendsOf(agent: AgentId, batch: SandboxBatch): Envelope[] {
   return batch.sends.flatMap(({ to, message }) =>
-    isToken(to) ? [{ from: agent, to: to as AgentId, message: message as AnyMessage }] : []
+    isToken(to) && !isSteward(to) && to !== boxItself
+      ? [{ from: agent, to: to as AgentId, message: message as AnyMessage }]
+      : []
   );
 }
 

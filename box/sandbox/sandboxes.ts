@@ -1,6 +1,7 @@
 // The sandboxed agents of a box. The host of the other agents sees them on a box of their own, so mail for them is
 // released like any other: once the records that it follows from are on disk.
 
+import { digestOf } from "../../core/data/digest.ts";
 import type { DurableImage, Input } from "../../core/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import type { AgentDefinition } from "../../core/define.ts";
@@ -9,7 +10,6 @@ import type { Snapshot } from "../../core/host/journal_format.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Elsewhere } from "../driver.ts";
 import { type Held, SandboxAgent, type SandboxAgentOptions } from "./agent.ts";
-import { sandboxBox } from "./limits.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
 
 /** Which plugins run in sandboxes, and how. */
@@ -31,40 +31,55 @@ export interface SandboxesOptions
   readonly revived: (agent: AgentId) => void;
 }
 
+function entriesOf({ grid, box, sandboxes }: SandboxesOptions): Map<AgentId, AgentEntry> {
+  const own = agentsOf(grid, box).filter(({ type }) => sandboxes.types.has(type));
+  return new Map(own.map((entry) => [entry.id, entry]));
+}
+
 /** The sandboxed agents of one box. */
 export class Sandboxes implements Elsewhere {
-  readonly #options: SandboxesOptions;
-  readonly #entries: ReadonlyMap<AgentId, AgentEntry>;
+  #options: SandboxesOptions;
+  #entries: ReadonlyMap<AgentId, AgentEntry>;
   readonly #agents = new Map<AgentId, SandboxAgent>();
+  /** The agents that a change has stopped in order to start them again. They have data, but no state. */
+  readonly #paused = new Set<AgentId>();
 
   constructor(options: SandboxesOptions) {
     this.#options = options;
-    const { grid, box, sandboxes } = options;
-    const own = agentsOf(grid, box).filter(({ type }) => sandboxes.types.has(type));
-    this.#entries = new Map(own.map((entry) => [entry.id, entry]));
+    this.#entries = entriesOf(options);
   }
 
   has(agent: AgentId): boolean {
     return this.#entries.has(agent);
   }
 
-  /** The grid as the host of the other agents sees it. */
-  get rest(): Grid {
-    const { grid } = this.#options;
-    if (this.#entries.size === 0) return grid;
-    const agents = new Map(Array.from(grid.agents, ([id, entry]) => [
-      id,
-      this.has(id) ? { ...entry, box: sandboxBox } : entry,
-    ]));
-    return { ...grid, agents };
-  }
-
-  /** Starts all agents. */
+  /** Starts all agents that do not run. */
   boot(images: ReadonlyMap<AgentId, DurableImage>): void {
     for (const [id, entry] of this.#entries) {
       const type = this.#options.sandboxes.types.get(entry.type);
-      if (type !== undefined) this.#agents.set(id, this.#make(entry, type, images.get(id)));
+      if (type === undefined || this.#agents.has(id)) continue;
+      this.#agents.set(id, this.#make(entry, type, images.get(id)));
     }
+    this.#paused.clear();
+  }
+
+  /** Ends the agents that the next grid lacks here, or gives other attrs or routes. Returns them. */
+  async endFor(next: Grid): Promise<AgentId[]> {
+    const settingsOf = (entry?: AgentEntry) => digestOf([entry?.box, entry?.attrs, entry?.routes]);
+    const ended = [...this.#agents]
+      .filter(([id]) => settingsOf(this.#entries.get(id)) !== settingsOf(next.agents.get(id)));
+    for (const [id] of ended) {
+      this.#agents.delete(id);
+      this.#paused.add(id);
+    }
+    await Promise.all(ended.map(([, agent]) => agent.close()));
+    return [...this.#paused];
+  }
+
+  /** Goes by another grid from now on; {@linkcode boot} starts its new agents. */
+  follow(next: Pick<SandboxesOptions, "grid" | "sandboxes">): void {
+    this.#options = { ...this.#options, ...next };
+    this.#entries = entriesOf(this.#options);
   }
 
   take(agent: AgentId, input: Input): void {
@@ -87,6 +102,7 @@ export class Sandboxes implements Elsewhere {
   }
 
   async hold(): Promise<{ parts: Snapshot; release(): void } | undefined> {
+    if (this.#paused.size > 0) return undefined;
     const held = new Map<AgentId, Held | undefined>();
     await Promise.all(Array.from(this.#agents, async ([id, agent]) => {
       held.set(id, await agent.hold());
@@ -99,6 +115,8 @@ export class Sandboxes implements Elsewhere {
       if (each === undefined) return void release();
       if (each.part !== null) parts.set(id, each.part);
     }
+    // A change may have ended or started agents meanwhile.
+    if (this.#paused.size > 0 || this.#agents.size !== held.size) return void release();
     return { parts, release };
   }
 

@@ -12,6 +12,7 @@ import { runGrid } from "./whole_grid.ts";
 import { dirname, fromFileUrl, join } from "@std/path";
 import { configFile, isBuilt } from "../shell/self.ts";
 import { requireModules } from "../../box/admin/activities.ts";
+import { findOwnBox } from "../../box/admin/start.ts";
 import { exists } from "../../box/if_there.ts";
 import { printError } from "../shell/output.ts";
 
@@ -25,6 +26,7 @@ Without GRID a key-value store in two boxes runs: try \`put a 1\` and \`get a\`.
 With --watch, a plugin is reloaded when its files change. Its agents start again and keep their durable state, which
 upgrade() converts if the version is higher. A module with activities is reloaded too, for the attempts that follow. If
 the new code cannot be loaded, the old code keeps running.
+If ovid apply has changed the grid since its file was written, the boxes run the later version, and say so.
 The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log] [-loss=P] [-master=PORT] GRID BOX\` works, too.`,
   operands: [0, 2],
   flags: {
@@ -33,6 +35,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--loss P": "Drop messages between agents with this probability, from 0 to 1",
     "--seed N": "Seed for dropped messages and the agents' random numbers; default: random",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
+    "--join": "Run no agent until ovid apply adds this box to a running grid",
     "--debug": "Log the agents' debug notes",
     "--log FILE": "Log to this file as well",
     ...logFormatFlag,
@@ -70,7 +73,11 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
       requireModules(runnable);
       return await runGrid(runnable, call);
     }
-    const end = await runOneBox(runnable, requireBox(runnable.grid, box), call);
+    const own = findOwnBox(runnable, box, {
+      join: call.has("join"),
+      dataFolder: call.value("data"),
+    });
+    const end = await runOneBox(runnable, own ?? requireBox(runnable.grid, box), call);
     return end ?? exitCodes.fine;
   },
 };

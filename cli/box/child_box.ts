@@ -1,6 +1,8 @@
 // Runs a box as a child of this process. It ends when its control pipe closes, which also happens when this process is
 // killed.
 
+import type { GridNews } from "../../box/admin/stewardship.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { BoxStarter } from "../../box/devices/processes.ts";
 import type { Call } from "../shell/command.ts";
@@ -22,6 +24,24 @@ export interface Child {
   readonly logged: Promise<unknown>;
 }
 
+/** What a line on standard error begins with if it is for the parent. No line of a log has a control character. */
+const newsMark = "\x1eovid ";
+
+/** Tells the process that has started this box which boxes the grid needs. */
+export function tellParent(news: GridNews): void {
+  printRaw(newsMark + JSON.stringify(news), "error");
+}
+
+function newsIn(line: string): GridNews | undefined {
+  try {
+    const news = line.startsWith(newsMark) && JSON.parse(line.slice(newsMark.length));
+    return Array.isArray(fieldsOf(news).boxes) ? news : undefined;
+  } catch {
+    // A plugin may print anything.
+    return undefined;
+  }
+}
+
 /** Starts a box of the grid in file `path`. Each line of its log goes to standard error, or to `screen`, after `prefix`. */
 export function startChild(
   path: string,
@@ -29,6 +49,7 @@ export function startChild(
   flags: readonly string[],
   prefix: string,
   screen?: Screen,
+  onNews?: (news: GridNews) => void,
 ): Child {
   const { command, args } = selfCommand(["box", path, box, "--supervised", ...flags]);
   const process = new Deno.Command(command, {
@@ -43,7 +64,11 @@ export function startChild(
     process,
     control: process.stdin.getWriter(),
     logged: Promise.all([
-      forEach(readLines(process.stderr), (line) => log(prefix + line)),
+      forEach(readLines(process.stderr), (line) => {
+        const news = newsIn(line);
+        if (news === undefined) log(prefix + line);
+        else onNews?.(news);
+      }),
       ...screen === undefined
         ? []
         : [forEach(process.stdout.pipeThrough(new TextDecoderStream()), screen.print)],

@@ -3,6 +3,7 @@
 import { dataFolder } from "../../box/admin/folders.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
 import { groupNews } from "../../box/admin/news.ts";
+import { versionEntered } from "../../box/admin/running_version.ts";
 import { drawSeed } from "../../box/admin/seed.ts";
 import { prepareBox } from "../../box/admin/start.ts";
 import { Box } from "../../box/box.ts";
@@ -14,7 +15,7 @@ import { messageOf } from "../../core/error.ts";
 import { agentsOf } from "../../core/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
-import { readReach } from "../grid/addresses.ts";
+import { readReach, shiftPort } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { watchAgents } from "../grid/handler_watch.ts";
 import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
@@ -23,7 +24,7 @@ import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
 import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
-import { starterOf } from "./child_box.ts";
+import { starterOf, tellParent } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
@@ -61,18 +62,20 @@ export async function runOneBox(
   box: BoxId,
   call: Call,
 ): Promise<number | undefined> {
-  const { path, grid, definitions, types } = loaded;
+  const { path, grid } = loaded;
   // As the first process of a container, a program without listeners ignores SIGTERM, and this can take a while.
   const starting = onStopSignals(Deno.exit);
   nameService(box);
   const flags = readBoxFlags(call);
   const reach = readReach(call, grid);
   const supervised = call.has("supervised");
+  const folder = call.value("data") ?? dataFolder(path, box);
+  const { loaded: present } = await versionEntered(loaded, box, call.value("data"));
+  const terminals = terminalsOf(present.grid, present.definitions);
   const attached = chooseTerminal(
-    terminalsOf(grid, definitions).filter((id) => grid.agents.get(id)?.box === box),
+    terminals.filter((id) => present.grid.agents.get(id)?.box === box),
     call,
   );
-  const folder = call.value("data") ?? dataFolder(path, box);
   const log = openLog({
     debug: call.has("debug"),
     file: call.value("log"),
@@ -84,6 +87,10 @@ export async function runOneBox(
     ...reach,
     gatewayHost: call.value("gateway-host"),
     isNew: call.has("new"),
+    // A parent starts all boxes from the same file.
+    join: call.has("join") || (supervised ? false : undefined),
+    addressOfNew: (id) => shiftPort(id, call.integer("port-offset", 0, 65_535) ?? 0),
+    onNews: supervised ? tellParent : undefined,
     dataFolder: call.value("data"),
     claimData: Deno.env.get(ownDataVariable) === "true" && exportAgain,
     version,
@@ -96,11 +103,12 @@ export async function runOneBox(
   });
   const reload = call.has("watch") ? await import("./plugin_reload.ts") : undefined;
   const activities = { ...options.activities };
-  const modules = await reload?.bundleActivities(loaded, box) ?? [];
+  const { types } = present;
+  const modules = await reload?.bundleActivities(present, box) ?? [];
   starting[Symbol.dispose]();
   // The handlers of built-in types return.
   const watched = types.values().some(({ plugin }) => plugin !== undefined)
-    ? { acting: watchAgents(agentsOf(grid, box).map(({ id }) => id)) }
+    ? { acting: watchAgents(agentsOf(options.grid, box).map(({ id }) => id)) }
     : {};
   return await runBox({ ...options, ...watched, activities, log }, {
     supervised,
@@ -109,7 +117,7 @@ export async function runOneBox(
     ...reload &&
       {
         beside: (running: Box) =>
-          reload.watchPlugins(running, { grid, types, modules, activities }, call, log),
+          reload.watchPlugins(running, { ...present, modules, activities }, call, log),
       },
   });
 }

@@ -4,6 +4,7 @@
 import { blue, cyan, green, magenta, yellow } from "@std/fmt/colors";
 import { requireBegun } from "../../box/admin/first_start.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
+import { boxesStandingBy, versionEntered } from "../../box/admin/running_version.ts";
 import { makeSecret } from "../../box/admin/secret.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
@@ -13,47 +14,59 @@ import { usesSecret } from "../grid/secret.ts";
 import { type Call, exitCodes, UsageError } from "../shell/command.ts";
 import { readLogFormat, wantsColour } from "../shell/log.ts";
 import { printError } from "../shell/output.ts";
-import { endedBy, onStopSignals } from "../shell/signals.ts";
+import { onStopSignals } from "../shell/signals.ts";
 import { formatControl, readLines, standardInput, writeAll } from "../shell/terminal.ts";
-import { type Child, passOn, Screen, startChild, stopChild } from "./child_box.ts";
+import { type Child, passOn, Screen, startChild } from "./child_box.ts";
+import { Family, type FamilyOptions } from "./family.ts";
 import { chooseTerminal, readBoxFlags } from "./one_box.ts";
 
 const paint = [cyan, green, magenta, yellow, blue];
 
 /** Runs the boxes of a grid until the terminal's agent stops, a signal arrives, or a box fails. */
 export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
-  const { path, grid, definitions } = loaded;
-  for (const flag of ["master", "data", "log"]) {
-    if (call.value(flag) !== undefined) {
+  const { path } = loaded;
+  for (const flag of ["master", "data", "log", "join"]) {
+    if (flag === "join" ? call.has(flag) : call.value(flag) !== undefined) {
       throw new UsageError(
         `Cannot use --${flag} for a whole grid, expected ovid box GRID BOX --${flag} ...`,
       );
     }
   }
   readBoxFlags(call);
-  if (!call.has("new")) await requireBegun(loaded);
+  const { loaded: { grid, definitions }, boxes, isChanged } = await versionEntered(loaded);
+  if (!call.has("new") && !isChanged) await requireBegun(loaded);
   if (usesSecret(call)) makeSecret(grid);
   const attached = chooseTerminal(terminalsOf(grid, definitions), call);
   const screen = attached === undefined ? undefined : openScreen();
   const home = attached === undefined ? undefined : grid.agents.get(attached)?.box;
-  const start = (box: BoxId, index: number): [BoxId, Child] => {
+  const ending = Promise.withResolvers<number>();
+  let count = 0;
+  const start: FamilyOptions["start"] = (box, joins, onNews) => {
     const flags = flagsOf(call);
-    if (call.has("new")) flags.push("--new");
-    if (box === home) flags.push(`--attach=${attached}`);
-    if (box === home && Deno.stdin.isTerminal() && Deno.stdout.isTerminal()) flags.push("--prompt");
-    const colour = wantsColour(Deno.stderr) ? paint[index % paint.length] : undefined;
+    if (joins) flags.push("--join");
+    else if (call.has("new")) flags.push("--new");
+    const hasTerminal = box === home && !joins;
+    if (hasTerminal) flags.push(`--attach=${attached}`);
+    if (hasTerminal && Deno.stdin.isTerminal() && Deno.stdout.isTerminal()) flags.push("--prompt");
+    const colour = wantsColour(Deno.stderr) ? paint[count++ % paint.length] : undefined;
     // JSON lines already contain the box's name.
     const prefix = readLogFormat(call) === "json" ? "" : `${box} | `;
-    return [box, startChild(path, box, flags, colour?.(prefix) ?? prefix, screen)];
+    return startChild(path, box, flags, colour?.(prefix) ?? prefix, screen, onNews);
   };
-  const children = new Map(grid.boxes.map(start));
-  const terminal = home === undefined ? undefined : children.get(home);
-  const ending = Promise.withResolvers<number>();
-  using _signals = onStopSignals(ending.resolve);
-  const running = new Set(children.values());
   const again = (box: BoxId) =>
     ["ovid", "box", path, box, ...flagsOf(call)].map(shellWord).join(" ");
-  watchChildren(running, terminal, { again, say: screen?.log ?? printError, end: ending.resolve });
+  const say = screen?.log ?? printError;
+  const family = new Family({
+    boxes,
+    standingBy: boxesStandingBy(path),
+    home,
+    start,
+    again,
+    say,
+    end: ending.resolve,
+  });
+  const { terminal } = family;
+  using _signals = onStopSignals(ending.resolve);
   if (attached !== undefined && Deno.stdin.isTerminal()) {
     const { type = "", doc = "" } = definitions.get(grid.agents.get(attached)?.type ?? "") ?? {};
     printError(`ovid: you are typing to agent ${attached} (${type}); Ctrl-D quits`);
@@ -67,8 +80,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     });
   }
   const code = await ending.promise;
-  running.clear();
-  await Promise.all(Array.from(children.values(), stopChild));
+  await family.stop();
   return code;
 }
 
@@ -86,41 +98,6 @@ function openScreen(): Screen | undefined {
       // The terminal was closed. Its signal ends the boxes, too.
     }
   });
-}
-
-/**
- * Calls `end` with an exit code when the terminal's box or the last one has ended, or a box has failed. A box that was
- * ended by a signal does not end the others: the user may start it again alone.
- */
-function watchChildren(
-  running: Set<Child>,
-  terminal: Child | undefined,
-  { again, say, end }: {
-    readonly again: (box: BoxId) => string;
-    readonly say: (line: string) => void;
-    readonly end: (code: number) => void;
-  },
-): void {
-  for (const child of running) {
-    child.process.status.then((status) => {
-      // This process is ending all boxes.
-      if (!running.delete(child)) return;
-      const signal = endedBy(status);
-      if (signal === null) {
-        if (child === terminal || status.code !== 0) end(status.code);
-        return;
-      }
-      const rest = running.size === 0
-        ? "no box of this command is running"
-        : child === terminal
-        ? "the others end too, since it had the terminal"
-        : `the others go on without it; to start it again: ${again(child.box)}`;
-      say(`ovid: box ${child.box} was ended by ${signal}; ${rest}`);
-      if (child === terminal || running.size === 0) {
-        end(status.signal === null ? status.code : exitCodes.failure);
-      }
-    });
-  }
 }
 
 async function feedTerminal({ control }: Child, screen: Screen | undefined): Promise<void> {

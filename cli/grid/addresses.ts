@@ -51,7 +51,7 @@ export function readReach(call: Call, grid: Grid): ReachOptions {
   return { addresses: Object.fromEntries(readAddresses(call, grid)), useSecret: usesSecret(call) };
 }
 
-function shiftPort(box: BoxId, offset: number): string {
+export function shiftPort(box: BoxId, offset: number): string {
   const colon = box.lastIndexOf(":");
   const port = Number(box.slice(colon + 1)) + offset;
   if (port > 65535) {

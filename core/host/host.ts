@@ -243,17 +243,19 @@ export class Host {
    * Runs another grid from now on, as regrid.ts says; or, if it throws, goes on unchanged. No agent may be waiting for
    * {@linkcode revive}. The driver stops the devices of the agents in `ended` before it carries out the batch.
    *
+   * @param images What the disk has of agents that do not run yet.
    * @throws {Error} if a definition is missing, or cannot take the attrs or the durable state of its agent.
    */
   regrid(
     now: number,
     grid: Grid,
     definitions: HostOptions["definitions"],
+    images?: ReadonlyMap<AgentId, DurableImage>,
   ): { readonly ended: readonly AgentId[]; readonly batch: Batch } {
     const before = new Map(this.#contexts);
     const running = new Map(Array.from(before, ([id, { instance }]) => [id, instance]));
     const next = { grid, box: this.box, definitions };
-    const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id));
+    const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id), images);
     this.#begin(now);
     this.reroute(grid, definitions);
     for (const agent of ended) {

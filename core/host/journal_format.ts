@@ -583,17 +583,4 @@ function* readLine(bytes: Uint8Array): Generator<void, readonly string[] | undef
   return pieces;
 }
 
-/** Each agent's part of the snapshot, and its records since, in order. */
-export function imagesOf(
-  agents: SnapshotContent["agents"],
-  records: Iterable<Append>,
-): Map<AgentId, DurableImage> {
-  const images = new Map<AgentId, { snapshot?: DurableImage["snapshot"]; records: string[] }>();
-  for (const [agent, snapshot] of agents) images.set(agent, { snapshot, records: [] });
-  for (const { agent, record } of records) {
-    const image = images.get(agent);
-    if (image === undefined) images.set(agent, { records: [record] });
-    else image.records.push(record);
-  }
-  return images;
-}
+export { imagesOf } from "./discard.ts";

@@ -9,6 +9,7 @@
 import { finish } from "../data/capture.ts";
 import { digestOf } from "../data/digest.ts";
 import type { AgentDefinition } from "../define.ts";
+import type { DurableImage } from "../envelope.ts";
 import { assert } from "../error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../grid.ts";
 import type { AgentId } from "../id.ts";
@@ -47,6 +48,7 @@ export function succession(
   running: ReadonlyMap<AgentId, AgentInstance>,
   { grid, box, definitions }: Pick<HostOptions, "grid" | "box" | "definitions">,
   randomOf: (agent: AgentId) => Random,
+  images?: ReadonlyMap<AgentId, DurableImage>,
 ): Succession {
   const ended = new Set(running.keys());
   const begun: AgentInstance[] = [];
@@ -61,7 +63,7 @@ export function succession(
     assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
     if (before === undefined) {
       const instance = new AgentInstance(entry, definition, randomOf(id));
-      finish(instance.rebuild(undefined));
+      finish(instance.rebuild(images?.get(id)));
       begun.push(instance);
     } else if (before.entry.id !== id) {
       begun.push(before.renamed(definition, randomOf(id), entry));

@@ -1,0 +1,77 @@
+// Turns a loaded grid into what one box runs of it.
+
+import { withStewards } from "../../agents/steward/on_box.ts";
+import type { StewardAttrs } from "../../agents/steward/protocol.ts";
+import { steward } from "../../agents/steward/steward.ts";
+import { type Progress, stewardType } from "../../core/change.ts";
+import { assert } from "../../core/error.ts";
+import { type Grid, ownNameOf } from "../../core/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import { requireActivities } from "../activity_code.ts";
+import type { BoxOptions, Deployment } from "../box_options.ts";
+import type { ActivitiesByAgent } from "../devices/activities.ts";
+import type { SandboxedType } from "../sandbox/type.ts";
+import { loadActivities } from "./activities.ts";
+import { withGatewayHost } from "./gateway_host.ts";
+import { type LoadedGrid, sourcesOf } from "./load.ts";
+
+/** What a program adds to each grid of its box. */
+export interface DeployOptions {
+  readonly gatewayHost?: string | undefined;
+  readonly activities?: ActivitiesByAgent | undefined;
+}
+
+/**
+ * Loads the activities of a box.
+ *
+ * @throws {Error} if they do not fit its agents.
+ */
+export async function deploy(
+  loaded: LoadedGrid,
+  box: BoxId,
+  { gatewayHost, activities: given }: DeployOptions,
+): Promise<Deployment> {
+  const { definitions, types } = loaded;
+  const grid = withGatewayHost(loaded, gatewayHost);
+  const activities = await loadActivities({ ...loaded, activities: given }, box);
+  const deployment = {
+    grid,
+    definitions,
+    activities,
+    sources: sourcesOf(types),
+    ...sandboxesOf(loaded),
+  };
+  requireActivities({ ...deployment, box });
+  return deployment;
+}
+
+/** Those of `activities` that belong to agents of a grid. Another version may have the others. */
+export function activitiesFor(
+  { agents }: Grid,
+  activities: ActivitiesByAgent = {},
+): ActivitiesByAgent {
+  const names = new Set<string>(agents.values().map(ownNameOf));
+  return Object.fromEntries(Object.entries(activities).filter(([name]) => names.has(name)));
+}
+
+/** The same with stewards. */
+export function stewarded(
+  deployment: Deployment,
+  own: StewardAttrs,
+  progress?: Progress,
+): Deployment {
+  return {
+    ...deployment,
+    definitions: new Map([...deployment.definitions, [stewardType, steward]]),
+    wholeGrid: withStewards(deployment.grid, own, progress),
+  };
+}
+
+/** The plugins that run in sandboxes, and how, if there are any. */
+function sandboxesOf({ types, sandbox }: LoadedGrid): Pick<BoxOptions, "sandboxes"> {
+  const sandboxed = new Map<string, SandboxedType>();
+  for (const [type, found] of types) if (found.sandboxed) sandboxed.set(type, found.sandboxed);
+  if (sandboxed.size === 0) return {};
+  assert(sandbox !== undefined, "a grid with sandboxed types was loaded with a way to start them");
+  return { sandboxes: { ...sandbox, types: sandboxed } };
+}

@@ -1,0 +1,200 @@
+// What a starting box runs first, and whether its data allow that. standing.ts decides which grid it is.
+
+import { join } from "@std/path";
+import { hasTakenPart } from "../../agents/stored_replica.ts";
+import { boxItself, isFinished, isSteward, standingBy, stewardOn } from "../../core/change.ts";
+import type { DurableImage } from "../../core/envelope.ts";
+import { type AgentEntry, byPresentNames } from "../../core/grid.ts";
+import { discarding } from "../../core/host/discard.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
+import type { OpenedJournal } from "../journal/journal.ts";
+import { requireAtHome, requireOwn, requireUndivided, unnamedIn } from "../journal/manifest.ts";
+import { readEntered } from "../journal/version.ts";
+import { silent } from "../logger.ts";
+import type { Asker } from "./ask_boxes.ts";
+import { claimData } from "./data_owner.ts";
+import { activitiesFor, deploy, type DeployOptions } from "./deploy.ts";
+import { beginReplicas, requireNew } from "./first_start.ts";
+import { folderNames } from "./folders.ts";
+import type { LoadedGrid } from "./load.ts";
+import type { Witnesses } from "./lost_disk.ts";
+import { Stages, withoutAgents } from "./stages.ts";
+import { findStanding, type Standing } from "./standing.ts";
+import { BoxStewardship, type StewardshipOptions } from "./stewardship.ts";
+import { describeStanding } from "./version_news.ts";
+import { versionOf } from "./versions.ts";
+
+type Images = Map<AgentId, DurableImage>;
+
+/** A box that is about to start. Most of this is as in `StartBoxOptions`. */
+export interface Start extends DeployOptions, Partial<Pick<StewardshipOptions, "onNews">> {
+  readonly box: BoxId;
+  /** Its data folder, and the journal in it. */
+  readonly folder: string;
+  readonly journal: OpenedJournal;
+  readonly witnesses: Witnesses;
+  readonly asker: Asker;
+  readonly log?: BoxLog;
+  readonly isNew?: boolean | undefined;
+  readonly join?: boolean | undefined;
+  readonly dataFolder?: string | undefined;
+  readonly claimData?: boolean | string | undefined;
+}
+
+/** @param own What the box runs by its own grid file. */
+export async function firstDeployment(
+  loaded: LoadedGrid,
+  own: Deployment,
+  start: Start,
+): Promise<Deployment & Pick<BoxOptions, "stewardship">> {
+  const { box, journal, asker, log = silent, onNews } = start;
+  // An agent may have had such a name before there were stewards.
+  const isFixed = loaded.grid.agents.keys().some((id) => id === boxItself || isSteward(id));
+  if (isFixed || loaded.written === undefined) return await startFromFile(loaded, own, start);
+  const version = versionOf(loaded);
+  const disk = {
+    box,
+    folder: join(start.folder, "journal"),
+    isAtHome: start.dataFolder === undefined,
+  };
+  const standing = await findStanding({
+    ...disk,
+    grid: loaded.grid,
+    version,
+    images: journal.images,
+    join: start.join,
+    ask: async (boxes) => await (await import("./ask_boxes.ts")).askBoxes(boxes, asker),
+  });
+  const stages = new Stages(loaded, box);
+  const { runs, stored: { progress } } = standing;
+  const first = runs === "stage"
+    ? await startInStage(stages, standing, start)
+    : runs === "nothing"
+    ? await deploy(withoutAgents(loaded, loaded.grid.boxes).loaded, box, {})
+    : await startFromFile(loaded, own, start, progress?.change.to.boxes);
+  await storeStanding(standing, first, start);
+  const news = describeStanding(standing, box, version);
+  if (news !== undefined) log.info(news);
+  const blank = { ...start, journal: { ...journal, images: new Map() } };
+  const stewardship = new BoxStewardship({
+    ...disk,
+    gatewayHost: start.gatewayHost,
+    activities: start.activities,
+    file: loaded.grid.file,
+    journal: journal.journal,
+    release: start.join === true ? undefined : () => startFromFile(loaded, own, blank),
+    version,
+    standing,
+    stages,
+    first,
+    log,
+    onNews,
+  });
+  return { ...stewardship.first, stewardship };
+}
+
+/** @param changed The boxes of the last change, if there was one. */
+async function startFromFile(
+  loaded: LoadedGrid,
+  own: Deployment,
+  start: Start,
+  changed?: readonly string[],
+): Promise<Deployment> {
+  const { box, folder, isNew = false, log = silent } = start;
+  const { grid, definitions } = loaded;
+  const images = byPresentNames(start.journal.images, grid);
+  requireOwnData(own, images, start);
+  if (start.dataFolder === undefined) {
+    const names = changed && [...changed as BoxId[], ...grid.boxes].flatMap(folderNames);
+    const counts = (name: string) => names?.includes(name) ?? true;
+    const warnings = await requireAtHome(join(folder, "journal"), {
+      grid,
+      box,
+      definitions,
+      images,
+    }, counts);
+    for (const text of warnings.values()) log.warn(text);
+  }
+  warnOfUnnamed(own, images, start);
+  if (!isNew) requireNew(loaded, box, images);
+  return await begin(own, images, start);
+}
+
+/** The plan has moved the data that had to move, so the folders of other boxes are no matter. */
+async function startInStage(stages: Stages, standing: Standing, start: Start): Promise<Deployment> {
+  const { box, journal: { journal, images: onDisk } } = start;
+  const { stored, stored: { progress } } = standing;
+  if (progress === undefined) throw new TypeError("Cannot start in a stage without a change");
+  const disk = { box, folder: join(start.folder, "journal") };
+  const stage = await stages.stage(progress, readEntered(disk.folder));
+  const { grid, definitions } = stage.loaded;
+  const activities = activitiesFor(grid, start.activities);
+  const plain = await deploy(stage.loaded, box, { ...start, activities });
+  stages.run(stage.loaded);
+  if (progress.stage === standingBy) return plain;
+  const { discardedAtStart, founding } = await import("./stage_data.ts");
+  const images = byPresentNames(onDisk, grid, box);
+  const discarded = await discardedAtStart(stage, disk, images.keys(), onDisk.has(stewardOn(box)));
+  for (const id of discarded) images.delete(id);
+  // Nothing is deleted in a folder that turns out to be foreign.
+  requireOwnData(plain, images, start);
+  await requireOwn(disk.folder, { grid, box, definitions, images });
+  warnOfUnnamed(plain, images, start);
+  journal.append(discarding(discarded));
+  for (const id of discarded) onDisk.delete(id);
+  const isNew = start.isNew === true && isFinished(progress) && !standing.isLearned;
+  const hasData = (replica: AgentEntry) => hasTakenPart(replica, definitions, images);
+  return founding(await begin(plain, images, { ...start, isNew }), stage, disk, stored, hasData);
+}
+
+/**
+ * Writes what the box has learned. If its folder has the steward of an address that has left the grid, the box has taken
+ * that one's place, and deletes it.
+ */
+async function storeStanding(
+  { stored: { progress }, isLearned }: Standing,
+  { grid }: Deployment,
+  start: Start,
+) {
+  const { box, journal: { journal, images } } = start;
+  const agent = stewardOn(box);
+  const isForeign = (id: AgentId) => ![box, ...grid.boxes].some((each) => stewardOn(each) === id);
+  const foreign = grid.agents.size === 0
+    ? []
+    : [...images.keys()].filter(isSteward).filter(isForeign);
+  journal.append(discarding(foreign));
+  for (const id of foreign) images.delete(id);
+  if (isLearned) {
+    const record = JSON.stringify({ progress });
+    const { snapshot, records = [] } = images.get(agent) ?? {};
+    journal.append([{ agent, record }]);
+    images.set(agent, { snapshot, records: [...records, record] });
+  }
+  await journal.commit();
+}
+
+async function begin(deployment: Deployment, images: Images, start: Start): Promise<Deployment> {
+  const { box, folder, isNew = false, log = silent, witnesses } = start;
+  const grid = await beginReplicas(
+    deployment,
+    { box, folder: join(folder, "journal"), images, isNew, warn: (text) => log.warn(text) },
+    witnesses,
+  );
+  return { ...deployment, grid };
+}
+
+/** Refuses data that belong to another box, or to other parts of an agent. */
+function requireOwnData({ grid }: Deployment, images: Images, start: Start): void {
+  const { box, folder, claimData: claim = false } = start;
+  if (claim !== false) {
+    claimData(folder, grid, box, images.keys(), claim === true ? undefined : claim);
+  }
+  requireUndivided(folder, { grid, box }, images.keys());
+}
+
+function warnOfUnnamed({ grid }: Deployment, images: Images, { folder, log = silent }: Start) {
+  const unnamed = unnamedIn({ images, grid }).join(", ");
+  if (unnamed === "") return;
+  log.warn(`keeps the data of ${unnamed}, which the grid file no longer names, in ${folder}`);
+}

@@ -1,0 +1,75 @@
+// What a box checks before a change is proposed. Once that is agreed it only goes forward, and a box that could not enter
+// a stage would hold up all others.
+
+import { dirname, join } from "@std/path";
+import { type Change, fingerprintOf } from "../../core/change.ts";
+import { agentsOf } from "../../core/grid.ts";
+import type { Journal } from "../journal/journal.ts";
+import { readManifest } from "../journal/manifest.ts";
+import { entryOfData } from "../../core/parts.ts";
+import { activitiesFor, deploy, type DeployOptions } from "./deploy.ts";
+import { requireShareable } from "./folders.ts";
+import { type Disk, hasOwnData } from "./stage_data.ts";
+import type { LoadedChange, Stages } from "./stages.ts";
+import { codeOf } from "./versions.ts";
+
+/** A box that is asked. */
+export interface Preparing extends Disk, DeployOptions {
+  readonly stages: Stages;
+  readonly journal: Pick<Journal, "read">;
+  /** Whether its folder is in the default place. */
+  readonly isAtHome: boolean;
+}
+
+/**
+ * Loads the code of a change, and returns its hashes.
+ *
+ * @throws {Error} if the box could not carry the change out.
+ */
+export async function prepareFor(
+  versions: Pick<Change, "from" | "to">,
+  preparing: Preparing,
+): Promise<{ [name: string]: string }> {
+  const { box, stages, isAtHome } = preparing;
+  stages.forget();
+  const change = await stages.change(versions);
+  const { from, to, plan: { refusals: [refusal] } } = change;
+  if (fingerprintOf(to.grid) !== versions.to.fingerprint) {
+    throw new Error(
+      `it makes other agents of ${versions.to.file}: it has another version of Ovid, or of a service`,
+    );
+  }
+  if (refusal !== undefined) throw new Error(`${refusal.found}. ${refusal.advice}`);
+  for (const [type, { sandboxed }] of to.types) {
+    const before = from.types.get(type);
+    if (before === undefined || !before.sandboxed === !sandboxed) continue;
+    throw new Error(
+      `all agents of type ${type} would ${sandboxed ? "enter" : "leave"} their sandboxes. ` +
+        "Change the grid file, and restart the boxes one after another",
+    );
+  }
+  await deploy(to, box, { ...preparing, activities: activitiesFor(to.grid, preparing.activities) });
+  await requireRoom(change, preparing);
+  const beside = (name: string) => join(dirname(to.grid.file), name);
+  if (isAtHome) requireShareable(beside(versions.from.file), beside(versions.to.file));
+  return await codeOf(to, box);
+}
+
+/** Refuses to let an agent begin on data from another time. */
+async function requireRoom(
+  { from, to, plan }: LoadedChange,
+  { box, folder, journal }: Preparing,
+): Promise<void> {
+  const manifest = await readManifest(folder, from.grid);
+  const comers = plan.stages.flatMap(({ grid }) => agentsOf(grid, box))
+    .filter(({ id }) => id in manifest && from.grid.agents.get(id)?.box !== box);
+  for (const entry of new Map(comers.map((each) => [each.id, each])).values()) {
+    if (!await hasOwnData(journal, entry, to.definitions)) continue;
+    const remedy = from.grid.boxes.includes(box)
+      ? "Give the new agent another name, or name it in the grid file and restart the boxes, so that it goes on with them"
+      : "Stop the box, move that folder away, and let the box stand by";
+    throw new Error(
+      `${dirname(folder)} has data of an earlier ${entryOfData(entry.id)}. ${remedy}`,
+    );
+  }
+}

@@ -1,0 +1,42 @@
+// What the log of a box says about the versions of its grid.
+
+import { type GridVersion, isFinished, type Progress, standingBy } from "../../core/change.ts";
+import type { BoxId } from "../../core/id.ts";
+import { type Standing, standingOfFile } from "./standing.ts";
+
+/** @param own The box's grid file, if the box comes from that and not from an earlier stage. */
+export function describeStage(progress: Progress, box: BoxId, own?: GridVersion): string {
+  const { change: { number, to, stages }, stage } = progress;
+  const version = `version ${number} of the grid, from ${to.file}`;
+  if (stage === standingBy) {
+    return `stands by for ${version}, and runs no agent until that is agreed`;
+  }
+  if (!isFinished(progress)) {
+    return `changes to ${version}; step ${stage + 1} of ${stages.length}: ${stages[stage]?.words}`;
+  }
+  const runs = to.boxes.includes(box)
+    ? `runs ${version}`
+    : `was removed in ${version}; it runs no agent, and can be stopped`;
+  if (own === undefined || standingOfFile(own, progress) !== "older") return runs;
+  return `${own.file} is older than the running grid: this box ${runs}`;
+}
+
+/** What a starting box says; undefined if its grid was never changed. */
+export function describeStanding(
+  { runs, stored: { progress }, isLearned, stranger }: Standing,
+  box: BoxId,
+  own: GridVersion,
+): string | undefined {
+  if (runs === "nothing") {
+    const why = stranger === undefined
+      ? ""
+      : `, since the grid that ${stranger} runs lacks this box`;
+    return `stands by${why}: it runs no agent until a change of the grid adds it`;
+  }
+  if (progress === undefined) return undefined;
+  if (runs === "edited file") {
+    return `runs ${own.file}, which was edited after version ${progress.change.number} of the grid`;
+  }
+  return describeStage(progress, box, own) +
+    (isLearned ? "; it has learned that from the other boxes" : "");
+}

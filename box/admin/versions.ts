@@ -1,0 +1,59 @@
+// A loaded grid as one version of a running grid: its text, its fingerprint, and the hashes of its code.
+
+import { basename, dirname, resolve } from "@std/path";
+import { fingerprintOf, type GridVersion } from "../../core/change.ts";
+import type { WrittenGrid } from "../../core/config/change/difference.ts";
+import type { BoxId } from "../../core/id.ts";
+import { ifThere } from "../if_there.ts";
+import { activityModules } from "./activities.ts";
+import { gridError } from "./error.ts";
+import type { LoadedGrid } from "./load.ts";
+
+function sourceOf({ written, path }: LoadedGrid): NonNullable<LoadedGrid["written"]> {
+  if (written !== undefined) return written;
+  const cannot = `Cannot change grid ${JSON.stringify(path)}`;
+  throw gridError("option.invalid", `${cannot}: it does not come from loadGrid()`);
+}
+
+export function versionOf(loaded: LoadedGrid): GridVersion {
+  const { grid, path } = loaded;
+  const { text } = sourceOf(loaded);
+  return { text, fingerprint: fingerprintOf(grid), file: basename(path), boxes: grid.boxes };
+}
+
+export function writtenOf(loaded: LoadedGrid): WrittenGrid {
+  return { draft: sourceOf(loaded).draft, grid: loaded.grid };
+}
+
+/** A hash for each plugin of a grid, by its type, and for each module with activities of one box, by its path. */
+export async function codeOf(loaded: LoadedGrid, box: BoxId): Promise<{ [name: string]: string }> {
+  const plugins = [...loaded.types].flatMap(([type, { file }]) =>
+    file ? [[type, file] as const] : []
+  );
+  const modules = activityModules(loaded, box)
+    .map(({ file, users }) => [users[0]?.entry.activities ?? file, file] as const);
+  const hashed = [...plugins, ...modules].map(async ([name, file]) => [name, await hashOf(file)]);
+  return Object.fromEntries(await Promise.all(hashed));
+}
+
+/** Finds what a script imports by a relative path. A text that only looks so adds a file to the hash, or nothing. */
+const relativeImport =
+  /\b(?:from|import)\s*\(?\s*["'](\.\.?\/[^"'\n]+\.(?:[cm]?[jt]sx?|json))["']/g;
+
+/** The SHA-256 of a file and the files beside or below it that it imports. Packages are left to the lock file. */
+async function hashOf(file: string): Promise<string> {
+  const folder = dirname(file);
+  const files = new Set([file]);
+  const texts: string[] = [];
+  for (const each of files) {
+    // Git may have checked the file out with other line ends.
+    const text = ifThere(() => Deno.readTextFileSync(each))?.replaceAll("\r\n", "\n") ?? "";
+    texts.push(text);
+    for (const [, path = ""] of text.matchAll(relativeImport)) {
+      const imported = resolve(dirname(each), path);
+      if (imported.startsWith(folder)) files.add(imported);
+    }
+  }
+  const bytes = new TextEncoder().encode(JSON.stringify(texts));
+  return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)).toHex();
+}

@@ -1,0 +1,107 @@
+// The mail between a box and the others: where each message goes, and which ones the box takes from a link.
+//
+// During a change, another box may enter a stage a moment before this one. Its mail then names a sender or a receiver that
+// this box's grid lacks. It could be dropped, as any mail may be, but requests would wait for it to be repeated. So it
+// waits here until the box has followed.
+
+import type { Envelope, Outgoing } from "../core/envelope.ts";
+import { type Grid, isOn } from "../core/grid.ts";
+import type { Host } from "../core/host/host.ts";
+import type { BoxId } from "../core/id.ts";
+import type { Mesh } from "../transport/mesh.ts";
+import type { BoxOptions } from "./box_options.ts";
+import type { Guests } from "./guests.ts";
+import type { Lineage } from "./lineage.ts";
+
+/** How many early messages wait; further ones push out the oldest. */
+export const earlyMailMax = 256;
+
+/** How long an early message waits. */
+export const earlyMsMax = 2000;
+
+/** The parts of a box that carry its mail. */
+export interface PostParts extends Pick<BoxOptions, "box" | "debug" | "log" | "stewardship"> {
+  readonly host: Pick<Host, "observer">;
+  readonly mesh: Pick<Mesh, "send">;
+  readonly guests: Pick<Guests, "has" | "tell">;
+  readonly lineage: Pick<Lineage, "objections" | "heard">;
+  readonly now: () => number;
+  /** Mail for an agent of this box. */
+  readonly deliver: (envelope: Envelope) => void;
+  /** Says which mail was dropped, and why. */
+  readonly dropped: (text: string) => void;
+  /** The disk has failed. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class Post {
+  readonly #parts: PostParts;
+  #grid: Grid;
+  #early: { readonly peer: BoxId; readonly envelope: Envelope; readonly at: number }[] = [];
+
+  constructor(parts: PostParts, grid: Grid) {
+    this.#parts = parts;
+    this.#grid = grid;
+  }
+
+  /** Sends what the commit path has released. */
+  send(outgoing: Outgoing): void {
+    const { box: here, host, guests, mesh, lineage, deliver, debug, log } = this.#parts;
+    const { box, from, to, message } = outgoing;
+    const home = this.#grid.agents.get(to)?.box ?? box;
+    if (home === here) {
+      if (!guests.has(to)) return deliver(outgoing);
+      host.observer?.(outgoing);
+      return guests.tell(outgoing);
+    }
+    // Its receiver may have left the grid while it waited for the disk.
+    if (lineage.objections.has(home) || (home === box && !this.#grid.agents.has(to))) return;
+    const outcome = mesh.send(home, outgoing);
+    if (outcome !== "sent" && debug) log?.debug(`mail.${outcome} ${from} -> ${to} ${message.type}`);
+  }
+
+  /** Takes what has come by the link to `peer`. */
+  receive(peer: BoxId, envelope: Envelope): void {
+    const { lineage, stewardship, now, deliver, dropped, failed } = this.#parts;
+    if (lineage.objections.has(peer)) return;
+    if (!this.#fits(peer, envelope)) {
+      if (stewardship?.isUnsettled) {
+        if (this.#early.push({ peer, envelope, at: now() }) > earlyMailMax) this.#early.shift();
+        return;
+      }
+      const { from } = envelope;
+      // A link may only carry mail from agents that live on its own box.
+      if (this.#grid.agents.get(from)?.box !== peer) {
+        return dropped(`dropped mail from ${from}, which does not live on ${peer}`);
+      }
+    }
+    try {
+      lineage.heard.hear(envelope);
+    } catch (error) {
+      return failed(error);
+    }
+    deliver(envelope);
+  }
+
+  /** Goes by another grid from now on, and delivers the mail that has waited for it. */
+  follow(grid: Grid): void {
+    this.#grid = grid;
+    this.tick();
+    for (const each of this.#early.splice(0)) {
+      if (this.#fits(each.peer, each.envelope)) this.receive(each.peer, each.envelope);
+      else this.#early.push(each);
+    }
+  }
+
+  /** Drops the mail that has waited too long. */
+  tick(): void {
+    if (this.#early.length === 0) return;
+    const oldestAt = this.#parts.now() - earlyMsMax;
+    this.#early = this.#early.filter(({ at }) => at >= oldestAt);
+  }
+
+  /** Whether the grid has the sender on that box, and the receiver on this one. */
+  #fits(peer: BoxId, { from, to }: Envelope): boolean {
+    return this.#grid.agents.get(from)?.box === peer && isOn(this.#parts.box, to, this.#grid);
+  }
+}

@@ -1,0 +1,60 @@
+// The parts of a box's step to another grid that need no running box. core/host/regrid.ts says what becomes of each agent.
+
+import type { DurableImage } from "../core/envelope.ts";
+import { byPresentNames, type Grid } from "../core/grid.ts";
+import type { AgentId, BoxId } from "../core/id.ts";
+import type { BoxOptions, Deployment } from "./box_options.ts";
+import type { Journal } from "./journal/journal.ts";
+import { keepsData } from "./journal/manifest.ts";
+import { sandboxBox } from "./sandbox/limits.ts";
+
+/** The grid by which a box sends mail and keeps links. */
+export const wholeGridOf = ({ grid, wholeGrid = grid }: Deployment): Grid => wholeGrid;
+
+/** The grid as the host of a box sees it: its sandboxed agents are on a box of their own. */
+export function hostGridOf(box: BoxId, deployment: Deployment): Grid {
+  const [grid, { sandboxes }] = [wholeGridOf(deployment), deployment];
+  if (sandboxes === undefined) return grid;
+  const agents = new Map(Array.from(grid.agents, ([id, entry]) => [
+    id,
+    entry.box === box && sandboxes.types.has(entry.type) ? { ...entry, box: sandboxBox } : entry,
+  ]));
+  return { ...grid, agents };
+}
+
+/** The names that agents have on a box in another grid, for those that it has there. */
+function successorsOf(
+  agents: Iterable<AgentId>,
+  box: BoxId,
+  next: Grid,
+): [now: AgentId, before: AgentId][] {
+  return [...byPresentNames(Array.from(agents, (id) => [id, id] as const), next, box)]
+    .filter(([id]) => next.agents.get(id)?.box === box);
+}
+
+/** Reads the data of those agents of `stopped` that the next grid has on this box. */
+export async function readForStart(
+  journal: Pick<Journal, "read">,
+  stopped: Iterable<AgentId>,
+  box: BoxId,
+  next: Grid,
+): Promise<Map<AgentId, DurableImage>> {
+  const images = new Map<AgentId, DurableImage>();
+  for (const [now, before] of successorsOf(stopped, box, next)) {
+    images.set(now, await journal.read(before));
+  }
+  return images;
+}
+
+/** Brings the agents that have data but do not run up to date, when `ended` have ended and the next grid runs. */
+export function keptAfter(
+  kept: Set<AgentId>,
+  ended: readonly AgentId[],
+  { box, grid, definitions }: BoxOptions,
+  next: Grid,
+): void {
+  for (const id of ended) {
+    if (keepsData(definitions.get(grid.agents.get(id)?.type ?? ""))) kept.add(id);
+  }
+  for (const [, before] of successorsOf(kept, box, next)) kept.delete(before);
+}

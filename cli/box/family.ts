@@ -1,0 +1,139 @@
+// The processes of `ovid box GRID`, one for each box. A change of the grid adds to them, and takes some away: the boxes say
+// which ones it needs.
+
+import type { GridNews } from "../../box/admin/stewardship.ts";
+import { isOnThisMachine } from "../../box/tracing.ts";
+import { readBox } from "../../core/config/address.ts";
+import type { BoxId } from "../../core/id.ts";
+import { exitCodes } from "../shell/command.ts";
+import { endedBy } from "../shell/signals.ts";
+import { type Child, stopChild } from "./child_box.ts";
+
+/** How long a box goes on after it was removed, so that its clients hear where their agents have gone. */
+const farewellMs = 3000;
+
+export interface FamilyOptions {
+  /** Those to start at once. */
+  readonly boxes: readonly BoxId[];
+  /** Those that stood by for a change when the grid stopped. It may still be agreed. */
+  readonly standingBy: readonly BoxId[];
+  /** The box that has the terminal. */
+  readonly home: BoxId | undefined;
+  /** @param joins Whether the box is started for a change. */
+  readonly start: (box: BoxId, joins: boolean, onNews: (news: GridNews) => void) => Child;
+  /** The command that starts a box alone. */
+  readonly again: (box: BoxId) => string;
+  readonly say: (line: string) => void;
+  /** Called with an exit code when the terminal's box or the last one has ended, or a box has failed. */
+  readonly end: (code: number) => void;
+}
+
+export class Family {
+  readonly terminal: Child | undefined;
+  readonly #options: FamilyOptions;
+  readonly #running = new Map<BoxId, Child>();
+  /** Those of `standingBy` that were not started yet. */
+  readonly #standingBy: Set<BoxId>;
+  /** The number of the latest version that a box of it has said it runs. */
+  #settled = 0;
+  /** The boxes that have said they were removed, with the number of that version. */
+  readonly #removed = new Map<BoxId, number>();
+  readonly #farewells = new Map<BoxId, ReturnType<typeof setTimeout>>();
+  readonly #stopping = new Map<BoxId, Promise<void>>();
+  #isOver = false;
+
+  constructor(options: FamilyOptions) {
+    this.#options = options;
+    this.#standingBy = new Set(options.standingBy);
+    for (const box of options.boxes) this.#start(box, false);
+    this.terminal = options.home && this.#running.get(options.home);
+  }
+
+  /** Ends all boxes. */
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    for (const timer of this.#farewells.values()) clearTimeout(timer);
+    for (const box of [...this.#running.keys()]) this.#stop(box);
+    await Promise.all(this.#stopping.values());
+  }
+
+  #start(box: BoxId, joins: boolean): void {
+    const child = this.#options.start(box, joins, (news) => this.#hear(box, news));
+    this.#running.set(box, child);
+    this.#standingBy.delete(box);
+    child.process.status.then((status) => {
+      // Otherwise this process is ending it.
+      if (this.#running.get(box) === child) this.#ended(child, status, joins);
+    });
+  }
+
+  #stop(box: BoxId): void {
+    const child = this.#running.get(box);
+    this.#running.delete(box);
+    if (child !== undefined) this.#stopping.set(box, stopChild(child));
+  }
+
+  /** A box that was ended by a signal does not end the others: the user may start it again alone. */
+  #ended(child: Child, status: Deno.CommandStatus, hasJoined: boolean): void {
+    const { again, say, end } = this.#options;
+    const { box } = child;
+    this.#running.delete(box);
+    const isLast = this.#running.size === 0;
+    const signal = endedBy(status);
+    // Somebody else may have started it at the same time, and have its port.
+    if (signal === null && (!hasJoined || isLast)) {
+      if (child === this.terminal || status.code !== 0) end(status.code);
+      return;
+    }
+    const rest = isLast
+      ? "no box of this command is running"
+      : child === this.terminal
+      ? "the others end too, since it had the terminal"
+      : `the others go on without it; to start it again: ${again(box)}`;
+    say(
+      `ovid: box ${box} ${
+        signal ? `was ended by ${signal}` : `has ended with code ${status.code}`
+      }; ${rest}`,
+    );
+    if (child === this.terminal || isLast) {
+      end(status.signal === null ? status.code : exitCodes.failure);
+    }
+  }
+
+  #hear(from: BoxId, news: GridNews): void {
+    if (this.#isOver) return;
+    const boxes = news.boxes.flatMap((text) => readBox(text).box ?? []);
+    if (news.type === "needs") {
+      for (const box of boxes) void this.#add(box, news.isAsked);
+      return;
+    }
+    if (boxes.includes(from)) this.#settled = Math.max(this.#settled, news.number);
+    else this.#removed.set(from, news.number);
+    // A removed box may be the only one that knows of the end of its change, so it stays until one of the others does.
+    // If they all run elsewhere, it idles.
+    for (const [box, number] of this.#removed) {
+      if (number > this.#settled || this.#farewells.has(box)) continue;
+      this.#farewells.set(box, setTimeout(() => this.#dismiss(box), farewellMs));
+    }
+  }
+
+  async #add(box: BoxId, isAsked: boolean): Promise<void> {
+    clearTimeout(this.#farewells.get(box));
+    this.#farewells.delete(box);
+    this.#removed.delete(box);
+    await this.#stopping.get(box);
+    // Any other one has been started by somebody else, or has been killed.
+    const isOurs = isAsked ? isOnThisMachine(box) : this.#standingBy.has(box);
+    if (this.#isOver || this.#running.has(box) || !isOurs) return;
+    this.#options.say(`ovid: starts box ${box}, which a change of the grid needs`);
+    this.#start(box, true);
+  }
+
+  #dismiss(box: BoxId): void {
+    this.#farewells.delete(box);
+    this.#removed.delete(box);
+    if (!this.#running.has(box)) return;
+    this.#options.say(`ovid: stops box ${box}, which the grid no longer has`);
+    this.#stop(box);
+  }
+}

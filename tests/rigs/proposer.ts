@@ -1,0 +1,121 @@
+// Proposes a change to real boxes step by step, so that a test can stop between any two steps. It checks nothing that
+// `applyGrid` checks.
+
+import { assert } from "@std/assert";
+import type { Report } from "../../agents/steward/protocol.ts";
+import type { LoadedGrid } from "../../box/admin/load.ts";
+import { withGridSecret } from "../../box/admin/secret.ts";
+import { openTransport } from "../../box/admin/security.ts";
+import { versionOf, writtenOf } from "../../box/admin/versions.ts";
+import { ClientLink } from "../../client/link.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import { type Change, isFinished, stewardOn } from "../../core/change.ts";
+import { planChange } from "../../core/config/change/plan.ts";
+import { agentId } from "../../core/id.ts";
+import { pause } from "../../transport/pause.ts";
+
+/** Waits until `probe` gives something. */
+export async function eventually<T>(what: string, probe: () => T | Promise<T>, ms = 60_000) {
+  const until = performance.now() + ms;
+  for (;;) {
+    const found = await probe();
+    if (found) return found;
+    assert(performance.now() < until, `waited in vain until ${what}`);
+    await pause(20);
+  }
+}
+
+export class Proposer {
+  constructor(readonly from: LoadedGrid, readonly to: LoadedGrid, readonly identity = "client") {}
+
+  /** Sends one message to a box or its steward. Returns the answer, or the reason why the link has ended. */
+  async ask(box: string, message: AnyMessage, hello = { steward: true }) {
+    const answer = Promise.withResolvers<AnyMessage | string>();
+    const client = agentId(`proposer-${crypto.randomUUID()}`);
+    const isForBox = ["ovid.prepareFor", "ovid.summon"].includes(message.type);
+    const plain = await openTransport(this.from.grid, this.identity);
+    const link = new ClientLink({
+      transport: withGridSecret(plain, this.from.grid, this.to.grid),
+      address: box,
+      client,
+      hello,
+      random: Math.random,
+      receive: (envelope) => answer.resolve(envelope.message),
+      up: () => {
+        link.send({ from: client, to: isForBox ? agentId(box) : stewardOn(box), message });
+        // This one has no answer.
+        if (message.type !== "ovid.summon") return;
+        link.send({ from: client, to: stewardOn(box), message: { type: "ovid.inquire" } });
+      },
+      down: answer.resolve,
+    });
+    const found = await answer.promise;
+    await link.close();
+    return found;
+  }
+
+  async report(box: string, message: AnyMessage = { type: "ovid.inquire" }) {
+    const answer = await this.ask(box, message);
+    return typeof answer === "string" ? undefined : answer["report"] as Report;
+  }
+
+  prepare(box: string) {
+    const [from, to] = [this.from, this.to].map(versionOf);
+    return this.ask(box, { type: "ovid.prepareFor", from, to });
+  }
+
+  /** Makes the change, and lets its new boxes stand by. */
+  async draft(down: readonly string[] = []): Promise<Change> {
+    const [from, to] = [versionOf(this.from), versionOf(this.to)];
+    const definitions = new Map([...this.from.definitions, ...this.to.definitions]);
+    const plan = planChange(writtenOf(this.from), writtenOf(this.to), definitions);
+    assert(plan.refusals.length === 0, plan.refusals[0]?.found);
+    const disks: Record<string, string> = {};
+    let last: Change | undefined;
+    for (const box of new Set([...from.boxes, ...to.boxes]).difference(new Set(down))) {
+      const enrol = () => this.report(box, { type: "ovid.inquire", enrol: true });
+      const { disk = "", progress } = await eventually(`${box} answers`, enrol);
+      disks[box] = disk;
+      if (from.boxes.includes(box)) last = progress?.change;
+    }
+    const change = {
+      number: (last?.number ?? 0) + 1,
+      id: crypto.randomUUID(),
+      from,
+      to,
+      earlier: last === undefined ? [] : [...last.earlier, last.from.fingerprint],
+      stages: plan.stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
+      disks,
+    };
+    for (const box of to.boxes.filter((each) => !from.boxes.includes(each))) {
+      const standBy = () => this.report(box, { type: "ovid.standBy", change });
+      await eventually(`${box} stands by`, async () => (await standBy())?.hasEntered);
+    }
+    return change;
+  }
+
+  async propose(change: Change, box = change.from.boxes[0] ?? ""): Promise<void> {
+    await eventually(
+      `${box} takes the proposal`,
+      () => this.report(box, { type: "ovid.propose", change }),
+    );
+  }
+
+  async finished({ id }: Change, boxes: readonly string[]): Promise<void> {
+    for (const box of boxes) {
+      await eventually(`${box} has finished the change`, async () => {
+        const { progress, hasEntered } = await this.report(box) ?? {};
+        return hasEntered && progress?.change.id === id && isFinished(progress);
+      });
+    }
+  }
+
+  /** All of the above. */
+  async apply(down: readonly string[] = []): Promise<Change> {
+    const change = await this.draft(down);
+    const up = (boxes: readonly string[]) => boxes.filter((box) => !down.includes(box));
+    await this.propose(change, up(change.from.boxes)[0]);
+    await this.finished(change, up([...change.from.boxes, ...change.to.boxes]));
+    return change;
+  }
+}
