@@ -5,6 +5,7 @@
 //   GROUP/1      TYPE#actor      can run the agent
 //   GROUP/r1of3  TYPE#vr         a replica of its journal, in a group with three founders; p1of3 and #paxos for Paxos
 //   GROUP/c1     vr_client       the actor's client of the replicas
+//   GROUP/u1     vr_client#usher while the group changes its boxes: takes it to its new members
 //   votes/at/BOX TYPE#door       has the agent's name on that box
 //   votes/old    TYPE#former     has its data from when it lived on one box
 //   votes/out    TYPE#courier    during a handover: supplies the data of the single box that it leaves
@@ -17,7 +18,7 @@ import type { Sharding } from "./shard.ts";
 export type Consensus = "vr" | "paxos";
 
 /** What a part does. */
-export type Role = "actor" | "replica" | "door" | "former" | "courier" | "heir";
+export type Role = "actor" | "replica" | "door" | "former" | "courier" | "heir" | "usher";
 
 /** A replica of a journal, as its name describes it. */
 export interface ReplicaPart {
@@ -29,7 +30,7 @@ export interface ReplicaPart {
   readonly founders: number;
 }
 
-const typePattern = /#(actor|door|former|courier|heir|vr|paxos)$/;
+const typePattern = /#(actor|door|former|courier|heir|usher|vr|paxos)$/;
 const replicaPattern = /^(.+)\/([rp])(\d+)of(\d+)$/;
 const shardPattern = /\/[^/]+\/\d+of\d+$/;
 
@@ -93,6 +94,13 @@ export const actorName = (group: string, index: number): AgentId =>
 /** The client of that actor. */
 export const clientName = (group: string, index: number): AgentId =>
   `${group}/c${index + 1}` as AgentId;
+
+/** The usher on one of the boxes that a group leaves, keeps or gets. Gobby has them too. */
+export const usherName = (group: string, index: number): AgentId =>
+  `${group}/u${index + 1}` as AgentId;
+
+/** An usher is a client of its group, whatever that keeps. */
+export const usherType: string = partType("vr_client", "usher");
 
 /** The name has the protocol and the number of founders, so that a group never loads the data of another one. */
 export function replicaName({ group, consensus, index, founders }: ReplicaPart): AgentId {

@@ -19,7 +19,7 @@ import {
   type Request,
 } from "./client_state.ts";
 import type { GroupMessage } from "./protocol.ts";
-import { learnGroup, learnView, primaryOfView } from "./view.ts";
+import { learnGroup, learnView, primaryOfView, rename } from "./view.ts";
 
 /** How often a client looks whether the group has taken in the replica on its box. */
 const renewMs = 500;
@@ -104,6 +104,7 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
         ctx.setTimer("renew", renewMs);
       },
     },
+    ...{ "~liveAttrs": ["replicas", "replica", "joins"], "~regrid": onRegrid } as object,
     /** The next box must not be stopped before the group has as many replicas again as it should have. */
     status({ isSettled, request }) {
       if (!isSettled) return { ready: false, [awaitsField]: "its replica to be a member" };
@@ -120,6 +121,14 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
 
 /** The built-in `vr_client`. */
 export const vrClient: AgentDefinition = makeVrClient();
+
+/** Its calls go on, and so does its session. The replica on its box may be another one. */
+function onRegrid(state: Client, ctx: ClientContext): void {
+  rename(state.group, ctx.attrs.replicas);
+  if (state.through && !ctx.attrs.replicas.includes(state.through)) state.through = undefined;
+  state.isSettled = ctx.attrs.replica === undefined;
+  if (!state.isSettled) ctx.setTimer("renew", 0);
+}
 
 function onReply(
   state: Client,
@@ -139,7 +148,7 @@ function onReply(
 function onGroup(state: Client, message: GroupMessage<"group">, ctx: ClientContext): void {
   const news = learnGroup(state.group, message);
   state.reached.add(ctx.from);
-  if (ctx.from === ctx.attrs.replica) renew(state, message.incarnation, ctx);
+  if (ctx.from === ctx.attrs.replica) renew(state, message, ctx);
   if (ctx.from === primaryOfView(state.group)) state.through = undefined;
   if (state.request !== undefined && news) {
     ctx.sendTo(primaryOfView(state.group), state.request);

@@ -4,7 +4,7 @@ import type { AgentId } from "../../core/id.ts";
 import { proceed } from "./client_calls.ts";
 import { endInquiry, locate, stopLocating } from "./client_inquiries.ts";
 import { callsMax, type Client, type ClientContext, type InquiryCall } from "./client_state.ts";
-import type { Member } from "./protocol.ts";
+import type { GroupMessage, Member } from "./protocol.ts";
 import { primaryOfView } from "./view.ts";
 
 /** Sends a reconfiguration, if the incarnations of all future replicas are known or can be presumed. */
@@ -50,8 +50,8 @@ function presumedIncarnation(
 }
 
 /** Whether the group must take in the replica on this box. One that was removed stays out. */
-function isMissing({ group }: Client, incarnation: number, { attrs }: ClientContext): boolean {
-  const member = group.members.find(({ agent }) => agent === attrs.replica);
+function isMissing(members: readonly Member[], incarnation: number, { attrs }: ClientContext) {
+  const member = members.find(({ agent }) => agent === attrs.replica);
   return member === undefined ? attrs.joins : member.incarnation !== incarnation;
 }
 
@@ -60,9 +60,12 @@ function isMissing({ group }: Client, incarnation: number, { attrs }: ClientCont
  * group refuses that if its epoch is later than this client knows; then the client asks again. The first member leads
  * the new epoch, so it is the present primary, and the replica that has to fetch everything comes last.
  */
-export function renew(state: Client, incarnation: number, ctx: ClientContext): void {
-  state.isSettled = !isMissing(state, incarnation, ctx);
-  if (state.isSettled) return ctx.clearTimer("renew");
+export function renew(state: Client, own: GroupMessage<"group">, ctx: ClientContext): void {
+  const { incarnation } = own;
+  state.isSettled = !isMissing(state.group.members, incarnation, ctx);
+  // If the replica itself thinks otherwise, both may be behind.
+  if (state.isSettled && !isMissing(own.replicas, incarnation, ctx)) ctx.clearTimer("renew");
+  if (state.isSettled) return;
   const { attrs: { replica, deadlineMs }, self, now } = ctx;
   if (replica === undefined) return;
   const isAsked = state.calls.some(({ from }) => from === self);

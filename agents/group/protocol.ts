@@ -243,6 +243,19 @@ export const groupProtocol = {
   look: z.object({ id: count, operation: json }),
   /** `result` is null if the operation was not a read. */
   looked: z.object({ id: count, result: json }),
+
+  /** An agent asks the replica on its box how far it is. It `votes` if it is a member that lacks nothing. */
+  review: z.object({}),
+  standing: z.object({
+    ...stamp,
+    incarnation: count,
+    position: count,
+    members,
+    leads: z.boolean(),
+    votes: z.boolean(),
+  }),
+  /** The replica is to be a member of the next epoch, which `successor` leads. It fetches what `leader` has executed. */
+  catchUp: z.object({ ...stamp, position: count, leader: agentSchema, successor: agentSchema }),
 };
 
 /** The messages of {@linkcode groupProtocol}. */
@@ -250,6 +263,7 @@ export type GroupProtocol = typeof groupProtocol;
 
 const { request, reply, locate, group, lead, stepDown, follow, leading, look, looked } =
   groupProtocol;
+const { review, standing, catchUp } = groupProtocol;
 
 /** Those that replicas take and send. */
 export const replicaProtocol = {
@@ -263,6 +277,9 @@ export const replicaProtocol = {
   leading,
   look,
   looked,
+  review,
+  standing,
+  catchUp,
 };
 
 /** What a replica takes from programs outside the grid. */

@@ -19,6 +19,7 @@ import { isSlow } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
 import { patienceOf } from "./leader.ts";
+import { noteMisled, onCatchUp, onReview, tellMisled } from "./newcomer.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
@@ -50,6 +51,9 @@ export interface ReplicaOptions<R extends GroupRules> {
   readonly lengths?: Lengths;
 }
 
+/** The founders count only until the group has changed its members, so other ones need no restart. */
+export const liveFounders = { "~liveAttrs": ["replicas"] } as object;
+
 /** Makes the handlers of a type of replica from its protocol. */
 export function makeHandlers<S extends GroupState, C extends GroupContext, R extends GroupRules>(
   consensus: Consensus<Step<S, C, R>>,
@@ -77,6 +81,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       consensus.settle(step);
       advanceAudit(step);
       tellFollower(step);
+      tellMisled(step);
       endIfReplaced(step);
     };
   }
@@ -151,9 +156,12 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     onClient: {
       request: open(onRequest),
       reply: open(passBack),
-      locate: open<GroupMessage<"locate">>((step, { asksShares }) =>
-        redirect(step, step.ctx.from, asksShares)
-      ),
+      locate: open<GroupMessage<"locate">>((step, { asksShares }) => {
+        noteMisled(step);
+        redirect(step, step.ctx.from, asksShares);
+      }),
+      review: open(onReview),
+      catchUp: open(onCatchUp),
       group: open(takeShares),
       look: open<GroupMessage<"look">>(onLook),
       lead: open((step: Step<S, C, R>) => {

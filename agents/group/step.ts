@@ -129,6 +129,15 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */
   toRedirect: Set<AgentId> | undefined;
 
+  /** While the group changes its boxes: the next epoch, who leads until then, and who from then on. See newcomer.ts. */
+  succession:
+    | { readonly epoch: number; readonly leader: AgentId; readonly successor: AgentId }
+    | undefined;
+  /** Only at a newcomer: the replica that it asks when the timer `fetch` fires. */
+  asksNext: AgentId | undefined;
+  /** The agents that this replica has told that the group does not name it. */
+  readonly misled: Set<AgentId>;
+
   /** Replicas that are known to have begun the epoch. */
   readonly epochStarted: Set<AgentId>;
   /** What is kept for replicas that are behind. */
@@ -182,6 +191,9 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     still: undefined,
     follower: undefined,
     toRedirect: undefined,
+    succession: undefined,
+    asksNext: undefined,
+    misled: new Set(),
     epochStarted: new Set(),
     supply: newSupply(),
     versions: {
@@ -208,7 +220,7 @@ type AnyContext = Context<
   ReplicaAttrs,
   ReplicaProtocol,
   never,
-  "patience" | "heartbeat",
+  "patience" | "heartbeat" | "fetch",
   never,
   never
 >;
@@ -281,6 +293,8 @@ export interface Consensus<T extends Step = Step> {
   informOfEpoch(step: T, agent: AgentId): void;
   /** An agent is in a later epoch: asks it for everything before. */
   followEpoch(step: T, agent: AgentId): void;
+  /** This replica is no member yet, and fetches what the leader has. */
+  catchUp(step: T, leader: GroupMessage<"catchUp">): void;
   /** An agent of this box wants this replica to lead. */
   lead(step: T): void;
   /** This leader wants another replica to lead. */

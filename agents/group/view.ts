@@ -13,12 +13,18 @@ export interface GroupView {
   members: readonly DeepReadonly<Member>[];
   /** The replicas to ask: the configuration, and the replicas named at first. */
   known: readonly AgentId[];
-  readonly named: readonly AgentId[];
+  named: readonly AgentId[];
 }
 
 /** The client's first assumption: the named replicas are the group. */
 export function newGroupView(named: readonly AgentId[]): GroupView {
   return { epoch: 0, view: 0, members: [], known: named, named };
+}
+
+/** The grid names other replicas from now on. */
+export function rename(group: GroupView, named: readonly AgentId[]): void {
+  group.named = named;
+  group.known = [...new Set([...group.members.map(({ agent }) => agent), ...named])];
 }
 
 /** Learns from a reply. Returns whether to ask its sender for the group. */
@@ -36,7 +42,7 @@ export function learnGroup(group: GroupView, message: GroupMessage<"group">): bo
   if (later) Object.assign(group, { epoch, view });
   if (later || group.members.length === 0) {
     group.members = replicas;
-    group.known = [...new Set([...replicas.map(({ agent }) => agent), ...group.named])];
+    rename(group, group.named);
   }
   return later;
 }

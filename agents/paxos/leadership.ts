@@ -13,7 +13,7 @@ import type { PaxosRules } from "./rules.ts";
 import type { Configuration, Leader, PaxosRecord, PaxosState, Poll } from "./state.ts";
 
 /** The timers of a member. */
-export type PaxosTimer = "heartbeat" | "patience" | "resend";
+export type PaxosTimer = "heartbeat" | "patience" | "resend" | "fetch";
 
 type OwnContext = Context<PaxosAttrs, PaxosProtocol, never, PaxosTimer, PaxosRecord, never>;
 

@@ -4,6 +4,7 @@
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
+import { putsOffAsking, takeNextAsked } from "../group/newcomer.ts";
 import { applicationOf } from "../group/step.ts";
 import {
   countAnswer,
@@ -155,7 +156,15 @@ export function onDecisions(step: Step, message: Paxos<"decisions">): void {
     : takeSnapshot(step, learning, message.part);
   if (came) countAnswer(learning);
   beginLearning(step, ctx.from, message.decided);
-  if (came && state.decided < learning.until) askForDecisions(step, learning, ctx.from);
+  if (!came || state.decided >= learning.until || putsOffAsking(step, ctx.from)) return;
+  askForDecisions(step, learning, ctx.from);
+}
+
+/** A newcomer asks the question that it has put off. */
+export function onFetch(step: Step): void {
+  const { learning } = step.state;
+  const agent = takeNextAsked(step);
+  if (learning !== undefined && agent !== undefined) askForDecisions(step, learning, agent);
 }
 
 /** Takes the values that follow the last known decision. Returns whether there were any. */

@@ -9,7 +9,13 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { coldStamp } from "../group/delay.ts";
 import { beginPatience, drawPatience } from "../group/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
-import { incarnationOf, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
+import {
+  incarnationOf,
+  liveFounders,
+  makeHandlers,
+  type ReplicaOptions,
+  urgeMembers,
+} from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import { applicationOf, type Consensus } from "../group/step.ts";
 import { fetchTimeoutMs } from "../group/transfer.ts";
@@ -46,7 +52,7 @@ import {
   stampOf,
   type Step,
 } from "./leadership.ts";
-import { askNext, endLearning, onDecisions, onLearn } from "./learn.ts";
+import { askNext, beginLearning, endLearning, onDecisions, onFetch, onLearn } from "./learn.ts";
 import { checkpoint, perform, performAgain } from "./perform.ts";
 import { type PaxosAttrs, paxosAttrs, paxosProtocol } from "./protocol.ts";
 import {
@@ -54,6 +60,7 @@ import {
   enterConfiguration,
   followEpoch,
   informOfEpoch,
+  leadIfSuccessor,
   onHandOver,
   onTakenOver,
 } from "./reconfiguration.ts";
@@ -124,6 +131,7 @@ const paxos: Consensus<Step> = {
   enterEpoch: enterConfiguration,
   informOfEpoch,
   followEpoch,
+  catchUp: (step, { leader, position }) => beginLearning(step, leader, position),
   lead: onLead,
   // It starts a scout. This member serves until it hears of the ballot.
   handOver: ({ ctx }, successor) => ctx.sendTo(successor, { type: "lead" }),
@@ -173,6 +181,7 @@ export function makeRoles(options: PaxosMemberOptions) {
       heartbeat: alone(onHeartbeat),
       patience: alone(onPatience),
       resend: alone(onResend),
+      fetch: alone(onFetch),
     },
   };
 }
@@ -193,7 +202,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
       "is connected, no operation is lost, and all agree.",
     attrs: paxosAttrs(options.machines ?? builtInMachines),
     protocol: paxosProtocol,
-    timers: ["heartbeat", "patience", "resend"],
+    timers: ["heartbeat", "patience", "resend", "fetch"],
     // A commander need not wait for its own acceptor's disk: that vote counts only in what later messages call decided.
     early: ["p2a"],
     fromClients: requestTypes,
@@ -205,6 +214,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
     start: roles.start,
     on: { ...roles.onClient, ...roles.onMember },
     onTimer: roles.onTimer,
+    ...liveFounders,
     onStop: roles.onStop,
     status: roles.status,
     check: checkMember,
@@ -249,6 +259,7 @@ export function settle(step: Step): void {
     takeHeld(step);
   } while (propose(step));
   endLearning(step);
+  leadIfSuccessor(step);
   const { state, ctx } = step;
   if (state.resends || !hasToResend(state)) return;
   state.resends = true;

@@ -5,6 +5,7 @@
 import { copyJson } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
+import { successionOf } from "../group/newcomer.ts";
 import { urgeMembers } from "../group/replica.ts";
 import { applicationOf, isMember, isOneOf, quorumOf } from "../group/step.ts";
 import { bottom } from "./ballot.ts";
@@ -29,9 +30,16 @@ export function enterConfiguration(step: Step): void {
   const isBehind = state.executed < state.decided || state.learning !== undefined;
   // The previous leader goes on without waiting if it is still a member; otherwise the first member leads.
   const agents = agentsOf(step);
-  const first = agents.includes(last) ? last : agents[0];
+  const first = successionOf(step)?.successor ?? (agents.includes(last) ? last : agents[0]);
   if (!isBehind && first === ctx.self) startScout(step);
   else beginPatience(step);
+}
+
+/** A newcomer is behind when its configuration begins. If it is to lead, it does so as soon as it has caught up. */
+export function leadIfSuccessor(step: Step): void {
+  const { state: { succession, ballot, learning }, ctx } = step;
+  if (succession?.successor !== ctx.self || ballot.round > 0 || learning !== undefined) return;
+  if (successionOf(step) !== undefined && isAcceptor(step)) startScout(step);
 }
 
 /** Tells an agent the current epoch, and up to which slot all are decided. */

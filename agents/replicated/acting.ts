@@ -25,6 +25,7 @@ import {
   type Mail,
   nothingCopied,
   submitToGroup,
+  tellReplicas,
   versionField,
 } from "./actor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
@@ -242,7 +243,7 @@ export function resign(step: ActorStep): void {
   if (state.committing === undefined) giveBack(step);
   state.request++;
   // Another box may do better. This actor fails in its next step, since nothing that it sends now would leave then.
-  if (isFinal) ctx.sendTo(ctx.attrs.replica, { type: "stepDown" });
+  if (isFinal) tellReplicas(ctx, "stepDown");
   ctx.setTimer("look", isFinal ? 0 : lookMs);
 }
 

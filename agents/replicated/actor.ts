@@ -23,6 +23,7 @@ import {
   newActor,
   parts,
   submitToGroup,
+  tellReplicas,
 } from "./actor_state.ts";
 import { followHandover, onPart, onPull, onPullTimer } from "./handing_over.ts";
 import { prepareMore } from "./handover/supply.ts";
@@ -100,8 +101,9 @@ export function actorOf(
         onAttemptEnd(stepOf(state, ctx), event),
     },
     ...{
-      "~liveAttrs": ["former"],
+      "~liveAttrs": ["former", "replica", "formerReplica", "preferred"],
       "~regrid"(state: Actor, ctx: ActorContext) {
+        tellReplicas(ctx, "follow");
         rerouteAgent(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
@@ -138,7 +140,7 @@ function onLead({ state, ctx, grid }: ActorStep, door: AgentId): void {
   // On the same box it would reach no more than the door does.
   const box = grid.agents.get(ctx.self)?.box;
   if (state.status !== "idle" || (box && doorOn(box, ctx.attrs.name)) === door) return;
-  ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+  tellReplicas(ctx, "lead");
 }
 
 /** What an actor needs while it is on its way to running the agent. */

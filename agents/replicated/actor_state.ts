@@ -27,6 +27,8 @@ const attrs = z.strictObject({
   name: agentIdAttr.describe("The agent's name"),
   client: agentIdAttr.describe("The client of the group, on the same box"),
   replica: agentIdAttr.describe("The replica of the journal on the same box"),
+  formerReplica: agentIdAttr.optional()
+    .describe("While the group changes its boxes: the replica that the other one replaces"),
   agent: z.record(z.string(), z.unknown()).describe("The agent's own attrs"),
   former: agentIdAttr.optional()
     .describe("Who has the agent's data from when it lived on one box"),
@@ -82,7 +84,9 @@ export interface Actor {
   /** Since when this actor could run the agent, but only by upgrading it without some of its boxes. */
   hesitatesSince: number | undefined;
   /** The copy of the durable state so far, and how many slices it has. The box does other work between two slices. */
-  copied: { readonly copy: Copy; slices: number };
+  copied: { readonly copy: Copy; slices: number; from?: AgentId };
+  /** Whether `formerReplica` was the last of the two to lead. */
+  followsFormer?: boolean;
   /** Builds the agent from that copy, with pauses, and returns its host. */
   building: Generator<void, Host> | undefined;
   /** When this actor last sent `ovid.busy`; undefined if it has not in this term. */
@@ -178,6 +182,21 @@ export function newActor(): Actor {
     adopted: { length: 0, of: 0 },
     ledAt: 0,
   };
+}
+
+/** The replicas on the actor's box. */
+export function replicasOf({ attrs: { replica, formerReplica } }: ActorContext): AgentId[] {
+  return formerReplica === undefined ? [replica] : [formerReplica, replica];
+}
+
+/** The one of them that the actor goes by. */
+export function replicaOf({ state, ctx: { attrs } }: ActorStep): AgentId {
+  return (state.followsFormer ? attrs.formerReplica : undefined) ?? attrs.replica;
+}
+
+/** Sends a request to each replica on the actor's box. */
+export function tellReplicas(ctx: ActorContext, type: "follow" | "lead" | "stepDown"): void {
+  for (const replica of replicasOf(ctx)) ctx.sendTo(replica, { type });
 }
 
 /** Asks the group to execute an operation of the journal. */

@@ -20,7 +20,15 @@ import type { AgentId } from "../../core/id.ts";
 import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
 import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
-import { type ActorStep, nothingCopied, submitToGroup, versionField } from "./actor_state.ts";
+import {
+  type ActorStep,
+  nothingCopied,
+  replicaOf,
+  replicasOf,
+  submitToGroup,
+  tellReplicas,
+  versionField,
+} from "./actor_state.ts";
 import { beginArrival, followHandover, incoming, onPiecesCommitted } from "./handing_over.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
@@ -48,14 +56,16 @@ const pausesAtOnce = 4;
 
 /** Asks the replica on this box to say when it leads. */
 export function followReplica({ ctx }: ActorStep): void {
-  ctx.sendTo(ctx.attrs.replica, { type: "follow" });
+  tellReplicas(ctx, "follow");
   ctx.setTimer("look", untilTick(ctx.now, followMs));
 }
 
 /** The replica on this box says whether it leads. */
 export function onLeading(step: ActorStep, { leads, waits }: GroupMessage<"leading">): void {
   const { state, ctx } = step;
-  if (ctx.from !== ctx.attrs.replica) return;
+  const isOneOfTwo = ctx.attrs.formerReplica !== undefined && replicasOf(ctx).includes(ctx.from);
+  if (isOneOfTwo && leads) state.followsFormer = ctx.from === ctx.attrs.formerReplica;
+  if (ctx.from !== replicaOf(step)) return;
   if (state.status === "acting" && leads) return checkTerm(step);
   if (state.status !== "idle") return;
   state.hesitatesSince = waits ? state.hesitatesSince ?? ctx.now : undefined;
@@ -71,10 +81,10 @@ export function onLeading(step: ActorStep, { leads, waits }: GroupMessage<"leadi
  * 2. B's box dies, and the replica beside A leads again. So no other actor takes over.
  * 3. A has nothing to commit, and never hears that its term is over. The alarm waits for the next message.
  */
-function checkTerm({ state, ctx }: ActorStep): void {
-  ctx.sendTo(ctx.attrs.replica, {
+function checkTerm(step: ActorStep): void {
+  step.ctx.sendTo(replicaOf(step), {
     type: "look",
-    id: state.request,
+    id: step.state.request,
     operation: { kind: "confirm" },
   });
 }
@@ -83,7 +93,7 @@ function checkTerm({ state, ctx }: ActorStep): void {
 function claimLead({ state, ctx }: ActorStep): void {
   if (!ctx.attrs.preferred || ctx.now < state.ledAt + leadMs) return;
   state.ledAt = ctx.now;
-  ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+  tellReplicas(ctx, "lead");
 }
 
 /** Begins a term. */
@@ -130,10 +140,16 @@ export function continueTakeover(step: ActorStep): boolean {
   return true;
 }
 
-function readSlice({ state, ctx }: ActorStep): void {
+function readSlice(step: ActorStep): void {
+  const { state, ctx } = step;
+  const replica = replicaOf(step);
+  // Another replica may have the keys of the same state in another order.
+  if ((state.copied.from ??= replica) !== replica) {
+    state.copied = { ...nothingCopied(), from: replica };
+  }
   state.status = "reading";
   const operation = { kind: "copy", term: state.term, slice: state.copied.slices };
-  ctx.sendTo(ctx.attrs.replica, { type: "look", id: ++state.request, operation });
+  ctx.sendTo(replica, { type: "look", id: ++state.request, operation });
   // The replica may have restarted meanwhile.
   ctx.setTimer("look", lookMs);
 }
@@ -274,7 +290,7 @@ function startAgent(step: ActorStep, host: Host): void {
   );
   assert(state.agreed <= step.inner.version, "old code never runs on newer data");
   // Another replica may have begun to lead meanwhile, and its actor would soon take over.
-  if (state.busyAt !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "lead" });
+  if (state.busyAt !== undefined) tellReplicas(ctx, "lead");
   state.text = undefined;
   state.status = "acting";
   state.wallNow = ctx.wallNow;

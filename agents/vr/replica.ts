@@ -6,7 +6,8 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
 import { drawPatience } from "../group/leader.ts";
-import { makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
+import { takeNextAsked } from "../group/newcomer.ts";
+import { liveFounders, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import type { Consensus } from "../group/step.ts";
 import { builtInMachines } from "../machines.ts";
@@ -27,7 +28,7 @@ import { applyRecord } from "./records.ts";
 import { onRecovery, onRecoveryResponse, onStart, sendRecovery } from "./recovery.ts";
 import { type VrRules, vrRules } from "./rules.ts";
 import { checkReplica, entryAt, newDurable, newVolatile, opNumber, recordSchema } from "./state.ts";
-import { askForEpoch, askForState, onGetState } from "./state_transfer.ts";
+import { askForEpoch, askForState, catchUp, onGetState } from "./state_transfer.ts";
 import { isActingPrimary, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
 import {
   onDoViewChange,
@@ -84,6 +85,7 @@ const vr: Consensus<Step> = {
   enterEpoch,
   informOfEpoch,
   followEpoch: askForEpoch,
+  catchUp,
   lead: onLead,
   handOver: startViewOf,
   settle(step) {
@@ -131,7 +133,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       "connected, no operation is lost, and all agree.",
     attrs: replicaAttrs(machines),
     protocol: vrProtocol,
-    timers: ["prepare", "execute", "heartbeat", "patience", "resend"],
+    timers: ["prepare", "execute", "heartbeat", "patience", "resend", "fetch"],
     // PREPARE need not wait for the primary's disk: its own vote counts only in the commit-number of a later message.
     early: ["prepare"],
     // The answer to getState shows how far a replica is. It changes nothing.
@@ -170,7 +172,9 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       heartbeat: (state, ctx) => onHeartbeat(stepOf(state, ctx)),
       patience: alone(onPatience),
       resend: alone(onResend),
+      fetch: alone((step) => askForState(step, takeNextAsked(step))),
     },
+    ...liveFounders,
     onStop,
     status,
     check: checkReplica,

@@ -4,6 +4,8 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
+import { putsOffAsking, successionOf } from "../group/newcomer.ts";
+import type { GroupMessage } from "../group/protocol.ts";
 import { othersOf } from "../group/step.ts";
 import {
   type CheckpointPart,
@@ -166,7 +168,17 @@ export function fetchMissing(step: Step, from: AgentId): void {
 export function fetchEpoch(step: Step): void {
   const { commit } = step.state;
   const wanted = { want: "epoch", view: 0, lastNormal: 0, from: undefined } as const;
-  beginTransfer(step, wanted, commit, undefined);
+  beginTransfer(step, wanted, commit, successionOf(step)?.leader);
+}
+
+/** Section 7.3: a spare fetches the log of the primary's view before the reconfiguration that adds it. */
+export function catchUp(step: Step, message: GroupMessage<"catchUp">): void {
+  const { state } = step;
+  const { leader: from, epoch, view, position } = message;
+  if (epoch > state.durable.epoch) return askForEpoch(step, from);
+  if (state.status !== "spare" || state.toExecute > 0 || position <= state.commit) return;
+  if (view < state.view || view <= (state.transfer?.view ?? -1)) return;
+  beginTransfer(step, { want: "view", view, lastNormal: view, from }, state.commit, from);
 }
 
 /** Advances the view-number. It is on disk before any message of this step mentions it. */
@@ -261,7 +273,7 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
     if (state.status === "normal") return transfer;
     stageEntries(step, transfer);
   }
-  if (came) askForState(step, ctx.from);
+  if (came && !putsOffAsking(step, ctx.from)) askForState(step, ctx.from);
 }
 
 /** Goes on after the entries that this replica's own log shares with the sender's. Returns whether there are any. */

@@ -19,7 +19,7 @@ export type ReplicaContext = Context<
   ReplicaAttrs,
   VrProtocol,
   never,
-  "prepare" | "execute" | "heartbeat" | "patience" | "resend",
+  "prepare" | "execute" | "heartbeat" | "patience" | "resend" | "fetch",
   VrRecord,
   never
 >;

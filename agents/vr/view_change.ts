@@ -312,7 +312,7 @@ export function onNewState(step: Step, message: Vr<"newState">): void {
     replaceLog(step, log);
     if (status === "transitioning") beginEpoch(step);
     else if (status === "replaced") beginRetreat(step);
-    else enterNormal(step);
+    else if (status !== "spare") enterNormal(step);
   }
   commitTo(step, transfer.commit);
   if (want === "view") acknowledgeView(step);

@@ -120,7 +120,7 @@ export class GroupJudge<S extends JudgedState> {
   requireEqual(agents: readonly string[]): void {
     const [first = "", other] = [agents[0], this.#oddOne(agents)];
     if (other === undefined) return;
-    const found = differenceOf(this.member(first)?.application, this.member(other)?.application);
+    const found = differenceOf(this.#sharedBy(first), this.#sharedBy(other));
     const where = found === undefined
       ? ""
       : `: ${found.place} is ${found.first} on the one, and ${found.second} on the other`;
@@ -134,9 +134,15 @@ export class GroupJudge<S extends JudgedState> {
     return this.#oddOne(agents) === undefined;
   }
 
+  /** Without the former members in Paxos: a replica that a change has added takes those of its own grid for the founders. */
+  #sharedBy(agent: string): unknown {
+    const { application } = this.member(agent) ?? {};
+    return application && { ...application, old: undefined };
+  }
+
   /** A replica whose state is not that of the first. */
   #oddOne(agents: readonly string[]): string | undefined {
-    const states = agents.map((agent) => digestOf(this.member(agent)?.application));
+    const states = agents.map((agent) => digestOf(this.#sharedBy(agent)));
     return agents.find((_, index) => states[index] !== states[0]);
   }
 

@@ -116,7 +116,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       2: "CLIENT REQ M, from a client; committed CLIENT REQ goes to destination CLIENT",
       9: "dump or skip SLOT, from the controller",
     },
-    timers: ["heartbeat", "patience", "resend"],
+    timers: ["heartbeat", "patience", "resend", "fetch"],
     devices: ["file"],
     record: recordSchema,
     durable: roles.durable,
@@ -155,6 +155,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       heartbeat: afterTimer(roles.onTimer.heartbeat),
       patience: afterTimer(roles.onTimer.patience),
       resend: afterTimer(roles.onTimer.resend),
+      fetch: afterTimer(roles.onTimer.fetch),
     },
     onDevice: {
       file(_state, { path, reason }, ctx) {

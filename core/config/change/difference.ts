@@ -8,6 +8,7 @@ import { doorOn, isPartOf, roleOf } from "../../parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInServices } from "../service.ts";
 import { planMove, withoutFormer } from "./handover.ts";
+import { planMembers } from "./members.ts";
 import type { Passage, Placed, Planner, Refusal } from "./passage.ts";
 import { planShards } from "./shards.ts";
 
@@ -29,7 +30,7 @@ export interface Difference {
   readonly refusals: readonly Refusal[];
 }
 
-const planners: readonly Planner[] = [planShards, planMove];
+const planners: readonly Planner[] = [planShards, planMove, planMembers];
 
 const restart = "Change the grid file, and restart the boxes one after another";
 

@@ -1,0 +1,80 @@
+// A spare that is about to become a member. It fetches the data while the old members still serve, so that the
+// reconfiguration leaves it only the end of the log to fetch. The usher of its box tells it where: see ../usher/.
+//
+// Safety does not depend on any of this: a newcomer executes only what is committed, and votes for nothing.
+
+import type { AgentId } from "../../core/id.ts";
+import type { GroupMessage } from "./protocol.ts";
+import { redirect } from "./requests.ts";
+import { isMember, isOneOf, type Step } from "./step.ts";
+
+/** Says how far this replica is. */
+export function onReview(step: Step): void {
+  const { state, ctx, consensus } = step;
+  ctx.reply({
+    type: "standing",
+    ...consensus.stamp(step),
+    incarnation: state.durable.incarnation,
+    position: consensus.position(step),
+    members: consensus.members(step),
+    leads: consensus.leads(step) && consensus.isCurrent(step),
+    votes: consensus.takesPart(step) && !consensus.isBehind(step),
+  });
+}
+
+/** Members follow their leader anyway, and only take note of who leads next. */
+export function onCatchUp(step: Step, message: GroupMessage<"catchUp">): void {
+  const { state, consensus } = step;
+  const { leader, successor, epoch } = message;
+  if (epoch < consensus.stamp(step).epoch) return;
+  state.succession = { leader, successor, epoch: epoch + 1 };
+  if (!consensus.takesPart(step)) consensus.catchUp(step, message);
+}
+
+/** What the usher has said of the beginning of the present epoch, if anything. */
+export function successionOf(step: Step): Step["state"]["succession"] {
+  const { succession } = step.state;
+  return succession?.epoch === step.consensus.stamp(step).epoch ? succession : undefined;
+}
+
+/**
+ * Whether this replica puts off its next question to `agent` until the timer `fetch`. A newcomer may share a box with
+ * the leader, and would otherwise fetch all data in one step of it.
+ */
+export function putsOffAsking(step: Step, agent: AgentId): boolean {
+  const { state, ctx, consensus } = step;
+  if (state.succession === undefined || consensus.takesPart(step)) return false;
+  if (state.asksNext === undefined) ctx.setTimer("fetch", 0);
+  state.asksNext = agent;
+  return true;
+}
+
+/** The replica to ask now that the timer `fetch` has fired. */
+export function takeNextAsked({ state }: Step): AgentId | undefined {
+  const { asksNext } = state;
+  state.asksNext = undefined;
+  return asksNext;
+}
+
+/** How many agents {@linkcode tellMisled} remembers. */
+const misledMax = 16;
+
+/** Remembers an agent that hears from this replica that the group does not name it. */
+export function noteMisled(step: Step): void {
+  const { state: { misled }, ctx } = step;
+  if (!isMember(step, ctx.self) && misled.size < misledMax) misled.add(ctx.from);
+}
+
+/**
+ * Tells those agents when the group names this replica after all, but with another incarnation. Otherwise:
+ *
+ * 1. A newcomer's box dies, and the group goes on to name it without knowing its incarnation.
+ * 2. The box returns. Its client asks the replica, which knows only the old members, and takes it for a spare.
+ * 3. The replica learns of the new epoch, but its client no longer asks, so the group never takes it in.
+ */
+export function tellMisled(step: Step): void {
+  const { state: { misled }, ctx, consensus } = step;
+  if (misled.size === 0 || !isMember(step, ctx.self)) return;
+  if (!isOneOf(step, consensus.members(step))) misled.forEach((agent) => redirect(step, agent));
+  misled.clear();
+}

@@ -1,0 +1,106 @@
+// Plans other `boxes` for an agent that has them, and keeps its `consensus` and `shard`. Each of its groups shifts as
+// seats.ts says, all at the same time.
+//
+// Old and new actors run side by side, and doors know both. So the agent moves as it does whenever another replica leads:
+// the new actor ends the term of the old one, which returns its mail to the doors. If the box on which it runs keeps its
+// place in the list, it does not move at all.
+
+import { digestOf } from "../../data/digest.ts";
+import { doorsOf } from "../../doors.ts";
+import { assert } from "../../error.ts";
+import type { AgentEntry } from "../../grid.ts";
+import type { AgentId } from "../../id.ts";
+import {
+  actorName,
+  clientName,
+  describeGroup,
+  groupOf,
+  replicaName,
+  replicaPartOf,
+  roleOf,
+} from "../../parts.ts";
+import type { Leg, Placed, Planner } from "./passage.ts";
+import {
+  describeSeats,
+  keepersOf,
+  type Seat,
+  type Shift,
+  shiftsOf,
+  ushersOf,
+  withAttrs,
+} from "./seats.ts";
+
+export const planMembers: Planner = ({ before, after, definition }) => {
+  const [was, now] = [before.entry, after.entry];
+  if (definition === undefined || was.boxes === undefined || now.boxes === undefined) return;
+  const [old, next] = [seatsOf(before), seatsOf(after)];
+  const isSameKind = (was.consensus ?? "vr") === (now.consensus ?? "vr") &&
+    digestOf([was.shard]) === digestOf([now.shard]);
+  if (!isSameKind || was.former !== now.former) return;
+  const shifts = Array.from(old, ([group, from]) => {
+    const to = next.get(group) ?? [];
+    return shiftsOf({ group, from, to }, (seat, index) => renumbered(seat, index, from));
+  });
+  const former = before.agents.filter(({ type }) => roleOf(type) === "former");
+  const legs = (shifts[0] ?? []).map((_, index) =>
+    legOf(now.id, index, shifts.flatMap((each) => each[index] ?? []), former)
+  );
+  return { words: [describeSeats(now.id, was.boxes, now.boxes)], legs };
+};
+
+/** By group. */
+function seatsOf({ agents }: Placed): Map<string, Seat[]> {
+  const named = (id: unknown): AgentEntry => {
+    const entry = agents.find((each) => each.id === id);
+    assert(entry !== undefined, "an actor has a client and a replica");
+    return entry;
+  };
+  const seats = agents.filter(({ type }) => roleOf(type) === "actor").map((front): Seat => {
+    const { box, attrs: { client, replica } } = front;
+    return { box, front, client: named(client), replica: named(replica), isMember: true };
+  });
+  return Map.groupBy(seats, ({ front }) => groupOf(front.id));
+}
+
+/** Its replica is a spare of the old group. */
+function renumbered(seat: Seat, index: number, [old]: readonly Seat[]): Seat {
+  const part = old && replicaPartOf(old.replica.id);
+  assert(old !== undefined && part !== undefined, "a group has a replica");
+  const [client, replica] = [clientName(part.group, index), replicaName({ ...part, index })];
+  return {
+    ...seat,
+    front: { ...withAttrs(seat.front, { client, replica }), id: actorName(part.group, index) },
+    client: { ...seat.client, id: client },
+    replica: { ...old.replica, id: replica, box: seat.box },
+  };
+}
+
+function legOf(name: AgentId, index: number, shifts: Shift[], former: AgentEntry[]): Leg {
+  const taskOf = ({ group }: Shift) =>
+    `${index === 0 ? "reconfigure" : "renumber"} ${describeGroup(group)}`;
+  const agents = shifts.flatMap((shift) => [
+    ...actorsOf(shift),
+    ...keepersOf(shift),
+    ...ushersOf(shift, { task: taskOf(shift) }),
+  ]);
+  const anyBox = agents.slice(0, 1).map(({ box }) => box);
+  const [[, door] = []] = doorsOf(new Map(agents.map((each) => [each.id, each])), anyBox);
+  return {
+    words: index === 0
+      ? `copy ${name} to its new replicas, and let them take over`
+      : `give the replicas of ${name} their final names`,
+    tasks: shifts.map(taskOf),
+    agents: [...agents, ...former],
+    door: door && { type: door.type, attrs: door.attrs },
+  };
+}
+
+/** An actor that stays follows both its old replica and its new one. */
+function actorsOf({ from, to }: Shift): AgentEntry[] {
+  const leaving = from.filter(({ front }) => !to.some((seat) => seat.front.id === front.id));
+  const coming = to.map(({ front, replica }) => {
+    const formerReplica = from.find((seat) => seat.front.id === front.id)?.replica.id ?? replica.id;
+    return formerReplica === replica.id ? front : withAttrs(front, { formerReplica });
+  });
+  return [...leaving.map(({ front }) => withAttrs(front, { preferred: false })), ...coming];
+}

@@ -1,0 +1,132 @@
+// How a group gets to other boxes by its own reconfiguration. On each box the group has a seat: a replica, the replicas'
+// client, and the agent that uses them, which is an actor or one of Gobby's servers.
+//
+// In a shift, the old seats and the new ones run side by side, and ushers (agents/usher/) take the group from the former
+// to the latter. Seats are named by their place in the list of boxes, and no name can be on two boxes at once. So where a
+// name changes its box, a first shift goes to a seat with an unused number, and a second one to the final name:
+//
+//   boxes    a   b   c   d
+//   before   1   2   3
+//   between  1   2       6
+//   after    1   2       3
+
+import { stewardOn } from "../../change.ts";
+import { digestOf } from "../../data/digest.ts";
+import type { AgentEntry } from "../../grid.ts";
+import type { AgentId, BoxId } from "../../id.ts";
+import { usherName, usherType } from "../../parts.ts";
+
+/** What a group has on one box. */
+export interface Seat {
+  readonly box: BoxId;
+  readonly front: AgentEntry;
+  readonly client: AgentEntry;
+  readonly replica: AgentEntry;
+  /** Whether its replica is to be a member, and no spare. */
+  readonly isMember: boolean;
+}
+
+/** One move of a group, in which no name is on two boxes. */
+export interface Shift {
+  readonly group: string;
+  readonly from: readonly Seat[];
+  readonly to: readonly Seat[];
+  /** The boxes of all its shifts. They number the ushers. */
+  readonly boxes: readonly BoxId[];
+}
+
+/** What an usher is told. */
+type UsherAttrs = {
+  /** What it reports to the steward of its box. */
+  readonly task: string;
+  readonly steward: AgentId;
+  /** The same for all ushers of a leg, and for no others. */
+  readonly leg: number;
+  /** Those on its box. */
+  readonly replicas: AgentId[];
+  /** The ushers of the old seats. */
+  readonly before: AgentId[];
+  /** Those of the new seats, each with its replica unless that is a spare. The earlier one is the likelier to lead. */
+  readonly after: { readonly usher: AgentId; readonly member?: AgentId }[];
+  /** For how long a majority of each side must have been in the leg. */
+  readonly waitMs: number;
+};
+
+/** An entry with some other attrs. */
+export function withAttrs(entry: AgentEntry, attrs: AgentEntry["attrs"]): AgentEntry {
+  return { ...entry, attrs: { ...entry.attrs, ...attrs } };
+}
+
+/**
+ * The shifts from the old seats of a group to its new ones.
+ *
+ * @param renumbered Makes a new seat into one with the names of this index, from 0.
+ */
+export function shiftsOf(
+  { group, from, to }: Omit<Shift, "boxes">,
+  renumbered: (seat: Seat, index: number) => Seat,
+): Shift[] {
+  const boxes = [...new Set([...from, ...to].map(({ box }) => box))];
+  const isTaken = ({ box }: Seat, index: number) => (from[index]?.box ?? box) !== box;
+  if (!to.some(isTaken)) return [{ group, from, to, boxes }];
+  const unused = Math.max(from.length, to.length);
+  const seats = to.map((seat, index) =>
+    isTaken(seat, index) ? renumbered(seat, unused + index) : seat
+  );
+  const replicas = seats.map(({ replica }) => replica.id);
+  const between = seats.map((seat) => {
+    const attrs = { replicas, replica: seat.replica.id };
+    return { ...seat, client: { ...seat.client, attrs } };
+  });
+  return [{ group, from, to: between, boxes }, { group, from: between, to, boxes }];
+}
+
+/**
+ * The replicas and clients of a shift. Clients ask the old replicas, and hear of the new ones from them: a new replica
+ * takes itself for a founder until it has caught up. Only the ushers add members.
+ */
+export function keepersOf({ from, to }: Shift): AgentEntry[] {
+  const replicas = from.map(({ replica }) => replica.id);
+  const all = [
+    ...from.flatMap(({ client, replica }) => [withAttrs(client, { joins: false }), replica]),
+    ...to.flatMap(({ client, replica }) => [{ ...client, attrs: { replicas } }, replica]),
+  ];
+  return all.filter(({ id }, index) => all.findIndex((each) => each.id === id) === index);
+}
+
+/** The ushers of a shift, for one leg. */
+export function ushersOf(
+  { group, from, to, boxes }: Shift,
+  { task, waitMs = 0 }: { readonly task: string; readonly waitMs?: number },
+): AgentEntry[] {
+  const usherOn = (box: BoxId) => usherName(group, boxes.indexOf(box));
+  const isPreferred = ({ front }: Seat) => Number(front.attrs["preferred"] === true);
+  const before = from.map(({ box }) => usherOn(box));
+  const after = to.toSorted((a, b) => isPreferred(b) - isPreferred(a)).map((seat) => (
+    { usher: usherOn(seat.box), ...seat.isMember && { member: seat.replica.id } }
+  ));
+  const leg = digestOf([task, boxes, from.map(({ replica }) => replica.id), after]);
+  return [...Map.groupBy([...from, ...to], ({ box }) => box)].map(([box, seats]) => {
+    const replicas = [...new Set(seats.map(({ replica }) => replica.id))];
+    const attrs: UsherAttrs = {
+      task,
+      steward: stewardOn(box),
+      leg,
+      replicas,
+      before,
+      after,
+      waitMs,
+    };
+    return { id: usherOn(box), type: usherType, box, attrs, routes: new Map() };
+  });
+}
+
+/** The line of the plan for an entry that gets other boxes. */
+export function describeSeats(name: string, from: readonly BoxId[], to: readonly BoxId[]): string {
+  const [gained, lost] = [[to, from], [from, to]].map(([some = [], others = []]) =>
+    some.filter((box) => !others.includes(box)).join(", ")
+  );
+  const steps = [gained && `copy its data to ${gained}`, lost && `take it off ${lost}`];
+  const how = steps.filter(Boolean).join(", and ") || "form its group anew on the same boxes";
+  return `run ${name} on ${to.length} ${to.length === 1 ? "box" : "boxes"}: ${how}`;
+}
