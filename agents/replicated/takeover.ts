@@ -19,7 +19,7 @@ import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
-import { giveBack, holdUntilCommitted, lookMs, resign } from "./acting.ts";
+import { giveBack, holdUntilCommitted, lookMs, resign, stepAgent } from "./acting.ts";
 import {
   type ActorStep,
   nothingCopied,
@@ -206,7 +206,8 @@ function openIfArrived(step: ActorStep): void {
 function stayClosed(step: ActorStep): void {
   const { state, ctx, inner, rules } = step;
   state.isClosed = true;
-  state.status = rules.mayWrite(true) ? "acting" : "closed";
+  state.status = rules.mayWrite(state.isClosed) ? "acting" : "closed";
+  if (state.status === "acting") return stepAgent(step);
   if (inner.activities !== undefined) internalsOf(ctx).commandActivity({ type: "cancelAll" });
 }
 

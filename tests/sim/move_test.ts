@@ -1,0 +1,134 @@
+// An agent moves with its data while clients ask it, in the simulator: see core/handover.ts.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { doorRules } from "../../agents/replicated/door.ts";
+import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
+import { defineAgent } from "../../core/define.ts";
+import order from "../../examples/shop/order.ts";
+import books from "../../examples/shop/books.ts";
+import bank from "../../examples/shop/stand_in.ts";
+import stock from "../../examples/shop/stock.ts";
+import type { Invariant } from "../../sim/grid/invariant.ts";
+import { a, b, c, counterOn, d, failChange, passChange, type Trial } from "../rigs/change.ts";
+
+const gridsOf = (...places: object[]) => places.map((place) => ({ counter: counterOn(place) }));
+
+const moves = {
+  "from one box to another": gridsOf({ box: a }, { box: b }),
+  "from one box to three that include it": gridsOf({ box: a }, { boxes: [a, b, c] }),
+  "from one box to three others": gridsOf({ box: a }, { boxes: [b, c, d], consensus: "paxos" }),
+  "from three boxes to one of them": gridsOf({ boxes: [a, b, c] }, { box: b }),
+  "from three boxes to another": gridsOf({ boxes: [a, b, c], consensus: "paxos" }, { box: d }),
+  "to three boxes, back, and there again": gridsOf(
+    { box: a },
+    { boxes: [a, b, c] },
+    { box: a },
+    { boxes: [a, b, c], consensus: "paxos" },
+  ),
+  'to "box" beside "boxes", and on without it': gridsOf(
+    { box: a },
+    { box: a, boxes: [b, c, d] },
+    { boxes: [b, c, d] },
+  ),
+};
+
+for (const [way, grids] of Object.entries(moves)) {
+  Deno.test(`an agent moves ${way}`, async () => {
+    await passChange({ grids }, 3);
+  });
+}
+
+const shopOn = (orders: object, goods: object) => ({
+  orders: { type: "order", routes: { stock: ["stock"] }, ...orders },
+  stock: { type: "stock", attrs: { unitsOfEach: 25 }, ...goods },
+});
+
+Deno.test("the books of the shop agree while its alarms, questions and activities move", async () => {
+  const messages = [
+    {
+      message: { type: "place", order: "{key}", item: "tea", units: "{amount}" },
+      answers: ["state"],
+    },
+    { message: { type: "pay", order: "{key}" }, answers: ["state"] },
+  ];
+  await passChange({
+    grids: [
+      shopOn({ box: a }, { box: a }),
+      shopOn({ boxes: [a, b, c] }, { box: b }),
+      shopOn({ box: c }, { boxes: [a, b, c] }),
+    ],
+    types: { order, stock },
+    simulation: { workload: { type: "mail", to: "orders", messages, keys: [2, 10] } },
+    standIns: { orders: bank },
+    invariants: [{ name: "books", invariant: books as Invariant }],
+  }, 3);
+});
+
+const protocol = { drawn: z.object({ number: z.int(), lot: z.number() }) };
+
+/** Writes all the time, without being asked, and says what it has written. */
+const lottery = defineAgent({
+  type: "lottery",
+  protocol,
+  routes: ["notary"],
+  timers: ["draw"],
+  record: z.number(),
+  durable: () => ({ count: 0 }),
+  apply: (durable) => void durable.count++,
+  start: (_state, ctx) => ctx.setTimer("draw", 0),
+  on: {},
+  onTimer: {
+    draw({ durable }, ctx) {
+      if (durable.count === 200) return;
+      const lot = ctx.random();
+      ctx.append(lot);
+      ctx.send("notary", { type: "drawn", number: durable.count, lot });
+      ctx.setTimer("draw", 10);
+    },
+  },
+});
+
+/** Throws if a write that it was told of is lost. */
+const notary = defineAgent({
+  type: "notary",
+  protocol,
+  init: () => ({ lots: new Map<number, number>() }),
+  on: {
+    drawn({ lots }, { number, lot }) {
+      if (lots.getOrInsert(number, lot) !== lot) throw new Error(`lot ${number} was drawn twice`);
+    },
+  },
+});
+
+function lotteryOn(...places: object[]): Trial {
+  const others = { counter: counterOn({ box: d }), notary: { type: "notary", box: d } };
+  const entry = { type: "lottery", routes: { notary: ["notary"] } };
+  const grids = places.map((place) => ({ ...others, lottery: { ...entry, ...place } }));
+  return { grids, types: { lottery, notary } };
+}
+
+Deno.test("an agent that writes by itself loses nothing that it has told of", async () => {
+  await passChange(
+    lotteryOn({ boxes: [a, b, c] }, { box: b }, { box: a }, { boxes: [a, b, c] }),
+    2,
+  );
+});
+
+function broken(trial: Trial, rules: Partial<ActorRules>): Trial {
+  const all = { ...actorRules, ...doorRules, ...rules };
+  return { ...trial, broken: { withParts: (types, grid) => withParts(types, grid, all) } };
+}
+
+Deno.test("canary: the new place opens first", () => {
+  const grids = moves["from one box to three others"];
+  const { verdict } = failChange(broken({ grids }, { mayOpen: () => true }), 100);
+  assertEquals(verdict, "safety");
+});
+
+Deno.test("canary: a late write of the old place is accepted", () => {
+  const trial = lotteryOn({ boxes: [a, b, c] }, { box: b });
+  const { failure = "" } = failChange(broken(trial, { mayWrite: () => true }), 100);
+  assertMatch(failure, /was drawn twice/);
+});
