@@ -10,7 +10,7 @@ import { subscribeType, takesSubscribers } from "../core/events.ts";
 import { failureSender, failureType } from "../core/failure.ts";
 import { type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
-import { doorOn } from "../core/parts.ts";
+import { courierOf, doorOn } from "../core/parts.ts";
 import type { Guest } from "./box_options.ts";
 
 /** Receives the mail for a guest. */
@@ -90,7 +90,10 @@ export class Guests {
     const { grid: { agents }, box } = this.#options;
     const words = id.split("/");
     const above = words.slice(1).map((_, index) => words.slice(0, index + 1).join("/") as AgentId);
-    return above.some((name) => agents.has(doorOn(box, name)));
+    // While it leaves a single box, it has parts before it has doors.
+    return above.some((name) =>
+      agents.has(doorOn(box, name)) || agents.get(courierOf(name))?.handover !== undefined
+    );
   }
 
   /** Whether a guest of this name is here, or left recently. */

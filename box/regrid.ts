@@ -1,7 +1,7 @@
 // The parts of a box's step to another grid that need no running box. core/host/regrid.ts says what becomes of each agent.
 
 import type { DurableImage } from "../core/envelope.ts";
-import { byPresentNames, type Grid } from "../core/grid.ts";
+import { byPresentNames, diskNameOf, type Grid } from "../core/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { BoxOptions, Deployment } from "./box_options.ts";
 import type { Journal } from "./journal/journal.ts";
@@ -54,7 +54,8 @@ export function keptAfter(
   next: Grid,
 ): void {
   for (const id of ended) {
-    if (keepsData(definitions.get(grid.agents.get(id)?.type ?? ""))) kept.add(id);
+    const entry = grid.agents.get(id);
+    if (entry !== undefined && keepsData(definitions.get(entry.type))) kept.add(diskNameOf(entry));
   }
   for (const [, before] of successorsOf(kept, box, next)) kept.delete(before);
 }

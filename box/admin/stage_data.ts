@@ -64,7 +64,7 @@ export async function discardedAtStart(
   stored: Iterable<AgentId>,
   isOwn: boolean,
 ): Promise<AgentId[]> {
-  const manifest = await readManifest(folder, grid);
+  const manifest = await readManifest(folder, grid, box);
   const hasEnded = (id: AgentId) =>
     isOwn && id in manifest && !manifest[id]?.left && grid.agents.get(id)?.box !== box;
   return [...stored].filter((id) => !isSteward(id) && (discarded.includes(id) || hasEnded(id)));

@@ -16,7 +16,7 @@ import {
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { agentsOf, byPresentNames, diskNameOf, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { formerOf } from "../../core/parts.ts";
 import type {
@@ -223,7 +223,7 @@ export class BoxStewardship implements Stewardship {
       [this.#running, this.#attrs, this.progress, this.#waits] = [next, attrs, progress, false];
       stages.run(stage.loaded);
     });
-    await dismiss(folder, grid, discarded);
+    await dismiss(folder, { grid, box }, discarded);
     (await import("./stage_data.ts")).forgetReplicas(this.#options, earlier, grid);
   }
 
@@ -234,7 +234,7 @@ export class BoxStewardship implements Stewardship {
     const ending = endingOn(box, grid, loaded.grid)
       .filter(({ type }) => keepsData(definitions.get(type)));
     if (progress.stage !== standingBy) {
-      const manifest = await readManifest(folder, loaded.grid);
+      const manifest = await readManifest(folder, loaded.grid, box);
       // The manifest and the journal may each have either name of a former part.
       const names = Object.keys(manifest).flatMap((id) => [id, formerOf(id as AgentId)]);
       const stored = discarded.filter((id) => names.includes(id) || names.includes(formerOf(id)));
@@ -287,8 +287,9 @@ export class BoxStewardship implements Stewardship {
 /** The agents of a box that the next grid lacks there, under any name. */
 function endingOn(box: BoxId, grid: Grid, next: Grid) {
   const named = byPresentNames(
-    agentsOf(grid, box).map((entry) => [entry.id, entry] as const),
+    agentsOf(grid, box).map((entry) => [diskNameOf(entry), entry] as const),
     next,
+    box,
   );
   return [...named].filter(([id]) => next.agents.get(id)?.box !== box).map(([, entry]) => entry);
 }

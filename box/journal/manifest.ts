@@ -7,7 +7,7 @@ import { isSteward } from "../../core/change.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { agentsOf, byPresentNames, diskNameOf, type Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import {
   agentOfGroup,
@@ -71,11 +71,18 @@ function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "imag
 /** The key of the file's version. Its value is a number, which that of an agent never is. */
 const versionKey = "$version";
 
-const textOf = (manifest: Manifest) =>
-  JSON.stringify({ [versionKey]: formatVersions.agents, ...manifest }, undefined, 2) + "\n";
+/** The file names agents as the journal does. */
+function textOf(manifest: Manifest, { agents }: Grid): string {
+  const writers = Object.entries(manifest).map(([id, writer]) => {
+    const entry = agents.get(id as AgentId);
+    return [entry === undefined ? id : diskNameOf(entry), writer];
+  });
+  const whole = { [versionKey]: formatVersions.agents, ...Object.fromEntries(writers) };
+  return JSON.stringify(whole, undefined, 2) + "\n";
+}
 
 /** The manifest of a folder, by the present names of its agents; empty if the folder has none. */
-export async function readManifest(folder: string, grid: Grid): Promise<Manifest> {
+export async function readManifest(folder: string, grid: Grid, box?: BoxId): Promise<Manifest> {
   const path = join(folder, fileName);
   try {
     const written: Record<string, Writer> = JSON.parse(await Deno.readTextFile(path));
@@ -85,7 +92,7 @@ export async function readManifest(folder: string, grid: Grid): Promise<Manifest
       delete written[versionKey];
     }
     const named = Object.entries(written).map(([id, writer]) => [agentId(id), writer] as const);
-    return Object.fromEntries(byPresentNames(named, grid));
+    return Object.fromEntries(byPresentNames(named, grid, box));
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return {};
     if (error instanceof OvidError) throw error;
@@ -106,7 +113,7 @@ export async function requireOwn(
   before?: Manifest,
 ): Promise<Manifest> {
   const { grid, box, images } = options;
-  before ??= await readManifest(folder, grid);
+  before ??= await readManifest(folder, grid, box);
   readHeard(folder);
   readFounders(folder);
   readRestored(folder);
@@ -215,10 +222,12 @@ function removal(grid: string): string {
 
 /** Records which agent types write to a folder from now on; throws what {@linkcode requireOwn} throws. */
 export async function enrol(folder: string, options: ManifestOptions): Promise<void> {
-  const before = await readManifest(folder, options.grid);
-  const text = textOf(await requireOwn(folder, options, before));
+  const before = await readManifest(folder, options.grid, options.box);
+  const text = textOf(await requireOwn(folder, options, before), options.grid);
   const path = join(folder, fileName);
-  if (text !== (ifThere(() => Deno.readTextFileSync(path)) ?? textOf({}))) replaceFile(path, text);
+  if (text !== (ifThere(() => Deno.readTextFileSync(path)) ?? textOf({}, options.grid))) {
+    replaceFile(path, text);
+  }
 }
 
 /** The same for a box that runs, and is about to start the agents of another grid. */
@@ -226,23 +235,23 @@ export async function enrolMore(
   folder: string,
   options: Omit<ManifestOptions, "images">,
 ): Promise<void> {
-  const before = await readManifest(folder, options.grid);
+  const before = await readManifest(folder, options.grid, options.box);
   const added = durableAgentsOf(options).filter(({ id }) => before[id]?.left ?? !(id in before));
   if (added.length === 0) return;
   const writers = Object.fromEntries(added.map(({ id, writer }) => [id, writer]));
-  replaceFile(join(folder, fileName), textOf({ ...before, ...writers }));
+  replaceFile(join(folder, fileName), textOf({ ...before, ...writers }, options.grid));
 }
 
 /** Takes agents whose data are deleted out of the manifest. */
 export async function dismiss(
   folder: string,
-  grid: Grid,
+  { grid, box }: Pick<ManifestOptions, "grid" | "box">,
   agents: readonly AgentId[],
 ): Promise<void> {
-  const before = Object.entries(await readManifest(folder, grid));
+  const before = Object.entries(await readManifest(folder, grid, box));
   const rest = before.filter(([id]) => !agents.includes(id as AgentId));
   if (rest.length < before.length) {
-    replaceFile(join(folder, fileName), textOf(Object.fromEntries(rest)));
+    replaceFile(join(folder, fileName), textOf(Object.fromEntries(rest), grid));
   }
 }
 
