@@ -4,6 +4,7 @@
 import type { Report } from "../../agents/steward/protocol.ts";
 import { isFinished, type Progress } from "../../core/change.ts";
 import { assert } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
 import type { ChangePlay, Stage } from "../runs/scenario.ts";
@@ -87,9 +88,19 @@ export class Changing implements ChangePlay {
     });
   }
 
-  /** Whether the first change is still to be applied. */
-  get isAhead(): boolean {
-    return this.#begun === 0;
+  /**
+   * The latest grid that a box runs; undefined from the time that a change is applied until all boxes have heard of it.
+   * No disk may be lost then: a steward that forgets its vote is as bad as a replica that does.
+   */
+  get settledGrid(): Grid | undefined {
+    const { agreed } = this;
+    if (this.#begun === 0) return this.#plans.first;
+    if (agreed?.number !== this.#begun) return undefined;
+    const knows = (box: BoxId) => {
+      const { change, stage = -1 } = this.#entered.get(box) ?? {};
+      return change?.number === agreed.number && stage >= 0;
+    };
+    return this.#boxesOf(agreed).every(knows) ? this.#plans.grids[this.#order] : undefined;
   }
 
   isOver(): boolean {

@@ -90,8 +90,9 @@ function exposureFor(
       all.every((each) => !each.grid.boxes.includes(box) || boxesOf(each)?.includes(box))
     );
   const groups = all.flatMap(({ groups }) => groups ?? []);
-  const max = lost.length > 0 ? 0 : Math.min(...all.map(({ disks }) => disks?.max ?? 0));
   const disks = allowed(({ disks }) => disks?.boxes);
+  const affected = all.filter(({ grid }) => grid.boxes.some((box) => disks.includes(box)));
+  const max = lost.length > 0 ? 0 : Math.min(...affected.map(({ disks }) => disks?.max ?? 0));
   return {
     victims: allowed(({ victims }) => victims),
     disks: { boxes: disks, max: Math.min(max, disks.length) },
@@ -118,15 +119,16 @@ function playOf(
   watch.sinceOf = (entry) => own.sinceOf(entry);
   const judges = new Map<Grid, Replicated>();
   const version = () => change.agreed?.to ?? plans.first;
-  const replicated = () =>
-    judges.getOrInsertComputed(version(), (grid) => new Replicated(world, grid, violated));
+  const replicated = (of = version()) =>
+    judges.getOrInsertComputed(of, (grid) => new Replicated(world, grid, violated));
   let hasAgreed: (() => boolean) | undefined;
   const groups = {
     bridged: () => [],
-    // A steward that forgets its vote is as bad as a replica that does.
-    mayLose: (box: string) =>
-      (change.isAhead || change.isOver()) && version().boxes.some((each) => each === box) &&
-      exposure.disks?.boxes.includes(box) === true && replicated().mayLose(box),
+    mayLose(box: string) {
+      const grid = change.settledGrid;
+      if (!grid?.boxes.some((each) => each === box)) return false;
+      return exposure.disks?.boxes.includes(box) === true && replicated(grid).mayLose(box);
+    },
     get isWhole() {
       const grid = version();
       if (grid.boxes.some((box) => lost.includes(box))) return true;
