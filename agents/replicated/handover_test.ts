@@ -46,8 +46,8 @@ const notesOf = (version: number): AgentDefinition =>
 
 const notes = notesOf(1);
 
-function written(place: object) {
-  const agents = { notes: { type: "./notes.ts", ...place } };
+function written(place: object, others = {}) {
+  const agents = { notes: { type: "./notes.ts", ...place }, ...others };
   const { grid, draft, problems } = parseGrid(JSON.stringify({ agents }), "grid.json");
   assert(grid !== undefined, JSON.stringify(problems));
   return { grid, draft };
@@ -331,6 +331,15 @@ Deno.test("a move that cannot be made is refused, with the way to do it", () => 
       [refusal({ box: d, boxes }, { box: d }), 'Apply a grid without "box"'],
     ]
   ) assert(text.includes(part), text);
+});
+
+Deno.test("a move is refused if another agent has the name of one of its parts", () => {
+  const others = { "notes/new": { type: "dummy", box: c } };
+  const [from, to] = [a, b].map((box) => written({ box }, others));
+  const { refusals } = planChange(from, to, new Map([["./notes.ts", notes]]));
+  assertEquals(refusals.map(({ found }) => found), [
+    "notes would need the name notes/new on its way, which another agent has",
+  ]);
 });
 
 Deno.test("an agent that stores nothing moves without its old box", () => {

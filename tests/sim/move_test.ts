@@ -12,6 +12,7 @@ import bank from "../../examples/shop/stand_in.ts";
 import stock from "../../examples/shop/stock.ts";
 import type { Invariant } from "../../sim/grid/invariant.ts";
 import { a, b, c, counterOn, d, failChange, passChange, type Trial } from "../rigs/change.ts";
+import { dice, listening } from "../rigs/dice.ts";
 
 const gridsOf = (...places: object[]) => places.map((place) => ({ counter: counterOn(place) }));
 
@@ -64,6 +65,16 @@ Deno.test("the books of the shop agree while its alarms, questions and activitie
     standIns: { orders: bank },
     invariants: [{ name: "books", invariant: books as Invariant }],
   }, 3);
+});
+
+Deno.test("subscribers of an agent that moves get every event, or are told that they may not", async () => {
+  const places = [{ box: a }, { box: b }, { boxes: [a, b, c] }, { box: c }];
+  await passChange({
+    grids: places.map((place) => ({ dice: { type: "./dice.ts", ...place } })),
+    types: { "./dice.ts": dice },
+    simulation: { workload: "./events.ts" },
+    workload: listening(),
+  }, 2);
 });
 
 const protocol = { drawn: z.object({ number: z.int(), lot: z.number() }) };

@@ -61,6 +61,13 @@ export function differenceOf(
     else if (way !== undefined) passages.set(name, way);
     words.push(...passages.get(name)?.words ?? [], ...settingsChanged(was.entry, now.entry));
   }
+  for (const [name, { legs }] of passages) {
+    const ids = new Set(legs.flatMap(({ agents }) => agents.map(({ id }) => id)));
+    const taken = [...ids].find((id) => id !== name && (before.has(id) || after.has(id)));
+    if (taken === undefined) continue;
+    const found = `${name} would need the name ${taken} on its way, which another agent has`;
+    refusals.push({ found, advice: 'Stop the grid, and follow "Move an agent" in docs/backup.md' });
+  }
   const removed = [...before].filter(([name]) => !after.has(name));
   const losses = removed.filter(([, { entry }]) => keepsData(entry, definitions))
     .map(([name]) => name);
