@@ -128,6 +128,8 @@ function onRegrid(state: Client, ctx: ClientContext): void {
   if (state.through && !ctx.attrs.replicas.includes(state.through)) state.through = undefined;
   state.isSettled = ctx.attrs.replica === undefined;
   if (!state.isSettled) ctx.setTimer("renew", 0);
+  state.retryMs = ctx.attrs.retryMs;
+  onRetry(state, ctx);
 }
 
 function onReply(

@@ -81,9 +81,9 @@ export function onReleased(
 function takesPart(
   { state, ctx, options }: LeaseStep,
   from: AgentId,
-  { ballot, leaseMs }: Pick<Lease<"prepareRequest">, "ballot" | "leaseMs">,
+  { ballot, leaseMs, era = 0 }: Omit<Lease<"prepareRequest">, "type">,
 ): boolean {
   // Section 2: a longer lease might outlast the silence of an acceptor that has restarted and forgotten it.
   return ctx.now >= state.acceptor.votesAt && leaseMs <= options.maxLeaseMs &&
-    ballot.node === from && options.nodes.includes(from);
+    ballot.node === from && options.nodes.includes(from) && era >= (options.era ?? 0);
 }

@@ -23,7 +23,7 @@ import type { LeaseProtocol } from "./protocol.ts";
 import { beginRollCall, onPresent, onRollCall } from "./roll_call.ts";
 import type { LeaseStep } from "./step.ts";
 
-export { acquire, hasLeft, leave, release } from "./proposer.ts";
+export { acquire, followNodes, hasLeft, leave, release } from "./proposer.ts";
 export { advance, ownedLease };
 
 /** Call this once at every start of the agent, before anything else. */

@@ -44,10 +44,36 @@ export function ownedLease(
 }
 
 /** Makes the node try to get the lease from now on. */
-export function acquire({ state: { proposer }, ctx }: LeaseStep): void {
-  if (proposer.wants || proposer.leavesAt !== undefined) return;
+export function acquire(step: LeaseStep): void {
+  const { state: { proposer }, ctx } = step;
+  if (proposer.wants || proposer.leavesAt !== undefined || !mayStand(step)) return;
   proposer.wants = true;
   proposer.nextAt = ctx.now;
+}
+
+function mayStand({ ctx, options: { electorates } }: LeaseStep): boolean {
+  return electorates?.at(-1)?.includes(ctx.self) ?? true;
+}
+
+/** The nodes or the era have changed. A lease that the node owns goes on, unless it may no longer have one. */
+export function followNodes(step: LeaseStep): void {
+  const { state: { proposer }, ctx } = step;
+  if (!mayStand(step)) return release(step);
+  // Its answers so far may be those of other nodes with the same names.
+  if (proposer.attempt !== undefined) proposer.nextAt = ctx.now;
+  proposer.attempt = undefined;
+  acquire(step);
+}
+
+/** How many more acceptors a lease needs beside these; 0 or less if they are enough. */
+function missingBeside({ options, rules }: LeaseStep, acceptors: readonly AgentId[]): number {
+  const { nodes, electorates = [nodes] } = options;
+  return Math.max(
+    ...electorates.map((electorate) =>
+      rules.majority(electorate.length) -
+      acceptors.filter((node) => electorate.includes(node)).length
+    ),
+  );
 }
 
 /** Section 7: stops trying to get the lease, and releases it if the node owns it. */
@@ -132,7 +158,7 @@ export function nextMoment({ proposer, rollCall }: LeaseState): number | undefin
 
 /** Section 3, step 1. */
 function prepare(step: LeaseStep): void {
-  const { state: { acceptor, proposer }, ctx, options: { nodes, leaseMs, roundMs } } = step;
+  const { state: { acceptor, proposer }, ctx, options: { nodes, roundMs } } = step;
   // Acceptors that do not hold the owner's lease yet also answer its rivals, and each rival may have raised the ballot
   // since the owner last heard of it. The owner outbids them all, so that these acceptors accept its lease too.
   const heard = Math.max(proposer.number, acceptor.promised?.number ?? 0);
@@ -151,7 +177,12 @@ function prepare(step: LeaseStep): void {
     held: new Map(),
     refused: new Set(),
   };
-  sendToAll(step, { type: "prepareRequest", ballot, leaseMs });
+  ask(step, "prepareRequest", ballot);
+}
+
+function ask(step: LeaseStep, type: "prepareRequest" | "proposeRequest", ballot: Ballot): void {
+  const { leaseMs, era } = step.options;
+  sendToAll(step, { type, ballot, leaseMs, ...era !== undefined && { era } });
 }
 
 /** Section 3, step 3. */
@@ -162,14 +193,14 @@ export function onPrepareResponse(
 ): void {
   const attempt = attemptOf(step, from, ballot, "prepare");
   if (attempt === undefined) return;
-  const { options, rules, state: { proposer } } = step;
+  const { rules, state: { proposer } } = step;
   switch (answer.kind) {
     case "open":
       attempt.open = rules.countAnswer(attempt.open, from);
-      if (attempt.open.length < rules.majority(options.nodes.length)) return;
+      if (missingBeside(step, attempt.open) > 0) return;
       attempt.phase = "propose";
       attempt.refused.clear();
-      return sendToAll(step, { type: "proposeRequest", ballot, leaseMs: options.leaseMs });
+      return ask(step, "proposeRequest", ballot);
     case "held":
       proposer.number = Math.max(proposer.number, answer.number);
       attempt.held.set(from, answer.leftMs);
@@ -189,14 +220,14 @@ export function onProposeResponse(
 ): void {
   const attempt = attemptOf(step, from, ballot, "propose");
   if (attempt === undefined) return;
-  const { options, rules, state: { proposer } } = step;
+  const { rules, state: { proposer } } = step;
   if (!accepted) {
     proposer.number = Math.max(proposer.number, number);
     attempt.refused.add(from);
     return giveUpIfHopeless(step, attempt);
   }
   attempt.accepted = rules.countAnswer(attempt.accepted, from);
-  if (attempt.accepted.length >= rules.majority(options.nodes.length)) own(step, attempt);
+  if (missingBeside(step, attempt.accepted) <= 0) own(step, attempt);
 }
 
 /** A majority has accepted. */
@@ -245,19 +276,19 @@ function attemptOf(
 
 /** Gives up an attempt as soon as too many acceptors have said no. */
 function giveUpIfHopeless(step: LeaseStep, attempt: Attempt): void {
-  const { options: { nodes, retryMs }, ctx, rules } = step;
+  const { options: { nodes, retryMs }, ctx } = step;
   // After one no, wait only `retryMs` for the other acceptors: those that have not answered by then are probably dead.
   attempt.endsAt = Math.min(attempt.endsAt, ctx.now + retryMs);
   // An acceptor that held another node's lease when it was asked may be free of it when the proposal arrives.
   const no = new Set(attempt.refused);
   if (attempt.phase === "prepare") { for (const node of attempt.held.keys()) no.add(node); }
-  if (nodes.length - no.size >= rules.majority(nodes.length)) return;
+  if (missingBeside(step, nodes.filter((node) => !no.has(node))) <= 0) return;
   if (attempt.refused.size > 0) ctx.note("lease.preempted", { ballot: attempt.ballot });
   giveUp(step, attempt);
 }
 
 function giveUp(step: LeaseStep, attempt: Attempt): void {
-  const { state, ctx, options: { nodes, retryMs }, rules } = step;
+  const { state, ctx, options: { retryMs } } = step;
   const { proposer } = state;
   proposer.attempt = undefined;
   proposer.won = false;
@@ -268,7 +299,7 @@ function giveUp(step: LeaseStep, attempt: Attempt): void {
   }
   // The majority lacks `missing` acceptors, so at least that many must first be free of another node's lease.
   const left = [...attempt.held.values()].sort((a, b) => a - b);
-  const missing = rules.majority(nodes.length) - attempt.open.length;
+  const missing = missingBeside(step, attempt.open);
   const heldMs = left[Math.min(missing, left.length) - 1] ?? 0;
   if (heldMs > 0) {
     proposer.thwarted = 0;
@@ -290,9 +321,11 @@ function giveUp(step: LeaseStep, attempt: Attempt): void {
  * first. The owner goes last: it may be dead, and then no other node waits for its turn.
  */
 function turnMs(
-  { ctx, options: { nodes, retryMs } }: LeaseStep,
+  { ctx, options }: LeaseStep,
   owner: AgentId | undefined,
 ): number {
+  const { retryMs } = options;
+  const nodes = options.electorates?.at(-1) ?? options.nodes;
   const place = Math.max(0, nodes.indexOf(ctx.self));
   // Without an owner, the first node in the order goes first.
   const after = owner === undefined ? -1 : nodes.indexOf(owner);

@@ -40,15 +40,18 @@ export const answerSchema = z.discriminatedUnion("kind", [
 /** See {@linkcode answerSchema}. */
 export type Answer = z.infer<typeof answerSchema>;
 
+/** `era` is left out in a grid that was never changed. */
+const request = z.object({ ballot: ballotSchema, leaseMs: ms, era: count.optional() });
+
 /** The messages between proposers and acceptors. An agent that embeds a lease adds these to its own protocol. */
 export const leaseProtocol = {
   /**
    * Section 3, steps 1 and 2. An acceptor ignores a request whose `leaseMs` is longer than its silence after a restart.
    */
-  prepareRequest: z.object({ ballot: ballotSchema, leaseMs: ms }),
+  prepareRequest: request,
   prepareResponse: z.object({ ballot: ballotSchema, answer: answerSchema }),
   /** Section 3, steps 3 and 4. */
-  proposeRequest: z.object({ ballot: ballotSchema, leaseMs: ms }),
+  proposeRequest: request,
   /** `number` is the number of the ballot that the acceptor has promised. */
   proposeResponse: z.object({ ballot: ballotSchema, accepted: z.boolean(), number: count }),
   /** Section 7: the sender gives up what it has by this ballot and all lower ones of the same life. */

@@ -11,6 +11,16 @@ import type { LeaseState } from "./state.ts";
 export interface LeaseOptions {
   /** All nodes. Each is an acceptor, and a proposer if it wants the lease. */
   readonly nodes: readonly AgentId[];
+  /**
+   * While the nodes change: a lease needs a majority of each of these, and only nodes of the last one ask for it.
+   * Default: all nodes.
+   */
+  readonly electorates?: readonly (readonly AgentId[])[] | undefined;
+  /**
+   * Grows whenever the electorates may have changed. An acceptor ignores a proposer of an earlier era, whose majorities
+   * may share no node with the present ones.
+   */
+  readonly era?: number | undefined;
   /** How long a lease lasts at the acceptors. At most `maxLeaseMs`. */
   readonly leaseMs: number;
   /** The longest lease that any node asks for. An acceptor is silent for this long after a start. */

@@ -5,7 +5,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
 import { consensusOfType, partType, roleOf, wholeType } from "../../core/parts.ts";
 import { makePaxosMember } from "../paxos/member.ts";
-import { makeUsher } from "../usher/usher.ts";
+import { usher } from "../usher/usher.ts";
 import { makeVrReplica } from "../vr/replica.ts";
 import { actorOf } from "./actor.ts";
 import { doorOf, type DoorRules } from "./door.ts";
@@ -29,7 +29,7 @@ export function withParts(
     else if (part === "former") all.set(type, formerDataOf(inner));
     else if (part === "courier") all.set(type, courierFor(inner, grid));
     else if (part === "heir") all.set(type, heirFor(inner, grid, rules));
-    else if (part === "usher") all.set(type, makeUsher());
+    else if (part === "usher") all.set(type, usher);
     else if (part === "actor") all.set(type, actorOf(inner, grid, definitions, rules));
     else {
       const make = consensusOfType(type) === "vr" ? makeVrReplica : makePaxosMember;

@@ -22,12 +22,27 @@ function entryOf(attrs: StewardAttrs): AgentEntry {
   return { id: stewardOn(box), type: stewardType, box, attrs, routes: new Map() };
 }
 
-/** The grid for the host and the links of a box: with a steward on each box, also on those of its last change. */
+/** More than any change has. */
+const stagesMax = 2 ** 16;
+
+/** Tells a server of Gobby which stage its box runs: see config/change/gobby.ts. */
+function withEra(entry: AgentEntry, progress: Progress | undefined): AgentEntry {
+  if (progress === undefined || entry.type !== "gobby_server") return entry;
+  const era = progress.change.number * stagesMax + progress.stage;
+  return { ...entry, attrs: { ...entry.attrs, era } };
+}
+
+/**
+ * The grid for the host and the links of a box: with a steward on each box, also on those of its last change.
+ *
+ * @param progress Its stage must be that of `grid`.
+ */
 export function withStewards(grid: Grid, own: StewardAttrs, progress?: Progress): Grid {
   const former = progress === undefined ? [] : boxesOfChange(progress.change);
   const boxes = [...new Set([...grid.boxes, ...former, own.box as BoxId])].sort(compareBytes);
   const stewards = boxes.map((box) => entryOf({ ...own, box }));
-  const agents = new Map([...grid.agents, ...stewards.map((each) => [each.id, each] as const)]);
+  const entries = [...grid.agents.values(), ...stewards];
+  const agents = new Map(entries.map((entry) => [entry.id, withEra(entry, progress)]));
   return { ...grid, agents, boxes };
 }
 

@@ -29,20 +29,11 @@ const lingerMs = 300;
 /** No replica draws this incarnation. One that is named with it is taken in like one that has lost its disk. */
 const unknownIncarnation = 2 ** 32;
 
-/** The rules of an usher. A test can break one to check that the error is noticed. */
-export type UsherRules = typeof usherRules;
-
-/** See {@linkcode UsherRules}. */
-export const usherRules = {
-  isSameLeg: (theirs: number, own: number): boolean => theirs === own,
-  /** Whether enough ushers of one side are in the chief's leg. */
-  isConfirmed: (present: number, all: number): boolean => 2 * present > all,
-  /** Whether enough new members have all data for the old ones to go. */
-  isSafe: (voting: number, all: number): boolean => 2 * voting > all,
-};
+const isMajority = (some: readonly unknown[], all: readonly unknown[]): boolean =>
+  2 * some.length > all.length;
 
 /** The replica that has just answered leads. */
-export function callRoll(state: Usher, standing: Standing, ctx: UsherContext, rules: UsherRules) {
+export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): void {
   const { from: leader, now, attrs: { leg, before, after } } = ctx;
   const { epoch, view, position } = standing;
   const reign = state.reign?.replica === leader && state.reign.standing.epoch === epoch
@@ -57,18 +48,18 @@ export function callRoll(state: Usher, standing: Standing, ctx: UsherContext, ru
     ctx.sendTo(usher, { type: "roll", leg, leader, successor, epoch, view, position });
   }
   const isConfirmedBy = (side: readonly AgentId[]) =>
-    rules.isConfirmed(side.filter((usher) => reign.present.has(usher)).length, side.length);
+    isMajority(side.filter((usher) => reign.present.has(usher)), side);
   if (!isConfirmedBy(before) || !isConfirmedBy(ushers)) return;
   const runners = awaitedRunners(reign, wanted, ctx);
   if (!runners.every((runner) => runner?.hasCaughtUp)) return;
   if (!isSame(wanted, standing.members)) {
-    if (2 * runners.length > wanted.length) reconfigure(state, reign, wanted, ctx);
+    if (isMajority(runners, wanted)) reconfigure(state, reign, wanted, ctx);
     return;
   }
   const voting = runners.filter((runner) =>
     runner?.standing.votes && runner.standing.epoch === epoch
   );
-  if (rules.isSafe(voting.length, wanted.length) && now >= reign.since + lingerMs) {
+  if (isMajority(voting, wanted) && now >= reign.since + lingerMs) {
     ctx.sendTo(ctx.attrs.steward, taskDone(ctx.attrs.task));
   }
 }

@@ -6,55 +6,52 @@
 
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { usherType } from "../../core/parts.ts";
-import { callRoll, onPresent, onReply, type UsherRules, usherRules } from "./chief.ts";
+import { callRoll, onPresent, onReply } from "./chief.ts";
 import { parts } from "./protocol.ts";
 
 /** How often an usher looks at its replicas, and so how often the chief calls the roll. */
 const tickMs = 50;
 
-/** @param rules A test replaces one to see which checks fail. */
-export function makeUsher(rules: UsherRules = usherRules): AgentDefinition {
-  return defineAgent({
-    ...parts,
-    type: usherType,
-    doc: "Takes a group of replicas to other members while its grid changes.",
-    fromClients: [],
-    start(state, ctx) {
-      state.startedAt = ctx.now;
-      state.life = 1 + Math.floor(ctx.wallNow);
-      ctx.setTimer("tick", 0);
+export const usher: AgentDefinition = defineAgent({
+  ...parts,
+  type: usherType,
+  doc: "Takes a group of replicas to other members while its grid changes.",
+  fromClients: [],
+  start(state, ctx) {
+    state.startedAt = ctx.now;
+    state.life = 1 + Math.floor(ctx.wallNow);
+    ctx.setTimer("tick", 0);
+  },
+  on: {
+    standing(state, { type: _, ...standing }, ctx) {
+      if (!ctx.attrs.replicas.includes(ctx.from)) return;
+      state.standings.set(ctx.from, standing);
+      if (standing.leads) callRoll(state, standing, ctx);
+      else if (state.reign?.replica === ctx.from) state.reign = undefined;
     },
-    on: {
-      standing(state, { type: _, ...standing }, ctx) {
-        if (!ctx.attrs.replicas.includes(ctx.from)) return;
-        state.standings.set(ctx.from, standing);
-        if (standing.leads) callRoll(state, standing, ctx, rules);
-        else if (state.reign?.replica === ctx.from) state.reign = undefined;
-      },
-      roll(state, { leg, ...call }, ctx) {
-        const { after, waitMs } = ctx.attrs;
-        if (!rules.isSameLeg(leg, ctx.attrs.leg)) return;
-        const agent = after.find(({ usher }) => usher === ctx.self)?.member;
-        const standing = agent && state.standings.get(agent);
-        if (agent !== undefined) ctx.sendTo(agent, { ...call, type: "catchUp" });
-        ctx.reply({
-          type: "present",
-          leg,
-          epoch: call.epoch,
-          hasWaited: ctx.now >= state.startedAt + waitMs,
-          ...standing && { member: { agent, ...standing } },
-        });
-      },
-      present: onPresent,
-      reply: onReply,
+    roll(state, { leg, ...call }, ctx) {
+      const { after, waitMs } = ctx.attrs;
+      if (leg !== ctx.attrs.leg) return;
+      const agent = after.find((seat) => seat.usher === ctx.self)?.member;
+      const standing = agent && state.standings.get(agent);
+      if (agent !== undefined) ctx.sendTo(agent, { ...call, type: "catchUp" });
+      ctx.reply({
+        type: "present",
+        leg,
+        epoch: call.epoch,
+        hasWaited: ctx.now >= state.startedAt + waitMs,
+        ...standing && { member: { agent, ...standing } },
+      });
     },
-    onTimer: {
-      tick(state, ctx) {
-        // A replica that has failed must not seem to answer.
-        state.standings.clear();
-        for (const replica of ctx.attrs.replicas) ctx.sendTo(replica, { type: "review" });
-        ctx.setTimer("tick", tickMs);
-      },
+    present: onPresent,
+    reply: onReply,
+  },
+  onTimer: {
+    tick(state, ctx) {
+      // A replica that has failed must not seem to answer.
+      state.standings.clear();
+      for (const replica of ctx.attrs.replicas) ctx.sendTo(replica, { type: "review" });
+      ctx.setTimer("tick", tickMs);
     },
-  });
-}
+  },
+});

@@ -7,6 +7,7 @@ import type { AnyMessage } from "../../core/agent.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage, Envelope } from "../../core/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 
 export type Images = ReadonlyMap<AgentId, DurableImage>;
@@ -34,6 +35,7 @@ export interface Course {
 /** A box, as far as its changes need it. */
 interface Staged {
   readonly disk: { images(): Images };
+  readonly agents: Pick<Host, "stateOf"> | undefined;
   visit(envelope: Envelope): void;
   enter(settingOf: (images: Images) => Setting, entered: () => void): void;
 }
@@ -82,6 +84,11 @@ export class Staging {
 
   readonly isGuest = (agent: AgentId): boolean =>
     agent === boxItself || agent.startsWith(applierName);
+
+  /** The state of an agent on one box. A box that is behind may run one whose name has gone to another. */
+  stateOn(box: BoxId, agent: AgentId): object | undefined {
+    return this.#boxOf(box).agents?.stateOf(agent);
+  }
 
   /** What a box starts with: its file, unless its steward has stored a change. */
   settingAtStart(box: BoxId, images: Images, isNew: boolean): Setting {

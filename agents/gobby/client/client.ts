@@ -139,6 +139,10 @@ export function makeGobbyClient(
         );
       },
     },
+    ...{
+      "~liveAttrs": ["servers"],
+      "~regrid": (state: ClientState, ctx: ClientContext) => step(state, ctx, followServers),
+    } as object,
     check: checkClient,
   });
 }
@@ -184,6 +188,17 @@ function leaveStore(step: ClientStep): void {
   }
 }
 
+/** The grid has changed. Whichever server is the next master tells those that have looked for one. */
+function followServers(step: ClientStep): void {
+  const { state, ctx: { attrs: { servers } } } = step;
+  // A server of the new list may have been asked already, so no read is in its first round any more.
+  for (const stale of state.stale.values()) stale.tries = Math.max(stale.tries, servers.length);
+  if (state.master !== undefined && !servers.includes(state.master)) state.master = undefined;
+  state.tries = state.sought = 0;
+  seek(step);
+  if (state.master !== undefined) transmit(step);
+}
+
 function onMaster(
   step: ClientStep,
   { mine, master, store, forwards = false }: ClientMessage<"master">,
@@ -193,7 +208,9 @@ function onMaster(
     if (state.master !== ctx.from) return;
     state.master = undefined;
     // The agent that it names as master may not serve yet.
-    if (master !== null) ctx.sendTo(master, { type: "checkMaster" });
+    if (master !== null && ctx.attrs.servers.includes(master)) {
+      ctx.sendTo(master, { type: "checkMaster" });
+    }
     return;
   }
   if (store !== undefined && store !== state.store) {

@@ -14,6 +14,7 @@ import { checkLease } from "../../lease/invariants.ts";
 import {
   acquire,
   advance,
+  followNodes,
   hasLeft,
   knownOwner,
   leave,
@@ -191,6 +192,13 @@ export function makeGobbyServer(
       },
       fresh: (state, ctx) => step(state, ctx, freshen),
     },
+    ...{
+      "~liveAttrs": ["servers", "electorates", "era"],
+      "~regrid"(state: ServerState, ctx: ServerContext) {
+        followNodes(leaseOf(state, ctx));
+        step(state, ctx, () => {});
+      },
+    } as object,
     onStop: (state, ctx) => step(state, ctx, () => leave(leaseOf(state, ctx))),
     status(state, ctx) {
       const { phase, term } = state;

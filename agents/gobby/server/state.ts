@@ -20,6 +20,10 @@ const { nodes, ...lease } = leaseAttrs;
 export const serverAttrs = z.strictObject({
   servers: nodes
     .describe("All gobby_servers, this one included; the lease needs a majority of them"),
+  electorates: z.array(nodes).min(1).optional()
+    .describe("Set by ovid apply while the servers change: the lease needs a majority of each"),
+  era: z.int().nonnegative().optional()
+    .describe("Set by the box once its grid has changed: a server helps none of an earlier era"),
   group: agentIdAttr
     .describe("The vr_client on the same box that asks the replicas"),
   replica: agentIdAttr.optional()

@@ -8,6 +8,7 @@ import { doorOn, isPartOf, roleOf } from "../../parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInServices } from "../service.ts";
 import { planMove, withoutFormer } from "./handover.ts";
+import { planGobby } from "./gobby.ts";
 import { planMembers } from "./members.ts";
 import type { Passage, Placed, Planner, Refusal } from "./passage.ts";
 import { planShards } from "./shards.ts";
@@ -30,7 +31,7 @@ export interface Difference {
   readonly refusals: readonly Refusal[];
 }
 
-const planners: readonly Planner[] = [planShards, planMove, planMembers];
+const planners: readonly Planner[] = [planGobby, planShards, planMove, planMembers];
 
 const restart = "Change the grid file, and restart the boxes one after another";
 
@@ -156,7 +157,8 @@ function refusalOfEntry(was: DraftEntry, now: DraftEntry): Refusal | undefined {
 
 /** Attrs are named without their values, which may be secrets. */
 function settingsChanged(was: DraftEntry, now: DraftEntry): string[] {
-  const attrs = Object.keys({ ...was.attrs, ...now.attrs })
+  // Those of Gobby say where it lives, or are refused.
+  const attrs = Object.keys(now.type === "gobby" ? {} : { ...was.attrs, ...now.attrs })
     .filter((key) => differs(was.attrs?.[key], now.attrs?.[key]));
   const routes = [...new Set([...was.routes.keys(), ...now.routes.keys()])]
     .filter((route) => differs(was.routes.get(route), now.routes.get(route)));

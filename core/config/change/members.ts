@@ -23,6 +23,7 @@ import type { Leg, Placed, Planner } from "./passage.ts";
 import {
   describeSeats,
   keepersOf,
+  named,
   type Seat,
   type Shift,
   shiftsOf,
@@ -50,14 +51,10 @@ export const planMembers: Planner = ({ before, after, definition }) => {
 
 /** By group. */
 function seatsOf({ agents }: Placed): Map<string, Seat[]> {
-  const named = (id: unknown): AgentEntry => {
-    const entry = agents.find((each) => each.id === id);
-    assert(entry !== undefined, "an actor has a client and a replica");
-    return entry;
-  };
   const seats = agents.filter(({ type }) => roleOf(type) === "actor").map((front): Seat => {
-    const { box, attrs: { client, replica } } = front;
-    return { box, front, client: named(client), replica: named(replica), isMember: true };
+    const client = named(agents, front.attrs["client"]);
+    const replica = named(agents, front.attrs["replica"]);
+    return { box: front.box, front, client, replica, isMember: true };
   });
   return Map.groupBy(seats, ({ front }) => groupOf(front.id));
 }

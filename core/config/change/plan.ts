@@ -12,6 +12,7 @@ import type { AgentEntry, Grid } from "../../grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
 import { doorOn, formerOf, heirOf } from "../../parts.ts";
 import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
+import { withPresentServers } from "./gobby.ts";
 import type { Passage, Placement, Refusal } from "./passage.ts";
 
 /** One of the grids that a change goes through. */
@@ -54,7 +55,12 @@ function stagesOf(from: Grid, to: Grid, { before, after, passages }: Difference)
   const addStage = (words: string, tasks: readonly string[] = [], isUrgent = false) =>
     stages.push({
       words,
-      grid: { ...to, agents: agentsOf(placements, boxes), boxes, plugins },
+      grid: {
+        ...to,
+        agents: withPresentServers(agentsOf(placements, boxes), passages),
+        boxes,
+        plugins,
+      },
       tasks: isUrgent ? tasks : [...tasks, ...to.boxes.map(entering)],
       founded: new Set(founded),
     });

@@ -12,6 +12,7 @@
 
 import { stewardOn } from "../../change.ts";
 import { digestOf } from "../../data/digest.ts";
+import { assert } from "../../error.ts";
 import type { AgentEntry } from "../../grid.ts";
 import type { AgentId, BoxId } from "../../id.ts";
 import { usherName, usherType } from "../../parts.ts";
@@ -51,6 +52,13 @@ type UsherAttrs = {
   /** For how long a majority of each side must have been in the leg. */
   readonly waitMs: number;
 };
+
+/** The part of a seat that an attr names. */
+export function named(agents: readonly AgentEntry[], id: unknown): AgentEntry {
+  const entry = agents.find((each) => each.id === id);
+  assert(entry !== undefined, "a seat has a client and a replica");
+  return entry;
+}
 
 /** An entry with some other attrs. */
 export function withAttrs(entry: AgentEntry, attrs: AgentEntry["attrs"]): AgentEntry {
@@ -127,6 +135,6 @@ export function describeSeats(name: string, from: readonly BoxId[], to: readonly
     some.filter((box) => !others.includes(box)).join(", ")
   );
   const steps = [gained && `copy its data to ${gained}`, lost && `take it off ${lost}`];
-  const how = steps.filter(Boolean).join(", and ") || "form its group anew on the same boxes";
+  const how = steps.filter(Boolean).join(", and ") || "the same ones, with other replicas";
   return `run ${name} on ${to.length} ${to.length === 1 ? "box" : "boxes"}: ${how}`;
 }

@@ -1,0 +1,114 @@
+import { assertEquals } from "@std/assert";
+import type { AnyMessage } from "../../core/agent.ts";
+import { usherType } from "../../core/parts.ts";
+import { mail, makeHost } from "../../tests/rigs/hosts.ts";
+import { usher } from "./usher.ts";
+
+const membersOf = (...agents: string[]) => agents.map((agent) => ({ agent, incarnation: 7 }));
+const [old, next] = [membersOf("r1", "r2", "r3"), membersOf("r1", "r2", "r4")];
+
+/** The usher u1 beside the leader r1. The group goes from r1, r2 and r3 to r1, r2 and r4. */
+class Chief {
+  /** What it has asked the group, and told its steward. */
+  readonly acts: unknown[] = [];
+  group = { epoch: 0, view: 0, position: 100, members: old };
+  #now = 0;
+  readonly #host;
+
+  constructor(waitMs = 0) {
+    const after = [1, 2, 4].map((number) => ({ usher: `u${number}`, member: `r${number}` }));
+    const before = ["u1", "u2", "u3"];
+    const attrs = {
+      task: "go",
+      leg: 5,
+      steward: "steward",
+      replicas: ["r1"],
+      before,
+      after,
+      waitMs,
+    };
+    this.#host = makeHost({ u1: { type: usherType, attrs } }, [usher], {
+      isGuest: (id) => id !== "u1",
+    });
+    this.#host.boot(0);
+  }
+
+  /** For so long, these ushers answer each roll, with these fields and these of their replicas. */
+  run(ms: number, answers: Record<number, { leg?: number; [field: string]: unknown }>): void {
+    for (const end = this.#now + ms; this.#now < end; this.#now += 50) {
+      const standing = { ...this.group, incarnation: 7, leads: false, votes: true };
+      this.#take("r1", { type: "standing", ...standing, leads: true });
+      for (const [number, { leg = 5, ...own }] of Object.entries(answers)) {
+        const member = { ...standing, agent: `r${number}`, ...own };
+        const { epoch } = this.group;
+        this.#take(`u${number}`, { type: "present", leg, epoch, hasWaited: true, member });
+      }
+    }
+  }
+
+  #take(from: string, message: AnyMessage): void {
+    for (const { message: sent } of this.#host.step(this.#now, [mail(from, "u1", message)]).sends) {
+      const { type, command, client = "", request = 0 } = sent;
+      const isOpening = (command as { kind: string } | undefined)?.kind === "open";
+      if (isOpening) {
+        const outcome = { kind: "opened", session: 1 };
+        this.#take("r1", {
+          type: "reply",
+          client,
+          session: 0,
+          request,
+          epoch: 0,
+          view: 0,
+          outcome,
+        });
+      } else if (type === "request" || type === "ovid.done") {
+        const act = command ?? type;
+        if (JSON.stringify(act) !== JSON.stringify(this.acts.at(-1))) this.acts.push(act);
+      }
+    }
+  }
+}
+
+Deno.test("the chief reconfigures once the new member has caught up, and does not wait for the one that goes", () => {
+  const chief = new Chief();
+  chief.run(5000, { 2: {}, 4: { position: 10 } });
+  assertEquals(chief.acts, []);
+  chief.run(300, { 2: {}, 4: {} });
+  assertEquals(chief.acts, [{ kind: "reconfigure", epoch: 0, replicas: next }]);
+});
+
+Deno.test("a chief whose leg the other boxes have left does nothing", () => {
+  const chief = new Chief();
+  chief.run(10_000, { 2: { leg: 6 }, 4: {} });
+  assertEquals(chief.acts, []);
+});
+
+Deno.test("the chief names a silent member with an incarnation that none has, and mends that later", () => {
+  const chief = new Chief();
+  chief.run(2900, { 2: {} });
+  assertEquals(chief.acts, []);
+  chief.run(300, { 2: {} });
+  const members = [...membersOf("r1", "r2"), { agent: "r4", incarnation: 2 ** 32 }];
+  assertEquals(chief.acts.splice(0), [{ kind: "reconfigure", epoch: 0, replicas: members }]);
+  chief.group = { ...chief.group, epoch: 1, members };
+  chief.run(300, { 2: {}, 4: {} });
+  assertEquals(chief.acts, [{ kind: "reconfigure", epoch: 1, replicas: next }]);
+});
+
+Deno.test("the chief reports its task once a majority of the new members votes in the new epoch", () => {
+  const chief = new Chief();
+  chief.group = { ...chief.group, epoch: 1, members: next };
+  chief.run(1000, { 2: { epoch: 0 }, 4: { votes: false } });
+  assertEquals(chief.acts, []);
+  chief.run(100, { 2: { epoch: 0 }, 4: {} });
+  assertEquals(chief.acts, ["ovid.done"]);
+});
+
+Deno.test("an usher counts only once it has waited", () => {
+  const chief = new Chief(1000);
+  chief.group = { ...chief.group, epoch: 1, members: next };
+  chief.run(950, { 2: {}, 4: {} });
+  assertEquals(chief.acts, []);
+  chief.run(200, { 2: {}, 4: {} });
+  assertEquals(chief.acts, ["ovid.done"]);
+});

@@ -1,0 +1,124 @@
+// Plans other `boxes` for Gobby. Its replicas shift as seats.ts says. Its servers elect the master by a lease from a
+// majority, so each shift takes two legs:
+//
+//   copy   The new servers start, and sit out one lease as after any start. Only the old ones elect, and are elected.
+//   elect  A lease needs a majority of the old servers and one of the new. Only new ones are elected.
+//
+// So the servers of two consecutive stages never elect two masters. Nor do those of stages further apart: a server helps
+// none that is in an earlier stage (see `era` in agents/lease/step.ts), and a leg ends only when a majority of the old
+// servers has been in it for longer than a lease.
+
+import type { AgentEntry } from "../../grid.ts";
+import type { AgentId } from "../../id.ts";
+import { groupOf } from "../../parts.ts";
+import type { Leg, Placed, Planner } from "./passage.ts";
+import {
+  describeSeats,
+  keepersOf,
+  named,
+  type Seat,
+  type Shift,
+  shiftsOf,
+  ushersOf,
+  withAttrs,
+} from "./seats.ts";
+
+/** As many as can share a lease. */
+const serversMax = 31;
+
+export const planGobby: Planner = ({ before, after }) => {
+  const { id: group, type } = after.entry;
+  if (type !== "gobby") return undefined;
+  const [from, to] = [seatsOf(before), seatsOf(after)];
+  const shifts = shiftsOf({ group, from, to }, (seat, index) => renumbered(seat, index, from));
+  if (shifts.some((shift) => serversOf(shift).length > serversMax)) {
+    return {
+      found: `${group} would have more than ${serversMax} servers for a while`,
+      advice: "Change fewer of its boxes at a time",
+    };
+  }
+  const boxesOf = (seats: readonly Seat[]) => seats.map(({ box }) => box);
+  return {
+    words: [describeSeats(group, boxesOf(from), boxesOf(to))],
+    legs: shifts.flatMap((shift, index) => legsOf(shift, index === 0, to)),
+  };
+};
+
+function seatsOf({ agents }: Placed): Seat[] {
+  return agents.filter(isServer).map((front) => {
+    const client = named(agents, front.attrs["group"]);
+    const replica = named(agents, front.attrs["replica"]);
+    const isMember = (replica.attrs["replicas"] as AgentId[]).includes(replica.id);
+    return { box: front.box, front, client, replica, isMember };
+  });
+}
+
+const isServer = ({ type }: AgentEntry): boolean => type === "gobby_server";
+
+/** Its replica is a spare of the old group. */
+function renumbered(seat: Seat, index: number, [old = seat]: readonly Seat[]): Seat {
+  const nameOf = ({ id }: AgentEntry) => id.replace(/\d+$/, `${index + 1}`) as AgentId;
+  const [group, replica] = [nameOf(seat.client), nameOf(seat.replica)];
+  return {
+    ...seat,
+    front: { ...withAttrs(seat.front, { group, replica }), id: nameOf(seat.front) },
+    client: { ...seat.client, id: group },
+    replica: { ...old.replica, id: replica, box: seat.box },
+  };
+}
+
+function serversOf({ from, to }: Shift): AgentEntry[] {
+  return [...new Map([...from, ...to].map(({ front }) => [front.id, front])).values()];
+}
+
+function legsOf(shift: Shift, isFirst: boolean, last: readonly Seat[]): Leg[] {
+  const { group, from, to } = shift;
+  const fronts = serversOf(shift);
+  const servers = fronts.map(({ id }) => id);
+  // The first is the next master, and should not have to hand over again.
+  const stays = (seat: Seat) => Number(last.some(({ front }) => front.id === seat.front.id));
+  const electorateOf = (seats: readonly Seat[]) =>
+    seats.toSorted((a, b) => stays(b) - stays(a)).map(({ front }) => front.id);
+  const [old, next] = [electorateOf(from), electorateOf(to)];
+  // A tenth more, for the errors of clocks.
+  const leaseMs = Math.ceil(1.1 * Number(fronts[0]?.attrs["maxLeaseMs"]));
+  const legOf = (task: string, words: string, electorates: AgentId[][], waitMs: number): Leg => ({
+    words,
+    tasks: [task],
+    agents: [
+      ...fronts.map((front) => withAttrs(front, { servers, electorates })),
+      ...keepersOf(shift),
+      ...ushersOf(shift, { task, waitMs }),
+    ],
+  });
+  const [gains, loses] = [servers.length > old.length, servers.length > next.length];
+  const copy = legOf(
+    `${isFirst ? "reconfigure" : "renumber"} ${group}`,
+    isFirst
+      ? `copy ${group} to its new replicas, and let them take over`
+      : `give the replicas of ${group} their final names`,
+    [old],
+    gains ? leaseMs : 0,
+  );
+  const elect = legOf(
+    `${isFirst ? "elect" : "elect again"} ${group}`,
+    `let the ${isFirst ? "new" : "final"} servers of ${group} elect its master`,
+    [old, next],
+    leaseMs,
+  );
+  return gains || loses ? [copy, elect] : [copy];
+}
+
+/** Gives each client of these entries all servers that a stage has for it: any of them may be the master. */
+export function withPresentServers(
+  agents: ReadonlyMap<AgentId, AgentEntry>,
+  changing: Pick<ReadonlySet<AgentId>, "has">,
+): Map<AgentId, AgentEntry> {
+  const present = Map.groupBy([...agents.values()].filter(isServer), ({ id }) => groupOf(id));
+  return new Map(Array.from(agents, ([id, entry]) => {
+    const [first = ""] = entry.type === "gobby_client" ? entry.attrs["servers"] as string[] : [];
+    const name = groupOf(first) as AgentId;
+    const servers = changing.has(name) ? present.get(name)?.map(({ id }) => id) : undefined;
+    return [id, servers === undefined ? entry : withAttrs(entry, { servers })];
+  }));
+}
