@@ -2,9 +2,9 @@
 // checks that all boxes go the same way, and only forward.
 
 import type { Report } from "../../agents/steward/protocol.ts";
-import { isFinished, type Progress } from "../../core/change.ts";
+import { isFinished, isSteward, type Progress } from "../../core/change.ts";
 import { assert } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import { byPresentNames, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
 import type { ChangePlay, Stage } from "../runs/scenario.ts";
@@ -82,7 +82,8 @@ export class Changing implements ChangePlay {
       if (event.kind === "disk" && event.bytesMax === "lost") {
         this.#entered.delete(event.box);
         this.#isOver = false;
-      } else if (event.kind === "note" && event.note.event === "grid.forked") {
+      } else if (event.kind === "start") this.#requireRemembered(event.box);
+      else if (event.kind === "note" && event.note.event === "grid.forked") {
         violated(`Box ${event.box} has met a box that has agreed on another change`);
       }
     });
@@ -130,6 +131,28 @@ export class Changing implements ChangePlay {
       ),
       ...open.length > 0 ? [`not done: ${open.join(", ")}`] : [],
     ].join("; ");
+  }
+
+  /** Fails if a box of the last change has data of an agent that it no longer runs. */
+  conclude(): void {
+    const { agreed } = this;
+    assert(agreed !== undefined, "a run ends after its change");
+    for (const box of this.#boxesOf(agreed)) {
+      const left = byPresentNames(this.#staging.imagesOf(box), agreed.to, box).keys()
+        .find((id) => !isSteward(id) && agreed.to.agents.get(id)?.box !== box);
+      if (left !== undefined) this.#stage.violated(`Box ${box} still has the data of ${left}`);
+    }
+  }
+
+  /** Others rely on what a box has done in a stage, so it must never start in an earlier one. */
+  #requireRemembered(box: BoxId): void {
+    const progress = this.#entered.get(box);
+    if (progress === undefined || progress.stage < 0 || this.#clients.includes(box)) return;
+    const { change: { number }, stage } = this.#staging.progressOf(box) ??
+      { change: { number: 0 }, stage: 0 };
+    if ((number - progress.change.number || stage - progress.stage) >= 0) return;
+    const name = stageName(progress.change.number, progress.stage);
+    this.#stage.violated(`Box ${box} has entered ${name}, and has forgotten that in a restart`);
   }
 
   /** Those of the latest stage that no steward knows to be done. */

@@ -135,7 +135,10 @@ function playOf(
       hasAgreed ??= agreementIn({ grid, definitions: plans.definitionsFor(grid) }, stage);
       return replicated().isWhole && hasAgreed();
     },
-    conclude: () => replicated().conclude(),
+    conclude() {
+      replicated().conclude();
+      change.conclude();
+    },
   };
   let isHealed = false;
   change.call = (box) => isHealed || play.call?.(box);

@@ -78,8 +78,12 @@ export class Staging {
 
   /** What the steward of a box has written of the latest change. */
   progressOf(box: string): Progress | undefined {
-    const images = this.#boxOf(box as BoxId).disk.images();
-    return readSteward(box as BoxId, images.get(stewardOn(box))).progress;
+    return readSteward(box as BoxId, this.imagesOf(box).get(stewardOn(box))).progress;
+  }
+
+  /** What a box has written of each agent. */
+  imagesOf(box: string): Images {
+    return this.#boxOf(box as BoxId).disk.images();
   }
 
   readonly isGuest = (agent: AgentId): boolean =>

@@ -1,24 +1,53 @@
-// Changes that add and remove agents and boxes, and change routes and attrs, in the simulator.
+// Changes of a running grid in the simulator. Those that move or divide agents have files of their own.
 
-import { a, b, c, counterOn, d, passChange } from "../rigs/change.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { steward } from "../../agents/steward/steward.ts";
+import { checkDeterminism } from "../../sim/runs/determinism.ts";
+import { failChange, passChange, scenarioOf } from "../rigs/change.ts";
+import { isShort } from "../rigs/short.ts";
+import { mixedChanges, plainChanges } from "./change_trials.ts";
 
-const counter = counterOn({ boxes: [a, b, c] });
+for (const [what, trial] of Object.entries({ ...plainChanges, ...mixedChanges })) {
+  Deno.test(`a change ${what}`, async () => {
+    await passChange(trial, isShort ? 1 : what in mixedChanges ? 2 : 4);
+  });
+}
 
-Deno.test("a change adds a replicated agent and a box", async () => {
-  await passChange(
-    { grids: [{ counter }, { counter, other: counterOn({ boxes: [b, c, d] }) }] },
-    10,
-  );
+const small = plainChanges["adds an agent and its box"];
+
+Deno.test("boxes crash at every moment of a change, and so does the program that applies it", async () => {
+  const scenario = scenarioOf(small);
+  const counted = await passChange(small, 100, { sizes: { clients: 1, requests: 1 } });
+  const moments = scenario.exposure({}).aims.flat().map(({ at }) => at);
+  assertEquals(moments.length, 3 + 2 * 2 * 2);
+  assertEquals(moments.filter((at) => counted(`crash when ${at}`) === 0), []);
+  assert(counted("change.applyKilled") > 0);
 });
 
-Deno.test("a change restarts a replicated agent with other attrs", async () => {
-  await passChange(
-    { grids: [{ counter }, { counter: { ...counter, attrs: { label: "new" } } }] },
-    10,
-  );
+Deno.test("a seed of a change gives the same run twice", () => {
+  const scenario = scenarioOf(plainChanges["has a rival that adds something else"]);
+  assertEquals(checkDeterminism(scenario, 3n).verdict, "fine");
 });
 
-Deno.test("a change removes an agent and its box, beside an agent on one box", async () => {
-  const counter = counterOn({ box: a });
-  await passChange({ grids: [{ counter, other: counterOn({ box: b }) }, { counter }] }, 10);
+/** Keeps the progress of a change in memory alone. */
+function forgetful(handler) {
+  return (state, ...args) => {
+    const append = (ctx) => (record) =>
+      "progress" in record || "stage" in record
+        ? steward.apply(state.durable, record)
+        : ctx.append(record);
+    const wrap = (ctx) =>
+      new Proxy(ctx, {
+        get: (_, key) => key === "append" ? append(ctx) : ctx[key]?.bind?.(ctx) ?? ctx[key],
+      });
+    return handler(state, ...args.map((each) => each?.append ? wrap(each) : each));
+  };
+}
+
+Deno.test("canary: the plan is forgotten", () => {
+  const all = (handlers) =>
+    Object.fromEntries(Object.entries(handlers).map(([name, each]) => [name, forgetful(each)]));
+  const broken = { steward: { ...steward, on: all(steward.on), onTimer: all(steward.onTimer) } };
+  const { failure } = failChange({ ...small, broken }, 20);
+  assertMatch(failure, /^Box \S+ has entered stage \d, and has forgotten that in a restart/);
 });

@@ -1,0 +1,11 @@
+// Many seeds of the changes that tests/sim/change_test.ts tries with a few.
+
+import { passChange } from "../rigs/change.ts";
+import { mixedChanges, plainChanges } from "../sim/change_trials.ts";
+
+for (const [what, trial] of Object.entries({ ...plainChanges, ...mixedChanges })) {
+  const runs = what === "adds, removes and restarts at once" ? 1000 : 100;
+  Deno.test(`a change ${what}: ${runs} seeds find nothing`, async () => {
+    await passChange(trial, runs);
+  });
+}
