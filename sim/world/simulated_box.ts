@@ -5,6 +5,7 @@ import type { CommitPath } from "../../core/host/commit.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
 import type { Batch, Envelope, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { discarding } from "../../core/host/discard.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
@@ -63,15 +64,13 @@ interface Life {
   awaited?: Set<AgentId>;
   /** What it runs, if the grid changes in this run. */
   setting: Setting | undefined;
-  /** What waits until a snapshot has replaced the data that it has discarded. */
-  afterSnapshot?: (() => void)[] | undefined;
 }
 
 /** How many places a note names at which a snapshot differs from its state. */
 const placesMax = 3;
 
 /** How soon a box tries again to enter a stage. */
-const busyUs = 200;
+const busyUs = 500;
 
 /** How a box goes down. */
 export type CrashReason =
@@ -218,16 +217,17 @@ export class SimulatedBox {
       if (commit.isCompacting || host.agents.some((id) => host.inspect(id)?.tainted)) {
         return this.enter(settingOf, entered, busyUs);
       }
-      const setting = settingOf(this.disk.images());
+      const images = this.disk.images();
+      const setting = settingOf(images);
       const { order = 0 } = life.setting ?? {};
       if (setting.order > 0 && setting.order < order) return;
-      if (setting.order !== order || order === 0) this.#regrid(life, setting);
-      if (life.afterSnapshot === undefined) entered();
-      else life.afterSnapshot.push(entered);
+      if (setting.order !== order || order === 0) this.#regrid(life, setting, images);
+      if (setting.discarded.some((id) => images.has(id))) this.enter(settingOf, entered, busyUs);
+      else entered();
     });
   }
 
-  #regrid(life: Life, setting: Setting): void {
+  #regrid(life: Life, setting: Setting, images: Images): void {
     const { ended, batch } = life.host.regrid(this.#now, setting.grid, setting.definitions);
     life.setting = setting;
     this.#options.staging?.runs(this.id, setting, false);
@@ -236,13 +236,14 @@ export class SimulatedBox {
       this.#emitEvent({ kind: "note", note: { agent: undefined, event: enteredNote, detail } });
     }
     this.#carryOut(batch);
-    this.#discard(setting.discarded.filter((id) => ended.includes(id)));
+    this.#discard(setting.discarded.filter((id) => images.has(id) || ended.includes(id)));
   }
 
   #discard(agents: readonly AgentId[]): void {
     if (agents.length === 0 || this.#life === undefined) return;
-    this.#life.afterSnapshot ??= [];
-    this.#life.commit.compact();
+    const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
+    this.#life.host.countWrite();
+    this.#life.commit.take({ ...nothing, appends: discarding(agents) });
   }
 
   /** Ends the box at once. It loses its memory, and what its disk had not synced, or not even written. */
@@ -397,12 +398,7 @@ export class SimulatedBox {
       compactBytes,
       ...sendBeforeSync ? { mayLeave: () => true } : {},
       at: (atUs, act) => this.#at(atUs, act),
-      tell: (event) => {
-        this.#emitEvent(event);
-        if (event.kind !== "snapshot" || this.#life?.afterSnapshot === undefined) return;
-        for (const act of this.#life.afterSnapshot) act();
-        this.#life.afterSnapshot = undefined;
-      },
+      tell: (event) => this.#emitEvent(event),
       full: () => this.crash("its disk is full"),
       wake: () => {
         this.#emitEvent({ kind: "wake", timer: host.nextTimer });
