@@ -4,6 +4,7 @@
 // this box's grid lacks. It could be dropped, as any mail may be, but requests would wait for it to be repeated. So it
 // waits here until the box has followed.
 
+import { LateMail } from "../agents/steward/late_mail.ts";
 import type { Envelope, Outgoing } from "../core/envelope.ts";
 import { type Grid, isOn } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
@@ -36,11 +37,13 @@ export interface PostParts extends Pick<BoxOptions, "box" | "debug" | "log" | "s
 
 export class Post {
   readonly #parts: PostParts;
+  readonly #late: LateMail;
   #grid: Grid;
   #early: { readonly peer: BoxId; readonly envelope: Envelope; readonly at: number }[] = [];
 
   constructor(parts: PostParts, grid: Grid) {
     this.#parts = parts;
+    this.#late = new LateMail(parts.box, grid);
     this.#grid = grid;
   }
 
@@ -63,7 +66,7 @@ export class Post {
   /** Takes what has come by the link to `peer`. */
   receive(peer: BoxId, envelope: Envelope): void {
     const { lineage, stewardship, now, deliver, dropped, failed } = this.#parts;
-    if (lineage.objections.has(peer)) return;
+    if (lineage.objections.has(peer) || this.#late.isLate(peer, envelope)) return;
     if (!this.#fits(peer, envelope)) {
       if (stewardship?.isUnsettled) {
         if (this.#early.push({ peer, envelope, at: now() }) > earlyMailMax) this.#early.shift();
@@ -86,6 +89,7 @@ export class Post {
   /** Goes by another grid from now on, and delivers the mail that has waited for it. */
   follow(grid: Grid): void {
     this.#grid = grid;
+    this.#late.follow(grid, this.#parts.stewardship?.progress?.change.number ?? 0);
     this.tick();
     for (const each of this.#early.splice(0)) {
       if (this.#fits(each.peer, each.envelope)) this.receive(each.peer, each.envelope);

@@ -163,9 +163,16 @@ export class RunCourse implements Course {
     const order = planned && stage ? planned.order + progress.stage : 0;
     const title = stage &&
       { stage: stageName(progress.change.number, progress.stage), words: stage.words };
+    const number = progress?.change.number ?? 0;
     if (this.#clients.boxes.includes(box)) {
       const { boxes } = this.first;
-      return { grid: { ...this.#withClients(grid), boxes }, definitions, discarded: [], order };
+      return {
+        grid: { ...this.#withClients(grid), boxes },
+        definitions,
+        discarded: [],
+        order,
+        number,
+      };
     }
     if (progress !== undefined && stage !== undefined) {
       grid = withFounders(grid, definitions, {
@@ -181,6 +188,7 @@ export class RunCourse implements Course {
       definitions,
       discarded: planned && stage ? discardedIn(planned.plan, progress.stage, box) : [],
       order,
+      number,
       ...title && { title },
     };
   }

@@ -196,7 +196,7 @@ export class SimulatedBox {
     }
     const commit = this.#drive(host);
     this.#life = { host, commit, setting };
-    if (setting !== undefined) staging?.runs(box, setting, true);
+    if (setting !== undefined) staging?.runs(box, setting, atUs, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
     commit.take(batch);
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
@@ -230,7 +230,7 @@ export class SimulatedBox {
   #regrid(life: Life, setting: Setting, images: Images): void {
     const { ended, batch } = life.host.regrid(this.#now, setting.grid, setting.definitions);
     life.setting = setting;
-    this.#options.staging?.runs(this.id, setting, false);
+    this.#options.staging?.runs(this.id, setting, this.#time.nowUs, false);
     if (setting.title !== undefined) {
       const detail = { ...setting.title, ended: [...ended] };
       this.#emitEvent({ kind: "note", note: { agent: undefined, event: enteredNote, detail } });

@@ -1,6 +1,7 @@
 // What the boxes of a world do for their stewards, if their grid changes in a run (see core/change.ts). Other worlds
 // have no stewards.
 
+import { LateMail } from "../../agents/steward/late_mail.ts";
 import { readSteward } from "../../agents/steward/on_box.ts";
 import { boxItself, isSteward, type Progress, stewardOn } from "../../core/change.ts";
 import type { AnyMessage } from "../../core/agent.ts";
@@ -9,6 +10,7 @@ import type { DurableImage, Envelope } from "../../core/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import type { Mail } from "./event.ts";
 
 export type Images = ReadonlyMap<AgentId, DurableImage>;
 
@@ -20,6 +22,8 @@ export interface Setting {
   readonly discarded: readonly AgentId[];
   /** Grows from each stage to the next, also across changes; 0 before the first. */
   readonly order: number;
+  /** That of its change; 0 before the first. */
+  readonly number: number;
   /** What stories call its stage, and what happens in it; undefined outside a change. */
   readonly title?: { readonly stage: string; readonly words: string };
 }
@@ -59,6 +63,10 @@ export class Staging {
   readonly #first: Grid;
   readonly #boxes: () => StagedBoxes;
   readonly #settings = new Map<BoxId, Setting>();
+  /** They outlive their boxes, since the mail of a simulated link does. */
+  readonly #late = new Map<BoxId, LateMail>();
+  /** When each box entered its latest change. */
+  readonly #changedAtUs = new Map<BoxId, number>();
 
   constructor(course: Course, first: Grid, boxes: () => StagedBoxes) {
     this.#course = course;
@@ -66,9 +74,16 @@ export class Staging {
     this.#boxes = boxes;
   }
 
-  /** A box takes no link from one that its grid does not have. */
-  isLinked(box: BoxId, from: BoxId): boolean {
-    return this.#settings.get(box)?.grid.boxes.includes(from) ?? false;
+  /** A box takes no link from one that its grid does not have, and no mail of agents that have gone. */
+  admits({ from, to, envelope, sentAtUs }: Mail): boolean {
+    const [sender, receiver] = [this.#settings.get(from), this.#settings.get(to)];
+    if (sender === undefined || !receiver?.grid.boxes.includes(from)) return false;
+    const late = this.#late.get(to);
+    // The box of a client has no steward. A real client has its doors on a box that has one.
+    const isOfClient = !sender.grid.agents.has(stewardOn(from)) ||
+      !receiver.grid.agents.has(stewardOn(to));
+    if (isOfClient) late?.hear(from, sender.number, this.#changedAtUs.get(from) ?? 0);
+    return late?.isLate(from, envelope, sentAtUs) !== true;
   }
 
   /** Of the stage that a box runs, or ran before it went down. */
@@ -101,10 +116,15 @@ export class Staging {
   }
 
   /** A box has begun to run this. Its links to the others are new if it has started. */
-  runs(box: BoxId, setting: Setting, hasStarted: boolean): void {
+  runs(box: BoxId, setting: Setting, atUs: number, hasStarted: boolean): void {
     const before = hasStarted ? [] : this.#settings.get(box)?.grid.boxes ?? [];
     const hasMoved = this.orderOf(box) !== setting.order;
+    if (this.#settings.get(box)?.number !== setting.number) this.#changedAtUs.set(box, atUs);
     this.#settings.set(box, setting);
+    this.#late.getOrInsert(box, new LateMail(box, setting.grid)).follow(
+      setting.grid,
+      setting.number,
+    );
     if (hasMoved) this.#boxes().follow(this.#present());
     for (const [other, { grid, order }] of this.#settings) {
       const isLinked = grid.boxes.includes(box) && setting.grid.boxes.includes(other);

@@ -527,7 +527,7 @@ export class World {
   #reach(due: Exclude<Due, Action>): boolean {
     if (due.kind === "mail") {
       const { link: { addressee }, fate } = due;
-      const isOpen = addressee.up && this.staging?.isLinked(due.to, due.from) !== false;
+      const isOpen = addressee.up && this.staging?.admits(due) !== false;
       if (this.#network.arrive(this.#timeline.nowUs, due, isOpen)) addressee.takeMail(due);
       return fate === "flying";
     }
