@@ -4,7 +4,7 @@ import { passChange } from "../rigs/change.ts";
 import { mixedChanges, plainChanges } from "../sim/change_trials.ts";
 
 for (const [what, trial] of Object.entries({ ...plainChanges, ...mixedChanges })) {
-  const runs = what === "adds, removes and restarts at once" ? 1000 : 100;
+  const runs = what in plainChanges ? 1000 : 200;
   Deno.test(`a change ${what}: ${runs} seeds find nothing`, async () => {
     await passChange(trial, runs);
   });
