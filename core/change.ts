@@ -79,7 +79,7 @@ export const stewardType = "ovid.steward";
 /** The name under which a box exchanges mail with its own steward, as a guest. */
 export const boxItself = "ovid.box" as AgentId;
 
-/** The task of a box to enter a stage. It only spares lost mail, so nobody waits long for a box that is silent. */
+/** The task of a box to enter a stage. It only spares lost mail, so no stage waits long for a box that is silent. */
 export const entering = (box: string): string => `enter ${box}`;
 
 /**

@@ -1,4 +1,4 @@
-// How an agreed change goes on. It has no leader: stewards tell each other where they are, and whoever knows that all
+// How an agreed change goes on. It has no leader: stewards tell each other where they are, and each that knows that all
 // tasks of a stage are done goes to the next one. What a steward knows only grows, so the order of the news is no matter.
 
 import {

@@ -165,7 +165,7 @@ function settingsChanged(was: DraftEntry, now: DraftEntry): string[] {
   return [
     ...routes.map((route) => {
       const targets = now.routes.get(route)?.map(({ agent }) => agent).join(", ");
-      return `lead the route ${route} of ${now.id} to ${targets || "nobody"}`;
+      return `lead the route ${route} of ${now.id} to ${targets || "no agent"}`;
     }),
     ...attrs.length > 0 ? [`restart ${now.id} with other attrs: ${attrs.join(", ")}`] : [],
   ];
