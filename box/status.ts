@@ -90,7 +90,7 @@ interface BoxParts {
 
 const describeMissing = (replica: AgentId, missing: string) =>
   `has a grid file without ${missing}, which the group of ${replica} still counts as members, so it survives ` +
-  'fewer losses. Name their boxes again, or read "Remove boxes" in docs/boxes.md';
+  'fewer losses. Name their boxes again, and read "Change the boxes" in docs/boxes.md';
 
 /** Describes a running box. */
 export function statusOf(

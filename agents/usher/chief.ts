@@ -34,7 +34,7 @@ const isMajority = (some: readonly unknown[], all: readonly unknown[]): boolean 
 
 /** The replica that has just answered leads. */
 export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): void {
-  const { from: leader, now, attrs: { leg, before, after } } = ctx;
+  const { from: leader, now, attrs: { leg, before, after, waitMs } } = ctx;
   const { epoch, view, position } = standing;
   const reign = state.reign?.replica === leader && state.reign.standing.epoch === epoch
     ? state.reign
@@ -49,10 +49,12 @@ export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): v
   }
   const isConfirmedBy = (side: readonly AgentId[]) =>
     isMajority(side.filter((usher) => reign.present.has(usher)), side);
-  if (!isConfirmedBy(before) || !isConfirmedBy(ushers)) return;
+  // Once the group has left the old boxes, they may go down for good.
+  const needsOld = waitMs > 0 || !isSame(wanted, standing.members, ({ agent }) => agent);
+  if (!isConfirmedBy(ushers) || (needsOld && !isConfirmedBy(before))) return;
   const runners = awaitedRunners(reign, wanted, ctx);
   if (!runners.every((runner) => runner?.hasCaughtUp)) return;
-  if (!isSame(wanted, standing.members)) {
+  if (!isSame(wanted, standing.members, ({ agent, incarnation }) => `${agent} ${incarnation}`)) {
     if (isMajority(runners, wanted)) reconfigure(state, reign, wanted, ctx);
     return;
   }
@@ -85,10 +87,8 @@ function awaitedRunners(
     .filter((runner) => now < (runner?.heardAt ?? since) + silenceMsMax);
 }
 
-function isSame(a: readonly Member[], b: readonly Readonly<Member>[]): boolean {
-  const isInB = ({ agent, incarnation }: Member) =>
-    b.some((each) => each.agent === agent && each.incarnation === incarnation);
-  return a.length === b.length && a.every(isInB);
+function isSame(a: readonly Member[], b: readonly Member[], keyOf: (member: Member) => string) {
+  return new Set(a.map(keyOf)).symmetricDifference(new Set(b.map(keyOf))).size === 0;
 }
 
 /** An usher answers the roll. */

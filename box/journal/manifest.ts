@@ -353,7 +353,7 @@ function remedyFor(former: string, name: string, id: string): string {
   }
   const isResized = before !== undefined && before.group === now?.group;
   if (isResized && before.consensus === now?.consensus && before.founders < now.founders) {
-    return `If it has got more boxes, add "founders": ${before.founders} beside "boxes"`;
+    return `If it has got more boxes, start the old grid and apply this one, or add "founders": ${before.founders} beside "boxes"`;
   }
   return `Change them back, ${isResized ? "let ovid restore take these data along, " : ""}or ` +
     "give the agent a new name, under which it begins anew";

@@ -206,7 +206,7 @@ Deno.test("requireUndivided() refuses data from before an agent's boxes or shard
       if (mayStart) check();
       else assertThrows(check, Error, 'Cannot start agent "a": its data in "data" are those of "a');
       if (before === "several" && now === "five") {
-        assertThrows(check, Error, 'If it has got more boxes, add "founders": 3');
+        assertThrows(check, Error, 'apply this one, or add "founders": 3');
       }
       if (before === "five" && now === "one") {
         assertThrows(check, Error, 'Write "boxes" with one address instead of "box"');

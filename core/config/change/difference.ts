@@ -147,6 +147,11 @@ function refusalOfEntry(was: DraftEntry, now: DraftEntry): Refusal | undefined {
     const found = `${now.id} would change its "${key}" from ${a} to ${b}`;
     return { found, advice: `${restart}: see docs/upgrades.md` };
   }
+  // Two masters could each have a majority of their own servers.
+  if (now.type === "gobby_server" && differs(was.attrs?.servers, now.attrs?.servers)) {
+    const advice = 'Follow "Servers that are written out" in docs/gobby/members.md';
+    return { found: `${now.id} would change its "servers"`, advice };
+  }
   // Two masters would reckon with leases of different lengths.
   if (builtInServices.has(now.type ?? "") && differs(was.attrs?.leaseMs, now.attrs?.leaseMs)) {
     const advice = "Stop all its boxes, change the grid file, and start them again";
