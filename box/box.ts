@@ -32,7 +32,7 @@ import { LinksAwaited } from "./links_awaited.ts";
 import { MasterPort } from "./master_port.ts";
 import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
 import { Post } from "./post.ts";
-import { hostGridOf, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
+import { hostGridOf, keepingCode, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
 import { memoryJournal } from "./journal/memory.ts";
 import { enrol } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
@@ -178,6 +178,7 @@ export class Box {
       greeting: () => ({ ...this.#lineage.hello, ...stewardship?.greeting }),
       welcome: (hello) => ({ ...this.#lineage.origin.hello, ...this.#clients.welcome(hello) }),
       limits: { backlog },
+      hasLeft: (peer) => !this.#options.grid.boxes.includes(peer),
       events: {
         up: (peer) => this.#onUp(peer),
         heard: (peer) => this.#membership.heard(peer, machineNow()),
@@ -188,8 +189,10 @@ export class Box {
         guestMail: (guest, envelope) => this.#clients.hear(guest, envelope),
         guestLeft: (guest) => this.#clients.leave(guest),
         note: (event, detail) => {
-          // A box that has not started yet is not worth a log line.
-          const level = event === "dial.failed" ? "debug" : "info";
+          // A box that has not started yet is not worth a log line, nor one that does not know of this one yet.
+          const isUsual = event === "dial.failed" ||
+            (event === "link.closed" && stewardship?.standsBy);
+          const level = isUsual ? "debug" : "info";
           this.#log[level](`${event} ${JSON.stringify(detail)}`);
         },
       },
@@ -399,8 +402,7 @@ export class Box {
       const { ended, batch } = this.host.regrid(at, grid, next.definitions, images);
       keptAfter(kept, [...ended, ...paused], this.#options, next.grid);
       switched();
-      // A program may hold that object, to reload the code in it.
-      this.#follow({ ...next, activities: Object.assign(activities, next.activities) });
+      this.#follow({ ...next, activities: keepingCode(activities, next.activities) });
       for (const agent of [...ended, ...paused]) {
         this.#devices.stop(agent);
         this.#failures.delete(agent);
@@ -417,9 +419,9 @@ export class Box {
   /** Lets all parts but the host go by another grid. */
   #follow(next: Omit<Regrid, "discarded">): void {
     const options = this.#options = { ...this.#options, ...next };
-    const { grid, sandboxes } = options;
+    const { grid } = options;
     for (const [type, definition] of next.definitions) this.#definitions.set(type, definition);
-    if (sandboxes !== undefined) this.#sandboxes?.follow({ grid, sandboxes });
+    this.#sandboxes?.follow(grid, next.sandboxes?.types ?? new Map());
     this.#lineage.follow(options);
     this.#logger.follow(options);
     this.#links.follow(grid);

@@ -158,6 +158,7 @@ export type Deployment = Pick<
  */
 export interface StewardedBox {
   readonly host: Pick<Host, "stateOf">;
+  readonly alive: readonly BoxId[];
   addGuest(id: AgentId, receive: (from: AgentId, message: AnyMessage) => void): Guest;
   regrid(next: Regrid, switched: () => void): Promise<void>;
 }
@@ -189,6 +190,8 @@ export interface Stewardship {
   replaced(type: string, by: Replacement): void;
   /** Takes the mail of a client that may apply changes, if that is for the box itself. */
   hear(message: AnyMessage, answer: (message: AnyMessage) => void): void;
+  /** Another box has asked for the running version, and has proved that it has this address. */
+  asked(by: string): void;
   /** Resolves when it no longer uses the box or its data folder. */
   close(): Promise<void>;
 }

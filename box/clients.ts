@@ -85,6 +85,7 @@ export class Clients {
     const { starts, status: wantsStatus } = fieldsOf(caller.hello);
     if (typeof starts === "string" && validateBox(caller, starts) === undefined) {
       this.#boxes.add(to);
+      if (fieldsOf(caller.hello).isChanged === true) options().stewardship?.asked(starts);
     }
     if (wantsStatus !== true) return undefined;
     void mesh.measure(roundTripMsMax).then(() => tell(status()));
@@ -111,7 +112,7 @@ export class Clients {
     return {
       ...welcomeFollower(hello, options),
       ...steward === true && { steward },
-      ...backup === true && progress && { boxes },
+      ...backup === true && progress && { boxes, changes: progress.change.number },
       ...typeof starts === "string" && stewardship?.standsBy === false && {
         expects: boxes.some((box) => box === starts),
         ...progress && this.#boxes.has(client as AgentId) && { progress },

@@ -4,6 +4,7 @@ import type { DurableImage } from "../core/envelope.ts";
 import { byPresentNames, diskNameOf, type Grid } from "../core/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { BoxOptions, Deployment } from "./box_options.ts";
+import type { ActivitiesByAgent, ActivityCode } from "./devices/activities.ts";
 import type { Journal } from "./journal/journal.ts";
 import { keepsData } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
@@ -58,4 +59,15 @@ export function keptAfter(
     if (entry !== undefined && keepsData(definitions.get(entry.type))) kept.add(diskNameOf(entry));
   }
   for (const [, before] of successorsOf(kept, box, next)) kept.delete(before);
+}
+
+/** Changes `activities` in place to those of the next grid. A program may hold that object, and have reloaded code in it. */
+export function keepingCode(
+  activities: { [agent: string]: ActivityCode },
+  next: ActivitiesByAgent = {},
+): ActivitiesByAgent {
+  for (const name of Object.keys(activities)) {
+    if (!Object.hasOwn(next, name)) delete activities[name];
+  }
+  return Object.assign(activities, { ...next, ...activities });
 }

@@ -107,7 +107,9 @@ export function statusOf(
       const earlier = group ? [...heard, ...founders].filter((id) => groupOf(id) === group) : [];
       const missing = [...new Set([members, earlier].flat())]
         .filter((id) => !grid.agents.has(id as AgentId));
-      if (missing.length > 0) objections.push(describeMissing(each.agent, missing.join(", ")));
+      if (missing.length > 0 && !options.stewardship?.isChanging) {
+        objections.push(describeMissing(each.agent, missing.join(", ")));
+      }
       const failure = failures.get(each.agent);
       return { ...each, says, failure, members: each.says["members"] as AgentId[] | undefined };
     }

@@ -24,6 +24,7 @@ import { NoteThrottle } from "./throttle.ts";
 import { formatFrame, type Frame, validateForeignMail } from "./wire.ts";
 
 const noteEveryMs = 1000;
+const leftRedialMsMax = 1000;
 /** A beat shows that a peer lives, but only a ping shows that each link to it does. */
 const beatsPerPing = 20;
 /** Mail this recent replaces a ping. The link is then silent hardly longer than that of an idle box. */
@@ -304,7 +305,7 @@ export class Mesh {
   }
 
   #dial(peer: Peer): Promise<void> {
-    const { transport, addressOf, self, random } = this.#options;
+    const { transport, addressOf, self, random, hasLeft } = this.#options;
     const { dialMs, redialMsMax, identifyMs } = this.#limits;
     return keepDialling({
       dial: async (signal) => {
@@ -325,7 +326,9 @@ export class Mesh {
       failed: (reason) => this.#note("dial.failed", peer.box, { reason }),
       random,
       dialMs,
-      redialMsMax,
+      get redialMsMax() {
+        return hasLeft?.(peer.box) ? leftRedialMsMax : redialMsMax;
+      },
       turns: this.#turns,
     }, peer.end.signal);
   }

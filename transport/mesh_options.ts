@@ -100,6 +100,8 @@ export interface MeshOptions {
   readonly greeting?: () => { readonly [key: string]: Json };
   /** What the hello to a client says besides, given the client's own. */
   readonly welcome?: (hello: Json | undefined) => { readonly [key: string]: Json };
+  /** Whether a peer is no longer expected. It is dialled less often then. */
+  readonly hasLeft?: (peer: BoxId) => boolean;
   readonly events: MeshEvents;
   readonly limits?: Partial<MeshLimits>;
 }

@@ -17,6 +17,12 @@ export interface ReachOptions {
    * true, unless the grid was loaded as `insecure`.
    */
   readonly useSecret?: boolean | undefined;
+  /**
+   * The address of a box that a change has added, and that the grid file lacks. Default: its name.
+   *
+   * @internal
+   */
+  readonly addressOfNew?: ((box: BoxId) => string) | undefined;
 }
 
 /** The box of `grid` that `text` names, if any. */

@@ -16,6 +16,8 @@ export const askedMax = 8;
 /** How one box reaches the others as a client. */
 export interface Asker {
   readonly self: BoxId;
+  /** Whether it knows of a change. A box whose grid lacks it then asks back. */
+  readonly isChanged?: boolean;
   readonly transport: Transport;
   readonly addressOf: (box: BoxId) => string;
 }
@@ -34,7 +36,7 @@ async function askBox(box: BoxId, asker: Asker, boxes: readonly string[]): Promi
     address: asker.addressOf(box),
     boxes,
     client: agentId(`start-${crypto.randomUUID()}`),
-    hello: { starts: asker.self },
+    hello: { starts: asker.self, isChanged: asker.isChanged ?? false },
     random: Math.random,
     receive() {},
     up: (name, hello) => answered.resolve(name === box ? [testimonyOf(box, hello)] : []),

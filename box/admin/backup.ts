@@ -3,6 +3,7 @@
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { ClientLink } from "../../client/link.ts";
+import { OvidError } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { makeBackupSchema } from "../backup.ts";
@@ -34,7 +35,8 @@ export interface BackupGridOptions extends ReachOptions {
 
 /**
  * Copies the data of every box of a running grid, as of one moment, to the new folder `folder`. It has everything that
- * the grid had acknowledged before the call, except the files that agents write for people. All boxes must be up.
+ * the grid had acknowledged before the call, except the files that agents write for people. All boxes must be up,
+ * and no change of the grid may be under way. If one has been made since the file was written, the running version counts.
  *
  * @example
  * ```ts ignore
@@ -63,10 +65,32 @@ export async function backupGrid(
   const transport = useSecret ? withGridSecret(plain, checked.grid) : plain;
   const place = { dir: dirname(target), prefix: `${basename(target)}-`, signal };
   await inDraft(place, async (draft) => {
-    await copyGrid(transport, addresses, draft, signal);
+    await copyGrid(transport, addresses, draft, signal).catch(async (error) => {
+      if (!(error instanceof OtherBoxes)) throw error;
+      const addressOf = (box: BoxId) => addresses.get(box) ?? options.addressOfNew?.(box) ?? box;
+      for (const box of addresses.keys()) {
+        await Deno.remove(join(draft, fileNameOf(box)), { recursive: true });
+      }
+      await copyGrid(
+        transport,
+        new Map(error.boxes.map((box) => [box, addressOf(box)])),
+        draft,
+        signal,
+      );
+    });
     signal?.throwIfAborted();
     await Deno.rename(draft, target);
   });
+}
+
+/** A change has given the grid other boxes than its file has. */
+class OtherBoxes extends OvidError {
+  constructor(box: BoxId, readonly boxes: readonly BoxId[]) {
+    super(
+      "backup.failed",
+      `Cannot back up ${box}: the grid that it runs has the boxes ${boxes.join(", ")}`,
+    );
+  }
 }
 
 /** Copies the journals of all boxes to a folder, as of one moment. */
@@ -102,7 +126,7 @@ async function receiveAll(
   await using links = new AsyncDisposableStack();
   const copies = Array.from(
     journals,
-    ([box, into]) => links.use(new Copy(transport, box, addresses.get(box) ?? box, into)),
+    ([box, into]) => links.use(new Copy(transport, box, addresses, into)),
   );
   const giveUp = () => copies.forEach((copy) => copy.fail());
   signal?.addEventListener("abort", giveUp);
@@ -111,6 +135,10 @@ async function receiveAll(
   try {
     // All are linked before the first one stops writing.
     await Promise.all(copies.map((copy) => copy.done));
+    const latest = Math.max(...copies.map(({ changes }) => changes));
+    for (const copy of copies.filter(({ changes }) => changes < latest)) {
+      copy.fail(`it does not run version ${latest} of the grid yet; try again`);
+    }
     // Each box writes nothing from here until it is asked for more, which is after all have stopped.
     await Promise.all(copies.map((copy) => copy.goOn()));
   } finally {
@@ -121,6 +149,8 @@ async function receiveAll(
 
 /** Receives the journal of one box. */
 class Copy implements AsyncDisposable {
+  /** The number of the version of the grid that the box runs. */
+  changes = 0;
   readonly #box: BoxId;
   readonly #into: string;
   readonly #client: AgentId = agentId(`backup-${crypto.randomUUID()}`);
@@ -131,18 +161,29 @@ class Copy implements AsyncDisposable {
   #failure: Error | undefined;
   #done = Promise.withResolvers<void>();
 
-  constructor(transport: Transport, box: BoxId, address: string, into: string) {
+  constructor(
+    transport: Transport,
+    box: BoxId,
+    addresses: ReadonlyMap<BoxId, string>,
+    into: string,
+  ) {
     this.#box = box;
     this.#into = into;
     this.#link = new ClientLink({
       transport,
-      address,
+      address: addresses.get(box) ?? box,
       client: this.#client,
       hello: { backup: true },
       random: Math.random,
       receive: ({ message }) => this.#receive(message),
-      up: () => {
+      up: (_name, { boxes, changes = 0 }) => {
         this.#isLinked = true;
+        this.changes = Number(changes);
+        const running = Array.isArray(boxes) ? boxes as BoxId[] : [...addresses.keys()];
+        if (running.length !== addresses.size || !running.every((each) => addresses.has(each))) {
+          this.#failure ??= new OtherBoxes(box, running);
+          return this.fail();
+        }
         this.#done.resolve();
       },
       down: (reason) => {

@@ -4,7 +4,7 @@ import { join } from "@std/path";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { boxItself, isFinished, isSteward, standingBy, stewardOn } from "../../core/change.ts";
 import type { DurableImage } from "../../core/envelope.ts";
-import { type AgentEntry, byPresentNames } from "../../core/grid.ts";
+import { byPresentNames } from "../../core/grid.ts";
 import { discarding } from "../../core/host/discard.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
@@ -12,6 +12,7 @@ import type { OpenedJournal } from "../journal/journal.ts";
 import { requireAtHome, requireOwn, requireUndivided, unnamedIn } from "../journal/manifest.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
+import { validateAddress } from "./addresses.ts";
 import type { Asker } from "./ask_boxes.ts";
 import { claimData } from "./data_owner.ts";
 import { activitiesFor, deploy, type DeployOptions } from "./deploy.ts";
@@ -19,7 +20,7 @@ import { beginReplicas, requireNew } from "./first_start.ts";
 import { folderNames } from "./folders.ts";
 import type { LoadedGrid } from "./load.ts";
 import type { Witnesses } from "./lost_disk.ts";
-import { Stages, withoutAgents } from "./stages.ts";
+import { type BoxStage, Stages, withoutAgents } from "./stages.ts";
 import { findStanding, type Standing } from "./standing.ts";
 import { BoxStewardship, type StewardshipOptions } from "./stewardship.ts";
 import { describeStanding } from "./version_news.ts";
@@ -58,18 +59,24 @@ export async function firstDeployment(
     folder: join(start.folder, "journal"),
     isAtHome: start.dataFolder === undefined,
   };
+  const ask = async (boxes: readonly BoxId[], isChanged = false) =>
+    await (await import("./ask_boxes.ts")).askBoxes(boxes, { ...asker, isChanged });
   const standing = await findStanding({
     ...disk,
     grid: loaded.grid,
     version,
     images: journal.images,
     join: start.join,
-    ask: async (boxes) => await (await import("./ask_boxes.ts")).askBoxes(boxes, asker),
+    ask,
   });
   const stages = new Stages(loaded, box);
   const { runs, stored: { progress } } = standing;
-  const first = runs === "stage"
-    ? await startInStage(stages, standing, start)
+  const stage = runs === "stage"
+    ? progress && await stages.stage(progress, readEntered(disk.folder))
+    : undefined;
+  if (stage !== undefined) stages.run(stage.loaded);
+  const first = stage !== undefined
+    ? await startInStage(loaded, stage, standing, start)
     : runs === "nothing"
     ? await deploy(withoutAgents(loaded, loaded.grid.boxes).loaded, box, {})
     : await startFromFile(loaded, own, start, progress?.change.to.boxes);
@@ -88,6 +95,15 @@ export async function firstDeployment(
     standing,
     stages,
     first,
+    founded: stage?.founded ?? new Set(),
+    ask,
+    hasNoData: journal.images.size === 0,
+    mayAsk: (other) =>
+      validateAddress(
+        other,
+        loaded.insecure || loaded.grid.security !== undefined,
+        loaded.nameOption,
+      ) === undefined,
     log,
     onNews,
   });
@@ -122,30 +138,41 @@ async function startFromFile(
 }
 
 /** The plan has moved the data that had to move, so the folders of other boxes are no matter. */
-async function startInStage(stages: Stages, standing: Standing, start: Start): Promise<Deployment> {
+async function startInStage(
+  own: LoadedGrid,
+  stage: BoxStage,
+  { stored, isLearned }: Standing,
+  start: Start,
+): Promise<Deployment> {
   const { box, journal: { journal, images: onDisk } } = start;
-  const { stored, stored: { progress } } = standing;
-  if (progress === undefined) throw new TypeError("Cannot start in a stage without a change");
-  const disk = { box, folder: join(start.folder, "journal") };
-  const stage = await stages.stage(progress, readEntered(disk.folder));
+  const { progress } = stored;
   const { grid, definitions } = stage.loaded;
   const activities = activitiesFor(grid, start.activities);
   const plain = await deploy(stage.loaded, box, { ...start, activities });
-  stages.run(stage.loaded);
-  if (progress.stage === standingBy) return plain;
-  const { discardedAtStart, founding } = await import("./stage_data.ts");
-  const images = byPresentNames(onDisk, grid, box);
-  const discarded = await discardedAtStart(stage, disk, images.keys(), onDisk.has(stewardOn(box)));
-  for (const id of discarded) images.delete(id);
+  if (progress === undefined || progress.stage === standingBy) return plain;
+  const { discardedOf, founding, markReplicas, pastOf } = await import("./stage_data.ts");
+  const disk = { box, folder: join(start.folder, "journal") };
+  const past = await pastOf(disk, progress, { grid: own.grid, version: versionOf(own) }, grid);
+  const discarded = discardedOf(stage, box, onDisk.keys(), past);
+  const images = byPresentNames([...onDisk].filter(([id]) => !discarded.includes(id)), grid, box);
   // Nothing is deleted in a folder that turns out to be foreign.
   requireOwnData(plain, images, start);
   await requireOwn(disk.folder, { grid, box, definitions, images });
   warnOfUnnamed(plain, images, start);
   journal.append(discarding(discarded));
   for (const id of discarded) onDisk.delete(id);
-  const isNew = start.isNew === true && isFinished(progress) && !standing.isLearned;
-  const hasData = (replica: AgentEntry) => hasTakenPart(replica, definitions, images);
-  return founding(await begin(plain, images, { ...start, isNew }), stage, disk, stored, hasData);
+  const isNew = start.isNew === true && isFinished(progress) && !isLearned;
+  const { deployment, beginning } = founding(
+    await begin(plain, images, { ...start, isNew }),
+    stage,
+    {
+      box,
+      stored,
+      hasTakenPart: (replica) => hasTakenPart(replica, definitions, images),
+    },
+  );
+  markReplicas(disk, [own.grid, ...stage.earlier], grid, beginning);
+  return deployment;
 }
 
 /**

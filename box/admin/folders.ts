@@ -28,6 +28,12 @@ const boxesIn = (folder: string): string[] =>
   (ifThere(() => [...Deno.readDirSync(folder)]) ?? [])
     .filter(({ isFile }) => !isFile).map(({ name }) => name);
 
+/** Whether the folder of a grid file has those of no other boxes than these. */
+export function hasOnly(gridFile: string, boxes: readonly BoxId[]): boolean {
+  const names = boxes.flatMap(folderNames);
+  return boxesIn(gridFolder(gridFile)).every((name) => names.includes(name));
+}
+
 /** @throws {OvidError} `folder.exists` if both grid files have a folder for the same box. */
 export function requireShareable(gridFile: string, nextFile: string): void {
   const [home, other] = [gridFolder(gridFile), gridFolder(nextFile)];

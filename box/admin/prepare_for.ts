@@ -4,6 +4,7 @@
 import { dirname, join } from "@std/path";
 import { type Change, fingerprintOf } from "../../core/change.ts";
 import { agentsOf } from "../../core/grid.ts";
+import type { ActivitiesByAgent } from "../devices/activities.ts";
 import type { Journal } from "../journal/journal.ts";
 import { readManifest } from "../journal/manifest.ts";
 import { entryOfData } from "../../core/parts.ts";
@@ -22,14 +23,14 @@ export interface Preparing extends Disk, DeployOptions {
 }
 
 /**
- * Loads the code of a change, and returns its hashes.
+ * Loads the code of a change, and returns its hashes and its activities.
  *
  * @throws {Error} if the box could not carry the change out.
  */
 export async function prepareFor(
   versions: Pick<Change, "from" | "to">,
   preparing: Preparing,
-): Promise<{ [name: string]: string }> {
+): Promise<{ code: { [name: string]: string }; activities: ActivitiesByAgent }> {
   const { box, stages, isAtHome } = preparing;
   stages.forget();
   const change = await stages.change(versions);
@@ -48,11 +49,14 @@ export async function prepareFor(
         "Change the grid file, and restart the boxes one after another",
     );
   }
-  await deploy(to, box, { ...preparing, activities: activitiesFor(to.grid, preparing.activities) });
+  const { activities = {} } = await deploy(to, box, {
+    ...preparing,
+    activities: activitiesFor(to.grid, preparing.activities),
+  });
   await requireRoom(change, preparing);
   const beside = (name: string) => join(dirname(to.grid.file), name);
   if (isAtHome) requireShareable(beside(versions.from.file), beside(versions.to.file));
-  return await codeOf(to, box);
+  return { code: await codeOf(to, box), activities };
 }
 
 /** Refuses to let an agent begin on data from another time. */

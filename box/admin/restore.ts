@@ -4,10 +4,11 @@
 import { join } from "@std/path";
 import { markedName } from "../../agents/gobby/readings.ts";
 import { restoredStore } from "../../agents/gobby/restored.ts";
+import { fingerprintOf, isFinished, isSteward } from "../../core/change.ts";
 import type { Append, DurableImage } from "../../core/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { exists } from "../if_there.ts";
+import { exists, ifThere } from "../if_there.ts";
 import { realFiles } from "../journal/files.ts";
 import { markFounders } from "../journal/founders.ts";
 import { addHeard } from "../journal/heard.ts";
@@ -24,6 +25,7 @@ import {
 } from "../journal/manifest.ts";
 import { drawRestoreName, markRestored } from "../journal/origin.ts";
 import { readData } from "../journal/recovery.ts";
+import { forgetEntered } from "../journal/version.ts";
 import { requireWhole } from "./checksums.ts";
 import { inDraft } from "./draft.ts";
 import { gridError, type GridErrorCode } from "./error.ts";
@@ -32,6 +34,8 @@ import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import { fitGroups, groupName, groupsOf } from "./restore_groups.ts";
 import { drawSeed } from "./seed.ts";
+import { journalsIn } from "./standing.ts";
+import { describeVersion, type StoredBox, storedVersionOf } from "./stored_version.ts";
 
 /** How many characters of records are written at once. */
 const stretchLength = 4 * 1024 * 1024;
@@ -57,6 +61,7 @@ export interface RestoredGrid {
 /**
  * Writes the default data folder of each box from a backup, or from a copy of the data of a stopped grid. Agents get their
  * data by their names, so boxes may have other addresses than before. No box may have data yet, on any machine.
+ * The restored grid is that of the file, as version 0, whatever changes had led to the backup.
  *
  * @example
  * ```ts ignore
@@ -114,6 +119,8 @@ async function writeBoxes(
     }
     // A box or another restore may have begun meanwhile.
     requireNoData(path, grid);
+    // Those of boxes that the grid no longer has.
+    for (const journal of journalsIn(home)) forgetEntered(journal);
     for (const { box } of boxes) {
       Deno.renameSync(join(draft, fileNameOf(box)), dataFolder(path, box));
     }
@@ -150,19 +157,40 @@ async function readBackup(
   const { grid, definitions, nameOption } = runnable;
   const images = new Map<AgentId, DurableImage>();
   const writers: [string, Manifest[string]][] = [];
+  let cause = "";
   const refuse = (why: string, code: GridErrorCode = "restore.unfit") =>
-    gridError(code, `Cannot restore ${JSON.stringify(backup)}: ${why}`);
+    gridError(code, `Cannot restore ${JSON.stringify(backup)}: ${why}${cause}`);
   const entries = await Array.fromAsync(Deno.readDir(backup)).catch((error) => {
-    throw refuse(describeFileError(error, "folder"));
+    const target = ifThere(() => Deno.lstatSync(backup).isSymlink && Deno.readLinkSync(backup));
+    if (!target) throw refuse(describeFileError(error, "folder"));
+    throw refuse(`it is only a link to the folder ${target} that was beside it; move that one`);
   });
   await requireWhole(backup);
+  const boxes: StoredBox[] = [];
   for (const { name } of entries.filter(({ isFile }) => !isFile)) {
     const journal = join(backup, name, "journal");
-    const manifest = await readManifest(journal, grid);
-    for (const [id, image] of byPresentNames(await readData(realFiles, journal), grid)) {
+    boxes.push({ journal, images: await readData(realFiles, journal) });
+  }
+  const { progress, current, behind } = storedVersionOf(boxes);
+  if (progress !== undefined && !isFinished(progress)) {
+    throw refuse(
+      `its data ${
+        describeVersion(progress)
+      }, and fit no grid file. Start its boxes until that is finished, or restore a backup`,
+    );
+  }
+  if (progress !== undefined && progress.change.to.fingerprint !== fingerprintOf(grid)) {
+    cause = `. Its data ${describeVersion(progress)}`;
+  }
+  for (const stored of [...current, ...behind]) {
+    const manifest = await readManifest(stored.journal, grid);
+    for (const [id, image] of byPresentNames(stored.images, grid)) {
       const writer = manifest[id];
+      // The restored grid begins at version 0.
+      if (isSteward(id)) continue;
       // The box has run without this agent since, and the grid no longer has it.
       if (writer?.left === true && !isNamed(id, grid)) continue;
+      if (behind.includes(stored) && (images.has(id) || !grid.agents.has(id))) continue;
       if (images.has(id)) throw refuse(`two of its boxes have data of agent "${id}"`);
       images.set(id, image);
       if (writer !== undefined) writers.push([id, writer]);

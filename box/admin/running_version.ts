@@ -4,6 +4,7 @@ import { join } from "@std/path";
 import { boxesOfChange, isFinished, standingBy } from "../../core/change.ts";
 import type { BoxId } from "../../core/id.ts";
 import { readEntered } from "../journal/version.ts";
+import { isOnThisMachine } from "../tracing.ts";
 import { dataFolder, gridFolder } from "./folders.ts";
 import type { LoadedGrid } from "./load.ts";
 import { Stages } from "./stages.ts";
@@ -13,7 +14,7 @@ import { versionOf } from "./versions.ts";
 export interface RunningVersion {
   /** The version that the boxes run, or that a change is taking them to. */
   readonly loaded: LoadedGrid;
-  /** The boxes that must run. */
+  /** The boxes that must run. Of those that the file lacks, only the ones on this machine. */
   readonly boxes: readonly BoxId[];
   /** Whether a change has been agreed, and the file has not been edited since. */
   readonly isChanged: boolean;
@@ -38,8 +39,9 @@ export async function versionEntered(
     return { loaded, boxes: grid.boxes, isChanged: false };
   }
   const { change } = progress;
-  const boxes = isFinished(progress) ? change.to.boxes as BoxId[] : boxesOfChange(change);
-  const to = await new Stages(loaded, box ?? boxes[0] as BoxId).version(change.to);
+  const all = isFinished(progress) ? change.to.boxes as BoxId[] : boxesOfChange(change);
+  const boxes = all.filter((each) => grid.boxes.includes(each) || isOnThisMachine(each));
+  const to = await new Stages(loaded, box ?? all[0] as BoxId).version(change.to);
   return { loaded: to, boxes, isChanged: true };
 }
 

@@ -1,19 +1,21 @@
 // What the stages of a change do to the data folder of a box, whether it enters them while it runs or starts in them.
 
-import { withFounders } from "../../agents/steward/on_box.ts";
-import type { Stored } from "../../agents/steward/protocol.ts";
+import { type Founding, withFounders } from "../../agents/steward/on_box.ts";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
-import { isSteward } from "../../core/change.ts";
+import { type GridVersion, type Progress, standingBy } from "../../core/change.ts";
 import type { DurableImage } from "../../core/envelope.ts";
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { formerOf } from "../../core/parts.ts";
 import { forgetFounders, foundersOf, markFounders } from "../journal/founders.ts";
 import { forgetHeard, readHeard } from "../journal/heard.ts";
 import type { Journal } from "../journal/journal.ts";
 import { keepsData, readManifest } from "../journal/manifest.ts";
+import { readEntered } from "../journal/version.ts";
 import type { Deployment } from "../box_options.ts";
 import type { RunnableGrid } from "./load.ts";
 import type { BoxStage } from "./stages.ts";
+import { descendsFrom } from "./standing.ts";
 
 /** A box and the folder of its journal. */
 export interface Disk {
@@ -21,25 +23,30 @@ export interface Disk {
   readonly folder: string;
 }
 
-/** Lets the replicas begin that a change founds on this box, and marks them as founders. */
+/** Lets the replicas begin that a change founds on this box. Returns them too, to be marked as founders. */
 export function founding(
   deployment: Deployment,
   { founded }: BoxStage,
-  { box, folder }: Disk,
-  stored: Readonly<Stored>,
-  hasTakenPart: (replica: AgentEntry) => boolean,
-): Deployment {
+  founder: Omit<Founding, "founded">,
+): { readonly deployment: Deployment; readonly beginning: AgentEntry[] } {
   const { definitions } = deployment;
-  const grid = withFounders(deployment.grid, definitions, { box, stored, founded, hasTakenPart });
-  const beginning = agentsOf(grid, box).filter(({ id, type, attrs }) =>
+  const grid = withFounders(deployment.grid, definitions, { ...founder, founded });
+  const beginning = agentsOf(grid, founder.box).filter(({ id, type, attrs }) =>
     definitions.get(type)?.replica && attrs !== deployment.grid.agents.get(id)?.attrs
   );
-  markFounders(folder, { beginning, withData: [], now: Date.now() });
-  return { ...deployment, grid };
+  return { deployment: { ...deployment, grid }, beginning };
 }
 
-/** Forgets the replicas that have left, and the groups that the box has left. Later ones may have the same names. */
-export function forgetReplicas({ box, folder }: Disk, earlier: readonly Grid[], grid: Grid): void {
+/**
+ * Marks the replicas that begin now. Forgets those that have left, and the groups that the box has left, since later ones
+ * may have the same names.
+ */
+export function markReplicas(
+  { box, folder }: Disk,
+  earlier: readonly Grid[],
+  grid: Grid,
+  beginning: readonly AgentEntry[],
+): void {
   const isReplica = ({ attrs }: AgentEntry) => attrs["replicas"] !== undefined;
   const before = earlier.flatMap(({ agents }) => [...agents.values()]).filter(isReplica);
   const own = agentsOf(grid, box).filter(isReplica);
@@ -50,24 +57,61 @@ export function forgetReplicas({ box, folder }: Disk, earlier: readonly Grid[], 
     before.some((entry) => entry.id === id) && !isOfOwnGroup(grid.agents.get(id))
   );
   forgetHeard(folder, new Set(gone));
+  markFounders(folder, { beginning, withData: [], now: Date.now() });
 }
 
-/**
- * The agents whose data a box deletes when it starts in a stage. Those that it ran when it stopped count too, since it may
- * have missed whole changes.
- *
- * @param isOwn Whether the folder has the box's steward, and so is not that of another box.
- */
-export async function discardedAtStart(
+/** Whether a change leads on from what a box has run. Only then have the agents that it lacks now been removed on purpose. */
+export function leadsOn(progress: Progress, from: Progress | GridVersion): boolean {
+  if (!("change" in from)) return descendsFrom(progress, from.fingerprint);
+  const { to, id } = from.change;
+  if (id === progress.change.id) return to.fingerprint === progress.change.to.fingerprint;
+  return from.stage !== standingBy && descendsFrom(progress, to.fingerprint);
+}
+
+/** What a box has run before it starts or enters a stage. */
+export interface Past {
+  /** The agents that may have data. */
+  readonly agents: readonly AgentId[];
+  /** See {@linkcode leadsOn}. */
+  readonly isSuperseded: boolean;
+}
+
+/** The agents whose data a box deletes in a stage: those that the plan names, and those of versions that it has missed. */
+export function discardedOf(
   { loaded: { grid }, discarded }: BoxStage,
+  box: BoxId,
+  stored: Iterable<string>,
+  { agents, isSuperseded }: Past,
+): AgentId[] {
+  // A former part may have either name on the disk.
+  const names = new Set([...stored].flatMap((id) => [id, formerOf(id as AgentId)]));
+  const ended = isSuperseded ? endedIn(grid, box, agents) : [];
+  return [...new Set([...discarded, ...ended])].filter((id) =>
+    names.has(id) || names.has(formerOf(id))
+  );
+}
+
+/** Those of `agents` that a grid lacks on their box, under any name. */
+export function endedIn(grid: Grid, box: BoxId, agents: readonly AgentId[]): AgentId[] {
+  const named = byPresentNames(agents.map((id) => [id, id] as const), grid, box);
+  return [...named].filter(([id]) => grid.agents.get(id)?.box !== box).map(([, id]) => id);
+}
+
+/** What a starting box has run last, by its folder. Without a sign that the folder is its own, that is its grid file. */
+export async function pastOf(
   { box, folder }: Disk,
-  stored: Iterable<AgentId>,
-  isOwn: boolean,
-): Promise<AgentId[]> {
-  const manifest = await readManifest(folder, grid, box);
-  const hasEnded = (id: AgentId) =>
-    isOwn && id in manifest && !manifest[id]?.left && grid.agents.get(id)?.box !== box;
-  return [...stored].filter((id) => !isSteward(id) && (discarded.includes(id) || hasEnded(id)));
+  progress: Progress,
+  own: { readonly grid: Grid; readonly version: GridVersion },
+  grid: Grid,
+): Promise<Past> {
+  const entered = readEntered(folder);
+  if (entered?.box !== box) {
+    const agents = agentsOf(own.grid, box).map(({ id }) => id);
+    return { agents, isSuperseded: leadsOn(progress, own.version) };
+  }
+  const manifest = Object.entries(await readManifest(folder, grid, box));
+  const agents = manifest.flatMap(([id, { left }]) => left ? [] : id as AgentId);
+  return { agents, isSuperseded: leadsOn(progress, entered.progress) };
 }
 
 /** Whether an agent has stored what anybody could miss. A replica that has only waited has not, nor has its client. */

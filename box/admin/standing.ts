@@ -15,7 +15,7 @@ import {
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { DurableImage } from "../../core/envelope.ts";
-import type { Grid } from "../../core/grid.ts";
+import { byPresentNames, type Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { ifThere, isFolder } from "../if_there.ts";
 import { Origin, readRestored } from "../journal/origin.ts";
@@ -56,7 +56,7 @@ export interface Starting {
   readonly isAtHome: boolean;
   /** See `StartBoxOptions.join`. */
   readonly join: boolean | undefined;
-  readonly ask: (boxes: readonly BoxId[]) => Promise<Testimony[]>;
+  readonly ask: (boxes: readonly BoxId[], isChanged?: boolean) => Promise<Testimony[]>;
 }
 
 /** How a file relates to a change. The text counts too, since another release may expand the same file otherwise. */
@@ -75,21 +75,14 @@ export async function findStanding(starting: Starting): Promise<Standing> {
     ...isAtHome ? testimoniesIn(gridFolder(grid.file)) : [],
     ...shouldAsk(starting, others) ? await starting.ask(others) : [],
   ];
-  const isAgreed = own.progress !== undefined && own.progress.stage !== standingBy;
-  const origin = new Origin(folder, isAgreed);
-  const latest = latestOf(
-    heard.filter(({ progress, restored }) => progress && origin.meet({ restored } as Json)),
-  );
-  const isLearned = latest !== undefined &&
-    latest.change.number > (isAgreed ? own.progress.change.number : 0) &&
-    (isAgreed || boxesOfChange(latest.change).includes(box) ||
-      (isFinished(latest) && standingOfFile(version, latest) === "older"));
-  const stored = isLearned ? { ...own, progress: latest } : own;
-  const { progress } = stored;
   const hasNoData = images.keys().every((id) => id === stewardOn(box));
+  const news = newsIn(heard, { box, version, folder, progress: own.progress, hasNoData });
+  const stored = news === undefined ? own : { ...own, progress: news };
+  const { progress } = stored;
   const stranger = hasNoData ? heard.find(({ expects }) => expects === false)?.box : undefined;
-  const waits = join === true || stranger !== undefined;
-  const found = { stored, isLearned, stranger };
+  // A restore has put the box into a grid that begins at version 0.
+  const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
+  const found = { stored, isLearned: news !== undefined, stranger };
   if (progress === undefined) return { ...found, runs: waits ? "nothing" : "file" };
   if (standingOfFile(version, progress) !== "edited") return { ...found, runs: "stage" };
   // A box that has left may be started from the file that is to bring it back.
@@ -98,14 +91,51 @@ export async function findStanding(starting: Starting): Promise<Standing> {
   return { ...found, runs: (hasLeft && waits) || !isNamed ? "stage" : "edited file" };
 }
 
-/** The types that GoOvid has. Its boxes know no clients, so they are not asked. */
+/** A box that hears what others know. */
+export interface Hearer extends Pick<Starting, "box" | "version" | "folder"> {
+  readonly progress: Progress | undefined;
+  readonly hasNoData: boolean;
+}
+
+/** The latest change that a box has missed. One that never was in the grid of the others takes none. */
+export function newsIn(heard: readonly Testimony[], hearer: Hearer): Progress | undefined {
+  const { box, version, folder, progress: own, hasNoData } = hearer;
+  if (heard.every(({ progress }) => progress === undefined)) return undefined;
+  const isAgreed = own !== undefined && own.stage !== standingBy;
+  const origin = new Origin(folder, isAgreed || !hasNoData);
+  const latest = latestOf(
+    heard.filter(({ progress, restored }) => progress && origin.meet({ restored } as Json)),
+  );
+  if (latest === undefined || latest.change.number <= (isAgreed ? own.change.number : 0)) {
+    return undefined;
+  }
+  const wasIn = isAgreed || boxesOfChange(latest.change).includes(box) ||
+    descendsFrom(latest, version.fingerprint);
+  return wasIn ? latest : undefined;
+}
+
+/** Whether a change begins at the version with this fingerprint, or at a later one. */
+export function descendsFrom(
+  { change: { from, earlier } }: Progress,
+  fingerprint: string,
+): boolean {
+  return from.fingerprint === fingerprint || earlier.includes(fingerprint);
+}
+
+/** The types that GoOvid has. */
 const goOvidType = /^(chat|dummy|kvs_(client|replica|tty)|paxos_(client|controller|replica))$/;
 
-/** A box with data of a grid that was never changed starts at once. If it has missed a change, its links tell it so. */
+/** Whether some boxes of a grid may be GoOvid's. These know no clients, so they are not asked. */
+export const mayHaveGoOvid = ({ agents }: Grid): boolean =>
+  agents.values().every(({ type }) => goOvidType.test(type));
+
+/** A box whose data fit a grid that was never changed starts at once. If it has missed a change, it hears of it later. */
 function shouldAsk({ box, grid, images, join }: Starting, others: readonly BoxId[]): boolean {
   if (join === false || others.length === 0) return false;
-  if (images.size > 0) return images.has(stewardOn(box));
-  if (join || grid.agents.values().some(({ type }) => !goOvidType.test(type))) return true;
+  if (join || images.has(stewardOn(box))) return true;
+  const fits = byPresentNames(images, grid).keys().every((id) => grid.agents.get(id)?.box === box);
+  if (images.size > 0 && fits) return false;
+  if (!mayHaveGoOvid(grid)) return true;
   // Unless another grid file beside this one has run them.
   const home = gridFolder(grid.file);
   return foldersIn(dirname(home)).some((folder) =>

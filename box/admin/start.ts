@@ -57,12 +57,6 @@ export interface StartBoxOptions extends
    * @internal
    */
   readonly onNews?: ((news: GridNews) => void) | undefined;
-  /**
-   * The address of a box that a change adds. Default: its name.
-   *
-   * @internal
-   */
-  readonly addressOfNew?: ((box: BoxId) => string) | undefined;
   /** The address on which its agents of type `gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
   readonly gatewayHost?: string | undefined;
   /** The folder for the box's data. Default: one in `.ovid/` beside the grid file. */
@@ -172,6 +166,7 @@ export async function prepareBox(
   const journal = await openData(folder, log);
   opened.defer(() => journal.journal.close());
   const secret = useSecret ? findSecret(grid) : undefined;
+  const laterSecret = useSecret ? laterSecretOf(grid) : undefined;
   const first = await firstDeployment(loaded, own, {
     ...options,
     activities,
@@ -179,7 +174,7 @@ export async function prepareBox(
     folder,
     journal,
     witnesses: { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
-    asker: { self: box, transport: withSecret(transport, secret), addressOf },
+    asker: { self: box, transport: withSecret(transport, secret ?? laterSecret), addressOf },
   });
   const telemetry = await openTelemetry(box);
   opened.move();
@@ -191,7 +186,7 @@ export async function prepareBox(
     transport,
     ...links === undefined ? {} : { links },
     ...secret === undefined ? {} : { secret },
-    ...useSecret && options.dataFolder === undefined && { laterSecret: laterSecretOf(grid) },
+    ...laterSecret && { laterSecret },
     ...telemetry === undefined ? { journal } : {
       journal: { ...journal, journal: telemetry.journal(journal.journal) },
       telemetry: telemetry.box,

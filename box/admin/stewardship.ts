@@ -5,6 +5,7 @@ import { dirname, join } from "@std/path";
 import type { Steward, StewardAttrs, Stored } from "../../agents/steward/protocol.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import {
+  boxesOfChange,
   boxItself,
   type Change,
   type GridVersion,
@@ -13,12 +14,12 @@ import {
   standingBy,
   stewardOn,
 } from "../../core/change.ts";
+import { readBox } from "../../core/config/address.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames, diskNameOf, type Grid } from "../../core/grid.ts";
+import { agentsOf, diskNameOf } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { formerOf } from "../../core/parts.ts";
 import type {
   BoxLog,
   Deployment,
@@ -27,14 +28,16 @@ import type {
   StewardedBox,
   Stewardship,
 } from "../box_options.ts";
+import type { ActivitiesByAgent } from "../devices/activities.ts";
 import { earlyMsMax } from "../post.ts";
-import { dismiss, enrolMore, keepsData, readManifest } from "../journal/manifest.ts";
+import { dismiss, enrolMore, readManifest } from "../journal/manifest.ts";
 import { readEntered, writeEntered } from "../journal/version.ts";
 import { activitiesFor, deploy, stewarded } from "./deploy.ts";
-import { shareFolder } from "./folders.ts";
+import { hasOnly, shareFolder } from "./folders.ts";
+import { Lookout } from "./lookout.ts";
 import type { Preparing } from "./prepare_for.ts";
 import type { BoxStage } from "./stages.ts";
-import type { Standing } from "./standing.ts";
+import { mayHaveGoOvid, newsIn, type Standing, type Starting } from "./standing.ts";
 import { describeStage } from "./version_news.ts";
 
 /** What a box tells the program that has started it, if that can start and stop other boxes. */
@@ -51,6 +54,12 @@ export interface StewardshipOptions extends Preparing {
   readonly standing: Standing;
   /** What the box starts with, without stewards. */
   readonly first: Deployment;
+  readonly founded: BoxStage["founded"];
+  /** Whether its disk was empty then. */
+  readonly hasNoData: boolean;
+  readonly ask: Starting["ask"];
+  /** Whether the box may dial an address that its grid lacks. */
+  readonly mayAsk: (box: BoxId) => boolean;
   /** What a box that stands by runs if the other boxes get its grid file by hand. Undefined if it must not. */
   readonly release: (() => Promise<Deployment>) | undefined;
   readonly log: BoxLog;
@@ -69,6 +78,10 @@ export class BoxStewardship implements Stewardship {
   #running: Deployment;
   #box: StewardedBox | undefined;
   #guest: Guest | undefined;
+  #lookout: Lookout | undefined;
+  #founded: ReadonlySet<AgentId>;
+  /** The activities of the version that it was last asked to prepare for. */
+  #prepared: { readonly fingerprint: string; readonly activities: ActivitiesByAgent } | undefined;
   /** The stage that the steward has asked for last. */
   #wanted: Progress | undefined;
   /** The key of the stage whose work is all done. */
@@ -89,6 +102,7 @@ export class BoxStewardship implements Stewardship {
     this.#attrs = { box, fingerprint: version.fingerprint, ...edited };
     this.#waits = runs === "nothing";
     this.#running = first;
+    this.#founded = options.founded;
     this.progress = progress && edited
       ? { ...progress, change: { ...progress.change, from: version, to: version } }
       : progress;
@@ -125,6 +139,7 @@ export class BoxStewardship implements Stewardship {
 
   start(box: StewardedBox): void {
     this.#box = box;
+    this.#lookout = this.#lookOut(box);
     this.#guest = box.addGuest(boxItself, (from, message) => {
       if (from !== stewardOn(this.#options.box) || message.type !== "ovid.enter") return;
       this.#wanted = message["progress"] as Progress;
@@ -150,17 +165,40 @@ export class BoxStewardship implements Stewardship {
       this.#options.onNews?.({ type: "needs", boxes: boxes.map(String), isAsked: true });
     }
     if (message.type !== "ovid.prepareFor") return;
-    this.#queue(async () => {
-      const { prepareFor } = await import("./prepare_for.ts");
-      const outcome = await prepareFor({ from, to } as Pick<Change, "from" | "to">, this.#options)
-        .then((code) => ({ code }), (error) => ({ problem: messageOf(error) }));
-      answer({ type: "ovid.preparedFor", ...outcome });
-    });
+    this.#queue(async () => answer(await this.#prepareFor({ from, to } as Change)));
+  }
+
+  asked(by: string): void {
+    const { box } = readBox(by);
+    const { mayAsk } = this.#options;
+    if (box === undefined || this.standsBy || !mayAsk(box)) return;
+    if (!this.#running.grid.boxes.includes(box)) this.#lookout?.ask([box]);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#work;
+    await Promise.all([this.#work, this.#lookout?.close()]);
+  }
+
+  #lookOut(box: StewardedBox): Lookout {
+    const { ask, log } = this.#options;
+    return new Lookout({
+      ask: (boxes) => {
+        // Two boxes that lack each other must not ask back for ever.
+        const areOwn = boxes.every((each) => this.#running.grid.boxes.includes(each));
+        return ask(boxes, areOwn && this.progress !== undefined && !this.standsBy);
+      },
+      missing: () => {
+        const { grid } = this.#running;
+        const { alive } = box;
+        if (this.progress === undefined && mayHaveGoOvid(grid) && !this.#waits) return [];
+        return grid.boxes.filter((each) => !alive.includes(each));
+      },
+      newsIn: (heard) => newsIn(heard, { ...this.#options, progress: this.#stored.progress }),
+      found: (progress) => this.#tell({ type: "ovid.progress", progress }),
+      failed: (error) =>
+        log.warn(`cannot ask other boxes for the version of the grid: ${messageOf(error)}`),
+    });
   }
 
   #tell(message: AnyMessage): void {
@@ -184,69 +222,88 @@ export class BoxStewardship implements Stewardship {
   }
 
   async #enter(progress: Progress): Promise<void> {
-    const { box, folder, stages, version, log } = this.#options;
+    const { box, folder, version, log } = this.#options;
     const before = this.progress;
-    const isRunning = before !== undefined && keyOf(before) === keyOf(progress);
-    const stage = await stages.stage(progress, readEntered(folder));
-    if (!isRunning) await this.#run(stage, progress);
-    (await import("./stage_data.ts")).forgetReplicas(
-      this.#options,
-      stage.earlier,
-      stage.loaded.grid,
-    );
-    writeEntered(folder, { box, progress, founded: [...stage.founded] });
+    // The box may have started in this stage.
+    if (before === undefined || keyOf(before) !== keyOf(progress)) {
+      await this.#run(progress);
+      const hasMissed = before?.change.id !== progress.change.id && isFinished(progress);
+      log.info(describeStage(progress, box, hasMissed ? version : undefined));
+    }
+    writeEntered(folder, { box, progress, founded: [...this.#founded] });
     this.#shareFolder(progress.change);
     this.#entered = keyOf(progress);
     this.#enteredAt = performance.now();
     this.#problem = undefined;
-    const hasMissed = before?.change.id !== progress.change.id && isFinished(progress);
-    if (!isRunning) log.info(describeStage(progress, box, hasMissed ? version : undefined));
     this.#announce(progress);
   }
 
   /** Lets the box run a stage in place of its present grid. */
-  async #run(stage: BoxStage, progress: Progress): Promise<void> {
-    const { box, folder, stages, activities } = this.#options;
-    const { founding } = await import("./stage_data.ts");
+  async #run(progress: Progress): Promise<void> {
+    const { box, folder, stages } = this.#options;
+    const { founding, markReplicas } = await import("./stage_data.ts");
+    const stage = await stages.stage(progress, readEntered(folder));
     const { grid } = stage.loaded;
-    // Modules that run are not loaded again.
-    const given = activitiesFor(grid, { ...activities, ...this.#running.activities });
-    const plain = await deploy(stage.loaded, box, { ...this.#options, activities: given });
-    const runs = ({ id }: { id: AgentId }) => this.#running.grid.agents.get(id)?.box === box;
-    const next = founding(plain, stage, this.#options, this.#stored, runs);
-    const earlier = [this.#running.grid, ...stage.earlier];
-    const discarded = await this.#discardedIn(stage, progress);
+    const before = this.#running.grid;
+    const activities = activitiesFor(grid, this.#activitiesFor(progress.change.to));
+    const { deployment: next, beginning } = founding(
+      await deploy(stage.loaded, box, { ...this.#options, activities }),
+      stage,
+      { box, stored: this.#stored, hasTakenPart: ({ id }) => before.agents.get(id)?.box === box },
+    );
+    const { discarded, ended } = await this.#endingIn(stage, progress);
     await enrolMore(folder, { ...next, box });
-    // The file that was edited is history now.
+    // A file that was edited is history now.
     const attrs = { box, fingerprint: this.#attrs.fingerprint };
     await this.#box?.regrid({ ...stewarded(next, attrs, progress), discarded }, () => {
       [this.#running, this.#attrs, this.progress, this.#waits] = [next, attrs, progress, false];
+      this.#founded = stage.founded;
       stages.run(stage.loaded);
+      markReplicas(this.#options, [before, ...stage.earlier], grid, beginning);
     });
-    await dismiss(folder, { grid, box }, discarded);
-    (await import("./stage_data.ts")).forgetReplicas(this.#options, earlier, grid);
+    await dismiss(folder, { grid, box }, discarded, ended);
   }
 
-  /** Those that the plan names, and those of versions that the box has skipped. */
-  async #discardedIn({ loaded, discarded }: BoxStage, progress: Progress): Promise<AgentId[]> {
-    const { box, folder, journal } = this.#options;
+  /** The code of activities that need not be loaded again. */
+  #activitiesFor({ fingerprint }: GridVersion): ActivitiesByAgent {
+    const prepared = this.#prepared?.fingerprint === fingerprint ? this.#prepared.activities : {};
+    return { ...this.#options.activities, ...prepared, ...this.#running.activities };
+  }
+
+  /** The agents that end on this box in a stage, and those whose data go. */
+  async #endingIn(stage: BoxStage, progress: Progress) {
+    const { box, folder, journal, version } = this.#options;
+    const { discardedOf, endedIn, hasOwnData, leadsOn } = await import("./stage_data.ts");
     const { grid, definitions } = this.#running;
-    const ending = endingOn(box, grid, loaded.grid)
-      .filter(({ type }) => keepsData(definitions.get(type)));
+    const agents = agentsOf(grid, box).map(diskNameOf);
+    const ended = endedIn(stage.loaded.grid, box, agents);
+    const stored = Object.keys(await readManifest(folder, stage.loaded.grid, box));
     if (progress.stage !== standingBy) {
-      const manifest = await readManifest(folder, loaded.grid, box);
-      // The manifest and the journal may each have either name of a former part.
-      const names = Object.keys(manifest).flatMap((id) => [id, formerOf(id as AgentId)]);
-      const stored = discarded.filter((id) => names.includes(id) || names.includes(formerOf(id)));
-      // A box that was started from a later file has data that a later stage needs.
-      return [...new Set([...stored, ...isFinished(progress) ? ending.map(({ id }) => id) : []])];
+      const isSuperseded = leadsOn(progress, this.progress ?? version);
+      return { ended, discarded: discardedOf(stage, box, stored, { agents, isSuperseded }) };
     }
-    const { hasOwnData } = await import("./stage_data.ts");
-    const blank: AgentId[] = [];
-    for (const entry of ending) {
-      if (!await hasOwnData(journal, entry, definitions)) blank.push(entry.id);
+    // A new box that could ask no other one has run its file until now.
+    const discarded: AgentId[] = [];
+    for (const entry of agentsOf(grid, box).filter(({ id }) => stored.includes(id))) {
+      if (!await hasOwnData(journal, entry, definitions)) discarded.push(entry.id);
     }
-    return blank;
+    return { ended, discarded };
+  }
+
+  async #prepareFor(versions: Pick<Change, "from" | "to">): Promise<AnyMessage> {
+    const { prepareFor } = await import("./prepare_for.ts");
+    try {
+      this.#prepared = undefined;
+      const given = this.#activitiesFor(versions.to);
+      const { code, activities } = await prepareFor(versions, {
+        ...this.#options,
+        activities: given,
+      });
+      this.#prepared = { fingerprint: versions.to.fingerprint, activities };
+      return { type: "ovid.preparedFor", code };
+    } catch (error) {
+      return { type: "ovid.preparedFor", problem: messageOf(error) };
+    }
   }
 
   async #release(peer: BoxId): Promise<void> {
@@ -261,13 +318,14 @@ export class BoxStewardship implements Stewardship {
   }
 
   /** Lets the box find its data from either file of a change. */
-  #shareFolder({ from, to }: Change): void {
+  #shareFolder(change: Change): void {
     const { file, version, isAtHome, log } = this.#options;
-    if (!isAtHome) return;
-    const beside = (name: string) => join(dirname(file), name);
+    const isNext = version.file === change.to.file;
+    const other = join(dirname(file), isNext ? change.from.file : change.to.file);
+    // On this machine, another grid may have a file of that name.
+    if (!isAtHome || !hasOnly(other, boxesOfChange(change))) return;
     try {
-      if (version.file === to.file) shareFolder(beside(from.file), file);
-      else shareFolder(file, beside(to.file));
+      shareFolder(...isNext ? [other, file] as const : [file, other] as const);
     } catch (error) {
       log.warn(`${messageOf(error)}. Until then, start this box only from ${version.file}`);
     }
@@ -282,14 +340,4 @@ export class BoxStewardship implements Stewardship {
         : { type: "needs", boxes, isAsked: false },
     );
   }
-}
-
-/** The agents of a box that the next grid lacks there, under any name. */
-function endingOn(box: BoxId, grid: Grid, next: Grid) {
-  const named = byPresentNames(
-    agentsOf(grid, box).map((entry) => [diskNameOf(entry), entry] as const),
-    next,
-    box,
-  );
-  return [...named].filter(([id]) => next.agents.get(id)?.box !== box).map(([, entry]) => entry);
 }

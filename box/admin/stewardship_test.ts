@@ -1,15 +1,16 @@
 // Boxes in this process that go through changes. tests/e2e/change_test.ts has those that are killed.
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { AgentClient } from "ovid/client";
-import { loadGrid, type RunningBox, startBox } from "ovid/grid";
+import { backupGrid, loadGrid, restoreGrid, type RunningBox, startBox, writeKeys } from "ovid/grid";
 import members from "../../examples/embedded/members.ts";
 import { freePorts } from "../../tests/ports.ts";
-import { Proposer } from "../../tests/rigs/proposer.ts";
+import { eventually, Proposer } from "../../tests/rigs/proposer.ts";
 import { realFiles } from "../journal/files.ts";
 import { readData } from "../journal/recovery.ts";
-import { dataFolder } from "./folders.ts";
+import { checkData } from "../../cli/project/check_data.ts";
+import { dataFolder, gridFolder } from "./folders.ts";
 
 class Site {
   readonly folder = Deno.makeTempDirSync({ prefix: "ovid-change-" });
@@ -37,7 +38,7 @@ class Site {
   }
 
   async stop(boxes = [...this.running.keys()]) {
-    await Promise.all(boxes.map((box) => this.running.get(box)?.stop()));
+    await Promise.all(boxes.map((box) => this.running.get(box)?.box.close()));
     for (const box of boxes) this.running.delete(box);
   }
 
@@ -88,4 +89,197 @@ Deno.test("a change adds a group and a box, removes an agent, and outlives a sta
   assertEquals(await add("group", [a], "three"), ["one", "two", "three"]);
   assertEquals(await add("stays", [a], "white"), ["red", "green", "white"]);
   assert(!/keeps the data|dropped|cannot/.test(site.log()), site.log());
+});
+
+Deno.test("a grid that is never changed stores and shows nothing of stewards", async () => {
+  await using site = new Site();
+  const [a, b] = site.boxes;
+  const grid = await site.grid("grid.json", { one: a, two: b });
+  await site.start(grid, [a, b]);
+  await add("one", [a], "red");
+  const { box } = site.running.get(a);
+  await box.replace("members", { definition: { ...members, version: 2, upgrade: (old) => old } });
+  await box.settle();
+  assertEquals(box.status().agents, 1);
+  await site.stop();
+  const journal = site.journal(grid, a);
+  const names = [...Deno.readDirSync(journal)].map(({ name }) => name).sort();
+  assertEquals(names, ["agents.json", "journal-2", "lock", "snapshot-2"]);
+  const texts = names.map((name) => Deno.readTextFileSync(join(journal, name)));
+  assert(!/steward|version \d|stands by/.test(texts.join() + site.log()), site.log());
+});
+
+Deno.test("a box that has missed changes learns the last one, and deletes what they have removed", async () => {
+  await using site = new Site();
+  const [a, b, c, d] = site.boxes;
+  const rest = { one: a, two: b };
+  const grids = [
+    await site.grid("0.json", { ...rest, stays: c, goes: c, last: d }),
+    await site.grid("1.json", { ...rest, stays: c }),
+    await site.grid("2.json", { ...rest, stays: c, more: a }),
+  ];
+  // As on several machines, no box sees the folder of another.
+  const apart = (box) => ({ dataFolder: join(site.folder, box.replace(":", "_")) });
+  const stored = async (box) =>
+    [...(await readData(realFiles, join(apart(box).dataFolder, "journal"))).keys()]
+      .filter((id) => !id.startsWith("ovid."));
+  for (const box of [a, b, c, d]) await site.start(grids[0], [box], apart(box));
+  for (const [agent, box] of [["stays", c], ["goes", c], ["last", d]]) {
+    await add(agent, [box], "red");
+  }
+  await site.stop([d]);
+  const first = new Proposer(grids[0], grids[1]);
+  await first.apply([d]);
+  await site.stop([c]);
+  await new Proposer(grids[1], grids[2]).apply([c]);
+
+  await site.start(grids[0], [c], apart(c));
+  assertStringIncludes(
+    site.log(c),
+    "0.json is older than the running grid: this box runs version 2",
+  );
+  assertStringIncludes(site.log(c), "it has learned that from the other boxes");
+  assertEquals(await add("stays", [c], "blue"), ["red", "blue"]);
+  assertEquals(await stored(c), ["stays"]);
+
+  // No box links to this one any more.
+  await site.start(grids[0], [d], apart(d));
+  await eventually("it knows", () => site.log(d).includes("this box was removed in version 2"));
+  assertEquals([site.status(d).agents, await stored(d)], [0, []]);
+
+  await site.stop([b]);
+  Deno.removeSync(apart(b).dataFolder, { recursive: true });
+  await site.start(grids[0], [b], apart(b));
+  assertStringIncludes(site.log(b), "runs version 2 of the grid, from 2.json; it has learned");
+});
+
+Deno.test("a file that is edited after a change runs as it is, and the next change begins there", async () => {
+  await using site = new Site();
+  const [a, b] = site.boxes;
+  const old = await site.grid("old.json", { one: a });
+  const next = await site.grid("next.json", { one: a, two: a });
+  await site.start(old, [a]);
+  await new Proposer(old, next).apply();
+  for (const agent of ["one", "two"]) await add(agent, [a], "red");
+  await site.stop();
+  const moved = await site.grid("next.json", { one: a, two: b });
+  await assertRejects(() => site.start(moved, [b]), Error, "where it lived before");
+  await assertRejects(() => site.start(moved, [a]), Error, "which the grid file has moved");
+
+  const edited = await site.grid("next.json", { one: a, three: b });
+  await site.start(edited, [a, b]);
+  assertStringIncludes(site.log(a), "runs next.json, which was edited after version 1");
+  assertStringIncludes(site.log(a), "keeps the data of two");
+  assertEquals(await add("three", [b], "blue"), ["blue"]);
+  const again = new Proposer(edited, await site.grid("again.json", { two: a, three: b }));
+  assertStringIncludes((await again.prepare(a)).problem, "has data of an earlier two");
+
+  const last = await site.grid("last.json", { four: a, three: b });
+  await new Proposer(edited, last).apply();
+  await site.stop();
+  await site.start(old, [a, b]);
+  assertEquals(await add("three", [b], "white"), ["blue", "white"]);
+  // No snapshot could be written beside data that no agent reads.
+  assertEquals((await site.stored(old, a)).filter((id) => !id.startsWith("ovid.")), ["two"]);
+});
+
+Deno.test("a box that stands by runs its file once the others have got it by hand", async () => {
+  await using site = new Site();
+  const [a, b] = site.boxes;
+  await site.start(await site.grid("grid.json", { one: a }), [a]);
+  const edited = await site.grid("grid.json", { one: a, group: [b] });
+  await site.start(edited, [b], { isNew: true });
+  assertEquals(site.status(b).agents, 0);
+  await site.stop([a]);
+  await site.start(edited, [a]);
+  assertEquals(await add("group", [a], "red"), ["red"]);
+});
+
+Deno.test("a group that was removed may be founded again, on a box that comes back", async () => {
+  await using site = new Site();
+  const [a, b, c] = site.boxes;
+  const whole = await site.grid("whole.json", { one: a, group: [a, b, c] });
+  const small = await site.grid("small.json", { one: a });
+  await site.start(whole, [a, b, c], { isNew: true });
+  await add("group", [a], "red");
+  await new Proposer(whole, small).apply();
+  assertEquals(site.status(a).links, []);
+  assertStringIncludes(site.log(c), "was removed in version 1");
+  await site.stop([c]);
+  await site.start(whole, [c]);
+  await new Proposer(small, whole).apply();
+  await site.stop([b]);
+  await site.start(whole, [b]);
+  assertEquals(await add("group", [b], "blue"), ["blue"]);
+  assert(!/ignores|cannot/.test(site.log()), site.log());
+});
+
+Deno.test("a backup waits for the end of a change, follows it, and is restored as version 0", async () => {
+  await using site = new Site();
+  const [a, b, c] = site.boxes;
+  const old = await site.grid("old.json", { one: a, two: b });
+  const next = await site.grid("next.json", { one: a, two: c });
+  const backup = join(site.folder, "backup");
+  await site.start(old, [a, b]);
+  await add("two", [b], "red");
+  await site.start(next, [c]);
+  const proposer = new Proposer(old, next);
+  const change = await proposer.draft();
+  await site.stop([c]);
+  await proposer.propose(change);
+  await eventually("it has begun", () => site.log(b).includes("changes to version 1"));
+  await assertRejects(() => backupGrid(old, backup), Error, "a change of the grid is under way");
+  await site.stop();
+  const copy = await site.grid("copy.json", { one: a, two: c });
+  await assertRejects(
+    () => restoreGrid(copy, gridFolder(old.path)),
+    Error,
+    "in the middle of the change",
+  );
+
+  await site.start(old, [a, b, c]);
+  await proposer.finished(change, [a, b, c]);
+  await site.stop([b]);
+  await backupGrid(old, backup);
+  assertEquals((await checkData(backup, next)).map(({ agent, fault }) => fault ?? agent), ["two"]);
+  assertStringIncludes(
+    (await checkData(backup, old))[0].fault,
+    "those of version 1 of the grid, from next.json",
+  );
+
+  await site.stop();
+  await restoreGrid(copy, backup);
+  site.lines.length = 0;
+  await site.start(copy, [c], { join: true });
+  // This one has its data from before the restore.
+  await site.start(next, [a]);
+  await eventually("they meet", () => site.log(c).includes("older than the last ovid restore"));
+  assertEquals(await add("two", [c], "blue"), ["red", "blue"]);
+  assertEquals((await proposer.report(c)).progress, undefined);
+});
+
+Deno.test("with certificates, only a client with the right to control reaches a steward", async () => {
+  await using site = new Site();
+  const [a, b] = site.boxes;
+  const security = { ca: "keys/ca.pem", cert: "keys/{name}.pem", key: "keys/{name}.key" };
+  const old = await site.grid("old.json", { one: a }, { security });
+  const next = await site.grid("next.json", { one: a, two: b }, { security });
+  await writeKeys(next);
+  await writeKeys(next, { client: "writer", may: "write" });
+  await site.start(old, [a]);
+  await site.start(next, [b]);
+  assertStringIncludes(site.log(b), "stands by");
+  for (const identity of ["writer", b]) {
+    const refusal = await new Proposer(old, next, identity).ask(a, { type: "ovid.inquire" });
+    assertStringIncludes(refusal, "allows it to write, not to control");
+  }
+  const plain = new Proposer(old, next, "writer").ask(a, { type: "ovid.inquire" }, {});
+  await eventually(
+    "it is dropped",
+    () => /dropped mail of client .* for ovid.steward/.test(site.log(a)),
+  );
+  await new Proposer(old, next).apply();
+  assertEquals([site.status(b).agents, site.status(b).links[0].up], [1, true]);
+  await site.stop();
+  assertEquals(typeof await plain, "string");
 });

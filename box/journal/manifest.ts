@@ -242,17 +242,18 @@ export async function enrolMore(
   replaceFile(join(folder, fileName), textOf({ ...before, ...writers }, options.grid));
 }
 
-/** Takes agents whose data are deleted out of the manifest. */
+/** Takes the agents whose data are deleted out of the manifest, and marks the others that have ended. */
 export async function dismiss(
   folder: string,
   { grid, box }: Pick<ManifestOptions, "grid" | "box">,
-  agents: readonly AgentId[],
+  discarded: readonly string[],
+  ended: readonly string[],
 ): Promise<void> {
-  const before = Object.entries(await readManifest(folder, grid, box));
-  const rest = before.filter(([id]) => !agents.includes(id as AgentId));
-  if (rest.length < before.length) {
-    replaceFile(join(folder, fileName), textOf(Object.fromEntries(rest), grid));
-  }
+  const before = await readManifest(folder, grid, box);
+  const rest = Object.entries(before).filter(([id]) => !discarded.includes(id))
+    .map(([id, writer]) => [id, ended.includes(id) ? { ...writer, left: true } : writer]);
+  const text = textOf(Object.fromEntries(rest), grid);
+  if (text !== textOf(before, grid)) replaceFile(join(folder, fileName), text);
 }
 
 /**

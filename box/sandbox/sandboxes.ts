@@ -77,8 +77,8 @@ export class Sandboxes implements Elsewhere {
   }
 
   /** Goes by another grid from now on; {@linkcode boot} starts its new agents. */
-  follow(next: Pick<SandboxesOptions, "grid" | "sandboxes">): void {
-    this.#options = { ...this.#options, ...next };
+  follow(grid: Grid, types: BoxSandboxes["types"]): void {
+    this.#options = { ...this.#options, grid, sandboxes: { ...this.#options.sandboxes, types } };
     this.#entries = entriesOf(this.#options);
   }
 

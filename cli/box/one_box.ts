@@ -15,7 +15,7 @@ import { messageOf } from "../../core/error.ts";
 import { agentsOf } from "../../core/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
-import { readReach, shiftPort } from "../grid/addresses.ts";
+import { readReach } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { watchAgents } from "../grid/handler_watch.ts";
 import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
@@ -89,7 +89,6 @@ export async function runOneBox(
     isNew: call.has("new"),
     // A parent starts all boxes from the same file.
     join: call.has("join") || (supervised ? false : undefined),
-    addressOfNew: (id) => shiftPort(id, call.integer("port-offset", 0, 65_535) ?? 0),
     onNews: supervised ? tellParent : undefined,
     dataFolder: call.value("data"),
     claimData: Deno.env.get(ownDataVariable) === "true" && exportAgain,

@@ -48,10 +48,14 @@ export function readAddresses(
 
 /** The same as options of the library. */
 export function readReach(call: Call, grid: Grid): ReachOptions {
-  return { addresses: Object.fromEntries(readAddresses(call, grid)), useSecret: usesSecret(call) };
+  return {
+    addresses: Object.fromEntries(readAddresses(call, grid)),
+    addressOfNew: (box) => shiftPort(box, call.integer("port-offset", 0, 65_535) ?? 0),
+    useSecret: usesSecret(call),
+  };
 }
 
-export function shiftPort(box: BoxId, offset: number): string {
+function shiftPort(box: BoxId, offset: number): string {
   const colon = box.lastIndexOf(":");
   const port = Number(box.slice(colon + 1)) + offset;
   if (port > 65535) {

@@ -2,6 +2,9 @@
 
 import { join } from "@std/path";
 import { replayLog, requireRunnable } from "../../agents/replay_log.ts";
+import { readSteward, standingOf } from "../../agents/steward/on_box.ts";
+import { describeVersion } from "../../box/admin/stored_version.ts";
+import { fingerprintOf, type Progress, standingBy, stewardOn } from "../../core/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
@@ -10,7 +13,7 @@ import { AgentInstance } from "../../core/host/instance.ts";
 import { isLedgerRecord, ledgerField } from "../../core/host/ledger.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf, byPresentNames } from "../../core/grid.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/parts.ts";
 import { misread } from "../../core/host/replay.ts";
@@ -49,6 +52,7 @@ export async function checkData(
     try {
       const agents = agentsOf(grid, box);
       const images = byPresentNames(await readData(realFiles, journal), grid);
+      requireVersion(grid, readSteward(box, images.get(stewardOn(box))).progress);
       requireUndivided(journal, { grid, box }, images.keys());
       await requireOwn(journal, { grid, box, definitions, images });
       for (const entry of agents) {
@@ -75,6 +79,15 @@ export async function checkData(
   if (verdicts.length > 0) return verdicts;
   const names = grid.boxes.map((box) => folderNames(box)[0]).join(", ");
   throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
+}
+
+/** A box would not run this file, but the version that it has stored. */
+function requireVersion(grid: Grid, progress: Progress | undefined): void {
+  if (progress === undefined || progress.stage === standingBy) return;
+  const standing = standingOf(fingerprintOf(grid), progress);
+  if (standing === "current" || standing === "edited") return;
+  const advice = standing === "older" ? "with that file" : "when it is finished";
+  throw new Error(`Its data ${describeVersion(progress)}; check them ${advice}`);
 }
 
 /** Whether an agent without durable state has stored answers or pending work. */

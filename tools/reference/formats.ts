@@ -37,6 +37,7 @@ export function formatBlocks(): Record<string, string> {
       ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
       ["`founders`", `${formatVersions.founders}`, "its first line, `ovid founders N`"],
       ["`restored`", `${formatVersions.restored}`, "its first words, `ovid restored N`"],
+      ["`version`", `${formatVersions.version}`, "its first line, `ovid version N`"],
       ["backup", `${formatVersions.backup}`, "its file `FORMAT`, `ovid backup N`"],
       ["snapshot file of Gobby", `${formatVersions.gobby}`, "the field `gobby` of its first line"],
       ["lines between boxes", `${wireVersion}`, "the field `ovid` of each `hello`"],
