@@ -69,10 +69,10 @@ export async function firstDeployment(
     join: start.join,
     ask,
   });
-  const stages = new Stages(loaded, box);
+  const stages = new Stages(loaded);
   const { runs, stored: { progress } } = standing;
   const stage = runs === "stage"
-    ? progress && await stages.stage(progress, readEntered(disk.folder))
+    ? progress && await stages.stage(progress, box, readEntered(disk.folder))
     : undefined;
   if (stage !== undefined) stages.run(stage.loaded);
   const first = stage !== undefined

@@ -34,15 +34,16 @@ import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import { fitGroups, groupName, groupsOf } from "./restore_groups.ts";
 import { drawSeed } from "./seed.ts";
+import { Stages } from "./stages.ts";
 import { journalsIn } from "./standing.ts";
-import { describeVersion, type StoredBox, storedVersionOf } from "./stored_version.ts";
+import { atOldPlaces, describeVersion, type StoredBox, storedVersionOf } from "./stored_version.ts";
 
 /** How many characters of records are written at once. */
 const stretchLength = 4 * 1024 * 1024;
 
 /** How to restore a grid. */
 export interface RestoreGridOptions {
-  /** Goes on without the data of a majority of a group. Acknowledged changes may be lost. */
+  /** Goes on without the data of a majority of a group, or from the middle of a change. Acknowledged changes may be lost. */
   readonly fromSurvivor?: boolean | undefined;
   /** Ends the restore, and removes what it has written. */
   readonly signal?: AbortSignal | undefined;
@@ -171,12 +172,23 @@ async function readBackup(
     const journal = join(backup, name, "journal");
     boxes.push({ journal, images: await readData(realFiles, journal) });
   }
-  const { progress, current, behind } = storedVersionOf(boxes);
+  const { progress, behind, ...version } = storedVersionOf(boxes);
+  let { current } = version;
+  const warnings: string[] = [];
   if (progress !== undefined && !isFinished(progress)) {
-    throw refuse(
-      `its data ${
-        describeVersion(progress)
-      }, and fit no grid file. Start its boxes until that is finished, or restore a backup`,
+    const data = `its data ${describeVersion(progress)}`;
+    if (!goesOn) {
+      throw refuse(
+        `${data}. Start its boxes until that is finished. If it never can be, ${
+          nameOption("fromSurvivor")
+        } ` +
+          `goes back to the places that agents had in ${progress.change.from.file}`,
+      );
+    }
+    const from = await new Stages(runnable).version(progress.change.from);
+    current = atOldPlaces(current, from.grid);
+    warnings.push(
+      `${data}: what only the new place of an agent had is lost, even if it was acknowledged`,
     );
   }
   if (progress !== undefined && progress.change.to.fingerprint !== fingerprintOf(grid)) {
@@ -202,11 +214,11 @@ async function readBackup(
     const own = new Map([...images].filter(([id]) => grid.agents.get(id)?.box === box));
     await requireOwn(backup, { grid, definitions, box, images: own }, manifest);
   }
-  const warnings = fitGroups(runnable, images, {
+  warnings.push(...fitGroups(runnable, images, {
     goesOn,
     option: nameOption("fromSurvivor"),
     refuse: (why) => refuse(why, "restore.no_majority"),
-  });
+  }));
   const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
   for (const box of grid.boxes) requireUndivided(backup, { grid, box }, strange);
   if (strange.length > 0) {

@@ -41,7 +41,7 @@ export async function versionEntered(
   const { change } = progress;
   const all = isFinished(progress) ? change.to.boxes as BoxId[] : boxesOfChange(change);
   const boxes = all.filter((each) => grid.boxes.includes(each) || isOnThisMachine(each));
-  const to = await new Stages(loaded, box ?? all[0] as BoxId).version(change.to);
+  const to = await new Stages(loaded).version(change.to);
   return { loaded: to, boxes, isChanged: true };
 }
 

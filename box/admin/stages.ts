@@ -47,15 +47,13 @@ export function withoutAgents(loaded: LoadedGrid, boxes: readonly BoxId[]): BoxS
 
 export class Stages {
   readonly #own: LoadedGrid;
-  readonly #box: BoxId;
   /** The code that runs. A change does not replace it, whatever has become of its files. */
   #running: Map<string, LoadedType>;
   #latest: (LoadedChange & { readonly key: string }) | undefined;
 
   /** @param own The box's own grid file. */
-  constructor(own: LoadedGrid, box: BoxId) {
+  constructor(own: LoadedGrid) {
     this.#own = own;
-    this.#box = box;
     this.#running = new Map(own.types);
   }
 
@@ -99,21 +97,23 @@ export class Stages {
    * @param entered What the box has entered last. After that, the code of the old version may be gone.
    * @throws {OvidError} `grid.invalid` if this machine lacks code, or comes to another plan.
    */
-  async stage(progress: Progress, entered?: Entered): Promise<BoxStage> {
+  async stage(progress: Progress, box: BoxId, entered?: Entered): Promise<BoxStage> {
     const { change, stage } = progress;
     if (stage === standingBy) return withoutAgents(this.#own, boxesOfChange(change));
-    if (!isFinished(progress)) return await this.#planned(progress);
+    if (!isFinished(progress)) return await this.#planned(progress, box);
     const isKnown = entered?.progress.change.id === change.id && isFinished(entered.progress);
     const isEdited = change.from.fingerprint === change.to.fingerprint;
     // A box that was away, or is new, may no longer have the code of agents that the change has removed.
-    const planned = isKnown || isEdited ? undefined : await this.#planned(progress).catch(() => {});
+    const planned = isKnown || isEdited
+      ? undefined
+      : await this.#planned(progress, box).catch(() => {});
     if (planned !== undefined) return planned;
     const to = await this.version(change.to);
     const founded = new Set(isKnown ? entered.founded : []);
     return { loaded: await this.#withCode(to.grid, [to]), founded, discarded: [], earlier: [] };
   }
 
-  async #planned({ change, stage }: Progress): Promise<BoxStage> {
+  async #planned({ change, stage }: Progress, box: BoxId): Promise<BoxStage> {
     const { from, to, plan } = await this.change(change);
     const planned = plan.stages[stage];
     const tasksOf = (stages: Change["stages"]) => JSON.stringify(stages.map(({ tasks }) => tasks));
@@ -130,7 +130,7 @@ export class Stages {
     return {
       loaded: await this.#withCode(planned.grid, isLast ? [to] : [from, to]),
       founded: planned.founded,
-      discarded: discardedIn(plan, stage, this.#box),
+      discarded: discardedIn(plan, stage, box),
       earlier: [plan.from, ...plan.stages.slice(0, stage).map(({ grid }) => grid)],
     };
   }

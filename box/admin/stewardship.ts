@@ -242,7 +242,7 @@ export class BoxStewardship implements Stewardship {
   async #run(progress: Progress): Promise<void> {
     const { box, folder, stages } = this.#options;
     const { founding, markReplicas } = await import("./stage_data.ts");
-    const stage = await stages.stage(progress, readEntered(folder));
+    const stage = await stages.stage(progress, box, readEntered(folder));
     const { grid } = stage.loaded;
     const before = this.#running.grid;
     const activities = activitiesFor(grid, this.#activitiesFor(progress.change.to));

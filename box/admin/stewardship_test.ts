@@ -283,3 +283,27 @@ Deno.test("with certificates, only a client with the right to control reaches a 
   await site.stop();
   assertEquals(typeof await plain, "string");
 });
+
+Deno.test("a change that can never be finished is given up by a restore from survivors", async () => {
+  await using site = new Site();
+  const [a, b, c] = site.boxes;
+  const old = await site.grid("old.json", { one: a, two: b });
+  const next = await site.grid("next.json", { one: [a, c], two: c });
+  await site.start(old, [a, b]);
+  await add("one", [a], "red");
+  await add("two", [b], "blue");
+  await site.start(next, [c]);
+  const proposer = new Proposer(old, next);
+  const change = await proposer.draft();
+  await site.stop([c]);
+  await proposer.propose(change);
+  await eventually("the copy has begun", () => site.log(a).includes("copy the data"));
+  await site.stop();
+  const before = join(site.folder, "before");
+  Deno.renameSync(gridFolder(old.path), before);
+  const { agents, warnings } = await restoreGrid(old, before, { fromSurvivor: true });
+  assertEquals([agents.toSorted(), warnings.length], [["one", "two"], 1]);
+  await site.start(old, [a, b]);
+  assertEquals([await add("one", [a], "red"), await add("two", [b], "blue")], [["red"], ["blue"]]);
+  assertEquals((await proposer.report(a)).progress, undefined);
+});

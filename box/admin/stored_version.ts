@@ -4,7 +4,9 @@ import { basename, dirname } from "@std/path";
 import { readSteward } from "../../agents/steward/on_box.ts";
 import { isFinished, isSteward, type Progress, stewardOn } from "../../core/change.ts";
 import type { DurableImage } from "../../core/envelope.ts";
+import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { entryOfData, formerOf, groupOf } from "../../core/parts.ts";
 import { readEntered } from "../journal/version.ts";
 import { folderNames } from "./folders.ts";
 import { latestOf } from "./standing.ts";
@@ -15,15 +17,14 @@ export interface StoredBox {
   readonly images: ReadonlyMap<AgentId, DurableImage>;
 }
 
-export interface StoredVersion<T> {
+/** The boxes that the grid no longer has are left out. */
+export interface StoredVersion {
   /** The latest that any box knows of; undefined if the grid was never changed. */
   readonly progress: Progress | undefined;
   /** The boxes that have come that far. */
-  readonly current: readonly T[];
+  readonly current: readonly StoredBox[];
   /** Those that were down meanwhile. They still have the data of agents that have gone since. */
-  readonly behind: readonly T[];
-  /** Those that the grid no longer has. */
-  readonly removed: readonly T[];
+  readonly behind: readonly StoredBox[];
 }
 
 function stewardIn({ images }: StoredBox): { box?: BoxId; progress?: Progress | undefined } {
@@ -32,23 +33,48 @@ function stewardIn({ images }: StoredBox): { box?: BoxId; progress?: Progress | 
   return id && box ? { box, progress: readSteward(box, images.get(id)).progress } : {};
 }
 
-export function storedVersionOf<T extends StoredBox>(boxes: readonly T[]): StoredVersion<T> {
+export function storedVersionOf(boxes: readonly StoredBox[]): StoredVersion {
   const read = boxes.map((each) => ({ each, ...stewardIn(each) }));
   const progress = latestOf(read);
   if (progress === undefined || !isFinished(progress)) {
-    return { progress, current: boxes, behind: [], removed: [] };
+    return { progress, current: boxes, behind: [] };
   }
   const members = progress.change.to.boxes as readonly BoxId[];
   const hasCome = (own?: Progress) => own?.change.id === progress.change.id && isFinished(own);
-  const found = { progress, current: [] as T[], behind: [] as T[], removed: [] as T[] };
+  const found = { progress, current: [] as StoredBox[], behind: [] as StoredBox[] };
   for (const { each, box, progress: own } of read) {
     const name = basename(dirname(each.journal));
     const isMember = members.some((member) => member === box || folderNames(member).includes(name));
     // A backup has no such file, and is made only of boxes that have entered their stage.
     const isCurrent = hasCome(own) && hasCome(readEntered(each.journal)?.progress ?? own);
-    found[isMember ? isCurrent ? "current" : "behind" : "removed"].push(each);
+    if (isMember) found[isCurrent ? "current" : "behind"].push(each);
   }
   return found;
+}
+
+/** Leaves out what a change that began at the grid `from` has copied, as long as the original is there. */
+export function atOldPlaces(boxes: readonly StoredBox[], from: Grid): StoredBox[] {
+  const read = boxes.map((each) => {
+    const { box } = stewardIn(each);
+    const isHere = (home?: BoxId) =>
+      home !== undefined &&
+      (home === box || folderNames(home).includes(basename(dirname(each.journal))));
+    // An agent that closes on a single box becomes its own former part.
+    const named = Array.from(each.images, ([id, image]) => {
+      const name = groupOf(id) as AgentId;
+      return [id === formerOf(name) && !from.agents.has(id) ? name : id, image] as const;
+    });
+    const isOld = (id: AgentId) =>
+      isHere((from.agents.get(id) ?? from.agents.get(formerOf(id)))?.box);
+    return { journal: each.journal, named, isOld };
+  });
+  const originals = new Set(
+    read.flatMap(({ named, isOld }) => named.map(([id]) => id).filter(isOld).map(entryOfData)),
+  );
+  return read.map(({ journal, named, isOld }) => ({
+    journal,
+    images: new Map(named.filter(([id]) => isOld(id) || !originals.has(entryOfData(id)))),
+  }));
 }
 
 /** What a change has made of the grid, for errors about data that do not fit a grid file. */
