@@ -19,6 +19,9 @@ import type { parts, Reign, Runner, Standing, Usher, UsherContext } from "./prot
 /** How long the chief waits for a future member that does not answer, if a majority does. */
 const silenceMsMax = 3000;
 
+/** How lately a majority must have answered. A group that serves is not handed to members that have just gone down. */
+const freshMs = 250;
+
 /** A member has caught up once a lap is this short, or after so many (Ongaro, "Consensus", 2014, section 4.2.1). */
 const lapMsMax = 300;
 const lapsMax = 10;
@@ -55,7 +58,8 @@ export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): v
   const runners = awaitedRunners(reign, wanted, ctx);
   if (!runners.every((runner) => runner?.hasCaughtUp)) return;
   if (!isSame(wanted, standing.members, ({ agent, incarnation }) => `${agent} ${incarnation}`)) {
-    if (isMajority(runners, wanted)) reconfigure(state, reign, wanted, ctx);
+    const up = runners.filter((runner) => runner && now < runner.heardAt + freshMs);
+    if (isMajority(up, wanted)) reconfigure(state, reign, wanted, ctx);
     return;
   }
   const voting = runners.filter((runner) =>

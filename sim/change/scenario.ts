@@ -2,6 +2,7 @@
 
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
 import { InvariantWatch } from "../grid/invariant.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
 import { PendingWatch } from "../grid/pending.ts";
@@ -121,13 +122,21 @@ function playOf(
   const version = () => change.agreed?.to ?? plans.first;
   const replicated = (of = version()) =>
     judges.getOrInsertComputed(of, (grid) => new Replicated(world, grid, violated));
+  let hasLostDisk = false;
   let hasAgreed: (() => boolean) | undefined;
   const groups = {
     bridged: () => [],
     mayLose(box: string) {
       const grid = change.settledGrid;
       if (!grid?.boxes.some((each) => each === box)) return false;
-      return exposure.disks?.boxes.includes(box) === true && replicated(grid).mayLose(box);
+      // It would start from a file without other boxes, and none could tell it of the change.
+      if (grid !== plans.first && plans.first.boxes.every((each) => each === box)) return false;
+      // The judges do not know which members the ushers are about to ask for.
+      const isShifting = grid.agents.values().some(({ type }) => roleOf(type) === "usher");
+      if (isShifting && hasLostDisk) return false;
+      const may = exposure.disks?.boxes.includes(box) === true && replicated(grid).mayLose(box);
+      hasLostDisk ||= may;
+      return may;
     },
     get isWhole() {
       const grid = version();

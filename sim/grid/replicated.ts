@@ -47,7 +47,7 @@ export interface GroupProtocol<S> {
 export class GroupJudge<S extends JudgedState> {
   readonly #protocol: GroupProtocol<S>;
   readonly #world: World;
-  readonly #agentOn: ReadonlyMap<string, string>;
+  readonly #boxes: ReadonlyMap<string, string>;
   readonly #violated: (what: string) => never;
 
   /** @param boxes The box of each replica and spare. */
@@ -59,18 +59,23 @@ export class GroupJudge<S extends JudgedState> {
   ) {
     this.#protocol = protocol;
     this.#world = world;
-    this.#agentOn = new Map([...boxes].map(([agent, box]) => [box, agent]));
+    this.#boxes = boxes;
     this.#violated = violated;
   }
 
   /** All replicas and spares. */
   get agents(): readonly string[] {
-    return [...this.#agentOn.values()];
+    return [...this.#boxes.keys()];
   }
 
   /** The replica or spare on a box. */
   agentOn(box: string): string | undefined {
-    return this.#agentOn.get(box);
+    return this.agentsOn(box)[0];
+  }
+
+  /** A box has two while a change replaces one by the other. */
+  agentsOn(box: string): string[] {
+    return this.agents.filter((agent) => this.#boxes.get(agent) === box);
   }
 
   /** The state of a replica that runs. */
@@ -93,7 +98,7 @@ export class GroupJudge<S extends JudgedState> {
     for (const agent of this.agents) {
       const state = this.member(agent);
       const configuration = state && this.#protocol.configurationOf(state);
-      if (configuration && configuration.epoch >= (latest?.epoch ?? 0)) latest = configuration;
+      if (configuration && configuration.epoch > (latest?.epoch ?? -1)) latest = configuration;
     }
     return latest;
   }
@@ -295,10 +300,9 @@ export class Replicated {
 
   /** Whether all agents can do without the disk of a box. */
   mayLose(box: string): boolean {
-    const isSpare = this.#judges.every((judge) => {
-      const replica = judge.agentOn(box);
-      return replica === undefined || judge.mayLose(replica);
-    });
+    const isSpare = this.#judges.every((judge) =>
+      judge.agentsOn(box).every((replica) => judge.mayLose(replica))
+    );
     this.#lost ||= isSpare;
     return isSpare;
   }
