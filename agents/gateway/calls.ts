@@ -39,9 +39,23 @@ export function beginLife(state: Gateway, ctx: GatewayContext): void {
   // A box with a fixed seed draws the same number at each start.
   const life = Math.floor(ctx.random() * firstNumberMax + Math.abs(ctx.wallNow));
   state.life = life.toString(36);
-  const last = life % firstNumberMax;
+  openSessions(state, ctx);
+}
+
+/** The session with an agent that is no longer exposed stays, for its open calls, and in case it is exposed again. */
+function openSessions({ life, sessions }: Gateway, ctx: GatewayContext): void {
+  const last = parseInt(life, 36) % firstNumberMax;
   for (const agent of ctx.attrs.expose) {
-    state.sessions.set(agent, { last, acked: last, open: new Map() });
+    sessions.getOrInsertComputed(agent, () => ({ last, acked: last, open: new Map() }));
+  }
+}
+
+/** The grid has entered another stage, in which an agent that moves may have lost the open calls. */
+export function regridCalls(state: Gateway, ctx: GatewayContext): void {
+  openSessions(state, ctx);
+  for (const call of state.calls.values()) {
+    sendCopy(call, ctx);
+    call.repeatAt = ctx.now + waitMsMin;
   }
 }
 

@@ -10,7 +10,15 @@ import { internalsOf } from "../../core/host/context.ts";
 import { type GatewayAnswer, respond, stoppingAnswer, wrongMethod } from "../http/answer.ts";
 import { guardAnswerOf } from "../http/guard.ts";
 import { listen } from "../http/port.ts";
-import { beginLife, dropCall, finishCalls, lookAtCalls, openCall, takeAnswer } from "./calls.ts";
+import {
+  beginLife,
+  dropCall,
+  finishCalls,
+  lookAtCalls,
+  openCall,
+  regridCalls,
+  takeAnswer,
+} from "./calls.ts";
 import { openApiOf } from "./openapi.ts";
 import { isForEvents, openApiPath, questionOf, targetOf, unknownPath } from "./routes.ts";
 import { type Gateway, type GatewayContext, parts } from "./state.ts";
@@ -18,6 +26,7 @@ import {
   dropStream,
   endStreams,
   openStream,
+  regridStreams,
   takeEvent,
   tickStreams,
   writeStreams,
@@ -30,9 +39,19 @@ const relaying = {
   },
 };
 
+/** It keeps its port and its connections when it exposes other agents. */
+const following = {
+  "~liveAttrs": ["expose"],
+  "~regrid"(state: Gateway, ctx: GatewayContext) {
+    regridCalls(state, ctx);
+    regridStreams(state, ctx);
+  },
+};
+
 export const gateway = defineAgent({
   ...parts,
   ...relaying,
+  ...following,
   type: gatewayType,
   doc:
     "Serves the requests, queries and events of other agents by HTTP and JSON, with an OpenAPI document.",

@@ -13,6 +13,7 @@ import type { AgentId } from "../../core/id.ts";
 import {
   hearAgent,
   newSubscriber,
+  renewFeeds,
   subscribe,
   type SubscriberPorts,
   tickMs,
@@ -138,18 +139,36 @@ export function writeStreams({ streams }: Gateway, ctx: GatewayContext, most = w
   ctx.setTimer("write", 0);
 }
 
-/** The box stops. Readers come back by themselves, and are then told of the gap. */
-export function endStreams(state: Gateway, ctx: GatewayContext): void {
+/** Ends the streams of the agents that are no longer exposed. The others may have moved. */
+export function regridStreams(state: Gateway, ctx: GatewayContext): void {
+  for (const publisher of state.streams.publishers.values()) {
+    const { agent, subscriber } = publisher;
+    if (ctx.attrs.expose.includes(agent)) renewFeeds(subscriber, portsOf(state, ctx, publisher));
+    else endStreams(state, ctx, agent, errorAnswer(404, `${agent} is no longer exposed`, true));
+  }
+}
+
+/** Ends all streams, or those of one agent. Readers come back by themselves, and are then told of the gap. */
+export function endStreams(
+  state: Gateway,
+  ctx: GatewayContext,
+  only?: AgentId,
+  answer = stoppingAnswer,
+): void {
+  const isEnded = ({ agent }: Channel) => agent === (only ?? agent);
   writeStreams(state, ctx, Infinity);
   for (const [id, channel] of state.streams.channels) {
+    if (!isEnded(channel)) continue;
     const reader = channel.waiting.get(id);
-    if (reader !== undefined) turnAway(state, ctx, id, reader, stoppingAnswer);
+    if (reader !== undefined) turnAway(state, ctx, id, reader, answer);
     else {
       ctx.output("http", { type: "end", id });
       dropStream(state, ctx, id);
     }
   }
-  for (const channel of state.streams.lingering.keys()) closeChannel(state, ctx, channel);
+  for (const channel of state.streams.lingering.keys()) {
+    if (isEnded(channel)) closeChannel(state, ctx, channel);
+  }
 }
 
 function channelOf(state: Gateway, ctx: GatewayContext, agent: AgentId, topic: Topic): Channel {

@@ -60,7 +60,10 @@ export function differenceOf(
         : undefined);
     if (way !== undefined && "found" in way) refusals.push(way);
     else if (way !== undefined) passages.set(name, way);
-    words.push(...passages.get(name)?.words ?? [], ...settingsChanged(was.entry, now.entry));
+    words.push(
+      ...passages.get(name)?.words ?? [],
+      ...settingsChanged(was.entry, now.entry, definition),
+    );
   }
   for (const [name, { legs }] of passages) {
     const ids = new Set(legs.flatMap(({ agents }) => agents.map(({ id }) => id)));
@@ -161,18 +164,20 @@ function refusalOfEntry(was: DraftEntry, now: DraftEntry): Refusal | undefined {
 }
 
 /** Attrs are named without their values, which may be secrets. */
-function settingsChanged(was: DraftEntry, now: DraftEntry): string[] {
+function settingsChanged(was: DraftEntry, now: DraftEntry, definition?: AgentDefinition): string[] {
   // Those of Gobby say where it lives, or are refused.
   const attrs = Object.keys(now.type === "gobby" ? {} : { ...was.attrs, ...now.attrs })
     .filter((key) => differs(was.attrs?.[key], now.attrs?.[key]));
   const routes = [...new Set([...was.routes.keys(), ...now.routes.keys()])]
     .filter((route) => differs(was.routes.get(route), now.routes.get(route)));
+  const isLive = attrs.every((key) => definition?.["~liveAttrs"]?.includes(key));
+  const verb = isLive ? `give ${now.id}` : `restart ${now.id} with`;
   return [
     ...routes.map((route) => {
       const targets = now.routes.get(route)?.map(({ agent }) => agent).join(", ");
       return `lead the route ${route} of ${now.id} to ${targets || "no agent"}`;
     }),
-    ...attrs.length > 0 ? [`restart ${now.id} with other attrs: ${attrs.join(", ")}`] : [],
+    ...attrs.length > 0 ? [`${verb} other attrs: ${attrs.join(", ")}`] : [],
   ];
 }
 
