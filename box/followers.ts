@@ -1,25 +1,27 @@
 // What a box tells a client that follows an agent, as it says in its hello: which messages are requests, and where an agent
 // on several boxes runs. The client then sends its mail there, and saves two trips between boxes. That is told only while
-// the client gets mail through this box.
+// the client gets mail through this box. It is told its hello again whenever the box enters a stage of a change.
 
 import type { AnyMessage } from "../core/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import { whereaboutsOf, whereaboutsType } from "../core/doors.ts";
 import { takesSubscribers } from "../core/events.ts";
-import type { Grid } from "../core/grid.ts";
+import type { AgentEntry } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
-import type { AgentId, BoxId } from "../core/id.ts";
+import type { AgentId } from "../core/id.ts";
+import { movedType, type Moves } from "../core/moves.ts";
 import { doorOn, wholeType } from "../core/parts.ts";
 import { type Served, servedBy } from "../core/served.ts";
 import type { BoxOptions } from "./box_options.ts";
+import { movesFor } from "./moves.ts";
 
 /** How often a client is told at most. */
 const tellMs = 500;
 
 export interface FollowerOptions {
-  readonly box: BoxId;
-  readonly grid: Grid;
+  /** With the grid that the box runs at the time of the call. */
+  readonly options: () => BoxOptions;
   readonly host: Pick<Host, "stateOf">;
   readonly now: () => number;
   /** Sends the client a message of the box itself. */
@@ -32,33 +34,59 @@ export interface FollowerOptions {
  */
 export function welcomeFollower(
   hello: Json | undefined,
-  { box, grid: { agents }, definitions }: Pick<BoxOptions, "box" | "grid" | "definitions">,
-): { readonly serves?: Served; readonly subscribes?: boolean } {
+  options: BoxOptions,
+): { readonly serves?: Served; readonly subscribes?: boolean; readonly moves?: Moves } {
+  const { box, grid: { agents }, definitions } = options;
+  const moves = movesFor(hello, options);
   const { follows } = fieldsOf(hello);
-  if (typeof follows !== "string") return {};
+  if (typeof follows !== "string") return { ...moves && { moves } };
   const entry = agents.get(follows as AgentId) ?? agents.get(doorOn(box, follows as AgentId));
   const definition = entry && definitions.get(wholeType(entry.type));
   const serves = definition && servedBy(definition);
   const subscribes = entry !== undefined && takesSubscribers(definition ?? {});
   const isServing = serves !== undefined && serves.requests.length + serves.queries.length > 0;
-  return { ...isServing && { serves }, subscribes };
+  return { ...isServing && { serves }, subscribes, ...moves && { moves } };
 }
 
-/** A function to call before each message to the client; undefined if it follows no agent that has a door here. */
-export function follower(
-  hello: Json | undefined,
-  { box, grid, host, now, tell }: FollowerOptions,
-): (() => void) | undefined {
-  const { follows } = fieldsOf(hello);
-  if (typeof follows !== "string") return undefined;
-  const door = grid.agents.get(doorOn(box, follows as AgentId));
-  if (door === undefined) return undefined;
-  let silentUntil = -Infinity;
-  return () => {
-    if (now() < silentUntil) return;
-    silentUntil = now() + tellMs;
+/** A client of a box, which may follow some of its agents. */
+export class Follower {
+  readonly #hello: Json | undefined;
+  readonly #parts: FollowerOptions;
+  /** The door of the agent that it follows, if that has one here. */
+  #door: AgentEntry | undefined;
+  #silentUntil = -Infinity;
+
+  constructor(hello: Json | undefined, parts: FollowerOptions) {
+    this.#hello = hello;
+    this.#parts = parts;
+    this.#findDoor();
+  }
+
+  /** Call this before each message to the client. */
+  guide(): void {
+    const door = this.#door;
+    if (door === undefined) return;
+    const { options, host, now, tell } = this.#parts;
+    if (now() < this.#silentUntil) return;
+    this.#silentUntil = now() + tellMs;
+    const { box, grid } = options();
     const state = host.stateOf(door.id);
     const known = state && whereaboutsOf(door, state, grid);
     if (known?.boxes.some((each) => each !== box)) tell({ type: whereaboutsType, ...known });
-  };
+  }
+
+  /** The box runs another grid now. */
+  follow(): void {
+    const { options, tell } = this.#parts;
+    this.#findDoor();
+    this.#silentUntil = -Infinity;
+    const welcome = welcomeFollower(this.#hello, options());
+    if (welcome.moves !== undefined) tell({ type: movedType, ...welcome });
+  }
+
+  #findDoor(): void {
+    const { box, grid } = this.#parts.options();
+    const { follows } = fieldsOf(this.#hello);
+    if (typeof follows === "string") this.#door = grid.agents.get(doorOn(box, follows as AgentId));
+  }
 }

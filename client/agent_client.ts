@@ -11,7 +11,7 @@ import type {
   Question as Written,
   Received,
 } from "../core/agent.ts";
-import { copyJson, type Json } from "../core/data/data.ts";
+import { copyJson } from "../core/data/data.ts";
 import { type Whereabouts, whereaboutsType } from "../core/doors.ts";
 import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
@@ -23,11 +23,11 @@ import { answerField, receiptType, validateIdempotencyKey, withoutTags } from ".
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { mailHead } from "../transport/wire.ts";
+import { type BoxLink, BoxLinks, type Welcome } from "./box_links.ts";
 import { ById } from "./by_id.ts";
 import { possibleMs } from "./gobby_channel.ts";
-import { Lane } from "./lane.ts";
+import { backoffMax, Lane, type Ways } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
-import { ClientLink, withAddress } from "./link.ts";
 import { errorOfFailure, formatPlain, formatTagged, kindOf, type Question } from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscriptions.ts";
@@ -82,7 +82,7 @@ export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage
 export interface AgentClientOptions {
   /** The agent's name in the grid file. */
   readonly agent: string;
-  /** The addresses of its boxes: those in its `boxes`, or the one in its `box`. */
+  /** The addresses of its boxes: those in its `boxes`, or the one in its `box`. The client follows it when the grid is changed. */
   readonly boxes: readonly string[];
   /** How long a question may take before it fails; default 10 s. */
   readonly deadlineMs?: number;
@@ -114,6 +114,12 @@ export interface QuestionOptions {
 const questionsPerMs = 1000;
 
 /**
+ * While an agent moves, questions are lost for a moment. So for some time after each stage of a change, the client repeats
+ * them sooner.
+ */
+const hurry = { forMs: 2000, retryMs: 60, backoffMax: 2 } as const;
+
+/**
  * A client of one agent of a grid, which may have a `box` or several `boxes`. Questions are asked concurrently.
  * They reach the agent in the order in which they were asked, unless one is lost and has to be repeated.
  *
@@ -137,11 +143,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   /** The name by which the agent knows this client, as `ctx.from`: new for each client. */
   readonly id: AgentId = agentId(`client-${crypto.randomUUID()}`);
   readonly #options: AgentClientOptions;
-  readonly #links: readonly ClientLink[];
-  /** Why each box without a link has none, by its place in `boxes`. */
-  readonly #problems = new Map<number, string>();
-  /** The places of the boxes, by the names that they have in the grid. */
-  readonly #places = new Map<Json | undefined, number>();
+  readonly #links: BoxLinks;
+  readonly #ways: Ways<Question>;
   /** What each box with a link has said of the agent, by its place. */
   readonly #served = new Map<number, Served>();
   readonly #head: string;
@@ -153,6 +156,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   /** One timer for all questions, and when it goes off. It is not stopped when they are answered. */
   #timer: ReturnType<typeof setTimeout> | undefined;
   #timerAt = Infinity;
+  #hurriesUntil = -Infinity;
   #asked = 0;
   /** All questions up to this number have ended. */
   #acked = 0;
@@ -166,57 +170,46 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
     const self = agentId(agent);
     this.#head = mailHead(this.id, self);
-    this.#lanes = [
-      new Lane({
-        retryMs: retryMs === Infinity ? retryMs : possibleMs(retryMs),
-        linkedFrom: (first) =>
-          boxes.map((_, step) => (first + step) % boxes.length)
-            .find((place) => !this.#problems.has(place)),
-        send: (place, question) => this.#send(question, place),
-        wake: (at) => this.#wake(at),
-      }),
-    ];
+    const ownMs = retryMs === Infinity ? retryMs : possibleMs(retryMs);
+    const isHurried = () => this.#hurriesUntil > 0 && performance.now() < this.#hurriesUntil;
+    this.#ways = {
+      get retryMs() {
+        return isHurried() && ownMs < Infinity ? Math.min(ownMs, hurry.retryMs) : ownMs;
+      },
+      get backoffMax() {
+        return isHurried() ? hurry.backoffMax : backoffMax;
+      },
+      linkedFrom: (first) => this.#links.usableFrom(first)[0],
+      send: (place, question) => this.#send(question, place),
+      wake: (at) => this.#wake(at),
+    };
+    this.#lanes = [new Lane(this.#ways)];
+    this.#links = new BoxLinks({
+      addresses: boxes,
+      transport,
+      client: this.id,
+      hello: { follows: self },
+      wanted: agent,
+      receive: ({ from, message }, through) => {
+        if (from === self) this.#takeAnswer(message, through.place);
+        else if (from === failureSender(self)) this.#takeFailure(message, through.place);
+        else if (message.type === whereaboutsType && from === through.box) {
+          this.#followAgent(message as AnyMessage & Whereabouts, through);
+        }
+      },
+      up: ({ place }, welcome) => this.#linked(place, welcome),
+      down: ({ place }) => {
+        this.#served.delete(place);
+        this.#linksChanged();
+      },
+      moved: () => this.#beginAnew(),
+    });
     this.#subscriptions = new Subscriptions({
       agent,
-      boxes,
-      problems: this.#problems,
+      links: this.#links,
       placeOf: (shard) => (this.#lanes[shard] ?? this.#lanes[0])?.place,
-      send: (place, message) => this.#links[place]?.send({ from: this.id, to: self, message }),
-    });
-    this.#links = boxes.map((address, place) => {
-      this.#problems.set(place, `${address} does not answer`);
-      return new ClientLink({
-        transport,
-        address,
-        boxes,
-        client: this.id,
-        hello: { follows: self },
-        random: Math.random,
-        receive: ({ from, message }) => {
-          if (from === self) this.#takeAnswer(message, place);
-          else if (from === failureSender(self)) this.#takeFailure(message, place);
-          else if (message.type === whereaboutsType && this.#places.get(from) === place) {
-            this.#followAgent(message as AnyMessage & Whereabouts, place);
-          }
-        },
-        up: (box, { serves, subscribes }) => {
-          this.#served.set(place, readServed(serves));
-          for (const question of this.#questions.all()) {
-            const problem = question.sent === 0 ? this.#validateKeyed(question) : undefined;
-            if (problem !== undefined) this.#fail(question, new OperationError(true, problem));
-          }
-          this.#places.set(box, place);
-          this.#problems.delete(place);
-          // First, so that a subscription hears what the questions after it cause.
-          this.#subscriptions.linked(place, subscribes);
-          this.#linksChanged();
-        },
-        down: (reason) => {
-          this.#served.delete(place);
-          this.#problems.set(place, withAddress(address, reason));
-          this.#linksChanged();
-        },
-      });
+      send: (place, message) =>
+        this.#links.all[place]?.link?.send({ from: this.id, to: self, message }),
     });
   }
 
@@ -267,7 +260,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     for (const question of this.#questions.all()) {
       this.#fail(question, new OperationError(question.sent === 0, "The client was closed"));
     }
-    await Promise.all(this.#links.map((link) => link.close()));
+    await this.#links.close();
   }
 
   /** Does what `close` does, at the end of an `await using` block. */
@@ -336,7 +329,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
 
   /** Returns whether the link has taken the question. */
   #send(question: Question, place: number): boolean {
-    const [link, served] = [this.#links[place], this.#served.get(place)];
+    const [link, served] = [this.#links.all[place]?.link, this.#served.get(place)];
     if (link === undefined || served === undefined) return false;
     const kind = kindOf(question.type, served);
     if (question.sent === 0) {
@@ -400,7 +393,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   /** A box says where the agent runs. It knows best about the shards that it passes this client's questions to. */
-  #followAgent({ boxes, by }: Whereabouts, teller: number): void {
+  #followAgent({ boxes, by }: Whereabouts, teller: BoxLink): void {
+    if (!this.#links.isCurrent(teller)) return;
     const now = performance.now();
     const [whole] = this.#lanes;
     if (whole !== undefined && this.#by === undefined && by !== undefined) {
@@ -410,8 +404,35 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       this.#lanes = whole.split(boxes.length, assign);
     }
     for (const [shard, lane] of this.#lanes.entries()) {
-      const place = this.#places.get(boxes[shard] ?? null);
-      if (place !== undefined && lane.place === teller) lane.followAgent(place, now);
+      const place = this.#links.to(boxes[shard] ?? null)?.place;
+      if (place !== undefined && lane.place === teller.place) lane.followAgent(place, now);
+    }
+  }
+
+  #linked(place: number, { serves, subscribes }: Welcome): void {
+    this.#served.set(place, readServed(serves));
+    for (const question of this.#questions.all()) {
+      const problem = question.sent === 0 ? this.#validateKeyed(question) : undefined;
+      if (problem !== undefined) this.#fail(question, new OperationError(true, problem));
+    }
+    // First, so that a subscription hears what the questions after it cause.
+    this.#subscriptions.linked(place, subscribes);
+    this.#linksChanged();
+  }
+
+  /** The grid has entered another stage: the agent may have other shards, and may have lost the open questions. */
+  #beginAnew(): void {
+    const now = performance.now();
+    // The first hello may tell of a change that is long over.
+    if (this.#served.size > 0) this.#hurriesUntil = now + hurry.forMs;
+    const place = this.#lanes[0]?.place;
+    const lane = new Lane(this.#ways, place === undefined ? place : this.#ways.linkedFrom(place));
+    this.#by = undefined;
+    this.#lanes = [lane];
+    for (const question of this.#questions.all()) {
+      question.shard = 0;
+      question.isDeferred = false;
+      lane.add(question, now);
     }
   }
 
@@ -448,7 +469,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const fate = isDeferred
       ? `${agent} has taken ${type}, and not answered yet`
       : `if ${agent} dropped ${type}, the log of its box says why`;
-    const reasons = [...this.#problems.values(), ...sent === 0 ? [] : [fate]];
+    const reasons = [...this.#links.problems, ...sent === 0 ? [] : [fate]];
     const why = ["there was no answer in time", ...reasons].join("; ");
     return new OperationError(sent === 0 || kind === "query", why, "timeout");
   }

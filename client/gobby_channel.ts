@@ -96,6 +96,7 @@ export class GobbyChannel {
       definition: gobbyClient,
       attrs: { servers: names, sessionTtlMs, deadlineMs },
       peers: servers,
+      peersAttr: "servers",
       peerType: "gobby_server",
       transport,
       receive: (message) => this.#receive(message),

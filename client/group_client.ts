@@ -80,7 +80,6 @@ export class GroupClient implements AsyncDisposable {
   /** The name by which the group knows this client: new for each, so that no two ever share a session. */
   readonly id: AgentId;
   readonly #guest: Guest;
-  readonly #names: readonly string[];
   readonly #calls: Calls<Done>;
   #numbers = 0;
   #closed = false;
@@ -92,11 +91,11 @@ export class GroupClient implements AsyncDisposable {
     if (names.length === 0) {
       throw new RangeError("Cannot be a client of no replicas, expected at least one");
     }
-    this.#names = names;
     this.#guest = new Guest({
       definition: vrClient,
       attrs: { replicas: names, ...deadlineMs === undefined ? {} : { deadlineMs } },
       peers: replicas,
+      peersAttr: "replicas",
       peerType: "vr_replica",
       transport,
       receive: (message) => this.#answer(message),
@@ -141,12 +140,14 @@ export class GroupClient implements AsyncDisposable {
     const { epoch, primary, members, present } = outcome;
     const named = new Map(members.map(({ agent, incarnation }) => [String(agent), incarnation]));
     const there = new Map(present.map(({ agent, incarnation }) => [String(agent), incarnation]));
-    const replicas = [...new Set([...this.#names, ...named.keys()])].map((id): GroupReplica => {
-      const [incarnation, found] = [named.get(id), there.get(id)];
-      const isMember = incarnation !== undefined;
-      if (found === undefined) return { id, isMember, state: "silent" };
-      return { id, isMember, state: !isMember || incarnation === found ? "present" : "lost" };
-    });
+    const replicas = [...new Set([...this.#guest.peers, ...named.keys()])].map(
+      (id): GroupReplica => {
+        const [incarnation, found] = [named.get(id), there.get(id)];
+        const isMember = incarnation !== undefined;
+        if (found === undefined) return { id, isMember, state: "silent" };
+        return { id, isMember, state: !isMember || incarnation === found ? "present" : "lost" };
+      },
+    );
     return { epoch, primary, replicas };
   }
 

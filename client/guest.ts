@@ -9,17 +9,19 @@ import type { Batch, Envelope } from "../core/envelope.ts";
 import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import type { Moves } from "../core/moves.ts";
 import { QuickChecks } from "../core/quick_check.ts";
-import { deriveSeed, seededRandom } from "../core/random.ts";
 import { describeMismatch } from "../core/schema.ts";
 import type { Transport } from "../transport/transport.ts";
-import { ClientLink, withAddress } from "./link.ts";
+import { type BoxLink, BoxLinks } from "./box_links.ts";
 
 export interface GuestOptions {
   /** What its name begins with, for people; default `client`. */
   readonly name?: string | undefined;
   readonly definition: AgentDefinition;
   readonly attrs: { readonly [name: string]: Json };
+  /** The attr with the ids of the peers. It is set anew when the grid is changed. */
+  readonly peersAttr?: string;
   /** The agents it talks to: their ids in the grid, and the addresses of their boxes. */
   readonly peers: Readonly<Record<string, string>>;
   /** The type of all of them. */
@@ -54,11 +56,13 @@ export class Guest {
   readonly #options: GuestOptions;
   readonly #host: Host;
   readonly #checks = new QuickChecks();
-  readonly #links = new Map<string, ClientLink>();
+  readonly #links: BoxLinks;
+  /** Its peers, and the addresses of their boxes. They change with the grid. */
+  #peers: GuestOptions["peers"];
+  /** What it tells each box that it connects to. */
+  readonly #hello: { peers: string[] };
   /** The last messages to each address since it last sent anything. */
   readonly #unanswered = new Map<string, Envelope[]>();
-  /** Why each address that has no link has none. */
-  readonly #problems = new Map<string, string>();
   /** The addresses from which an agent has answered. */
   readonly #heard = new Set<string>();
   /** When the first message was sent that no peer has answered since. */
@@ -84,26 +88,27 @@ export class Guest {
       // `performance.now()` stands still while the machine is suspended.
       wallNow: () => Date.now(),
     });
-    for (const address of new Set(Object.values(peers))) {
-      this.#problems.set(address, `${address} does not answer`);
-      const link: ClientLink = new ClientLink({
-        transport,
-        address,
-        boxes: Object.values(peers),
-        client: this.id,
-        random: seededRandom(deriveSeed(seed, address)),
-        receive: (envelope) => this.#receive(address, envelope),
-        // The agent would repeat its requests by itself, but not at once. Duplicates are harmless, since any network
-        // may cause them.
-        up: () => {
-          this.#problems.delete(address);
-          this.#unanswered.get(address)?.forEach((envelope) => link.send(envelope));
-        },
-        down: (reason) => this.#problems.set(address, withAddress(address, reason)),
-      });
-      this.#links.set(address, link);
-    }
+    this.#peers = peers;
+    this.#hello = { peers: Object.keys(peers) };
+    this.#links = new BoxLinks({
+      addresses: [...new Set(Object.values(peers))],
+      transport,
+      client: this.id,
+      hello: this.#hello,
+      wanted: "a member of the group",
+      receive: (envelope, { address }) => this.#receive(address, envelope),
+      // The agent would repeat its requests by itself, but not at once. Duplicates are harmless, since any network
+      // may cause them.
+      up: ({ address, link }) => this.#unanswered.get(address)?.forEach((each) => link?.send(each)),
+      down() {},
+      moved: (moves) => this.#follow(moves),
+    });
     this.#carryOut(this.#host.boot(performance.now()));
+  }
+
+  /** The ids of its peers. */
+  get peers(): string[] {
+    return Object.keys(this.#peers);
   }
 
   /** @throws {TypeError} if the agent's protocol refuses a message: there would never be an answer. */
@@ -127,8 +132,8 @@ export class Guest {
   }
 
   #problemsOfPeers(): string[] {
-    return Object.entries(this.#options.peers).flatMap(([name, address]) => {
-      const problem = this.#problems.get(address);
+    return Object.entries(this.#peers).flatMap(([name, address]) => {
+      const problem = this.#linkTo(address)?.problem;
       if (problem !== undefined) return [problem];
       // One that has answered before may just have nothing to say, as while there is no master.
       if (this.#heard.has(address) || !this.#unanswered.has(address)) return [];
@@ -144,7 +149,26 @@ export class Guest {
     this.#closed = true;
     clearTimeout(this.#timer);
     clearTimeout(this.#silence);
-    await Promise.all(Array.from(this.#links.values(), (link) => link.close()));
+    await this.#links.close();
+  }
+
+  #linkTo(address: string): Readonly<BoxLink> | undefined {
+    return this.#links.all.findLast((each) => each.address === address);
+  }
+
+  /** The agent goes on with other peers. It keeps its state, and so its session. */
+  #follow({ places }: Moves): void {
+    const peers = Object.fromEntries(
+      places.map(({ agent, box, address }) => [agent, this.#links.to(box)?.address ?? address]),
+    );
+    const { definition, attrs, peersAttr } = this.#options;
+    if (places.length === 0 || peersAttr === undefined || this.#closed) return;
+    this.#peers = peers;
+    this.#hello.peers = this.peers;
+    const options = { ...this.#options, peers, attrs: { ...attrs, [peersAttr]: this.peers } };
+    const definitions = new Map([[definition.type, definition]]);
+    const { batch } = this.#host.regrid(performance.now(), gridOf(this.id, options), definitions);
+    this.#carryOut(batch);
   }
 
   // Accepts mail only from agents that live in the sending box.
@@ -152,8 +176,7 @@ export class Guest {
     this.#unanswered.delete(address);
     this.#silentSince = undefined;
     this.#heard.add(address);
-    const { peers } = this.#options;
-    if (envelope.to === this.id && peers[envelope.from] === address) this.#step(envelope);
+    if (envelope.to === this.id && this.#peers[envelope.from] === address) this.#step(envelope);
   }
 
   #step(envelope?: Envelope): void {
@@ -183,7 +206,7 @@ export class Guest {
   #send(address: string, envelope: Envelope): void {
     const unanswered = this.#unanswered.get(address) ?? [];
     this.#unanswered.set(address, [...unanswered, envelope].slice(-unansweredMax));
-    this.#links.get(address)?.send(envelope);
+    this.#linkTo(address)?.link?.send(envelope);
     if (this.#silentSince !== undefined) return;
     this.#silentSince = performance.now();
     if (this.#silence === undefined) this.#listen(silentMs);
@@ -199,7 +222,7 @@ export class Guest {
       const restMs = this.#silentSince + silentMs - performance.now();
       if (restMs > 0) return this.#listen(restMs);
       const problems = this.#problemsOfPeers();
-      if (problems.length === Object.keys(this.#options.peers).length) silent(problems.join("; "));
+      if (problems.length === this.peers.length) silent(problems.join("; "));
       else this.#listen(silentMs);
     }, ms);
   }

@@ -14,7 +14,7 @@
 export const probesMin = 64;
 
 /** Waits between repetitions double, up to this many times the first one. */
-const backoffMax = 16;
+export const backoffMax = 16;
 
 /** How long a lane that moves waits for the next answer at most, before it repeats the open questions. */
 const settleMsMax = 50;
@@ -42,6 +42,8 @@ export interface Asked {
 export interface Ways<Q> {
   /** The wait before the first repetition; infinite if nothing is ever repeated. */
   readonly retryMs: number;
+  /** In place of {@linkcode backoffMax}. */
+  readonly backoffMax?: number;
   /** The first place from this one on, round the list, that has a link. */
   linkedFrom(place: number): number | undefined;
   /** Returns whether the link has taken the question. */
@@ -187,7 +189,7 @@ export class Lane<Q extends Asked> {
   }
 
   #waitMs(repetitions: number): number {
-    return this.#ways.retryMs * (repetitions === 0 ? 1 : Math.min(2 ** repetitions, backoffMax));
+    return this.#ways.retryMs * Math.min(2 ** repetitions, this.#ways.backoffMax ?? backoffMax);
   }
 
   #send(question: Q, place: number, now: number): boolean {

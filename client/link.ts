@@ -47,8 +47,8 @@ export interface ClientLinkOptions {
   readonly receive: (envelope: Envelope) => void;
   /** The link is up, and the box has greeted with this name and this hello. */
   readonly up: (box: Json | undefined, hello: { readonly [key: string]: Json | undefined }) => void;
-  /** The link is down, or dialling failed, for this reason. */
-  readonly down: (reason: string) => void;
+  /** The link is down, or dialling failed, for this reason. With `isRefused`, it is the box's own. */
+  readonly down: (reason: string, isRefused?: boolean) => void;
 }
 
 /** The reason why a link is down, with its address in it once. */
@@ -78,7 +78,7 @@ export class ClientLink {
             void pause(unusedMs, this.#end.signal).then(() => connection.close()),
         }),
       use: (connection) => this.#use(connection),
-      failed: down,
+      failed: (reason) => down(reason),
       random,
       dialMs: 1000,
       redialMsMax: 250,
@@ -136,7 +136,7 @@ export class ClientLink {
           }
         }
       },
-      closed: (reason) => down(reason),
+      closed: (reason) => down(reason, isRefused),
     });
     this.#link = link;
     link.send(

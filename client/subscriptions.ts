@@ -16,16 +16,15 @@ import {
   type Topic,
   unsubscribe,
 } from "../core/subscriber.ts";
+import type { BoxLinks } from "./box_links.ts";
 import { possibleMs } from "./gobby_channel.ts";
 import { OperationError } from "./operation_error.ts";
 import { Inbox, type SubscribeOptions } from "./subscription.ts";
 
-/** The links of a client, by the place of their box in `boxes`. */
+/** The links of a client, by their places. */
 export interface SubscriptionWays {
   readonly agent: string;
-  readonly boxes: readonly string[];
-  /** Why each box without a link has none. */
-  readonly problems: ReadonlyMap<number, string>;
+  readonly links: BoxLinks;
   /** The box that the questions for a shard go through. */
   placeOf(shard: number): number | undefined;
   send(place: number, message: AnyMessage): void;
@@ -103,7 +102,7 @@ export class Subscriptions {
 
   /** A link is up. `subscribes` is from the hello of its box. */
   linked(place: number, subscribes: Json | undefined): void {
-    const box = this.#ways.boxes[place];
+    const box = this.#ways.links.all[place]?.address;
     if (subscribes === true) this.#refusals.delete(place);
     else if (subscribes === false) {
       this.#refusals.set(place, `${box} has no agent of that name that takes mail from clients`);
@@ -119,17 +118,21 @@ export class Subscriptions {
 
   #tick(): void {
     tickSubscriber(this.#subscriber, this.#ports);
-    if (this.#refusals.size < this.#ways.boxes.length) return;
-    const why = [...this.#refusals.values()].join("; ");
+    const refusals = this.#openRefusals();
+    if (refusals.length < this.#ways.links.open.length) return;
+    const why = refusals.join("; ");
     for (const readers of this.#topics.values()) if (!readers.hasStarted) this.#fail(readers, why);
+  }
+
+  #openRefusals(): string[] {
+    return this.#ways.links.open.flatMap(({ place }) => this.#refusals.get(place) ?? []);
   }
 
   /** Goes the way of the questions, and with each repetition through the next box, since one may be cut off. */
   #send(wish: Subscribe, attempt: number): void {
-    const { boxes, problems, placeOf, send } = this.#ways;
-    const first = placeOf(wish.shard) ?? 0;
-    const places = boxes.map((_, step) => (first + step) % boxes.length)
-      .filter((place) => !problems.has(place) && !this.#refusals.has(place));
+    const { links, placeOf, send } = this.#ways;
+    const places = links.usableFrom(placeOf(wish.shard) ?? 0)
+      .filter((place) => !this.#refusals.has(place));
     const place = places[attempt % places.length];
     if (place !== undefined) send(place, wish);
   }
@@ -160,11 +163,11 @@ export class Subscriptions {
   }
 
   #late(): OperationError {
-    const { agent, problems } = this.#ways;
+    const { agent, links } = this.#ways;
     const reasons = [
       "there was no answer in time",
-      ...problems.values(),
-      ...this.#refusals.values(),
+      ...links.problems,
+      ...this.#openRefusals(),
     ];
     return new OperationError(
       true,

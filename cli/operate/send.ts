@@ -10,6 +10,7 @@ import { printable } from "../../core/escape.ts";
 import { failureSender } from "../../core/failure.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
+import { readMoves } from "../../core/moves.ts";
 import { doorOn } from "../../core/parts.ts";
 import { describeMismatch } from "../../core/schema.ts";
 import { readServed } from "../../core/served.ts";
@@ -78,16 +79,22 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     if (problem !== undefined) throw new UsageError(problem);
     const transport = await openClientTransport(grid, call);
     const question = { id: agentId(name), client, transport, message, timeoutMs, key };
-    const addressOf = ({ box }: AgentEntry) => addresses.get(box) ?? box;
+    const places = new Map([first, ...others].map(({ box }) => [box, addresses.get(box) ?? box]));
+    const learn = (box: BoxId, address: string) =>
+      places.set(box, places.get(box) ?? addresses.get(box) ?? address);
     let endsAt = 0;
-    const outcome = await askAny([first, ...others], path, (entry) => {
+    const askAt = (box: BoxId, address: string) => {
       endsAt = performance.now() + timeoutMs;
-      return ask({ ...question, box: entry.box, address: addressOf(entry) });
+      return ask({ ...question, box, address, learn });
+    };
+    const outcome = await askAny(places, path, askAt, async () => {
+      const rest = [...addresses].filter(([box]) => !places.has(box));
+      await Promise.all(rest.map(([, address]) => askWhere({ ...question, address, learn })));
     });
     const answer = typeof outcome !== "string" ? outcome : await askRepeatedly({
       ...question,
       kind: outcome,
-      addresses: [first, ...others].map(addressOf),
+      addresses: [...places.values()],
       isById: key === undefined && call.value("as") !== undefined &&
         Number.isSafeInteger(message.id) &&
         definition?.keyedBy !== "id",
@@ -153,20 +160,29 @@ class NotSentError extends Error {}
 /** The answer to a message; or, if that must be repeated and so was not sent, what it is. */
 type Outcome = AnyMessage | "request" | "query";
 
-/** Asks the first box of the grid file `grid` that can be reached. */
+/**
+ * Asks the first box that can be reached, and has the agent. `places` grows when a box tells that the agent has moved.
+ *
+ * @param lookAround Asks the other boxes of the grid file `grid` where the agent is.
+ */
 async function askAny(
-  entries: readonly AgentEntry[],
+  places: ReadonlyMap<BoxId, string>,
   grid: string,
-  askAt: (entry: AgentEntry) => Promise<Outcome>,
+  askAt: (box: BoxId, address: string) => Promise<Outcome>,
+  lookAround: () => Promise<void>,
 ): Promise<Outcome> {
   const reasons: string[] = [];
-  for (const entry of entries) {
+  let hasLooked = false;
+  for (const [box, address] of places) {
     try {
-      return await askAt(entry);
+      return await askAt(box, address);
     } catch (error) {
       if (!(error instanceof NotSentError)) throw error;
       reasons.push(error.message);
     }
+    if (hasLooked || reasons.length < places.size) continue;
+    hasLooked = true;
+    await lookAround();
   }
   throw new Error([...reasons, `To start the grid: ovid box ${grid}`].join("\n"));
 }
@@ -180,11 +196,33 @@ interface Question {
   readonly message: AnyMessage;
   readonly timeoutMs: number;
   readonly key: string | undefined;
+  /** Gets each box that has the agent, if the grid has been changed. */
+  readonly learn: (box: BoxId, address: string) => void;
+}
+
+/** Learns from the hello of a box where the agent is. */
+async function askWhere({ id, client, transport, address, learn }: Omit<Question, "box">) {
+  const done = Promise.withResolvers<void>();
+  const link = new ClientLink({
+    transport,
+    address,
+    client,
+    hello: { follows: id },
+    random: Math.random,
+    receive() {},
+    up: (_box, { moves }) => {
+      for (const { box, address } of readMoves(moves)?.places ?? []) learn(box as BoxId, address);
+      done.resolve();
+    },
+    down: () => done.resolve(),
+  });
+  await done.promise;
+  await link.close();
 }
 
 /** Sends the message once, since the agent may not expect duplicates from a person. */
 async function ask(
-  { id, client, box, transport, address, message, timeoutMs, key }: Question,
+  { id, client, box, transport, address, message, timeoutMs, key, learn }: Question,
 ): Promise<Outcome> {
   const perhapsDone =
     `The message may have had an effect; to repeat it as the same client, use --as ${client}`;
@@ -203,7 +241,10 @@ async function ask(
       const why = JSON.stringify(envelope.message["why"]);
       answer.reject(new Error(`Agent ${id} threw ${why}. The message had no effect`));
     },
-    up: (_box, { serves }) => {
+    up: (_box, { serves, moves }) => {
+      const { isHere = true, places = [] } = readMoves(moves) ?? {};
+      for (const place of places) learn(place.box as BoxId, place.address);
+      if (!isHere) return answer.reject(new NotSentError(`Box ${box} does not have agent ${id}`));
       const kind = kindOf(message.type, readServed(serves));
       if (key !== undefined && kind !== "request") {
         const why = `agent ${id} does not declare it in requests`;

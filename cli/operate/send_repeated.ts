@@ -1,7 +1,7 @@
 // How `ovid send` asks a request or a query: again and again, through each box in turn, until it is answered or its time
 // is over. `AgentClient` will not do, since --as names the client, and a late answer to an earlier run must not count.
 
-import { ClientLink } from "../../client/link.ts";
+import { type BoxLink, BoxLinks } from "../../client/box_links.ts";
 import { errorOfFailure, kindOf } from "../../client/question.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { shellWord } from "../../core/config/wording.ts";
@@ -58,8 +58,8 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
   const advice = kind === "query" ? "" : `. To repeat it safely within a day, use ${flag}`;
   const answer = Promise.withResolvers<AnyMessage>();
   /** The links to boxes that recognize a repetition. The last copy went through the first. */
-  let ready: ClientLink[] = [];
-  const problems = new Map<string, string>();
+  let ready: BoxLink[] = [];
+  let waits = 0;
   let copies = 0;
   let isTaken = false;
   let retry: ReturnType<typeof setTimeout> | undefined;
@@ -68,8 +68,9 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
     clearTimeout(retry);
     if (ready[0] === undefined) return;
     ready = [...ready.slice(1), ready[0]];
-    ready[0]?.send({ from: client, to: id, message: sent });
-    retry = setTimeout(sendCopy, Math.min(retryMsMin * 2 ** copies++, retryMsMax));
+    ready[0]?.link?.send({ from: client, to: id, message: sent });
+    copies++;
+    retry = setTimeout(sendCopy, Math.min(retryMsMin * 2 ** waits++, retryMsMax));
   }
 
   function receive(from: AgentId, message: AnyMessage): void {
@@ -90,29 +91,29 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
       : kind === "query"
       ? "A query has no effect"
       : `The request may have had an effect${advice}`;
-    return [`No answer from agent ${id} within ${timeoutMs} ms. ${fate}`, ...problems.values()]
+    return [`No answer from agent ${id} within ${timeoutMs} ms. ${fate}`, ...links.problems]
       .join("\n");
   }
 
-  const links = addresses.map((address) => {
-    const link: ClientLink = new ClientLink({
-      transport,
-      address,
-      boxes: addresses,
-      client,
-      hello: { follows: id },
-      random: Math.random,
-      receive: ({ from, message }) => receive(from, message),
-      up: (_box, { serves }) => {
-        problems.delete(address);
-        if (kindOf(type, readServed(serves)) === kind && ready.push(link) === 1) sendCopy();
-      },
-      down: (reason) => {
-        problems.set(address, `Cannot reach ${address}: ${reason}`);
-        ready = ready.filter((each) => each !== link);
-      },
-    });
-    return link;
+  const links: BoxLinks = new BoxLinks({
+    addresses,
+    transport,
+    client,
+    hello: { follows: id },
+    wanted: id,
+    describe: (address, reason) => `Cannot reach ${address}: ${reason}`,
+    receive: ({ from, message }) => receive(from, message),
+    up: (link, { serves }) => {
+      // The box has entered another stage of a change, in which the last copy may have been lost.
+      const isAgain = ready.includes(link);
+      if (isAgain) waits = 0;
+      else if (kindOf(type, readServed(serves)) === kind) ready.push(link);
+      else return;
+      if (isAgain || ready.length === 1) sendCopy();
+    },
+    down: (link) => {
+      ready = ready.filter((each) => each !== link);
+    },
   });
   const timer = setTimeout(
     () => answer.reject(new Error(describeTimeout())),
@@ -121,7 +122,7 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
   try {
     return await answer.promise;
   } finally {
-    await Promise.all(links.map((link) => link.close()));
+    await links.close();
     clearTimeout(timer);
     clearTimeout(retry);
   }

@@ -1,0 +1,54 @@
+// Where the agents that a client follows are, in the stage that a box runs (see core/moves.ts). The client's hello names
+// them: `follows` has one agent of the grid file, and `peers` the replicas of a group, or the servers of Gobby.
+
+import { standingBy } from "../core/change.ts";
+import type { Json } from "../core/data/data.ts";
+import { fieldsOf } from "../core/data/record.ts";
+import { type AgentEntry, type Grid, isOn } from "../core/grid.ts";
+import type { AgentId } from "../core/id.ts";
+import type { Moves } from "../core/moves.ts";
+import { groupOf, isPartOf, nameOfDoor, roleOf } from "../core/parts.ts";
+import type { BoxOptions } from "./box_options.ts";
+
+/** Undefined if the client follows nothing, or the grid has never been changed. */
+export function movesFor(hello: Json | undefined, options: BoxOptions): Moves | undefined {
+  const { box, grid, stewardship, addressOf = (box) => box } = options;
+  const { follows, peers } = fieldsOf(hello);
+  if (typeof follows !== "string" && !Array.isArray(peers)) return undefined;
+  if (stewardship?.standsBy) return { number: 0, stage: standingBy, isHere: false, places: [] };
+  if (stewardship?.progress === undefined) return undefined;
+  const { change: { number }, stage } = stewardship.progress;
+  const entries = Array.isArray(peers) ? kinOf(peers, options) : homesOf(follows as AgentId, grid);
+  const isHere = Array.isArray(peers)
+    ? entries.some((entry) => entry.box === box)
+    : isOn(box, follows as AgentId, grid);
+  const places = entries.map(({ id, box }) => ({ agent: id, box, address: addressOf(box) }));
+  return { number, stage, isHere, places };
+}
+
+/** One agent on each box that has the agent `name`, or can run it. */
+function homesOf(name: AgentId, { agents }: Grid): AgentEntry[] {
+  const all = [...agents.values()];
+  const hasDoors = all.some(({ id, box }) => nameOfDoor(box, id) === name);
+  const homes = all.filter(({ id, type }) =>
+    id === name || hasDoors && isPartOf(id, name) && roleOf(type) !== "door"
+  );
+  return [...new Map(homes.map((entry) => [entry.box, entry])).values()];
+}
+
+/** The servers or replicas that belong with those of these names, which the grid may no longer have. */
+function kinOf(names: readonly unknown[], { grid, definitions }: BoxOptions): AgentEntry[] {
+  const all = [...grid.agents.values()];
+  const isServer = ({ type }: AgentEntry) => type === "gobby_server";
+  const named = all.filter(({ id }) => names.includes(id));
+  // A service numbers its agents: `locks/s1`, `locks/r1`.
+  const stemOf = (id: unknown) => groupOf(String(id)) && String(id).replace(/\d+(of\d+)?$/, "");
+  const stems = names.map(stemOf).filter((stem) => stem !== "");
+  return all.filter((entry) => {
+    if (named.includes(entry)) return true;
+    if (!isServer(entry) && definitions.get(entry.type)?.replica === undefined) return false;
+    const fellows = isServer(entry) ? entry.attrs.servers : entry.attrs.replicas;
+    return stems.includes(stemOf(entry.id)) ||
+      Array.isArray(fellows) && fellows.some((id) => names.includes(String(id)));
+  });
+}

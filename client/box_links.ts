@@ -1,0 +1,182 @@
+// A client's links to the boxes of its agents. They begin at the addresses that the program gave, and follow the changes
+// of the grid (core/moves.ts): each box that is named gets a link, and a link ends when its box is of no more use.
+
+import type { Json } from "../core/data/data.ts";
+import type { Envelope } from "../core/envelope.ts";
+import type { AgentId } from "../core/id.ts";
+import { compareMoves, movedType, type Moves, type Place, readMoves } from "../core/moves.ts";
+import type { Transport } from "../transport/transport.ts";
+import { ClientLink, withAddress } from "./link.ts";
+
+/** What a box has said in its hello, or since. */
+export type Welcome = { readonly [key: string]: Json | undefined };
+
+/** The link to one box. */
+export interface BoxLink {
+  /** Its index in {@linkcode BoxLinks.all}. No other link ever gets it. */
+  readonly place: number;
+  readonly address: string;
+  /** The name of the box in the grid, once it is known. */
+  box: string | undefined;
+  /** Undefined once the link has ended for good. */
+  link: ClientLink | undefined;
+  /** Why it cannot be used; undefined if it can. */
+  problem: string | undefined;
+  moves: Moves | undefined;
+}
+
+export interface BoxLinksOptions {
+  readonly addresses: readonly string[];
+  readonly transport: Transport;
+  readonly client: AgentId;
+  /** Tells the boxes which agents the client wants to follow. It is read for each connection. */
+  readonly hello: { readonly [key: string]: Json };
+  /** These agents, for messages. */
+  readonly wanted: string;
+  /** How a message says why a link is down. Default: the reason, with the address in it. */
+  readonly describe?: (address: string, reason: string) => string;
+  readonly receive: (envelope: Envelope, through: BoxLink) => void;
+  /** A link can be used, or its box has entered another stage. */
+  readonly up: (link: BoxLink, welcome: Welcome) => void;
+  /** A link cannot be used. */
+  readonly down: (link: BoxLink) => void;
+  /** A box has told of a later stage than any before. Its places have links by now. */
+  readonly moved?: (moves: Moves) => void;
+}
+
+/** See the top of this file. */
+export class BoxLinks {
+  readonly #options: BoxLinksOptions;
+  readonly #all: BoxLink[] = [];
+  readonly #closing = new Set<Promise<void>>();
+  #latest: Moves | undefined;
+
+  /** Connects at once. */
+  constructor(options: BoxLinksOptions) {
+    this.#options = options;
+    for (const address of options.addresses) this.#add(address, undefined);
+  }
+
+  /** Also those that have ended. */
+  get all(): readonly Readonly<BoxLink>[] {
+    return this.#all;
+  }
+
+  /** Those that have not ended. */
+  get open(): Readonly<BoxLink>[] {
+    return this.#all.filter(({ link }) => link !== undefined);
+  }
+
+  /** Why the open links that cannot be used cannot. */
+  get problems(): string[] {
+    return this.open.flatMap(({ problem }) => problem ?? []);
+  }
+
+  /** The places of the links that can be used, from this one on, round the list. */
+  usableFrom(first: number): number[] {
+    const { length } = this.#all;
+    return this.#all.map((_, step) => (first + step) % length)
+      .filter((place) => this.#all[place]?.problem === undefined);
+  }
+
+  /** The open link to the box of this name. */
+  to(box: string | null | undefined): Readonly<BoxLink> | undefined {
+    return this.#all.find((each) => each.link !== undefined && each.box === box);
+  }
+
+  /** Whether no other box has told of a later stage than this one. */
+  isCurrent({ moves }: Readonly<BoxLink>): boolean {
+    return compareMoves(moves, this.#latest) >= 0;
+  }
+
+  async close(): Promise<void> {
+    for (const each of this.#all) this.#end(each);
+    await Promise.all(this.#closing);
+  }
+
+  #add(address: string, box: string | undefined): void {
+    const { addresses, transport, client, hello, receive, down, describe = withAddress } =
+      this.#options;
+    const problem = `${address} does not answer`;
+    const place = this.#all.length;
+    const own: BoxLink = { place, address, box, link: undefined, problem, moves: undefined };
+    this.#all.push(own);
+    own.link = new ClientLink({
+      transport,
+      address,
+      boxes: [...addresses, ...this.#latest?.places.map(({ address }) => address) ?? []],
+      client,
+      hello,
+      random: Math.random,
+      receive: (envelope) => {
+        const { from, message } = envelope;
+        if (message.type === movedType && from === own.box) this.#hear(own, message as Welcome);
+        else receive(envelope, own);
+      },
+      up: (name, welcome) => {
+        if (typeof name === "string") this.#name(own, name);
+        this.#hear(own, welcome);
+      },
+      down: (reason) => {
+        if (own.link === undefined) return;
+        own.problem = describe(address, reason);
+        down(own);
+      },
+    });
+  }
+
+  /** A box keeps one link for each client. If it is known by two addresses, that of the program stays. */
+  #name(own: BoxLink, box: string): void {
+    own.box = box;
+    const [, ...twins] = this.#all.filter((each) => each.link !== undefined && each.box === box);
+    for (const twin of twins) if (twin.place >= this.#options.addresses.length) this.#retire(twin);
+  }
+
+  #hear(own: BoxLink, welcome: Welcome): void {
+    if (own.link === undefined) return;
+    const { wanted, up, down, moved } = this.#options;
+    const moves = own.moves = readMoves(welcome.moves);
+    const order = compareMoves(moves, this.#latest);
+    if (order > 0) this.#latest = moves;
+    own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
+    // Also by an earlier stage, since a grid that is restored from a backup counts its changes again.
+    for (const place of moves?.places ?? []) this.#reach(place);
+    if (moves !== undefined && order > 0) moved?.(moves);
+    if (own.problem === undefined) up(own, welcome);
+    else down(own);
+    if (moves !== undefined && order >= 0) this.#prune(moves);
+  }
+
+  #reach({ box, address }: Place): void {
+    if (this.to(box) !== undefined) return;
+    const given = this.#all.find((each) =>
+      each.link !== undefined && each.box === undefined && [box, address].includes(each.address)
+    );
+    if (given === undefined) this.#add(address, box);
+    else given.box = box;
+  }
+
+  /** Without places the links stay, so that the client hears if the agent is added again. */
+  #prune({ places }: Moves): void {
+    if (places.length === 0) return;
+    for (const each of this.#all) {
+      const isNamed = each.box === undefined || places.some(({ box }) => box === each.box);
+      if (!isNamed && each.problem !== undefined) this.#retire(each);
+    }
+  }
+
+  #retire(own: BoxLink): void {
+    const wasUsable = own.problem === undefined;
+    this.#end(own);
+    if (wasUsable) this.#options.down(own);
+  }
+
+  #end(own: BoxLink): void {
+    const { link } = own;
+    if (link === undefined) return;
+    own.link = undefined;
+    own.problem ??= `${own.address} is no longer used`;
+    const closing = link.close().finally(() => this.#closing.delete(closing));
+    this.#closing.add(closing);
+  }
+}
