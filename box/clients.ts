@@ -13,7 +13,8 @@ import type { Mesh } from "../transport/mesh.ts";
 import type { GuestCaller } from "../transport/mesh_options.ts";
 import { Backups } from "./backup.ts";
 import type { BoxOptions } from "./box_options.ts";
-import { follower, welcomeFollower } from "./followers.ts";
+import { Follower, welcomeFollower } from "./followers.ts";
+import { withAgents } from "./grid_status.ts";
 import type { Guests } from "./guests.ts";
 import { wholeGridOf } from "./regrid.ts";
 import type { BoxStatus } from "./status.ts";
@@ -42,6 +43,7 @@ export class Clients {
   readonly #parts: ClientsParts;
   readonly #tracing: Tracing;
   readonly #backups: Backups;
+  readonly #followers = new Map<AgentId, Follower>();
   /** Those that may apply changes. */
   readonly #appliers = new Set<AgentId>();
   /** Starting boxes that ask for the running version, and have proved who they are. */
@@ -68,11 +70,10 @@ export class Clients {
   admit(to: AgentId, caller: GuestCaller): string | undefined {
     const { options, host, mesh, guests, now, status } = this.#parts;
     const isLimited = validateRight(caller, "control") !== undefined;
-    const { box, grid } = options();
     const tell = (message: AnyMessage) => this.#tell(to, message);
-    const guide = follower(caller.hello, { box, grid, host, now, tell });
+    const follower = new Follower(caller.hello, { options, host, now, tell });
     const taken = guests.enter(to, (from, message) => {
-      guide?.();
+      follower.guide();
       mesh.sendToGuest(to, { from, to, message });
     }, isLimited);
     if (taken !== undefined) return taken;
@@ -82,13 +83,16 @@ export class Clients {
       this.leave(to);
       return problem;
     }
-    const { starts, status: wantsStatus } = fieldsOf(caller.hello);
+    this.#followers.set(to, follower);
+    const { starts, status: wantsStatus, agents } = fieldsOf(caller.hello);
     if (typeof starts === "string" && validateBox(caller, starts) === undefined) {
       this.#boxes.add(to);
       if (fieldsOf(caller.hello).isChanged === true) options().stewardship?.asked(starts);
     }
     if (wantsStatus !== true) return undefined;
-    void mesh.measure(roundTripMsMax).then(() => tell(status()));
+    void mesh.measure(roundTripMsMax).then(() =>
+      tell(agents === true ? withAgents(status(), options()) : status())
+    );
   }
 
   #admitApplier(id: AgentId, caller: GuestCaller): string | undefined {
@@ -133,6 +137,7 @@ export class Clients {
 
   leave(client: AgentId): void {
     this.#parts.guests.leave(client);
+    this.#followers.delete(client);
     this.#appliers.delete(client);
     this.#boxes.delete(client);
     this.#tracing.remove(client);
@@ -146,6 +151,7 @@ export class Clients {
       mesh.dropGuest(client, "an agent has got its name");
     }
     this.#tracing.follow(options().grid);
+    for (const follower of this.#followers.values()) follower.follow();
   }
 
   tick(): void {

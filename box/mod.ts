@@ -1,7 +1,7 @@
 /**
- * Runs a grid from a program: {@linkcode loadGrid}, {@linkcode startBox}, {@linkcode backupGrid}, {@linkcode restoreGrid}
- * and {@linkcode writeKeys}. It also has the parts below those: grid files, hosts, journals, transports, and the data and
- * schemas of agents.
+ * Runs a grid from a program: {@linkcode loadGrid}, {@linkcode startBox}, {@linkcode applyGrid}, {@linkcode backupGrid},
+ * {@linkcode restoreGrid} and {@linkcode writeKeys}. It also has the parts below those: grid files, hosts, journals,
+ * transports, and the data and schemas of agents.
  *
  * @module
  */
@@ -10,6 +10,9 @@ export * from "./building_blocks.ts";
 export type { OptionName, OptionNamer } from "../core/option_name.ts";
 export type { ActivitiesByAgent, ActivityCode } from "./devices/activities.ts";
 export type { ReachOptions } from "./admin/addresses.ts";
+export type { AppliedGrid, ApplyGridOptions, ApplyStep } from "./admin/apply_options.ts";
+export type { GridPlan } from "./admin/apply_plan.ts";
+export { applyGrid } from "../sim/simulate/apply.ts";
 export { backupGrid, type BackupGridOptions } from "./admin/backup.ts";
 export type { GridErrorCode } from "./admin/error.ts";
 export type { LoadGridOptions } from "./admin/grid_file.ts";

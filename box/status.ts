@@ -11,6 +11,7 @@ import type { Infer } from "../core/schema.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
 import type { Driver } from "./driver.ts";
+import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
 import type { Journal } from "./journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
 
@@ -52,6 +53,8 @@ export function makeStatusSchema() {
     founders: z.array(z.string()).readonly().optional(),
     /** What needs an operator, in words, though the box may be ready. */
     objections: z.array(z.string()).readonly().optional(),
+    /** The version of its grid, once that has been changed. */
+    grid: makeGridSchema().optional(),
     links: z.array(z.object({
       peer: z.string(),
       up: z.boolean(),
@@ -129,6 +132,7 @@ export function statusOf(
     if (needs === undefined) return { agent: name, life, says };
     return { agent: name, life, says: { ...says, ready: false }, needs: String(needs) };
   });
+  const changed = gridStatusOf(options);
   return {
     type: "status",
     box,
@@ -145,6 +149,7 @@ export function statusOf(
     heard,
     founders,
     objections,
+    ...changed && { grid: changed },
     links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }
     )),

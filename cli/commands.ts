@@ -62,6 +62,10 @@ const groups: Readonly<Record<string, Group>> = {
       "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
       () => import("./gobby/gobby.ts"),
     ],
+    apply: [
+      "Change a running grid: its agents, boxes, routes and shards",
+      () => import("./operate/apply.ts"),
+    ],
     backup: [
       "Copy the data of a running grid, all of it as of one moment",
       () => import("./operate/backup.ts"),

@@ -82,6 +82,13 @@ export const boxItself = "ovid.box" as AgentId;
 /** The task of a box to enter a stage. It only spares lost mail, so no stage waits long for a box that is silent. */
 export const entering = (box: string): string => `enter ${box}`;
 
+/** The tasks that a stage waits for, in words. */
+export function waitedFor({ change, stage, done }: Progress): string[] {
+  const open = change.stages[stage]?.tasks.filter((task) => !done.includes(task)) ?? [];
+  const prefix = entering("");
+  return open.map((task) => task.startsWith(prefix) ? `box ${task.slice(prefix.length)}` : task);
+}
+
 /**
  * What an agent sends to the steward of its box when it has done a task. Like all mail, it leaves only when what it
  * follows from is durable. The agent sends it again until its stage is over, also after a restart.

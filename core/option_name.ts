@@ -5,6 +5,7 @@ export type OptionName =
   | "agents"
   | "client"
   | "config"
+  | "deleteData"
   | "fromSurvivor"
   | "gatewayHost"
   | "identity"
@@ -14,8 +15,10 @@ export type OptionName =
   | "may"
   | "model"
   | "pluginFolders"
+  | "rehearseMs"
   | "renew"
   | "sandbox"
+  | "timeoutMs"
   | "verbose";
 
 /** Returns the text by which a message names an option, perhaps with a value for it. */

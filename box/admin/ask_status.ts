@@ -14,12 +14,13 @@ export type StatusAnswer =
   & { readonly box: BoxId }
   & ({ readonly status: BoxStatus } | { readonly fault: string });
 
-/** Asks a box for its status, and waits at most `ms` for it. */
+/** Asks a box for its status, and waits at most `ms` for it. With `withAgents`, a changed grid also lists its agents. */
 export async function askStatus(
   transport: Transport,
   box: BoxId,
   address: string,
   ms = answerMsMax,
+  withAgents = false,
 ): Promise<StatusAnswer> {
   const answered = Promise.withResolvers<StatusAnswer>();
   let problem = "it does not answer";
@@ -27,7 +28,7 @@ export async function askStatus(
     transport,
     address,
     client: agentId(`status-${crypto.randomUUID()}`),
-    hello: { status: true },
+    hello: { status: true, ...withAgents && { agents: true } },
     random: Math.random,
     receive({ message }) {
       const { data } = makeStatusSchema().safeParse(message);

@@ -3,7 +3,7 @@
 import { OvidError } from "../../core/error.ts";
 
 /**
- * The `code` of an {@linkcode OvidError} from loading a grid, starting a box, backup, restore or keys. Stored data have
+ * The `code` of an {@linkcode OvidError} from loading a grid, starting a box, a change, backup, restore or keys. Stored data have
  * further codes, such as `journal.corrupt`.
  */
 export type GridErrorCode =
@@ -27,6 +27,24 @@ export type GridErrorCode =
   | "folder.exists"
   /** The folder cannot be made. */
   | "folder.unwritable"
+  /** A running grid cannot be changed in that way. The message says how to do it all the same. */
+  | "apply.unsupported"
+  /** The change would delete data, and was not allowed to. */
+  | "apply.deletes_data"
+  /** The change has failed in the simulator. */
+  | "apply.rehearsal_failed"
+  /** The change was not confirmed. */
+  | "apply.declined"
+  /** Boxes that the change needs do not answer. It has not begun. */
+  | "apply.unreachable"
+  /** A box does not let this client change the grid. */
+  | "apply.forbidden"
+  /** A box lacks the code of the new grid, or cannot run that for another reason. */
+  | "apply.unprepared"
+  /** The boxes run another grid, or another change has won. */
+  | "apply.conflict"
+  /** The time is over, and the change is under way, or may be. The boxes go on with it. */
+  | "apply.unfinished"
   /** A box has not sent its data. */
   | "backup.failed"
   /** A file of a backup is missing or has changed. */

@@ -31,8 +31,7 @@ export function readAddresses(
   call: Call,
   { boxes, security }: Pick<Grid, "boxes" | "security">,
 ): ReadonlyMap<BoxId, string> {
-  const offset = call.integer("port-offset", 0, 65_535) ?? 0;
-  const addresses = new Map(boxes.map((box) => [box, shiftPort(box, offset)]));
+  const addresses = new Map(boxes.map((box) => [box, shiftedAddress(call, box)]));
   for (const part of call.value("at")?.split(",") ?? []) {
     const [, boxText = "", address = ""] = /^([^=]+)=(.+)$/.exec(part) ?? [];
     const box = findBox({ boxes }, boxText);
@@ -44,6 +43,11 @@ export function readAddresses(
     addresses.set(box, address);
   }
   return addresses;
+}
+
+/** The address of a box that the grid file does not have, but a later version. */
+export function shiftedAddress(call: Call, box: BoxId): string {
+  return shiftPort(box, call.integer("port-offset", 0, 65_535) ?? 0);
 }
 
 /** The same as options of the library. */

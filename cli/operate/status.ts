@@ -11,7 +11,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, replicaPartOf, roleOf } from "../../core/parts.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
-import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { clientFlags, readAddresses, shiftedAddress } from "../grid/addresses.ts";
 import { answerMsMax, askStatus, type StatusAnswer } from "../../box/admin/ask_status.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
@@ -20,6 +20,7 @@ import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, WholeStatus } from "./whole_status.ts";
 import { countPending, inSeconds, listPending } from "./pending.ts";
 
@@ -39,6 +40,8 @@ for each shard: where it runs, what it says of itself, and which of its replicas
 replicas it shows the leader, and how many operations each is behind. It names the boxes that an upgrade waits for, and
 exits with 1 if the states of two replicas differ. It counts the activities, durable questions and alarms that each agent
 has pending, and lists the oldest with their last errors.
+After ovid apply it shows the version of the grid, or the change that is under way and what that waits for. It asks the
+boxes of that version, even if GRID is an older file.
 --live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good. They never wait for a quorum: if too few boxes are up
@@ -77,7 +80,6 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
     if (grid === undefined) throw refused("ask", path, problems);
     const all = readAddresses(call, grid);
     const box = one === undefined ? undefined : requireBox(grid, one);
-    const addresses = new Map([...all].filter(([each]) => box === undefined || each === box));
     const transport = await openClientTransport(grid, call);
     const waitMs = call.integer("wait", 0, 3_600_000) ?? 0;
     if (call.has("live") || call.has("ready")) {
@@ -86,13 +88,15 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
     for (const warning of await warnOfExpiry(grid, source)) {
       printError(`ovid: ${describeProblem(warning)}`);
     }
-    const show = (answers: readonly StatusAnswer[]) =>
-      call.has("json") ? asJson(answers, grid) : asText(answers, grid, call.has("parts"));
+    const addressOf = (id: BoxId) => all.get(id) ?? shiftedAddress(call, id);
+    const look = () => lookAt({ path, grid, only: box, transport, addressOf });
+    const show = ({ answers, grid, remarks }: Look) =>
+      call.has("json") ? asJson(answers, grid) : asText(answers, grid, call.has("parts"), remarks);
     if (!call.has("watch")) {
-      const isFine = (answers: readonly StatusAnswer[]) => troublesOf(answers).length === 0;
-      const answers = await lookUntil(isFine, waitMs, () => askAll(transport, addresses));
-      print(show(answers));
-      return isFine(answers) ? exitCodes.fine : exitCodes.failure;
+      const isFine = ({ answers }: Look) => troublesOf(answers).length === 0;
+      const seen = await lookUntil(isFine, waitMs, look);
+      print(show(seen));
+      return isFine(seen) ? exitCodes.fine : exitCodes.failure;
     }
     if (call.value("wait") !== undefined) {
       throw new UsageError("Cannot use --wait with --watch, which looks until Ctrl-C");
@@ -100,9 +104,9 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
     const interruption = new Interruption();
     using _listening = interruption.listen();
     while (interruption.code === undefined) {
-      const answers = await askAll(transport, addresses);
+      const seen = await look();
       if (Deno.stdout.isTerminal()) console.clear();
-      printOn(show(answers));
+      printOn(show(seen));
       await pause(watchMs, interruption.signal);
     }
     return interruption.code;
@@ -141,15 +145,6 @@ async function lookUntil<T>(
     if (isFine(seen) || performance.now() >= endMs) return seen;
     await pause(waitStepMs);
   }
-}
-
-async function askAll(
-  transport: Transport,
-  addresses: ReadonlyMap<BoxId, string>,
-): Promise<StatusAnswer[]> {
-  return await Promise.all(
-    Array.from(addresses, ([box, address]) => askStatus(transport, box, address)),
-  );
 }
 
 function describeAnswer(answer: StatusAnswer): string {
@@ -219,11 +214,12 @@ function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents"> | undefi
 
 const upgradeSchema = z.object({ to: z.number(), waitsFor: z.array(z.string()) });
 
-function asJson(answers: readonly StatusAnswer[], grid: Grid): string {
+function asJson(answers: readonly StatusAnswer[], grid: Pick<Grid, "agents">): string {
   return answers.map((answer) => {
     const troubles = troublesAt(answer);
     if ("fault" in answer) return JSON.stringify({ ...answer, troubles });
     const { type: _, ...status } = answer.status;
+    if (status.grid !== undefined) status.grid = { ...status.grid, agents: undefined };
     return JSON.stringify({ ...status, troubles, upgrades: upgradesAt(answer.status, grid) });
   }).join("\n");
 }
@@ -233,6 +229,7 @@ export function asText(
   answers: readonly StatusAnswer[],
   grid?: Pick<Grid, "agents">,
   showsParts = false,
+  ofVersion: readonly string[] = [],
 ): string {
   const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
   const boxes = up.map(({ box, status }) => [
@@ -262,6 +259,7 @@ export function asText(
     ]),
   ];
   const remarks = [
+    ...ofVersion,
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
     ...troublesOf(answers).map((trouble) => `! ${trouble}`),
   ].map((remark) => whole.reword(remark));

@@ -122,6 +122,15 @@ export class BadGridError extends Error {
 }
 
 const exitCodesOfGrids: Readonly<Record<string, number>> = {
+  "apply.conflict": exitCodes.failure,
+  "apply.declined": exitCodes.failure,
+  "apply.deletes_data": exitCodes.usage,
+  "apply.forbidden": exitCodes.failure,
+  "apply.rehearsal_failed": exitCodes.failure,
+  "apply.unfinished": exitCodes.failure,
+  "apply.unprepared": exitCodes.failure,
+  "apply.unreachable": exitCodes.failure,
+  "apply.unsupported": exitCodes.badGrid,
   "backup.damaged": exitCodes.usage,
   "backup.failed": exitCodes.failure,
   "folder.exists": exitCodes.usage,

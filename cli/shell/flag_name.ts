@@ -6,6 +6,7 @@ const flags: Readonly<Record<OptionName, string>> = {
   agents: "--agents",
   client: "--client",
   config: "--config",
+  deleteData: "--delete-data",
   fromSurvivor: "--from-survivor",
   gatewayHost: "--gateway-host",
   identity: "--identity",
@@ -15,8 +16,10 @@ const flags: Readonly<Record<OptionName, string>> = {
   may: "--may",
   model: "--model",
   pluginFolders: "--plugins",
+  rehearseMs: "--rehearse",
   renew: "--renew",
   sandbox: "--sandbox",
+  timeoutMs: "--timeout",
   verbose: "--verbose",
 };
 

@@ -1,6 +1,11 @@
 // The rehearsal of `applyGrid`: runs seeds of a change for some time, and explains the first failure that is its fault.
 
-import { inspectGrid, type LoadGridOptions, refused } from "../../box/admin/grid_file.ts";
+import {
+  inspectGrid,
+  type LoadGridOptions,
+  type ReadGridOptions,
+  refused,
+} from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
 import { definitionsOf } from "../../box/loader.ts";
 import { type ChangeRehearsal, rehearsalOfChange, type Rehearsed } from "../change/rehearsal.ts";
@@ -24,6 +29,8 @@ export interface RehearseOptions {
   /** Boxes that do not answer. Those that the new grid still has are taken to come back. */
   readonly lost?: readonly string[] | undefined;
   readonly load?: LoadGridOptions | undefined;
+  /** The texts of the two files, which are then not read. */
+  readonly texts?: readonly [from?: string | undefined, to?: string | undefined];
   /** Ends the rehearsal after the current run, by throwing its reason. */
   readonly signal?: AbortSignal | undefined;
   /** Called after each run. */
@@ -66,9 +73,12 @@ export async function rehearseChange(
   to: string,
   options: RehearseOptions = {},
 ): Promise<RehearsalOutcome> {
-  const { timeMsMax = timeMsDefault, load = {} } = options;
+  const { timeMsMax = timeMsDefault, load = {}, texts = [] } = options;
   using modules = openUserModules();
-  const [old, next] = [await read(from, load, modules), await read(to, load, modules)];
+  const [old, next] = [
+    await read(from, { ...load, text: texts[0] }, modules),
+    await read(to, { ...load, text: texts[1] }, modules),
+  ];
   const lost = old.grid.boxes.filter((box) =>
     options.lost?.includes(box) && !next.grid.boxes.includes(box)
   );
@@ -120,13 +130,13 @@ export async function rehearseChange(
 
 async function read(
   path: string,
-  { definitions, pluginFolders, nameOption }: LoadGridOptions,
+  { definitions, pluginFolders, nameOption, text }: ReadGridOptions,
   { importModule }: UserModules,
 ): Promise<Rehearsed> {
   const release = guardHandlers();
   try {
     // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-    const options = { definitions, pluginFolders, nameOption, importModule, insecure: true };
+    const options = { definitions, pluginFolders, nameOption, importModule, text, insecure: true };
     const file = await inspectGrid(path, { ...options, sandbox: "ignored" });
     const { grid, draft, loaded, problems } = file;
     if (grid === undefined) throw refused("simulate", path, problems);

@@ -1,0 +1,140 @@
+// Changes a running grid from outside. All that matters is stored by the boxes (core/change.ts), so this program may be
+// killed at any moment:
+//
+//   plan, survey, check the code, rehearse, confirm      nothing has changed
+//   wait for boxes, enrol disks, let new boxes stand by  the grid runs as before, and any other change may follow
+//   propose                                              the boxes agree on this change or on another one, and finish it
+//   follow                                               only watches
+
+import { plural } from "../../core/config/wording.ts";
+import type { BoxId } from "../../core/id.ts";
+import { addressesOf } from "./addresses.ts";
+import type { AppliedGrid, ApplyGridOptions } from "./apply_options.ts";
+import { type GridPlan, type Planned, planOf, type Side } from "./apply_plan.ts";
+import { ApplyRun } from "./apply_run.ts";
+import { gridError } from "./error.ts";
+import { requireShareable, shareFolder } from "./folders.ts";
+import type { LoadedGrid } from "./load.ts";
+import { withGridSecret } from "./secret.ts";
+import { openAsClient } from "./security.ts";
+import { codeOf, versionOf, writtenOf } from "./versions.ts";
+
+const rehearseMsDefault = 10_000;
+
+/** The outcome of a rehearsal. */
+export interface Rehearsed {
+  /** How many runs have passed. */
+  readonly runs: number;
+  /** What else people should know, a sentence each. */
+  readonly notices: readonly string[];
+  /** The report of the run that has failed, if one has. */
+  readonly story?: string | undefined;
+}
+
+/** Runs the change in the simulator, which this layer does not know. The `lost` boxes are down throughout. */
+export type Rehearse = (
+  options: { readonly timeMsMax: number; readonly lost: readonly BoxId[] },
+) => Promise<Rehearsed>;
+
+const sideOf = (loaded: LoadedGrid): Side => ({ ...writtenOf(loaded), version: versionOf(loaded) });
+
+/** Does all that `applyGrid` does. */
+export async function changeGrid(
+  from: LoadedGrid,
+  to: LoadedGrid,
+  rehearse: Rehearse,
+  options: ApplyGridOptions,
+): Promise<AppliedGrid> {
+  const { identity, signal, onProgress, useSecret = !from.insecure } = options;
+  signal?.throwIfAborted();
+  requireDurations(from, options);
+  const definitions = new Map([...from.definitions, ...to.definitions]);
+  const planned = planOf(sideOf(from), sideOf(to), definitions);
+  const { shown: plan } = planned;
+  onProgress?.({ type: "planned", plan, text: plan.changes.join("; ") || "nothing differs" });
+  requireSupported(to, plan);
+  if (options.plan) return { outcome: "planned", rehearsed: 0, plan };
+  if (!options.deleteData) requireNoLoss(to, plan);
+
+  const boxes = [...new Set([...from.grid.boxes, ...to.grid.boxes])];
+  const addresses = addressesOf({ ...from, grid: { ...from.grid, boxes } }, options);
+  const plain = await openAsClient(from.grid, identity, from.nameOption);
+  const transport = useSecret ? withGridSecret(plain, from.grid, to.grid) : plain;
+  const paths = { from: from.path, to: to.path };
+  await using run = new ApplyRun({
+    ...options,
+    planned,
+    paths,
+    transport,
+    addresses,
+    codeOn: (box) => codeOf(to, box),
+  });
+  const found = await run.survey();
+  if (found.kind === "unknown") return { outcome: "unchanged", rehearsed: 0, plan };
+  let rehearsed = 0;
+  if (found.kind === "before") {
+    requireShareable(from.path, to.path);
+    await run.checkCode();
+    rehearsed = await requireRehearsal(planned, rehearse, run.silentOldBoxes, options);
+    if (await options.confirm?.(plan) === false) {
+      throw gridError("apply.declined", "The change was not confirmed. Nothing was changed");
+    }
+    signal?.throwIfAborted();
+    shareFolder(from.path, to.path);
+  }
+  const version = await run.carryOut();
+  return { outcome: found.kind === "after" ? "unchanged" : "applied", version, rehearsed, plan };
+}
+
+function requireDurations({ nameOption }: LoadedGrid, options: ApplyGridOptions): void {
+  for (const name of ["rehearseMs", "timeoutMs"] as const) {
+    const ms = options[name] ?? 0;
+    if (typeof ms === "number" && ms >= 0) continue;
+    const cannot = `Cannot use ${ms} for ${nameOption(name)}`;
+    throw gridError("option.invalid", `${cannot}, expected a number of milliseconds`);
+  }
+}
+
+const cannotApply = ({ path }: LoadedGrid) => `Cannot apply ${JSON.stringify(path)}`;
+
+function requireSupported(to: LoadedGrid, { refusals }: GridPlan): void {
+  if (refusals.length === 0) return;
+  const lines = refusals.map(({ found, advice }) => `  ${found}. ${advice}`);
+  const first = `${cannotApply(to)} while the grid runs. Nothing was changed:`;
+  throw gridError("apply.unsupported", [first, ...lines].join("\n"));
+}
+
+function requireNoLoss(to: LoadedGrid, { deletes }: GridPlan): void {
+  if (deletes.length === 0) return;
+  const option = to.nameOption("deleteData");
+  throw gridError(
+    "apply.deletes_data",
+    `${cannotApply(to)} without ${option}: it would delete the data of ${deletes.join(", ")}`,
+  );
+}
+
+/** Returns how many runs have passed. */
+async function requireRehearsal(
+  { from, to }: Planned,
+  rehearse: Rehearse,
+  lost: readonly BoxId[],
+  { rehearseMs: timeMsMax = rehearseMsDefault, onProgress, signal }: ApplyGridOptions,
+): Promise<number> {
+  const hasSimulation = (to.draft.simulation ?? from.draft.simulation) !== undefined;
+  if (!hasSimulation || timeMsMax === 0) {
+    const why = hasSimulation ? "its time limit is 0" : 'the grid has no "simulation" section';
+    onProgress?.({ type: "rehearsed", runs: 0, text: `Nothing was rehearsed: ${why}.` });
+    return 0;
+  }
+  const text = `Rehearsing the change in the simulator, for at most ${timeMsMax / 1000} s.`;
+  onProgress?.({ type: "rehearsing", text });
+  const { runs, notices, story } = await rehearse({ timeMsMax, lost });
+  signal?.throwIfAborted();
+  if (story !== undefined) {
+    const first = "The rehearsal has failed, so nothing was changed:";
+    throw gridError("apply.rehearsal_failed", `${first}\n${story}`);
+  }
+  const passed = runs === 0 ? [] : [`The rehearsal has passed ${plural(runs, "run")} with faults.`];
+  onProgress?.({ type: "rehearsed", runs, text: [...notices, ...passed].join("\n") });
+  return runs;
+}

@@ -1,0 +1,59 @@
+// The options and results of `applyGrid`: the types around apply.ts.
+
+import type { ReachOptions } from "./addresses.ts";
+import type { GridPlan } from "./apply_plan.ts";
+
+/** How to change a grid. */
+export interface ApplyGridOptions extends ReachOptions {
+  /** Only makes the plan. No box needs to run. */
+  readonly plan?: boolean | undefined;
+  /** Allows the removal of agents that have data, which are deleted. */
+  readonly deleteData?: boolean | undefined;
+  /** How long the rehearsal may take, in ms; default 10 s. 0 skips it. */
+  readonly rehearseMs?: number | undefined;
+  /** Is asked after the rehearsal whether to go on. It is not asked for a change that is under way. Default: go on. */
+  readonly confirm?: ((plan: GridPlan) => boolean | Promise<boolean>) | undefined;
+  /** Is told of each step. */
+  readonly onProgress?: ((step: ApplyStep) => void) | undefined;
+  /** How long to wait for the boxes after the confirmation, in ms; default: without end. */
+  readonly timeoutMs?: number | undefined;
+  /** The client whose certificate is used. It needs the right to control. Default: `client`. */
+  readonly identity?: string | undefined;
+  /** Ends the call. A change that has been proposed goes on without it. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A step of {@linkcode applyGrid}. `text` says it in a line. */
+export type ApplyStep =
+  & { readonly text: string }
+  & (
+    | { readonly type: "planned"; readonly plan: GridPlan }
+    | { readonly type: "rehearsing" }
+    /** With 0 runs, the text says why nothing was rehearsed. */
+    | { readonly type: "rehearsed"; readonly runs: number }
+    /** The change cannot begin without some of these boxes. */
+    | { readonly type: "waiting"; readonly boxes: readonly string[] }
+    /** These old boxes do not answer, and the change begins without them. */
+    | { readonly type: "skipping"; readonly boxes: readonly string[] }
+    /** From here on, the boxes may carry out the change without this call. */
+    | { readonly type: "proposed" }
+    /** The grid is in this stage, counted from 1. It is told again with `waitsFor` if the stage takes long. */
+    | {
+      readonly type: "stage";
+      readonly stage: number;
+      readonly stages: number;
+      readonly waitsFor: readonly string[];
+    }
+  );
+
+/** What {@linkcode applyGrid} returns. */
+export interface AppliedGrid {
+  /** `unchanged` if the grid already was the new one, and `planned` with the option `plan`. */
+  readonly outcome: "applied" | "unchanged" | "planned";
+  /** The number of the version that runs, if a box was asked. A grid that was never changed has version 0. */
+  readonly version?: number;
+  /** How many simulated runs of the change have passed. */
+  readonly rehearsed: number;
+  /** The difference between the two files. */
+  readonly plan: GridPlan;
+}

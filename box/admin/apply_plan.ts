@@ -1,0 +1,97 @@
+// What `applyGrid` works out from the two grid files alone: the plan for people, and the boxes that it cannot do without.
+
+import { gridTextLengthMax, type GridVersion } from "../../core/change.ts";
+import { differenceOf, type WrittenGrid } from "../../core/config/change/difference.ts";
+import type { Placed, Refusal } from "../../core/config/change/passage.ts";
+import { type Plan, planChange } from "../../core/config/change/plan.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { BoxId } from "../../core/id.ts";
+
+/** What a change does. It is plain data. */
+export interface GridPlan {
+  /** The differences between the two files, a line each, such as `add box 10.0.0.4:5000`; none if they are the same grid. */
+  readonly changes: readonly string[];
+  /** The stages that the grid goes through, in words. */
+  readonly stages: readonly string[];
+  /** The new boxes, which must be started. */
+  readonly start: readonly string[];
+  /** The boxes that are no longer needed afterwards. */
+  readonly stop: readonly string[];
+  /** The agents whose data are deleted. */
+  readonly deletes: readonly string[];
+  /** What a running grid cannot do, each with the way to do it all the same. If there is any, there are no stages. */
+  readonly refusals: readonly { readonly found: string; readonly advice: string }[];
+}
+
+/** One of the two grids. */
+export interface Side extends WrittenGrid {
+  readonly version: GridVersion;
+}
+
+/** Boxes of which some must answer before the change begins. Otherwise it could not end. */
+export interface Need {
+  readonly boxes: readonly BoxId[];
+  readonly count: number;
+  /** What for: `for the data of counter`. */
+  readonly why: string;
+}
+
+export interface Planned {
+  readonly from: Side;
+  readonly to: Side;
+  readonly shown: GridPlan;
+  readonly stages: Plan["stages"];
+  readonly needs: readonly Need[];
+}
+
+export const majorityOf = (boxes: readonly unknown[]): number => Math.floor(boxes.length / 2) + 1;
+
+export function planOf(
+  from: Side,
+  to: Side,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): Planned {
+  const plan = planChange(from, to, definitions);
+  const isSame = from.version.fingerprint === to.version.fingerprint;
+  const refusals = isSame ? [] : [...plan.refusals, ...[from, to].flatMap(refusalOfLength)];
+  const stages = isSame || refusals.length > 0 ? [] : plan.stages;
+  const isSilent = !isSame && plan.words.length + refusals.length === 0;
+  const shown: GridPlan = {
+    changes: isSilent ? ["take up the new file, which leaves every agent as it is"] : plan.words,
+    stages: stages.map(({ words }) => words),
+    start: to.grid.boxes.filter((box) => !from.grid.boxes.includes(box)),
+    stop: from.grid.boxes.filter((box) => !to.grid.boxes.includes(box)),
+    deletes: plan.losses,
+    refusals: refusals.map(({ found, advice }) => ({ found, advice })),
+  };
+  return { from, to, shown, stages, needs: needsOf(from, to, definitions) };
+}
+
+function refusalOfLength({ version: { file, text } }: Side): Refusal[] {
+  if (text.length <= gridTextLengthMax) return [];
+  return [{
+    found: `${file} has ${text.length} characters, more than the ${gridTextLengthMax} of a change`,
+    advice: "Stop all boxes, change the grid file, and start them again",
+  }];
+}
+
+const boxesOf = ({ entry: { box, boxes } }: Placed): readonly BoxId[] =>
+  boxes ?? (box === undefined ? [] : [box]);
+
+/** A change only goes forward. So it must not begin if it would wait for a box that may be lost for good. */
+function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDefinition>): Need[] {
+  const { before, after, passages } = differenceOf(from, to, definitions);
+  const most = (boxes: readonly BoxId[], why: string) => ({ boxes, count: majorityOf(boxes), why });
+  const needs = [most(from.grid.boxes, "to agree on the change")];
+  for (const [name, now] of after) {
+    const was = before.get(name);
+    const boxes = boxesOf(now);
+    // Only a box that answers can tell that it has no old data under this name.
+    if (was === undefined) needs.push({ boxes, count: boxes.length, why: `to run ${name}` });
+    if (was === undefined || !passages.has(name)) continue;
+    const gained = boxes.filter((box) => !boxesOf(was).includes(box));
+    needs.push(most(boxesOf(was), `for the data of ${name}`), most(boxes, `to run ${name}`));
+    needs.push({ boxes: gained, count: gained.length, why: `to run ${name}` });
+  }
+  return needs;
+}

@@ -1,0 +1,417 @@
+// The part of `applyGrid` that talks to the boxes. Each step looks at their latest reports again and again, and sends
+// what is still missing, so it does not matter which messages are lost or which boxes restart meanwhile.
+
+import {
+  type Change,
+  earlierMax,
+  isFinished,
+  type Progress,
+  standingBy,
+  waitedFor,
+} from "../../core/change.ts";
+import type { OvidError } from "../../core/error.ts";
+import type { BoxId } from "../../core/id.ts";
+import { pause } from "../../transport/pause.ts";
+import type { Transport } from "../../transport/transport.ts";
+import type { ApplyGridOptions, ApplyStep } from "./apply_options.ts";
+import type { Need, Planned } from "./apply_plan.ts";
+import {
+  agreedAt,
+  compareProgress,
+  fingerprintAfter,
+  type Standing,
+  standingOf,
+} from "./apply_standing.ts";
+import { StewardLink } from "./apply_stewards.ts";
+import { askStatus } from "./ask_status.ts";
+import { gridError, type GridErrorCode } from "./error.ts";
+
+/** The time between two looks at the boxes. */
+const lookMs = 40;
+
+/** How long a box may be silent before the change goes on without it. */
+const silentMs = 2000;
+
+/** How long the old boxes that a change needs may be down. New boxes are awaited without end. */
+const downMsMax = 10_000;
+
+/** How long the boxes may take to get ready at the end. It is no error if they are not. */
+const readyMsMax = 5000;
+
+/** How long one box may try to get the change agreed before the next one is asked. */
+const proposeMs = 1500;
+
+/** When a wait is reported, at first and again. */
+const tellMs = { first: 2000, again: 10_000 } as const;
+
+export interface ApplyRunOptions
+  extends Pick<ApplyGridOptions, "signal" | "onProgress" | "timeoutMs"> {
+  readonly planned: Planned;
+  /** The two grid files, as they were given. */
+  readonly paths: { readonly from: string; readonly to: string };
+  readonly transport: Transport;
+  /** Of the boxes of both grids. */
+  readonly addresses: ReadonlyMap<BoxId, string>;
+  /** The hashes of the code that a box needs for the new grid. */
+  readonly codeOn: (box: BoxId) => Code | Promise<Code>;
+}
+
+type Code = Readonly<Record<string, string>>;
+
+/** A standing from which the new grid can be reached. */
+type Reachable = Exclude<Standing, { kind: "changed" | "other" }>;
+
+const reasonsOf = (down: readonly StewardLink[]): string =>
+  down.map(({ box, problem }) => `\n  ${box}: ${problem}`).join("");
+
+/** See the top of this file. */
+export class ApplyRun implements AsyncDisposable {
+  readonly #options: ApplyRunOptions;
+  readonly #links: readonly StewardLink[];
+  readonly #old: readonly StewardLink[];
+  readonly #new: readonly StewardLink[];
+  readonly #code = new Map<BoxId, Code>();
+  /** The number that the change has, or would have, once the boxes were seen before its end. */
+  #number: number | undefined;
+  #hasProposed = false;
+  #endsAt = Infinity;
+  #told = { text: "", at: 0 };
+
+  constructor(options: ApplyRunOptions) {
+    const { transport, addresses, planned: { from } } = this.#options = options;
+    const all = [...addresses.values()];
+    this.#links = Array.from(addresses, ([box, at]) => new StewardLink(transport, box, at, all));
+    this.#old = this.#links.filter(({ box }) => from.grid.boxes.includes(box));
+    this.#new = this.#links.filter(({ box }) => !from.grid.boxes.includes(box));
+  }
+
+  get silentOldBoxes(): BoxId[] {
+    return this.#old.filter(({ isUp }) => !isUp).map(({ box }) => box);
+  }
+
+  /** Finds out what the boxes run. It is `unknown` only if none answers, and the two files are the same grid. */
+  survey(): Promise<Reachable> {
+    const { needs, stages } = this.#options.planned;
+    const old = new Set(this.#old.map(({ box }) => box));
+    const ofOld = needs.filter(({ boxes }) => boxes.every((box) => old.has(box)));
+    return this.#until((waitedMs) => {
+      if (!this.#isSettled(waitedMs)) return;
+      const standing = this.#standing();
+      if (stages.length === 0 || standing.kind === "during" || standing.kind === "after") {
+        return standing;
+      }
+      return this.#lacks(ofOld, waitedMs) || standing.kind === "unknown" && this.#disagree(waitedMs)
+        ? undefined
+        : standing;
+    });
+  }
+
+  /** Refuses if a box that is up could not run the new grid. */
+  async checkCode(): Promise<void> {
+    const { codeOn } = this.#options;
+    for (const { box } of this.#links) this.#code.set(box, await codeOn(box));
+    await this.#until(() => this.#standing().kind !== "before" || this.#prepare() || undefined);
+  }
+
+  /** Gets the change agreed, unless it is, and follows it to its end. Returns the number of the version. */
+  async carryOut(): Promise<number> {
+    this.#endsAt = performance.now() + (this.#options.timeoutMs ?? Infinity);
+    const hasEnded = this.#standing().kind === "after";
+    await this.#propose();
+    const version = await this.#follow();
+    if (!hasEnded) await this.#awaitReadiness();
+    return version;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#links.map((link) => link.close()));
+  }
+
+  /** Looks until `look` returns something. */
+  async #until<T>(look: (waitedMs: number) => T | undefined, enrol = false): Promise<T> {
+    const { signal } = this.#options;
+    for (const startedAt = performance.now();; await pause(lookMs, signal)) {
+      signal?.throwIfAborted();
+      const found = look(performance.now() - startedAt);
+      if (found !== undefined) return found;
+      if (performance.now() >= this.#endsAt) throw this.#late();
+      for (const link of this.#links) link.askSteward({ type: "ovid.inquire", enrol });
+    }
+  }
+
+  #isSettled(waitedMs: number): boolean {
+    return waitedMs >= silentMs || this.#links.every(({ isSettled }) => isSettled);
+  }
+
+  /** @throws {OvidError} if the new grid cannot be reached from what the boxes run. */
+  #standing(): Reachable {
+    const { planned: { from, to }, paths } = this.#options;
+    const reports = new Map(
+      this.#links.flatMap(({ box, report }) => report ? [[box, report]] : []),
+    );
+    const standing = standingOf(from.version, to.version, reports);
+    const { box, refusal } = this.#links.find(({ refusal }) => refusal !== undefined) ?? {};
+    if (refusal !== undefined && !this.#hasProposed) {
+      throw this.#error("apply.forbidden", `box ${box} refuses: ${refusal}`);
+    }
+    if (standing.kind === "other") {
+      if (this.#hasProposed) return { kind: "unknown" };
+      const boxes = standing.boxes.join(", ");
+      const advice = "name the file that the boxes were started from first";
+      throw this.#error("apply.conflict", `the grid on ${boxes} is not ${paths.from}; ${advice}`);
+    }
+    if (standing.kind === "during") this.#number = standing.latest.change.number;
+    if (standing.kind === "before" && !this.#hasProposed) {
+      this.#number = (standing.latest?.change.number ?? 0) + 1;
+    }
+    const latest = standing.kind === "unknown" ? undefined : standing.latest;
+    if (latest === undefined) return standing as Reachable;
+    const { number, to: { file } } = latest.change;
+    const fate = this.#number === undefined ? undefined : fingerprintAfter(latest, this.#number);
+    // A further change may have begun since this one.
+    if (fate === to.version.fingerprint && number !== this.#number) {
+      return { kind: "after", latest };
+    }
+    const hasLost = fate !== undefined && fate !== to.version.fingerprint;
+    if (standing.kind !== "changed" && !hasLost) return standing;
+    const other = `${JSON.stringify(file)}, version ${number}`;
+    throw this.#error(
+      "apply.conflict",
+      this.#number !== undefined
+        ? `another change has won, to ${other}`
+        : isFinished(latest)
+        ? `the running grid is not ${paths.from}, but ${other}; name that file first`
+        : `another change is under way, to ${other}; ovid status shows it`,
+    );
+  }
+
+  /** Whether boxes are missing. It says which ones, and gives up on old boxes after some time. */
+  #lacks(needs: readonly Need[], waitedMs: number): boolean {
+    const downIn = ({ boxes }: Need) =>
+      this.#links.filter(({ box, isUp }) => boxes.includes(box) && !isUp);
+    const need = needs.find((each) => each.boxes.length - downIn(each).length < each.count);
+    if (need === undefined) return false;
+    const down = downIn(need);
+    const boxes = down.map(({ box }) => box);
+    const count = need.count - need.boxes.length + down.length;
+    const which = `${count === down.length ? "" : `${count} of `}${boxes.join(", ")}`;
+    if (waitedMs >= downMsMax && down.every((link) => this.#old.includes(link))) {
+      throw this.#error("apply.unreachable", `it needs ${which} ${need.why}`, reasonsOf(down));
+    }
+    this.#tellWait({ type: "waiting", boxes, text: `Waiting for ${which} ${need.why}.` });
+    return true;
+  }
+
+  /** Most old boxes are up, and have the new file, but too few of the others do. */
+  #disagree(waitedMs: number): true {
+    if (waitedMs < downMsMax) return true;
+    const { from } = this.#options.paths;
+    throw this.#error("apply.conflict", `the boxes that are up were not started from ${from}`);
+  }
+
+  /** Whether all boxes that are up are known to have the code. */
+  #prepare(): boolean {
+    const { from, to } = this.#options.planned;
+    const up = this.#links.filter(({ isUp }) => isUp);
+    for (const link of up) {
+      const { box, preparation } = link;
+      if (preparation === undefined) {
+        link.askBox({ type: "ovid.prepareFor", from: from.version, to: to.version });
+        continue;
+      }
+      if ("problem" in preparation) {
+        throw this.#error("apply.unprepared", `box ${box} cannot run it: ${preparation.problem}`);
+      }
+      const others = Object.entries(this.#code.get(box) ?? {})
+        .filter(([name, hash]) => preparation.code[name] !== hash).map(([name]) => name);
+      if (others.length === 0) continue;
+      const found = `box ${box} has other code for ${others.join(", ")} than this machine`;
+      const advice = "give both the same files, and restart the box if it runs older ones";
+      throw this.#error("apply.unprepared", `${found}; ${advice}`);
+    }
+    return up.every(({ preparation }) => preparation !== undefined);
+  }
+
+  async #propose(): Promise<void> {
+    const { needs } = this.#options.planned;
+    const boxes = this.#new.map(({ box }) => box);
+    const all = [{ boxes, count: boxes.length, why: "to be started" }, ...needs];
+    let change: Change | undefined;
+    let completeAt = performance.now();
+    let proposedAt = 0;
+    // What was heard before the rehearsal and the question is old.
+    for (const link of this.#links) link.isSettled = false;
+    await this.#until((waitedMs) => {
+      if (!this.#isSettled(waitedMs)) return;
+      const standing = this.#standing();
+      if (standing.kind === "during" || standing.kind === "after") return true;
+      const now = performance.now();
+      if (change !== undefined && this.#hasProposed) return this.#urge(change, now - proposedAt);
+      const absent = this.#new.filter(({ isUp }) => !isUp).map(({ box }) => box);
+      if (absent.length > 0) {
+        for (const link of this.#old) link.askBox({ type: "ovid.summon", boxes: absent });
+        completeAt = now;
+      }
+      if (this.#lacks(all, now - completeAt) || standing.kind === "unknown") return;
+      completeAt = now;
+      if (!this.#isEnrolled(standing.latest, waitedMs) || !this.#prepare()) return;
+      const next = this.#changeAfter(standing.latest);
+      const isSame = JSON.stringify({ ...next, id: change?.id }) === JSON.stringify(change);
+      if (change === undefined || !isSame) change = next;
+      if (!this.#standBy(change)) return;
+      this.#announce();
+      proposedAt = now;
+      return this.#urge(change, 0);
+    }, true);
+  }
+
+  /**
+   * Whether each box that is up has named its disk, and the old ones have come to the same version. One that the others
+   * cannot reach may stay behind.
+   */
+  #isEnrolled(latest: Progress | undefined, waitedMs: number): boolean {
+    const up = this.#old.filter(({ isUp }) => isUp);
+    const behind = up.filter(({ report }) =>
+      !report?.hasEntered || compareProgress(agreedAt(report), latest) !== 0
+    ).map(({ box }) => box);
+    const isMajority = 2 * (up.length - behind.length) > this.#old.length;
+    if (behind.length > 0 && (!isMajority || waitedMs < downMsMax)) {
+      const text = `Waiting for ${behind.join(", ")} to catch up with the last change.`;
+      if (waitedMs >= tellMs.first) this.#tellWait({ type: "waiting", boxes: behind, text });
+      return false;
+    }
+    return this.#links.every(({ isUp, report }) => !isUp || report?.disk !== undefined);
+  }
+
+  #changeAfter(latest: Progress | undefined): Change {
+    const { from, to, stages } = this.#options.planned;
+    const { number = 0, earlier = [], from: before } = latest?.change ?? {};
+    const disks = this.#links.flatMap(({ box, isUp, report }) =>
+      isUp && report?.disk !== undefined ? [[box, report.disk]] : []
+    );
+    return {
+      number: number + 1,
+      id: crypto.randomUUID(),
+      from: from.version,
+      to: to.version,
+      earlier: [...earlier, ...before ? [before.fingerprint] : []].slice(-earlierMax),
+      stages: stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
+      disks: Object.fromEntries(disks),
+    };
+  }
+
+  /**
+   * Whether all new boxes run nothing, and wait. It may be for another change with this number: two programs would
+   * otherwise take a box from each other for ever. Such a box hears from the others which change has won.
+   */
+  #standBy(change: Change): boolean {
+    const others = this.#new.filter(({ report: { progress, hasEntered } = {} }) =>
+      progress?.stage !== standingBy || progress.change.number !== change.number || !hasEntered ||
+      progress.change.from.fingerprint !== change.from.fingerprint
+    );
+    for (const link of others) {
+      const { box, report } = link;
+      const own = report && agreedAt(report)?.change;
+      if (own !== undefined && (own.number >= change.number || own.to.boxes.includes(box))) {
+        const found = `box ${box} belongs to another grid, ${JSON.stringify(own.to.file)}`;
+        throw this.#error("apply.conflict", `${found}; start it with an empty data folder`);
+      }
+      link.askSteward({ type: "ovid.standBy", change });
+    }
+    return others.length === 0;
+  }
+
+  #announce(): void {
+    const { onProgress } = this.#options;
+    const boxes = this.silentOldBoxes;
+    const text = `Going on without ${boxes.join(", ")}: no answer.`;
+    if (boxes.length > 0) onProgress?.({ type: "skipping", boxes, text });
+    this.#hasProposed = true;
+    onProgress?.({ type: "proposed", text: "The boxes are asked to agree on the change." });
+  }
+
+  /** Asks one old box after another to propose. */
+  #urge(change: Change, waitedMs: number): undefined {
+    const up = this.#old.filter(({ isUp }) => isUp);
+    const link = up[Math.floor(waitedMs / proposeMs) % up.length];
+    link?.askSteward({ type: "ovid.propose", change });
+    if (waitedMs < tellMs.first) return;
+    const text = "Waiting for a majority of the old boxes to agree.";
+    this.#tellWait({ type: "waiting", boxes: this.silentOldBoxes, text });
+  }
+
+  /** Reports each stage, until the last one runs on every box that is up. */
+  #follow(): Promise<number> {
+    const { onProgress } = this.#options;
+    let told = -1;
+    let stageAt = performance.now();
+    return this.#until(() => {
+      const standing = this.#standing();
+      if (standing.kind === "unknown") return;
+      const { latest } = standing;
+      if (latest === undefined) return 0;
+      const { number, stages } = latest.change;
+      if (number !== (this.#number ?? number)) return this.#number;
+      const stepOf = (stage: number, waitsFor: readonly string[]): ApplyStep => {
+        const words = stages[stage]?.words ?? "run the new grid";
+        const waits = waitsFor.length === 0 ? "" : `; waits for ${waitsFor.join(", ")}`;
+        const text = `[${stage + 1}/${stages.length + 1}] ${words}${waits}`;
+        return { type: "stage", stage: stage + 1, stages: stages.length + 1, waitsFor, text };
+      };
+      // One that was found under way is told from its present stage on.
+      if (told < 0 && !this.#hasProposed) told = latest.stage - (isFinished(latest) ? 0 : 1);
+      while (told < latest.stage) {
+        told++;
+        stageAt = performance.now();
+        onProgress?.(stepOf(told, []));
+      }
+      const behind = this.#links.filter(({ isUp, report }) =>
+        isUp && report && !(report.hasEntered && compareProgress(agreedAt(report), latest) === 0)
+      ).map(({ box }) => box);
+      const waitedMs = performance.now() - stageAt;
+      // A box that has left the grid is not worth a long wait, nor is one that the others cannot reach.
+      const isOver = behind.length === 0 || waitedMs >= downMsMax;
+      if (isFinished(latest) && isOver) return number;
+      if (waitedMs < tellMs.first) return;
+      this.#tellWait(stepOf(told, isFinished(latest) ? behind : waitedFor(latest)));
+    });
+  }
+
+  /** So that the next step of a script finds new groups at work, and new replicas up to date. */
+  async #awaitReadiness(): Promise<void> {
+    const { transport, addresses, planned: { to }, signal } = this.#options;
+    const endsAt = Math.min(this.#endsAt, performance.now() + readyMsMax);
+    const needed = this.#links.filter(({ box, isUp }) => isUp && to.grid.boxes.includes(box));
+    await Promise.all(needed.map(async ({ box }) => {
+      while (performance.now() < endsAt && !signal?.aborted) {
+        const answer = await askStatus(transport, box, addresses.get(box) ?? box);
+        if ("fault" in answer || answer.status.awaits.length === 0) return;
+        await pause(2 * lookMs, signal);
+      }
+    }));
+  }
+
+  /** Says what it waits for: when that has changed, and now and then. */
+  #tellWait(step: ApplyStep): void {
+    const now = performance.now();
+    const restMs = step.text === this.#told.text ? tellMs.again : tellMs.first / 2;
+    if (this.#told.text !== "" && now < this.#told.at + restMs) return;
+    this.#told = { text: step.text, at: now };
+    this.#options.onProgress?.(step);
+  }
+
+  #late(): OvidError {
+    const { timeoutMs, paths } = this.#options;
+    const last = reasonsOf(this.#links.filter(({ isUp }) => !isUp));
+    if (!this.#hasProposed && this.#standing().kind !== "during") {
+      return this.#error("apply.unreachable", `the boxes were not ready in ${timeoutMs} ms`, last);
+    }
+    const found = `The change to ${JSON.stringify(paths.to)} has not ended in ${timeoutMs} ms`;
+    return gridError("apply.unfinished", `${found}. The boxes go on with it${last}`);
+  }
+
+  #error(code: GridErrorCode, why: string, details = ""): OvidError {
+    const cannot = `Cannot apply ${JSON.stringify(this.#options.paths.to)}`;
+    return gridError(code, `${cannot}: ${why}${details}`);
+  }
+}

@@ -1,0 +1,111 @@
+// The links over which `applyGrid` talks to the boxes of both grids, and what it has heard from each.
+
+import { type Report, stewardProtocol } from "../../agents/steward/protocol.ts";
+import { ClientLink } from "../../client/link.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import { stewardOn } from "../../core/change.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { validate } from "../../core/schema.ts";
+import type { Transport } from "../../transport/transport.ts";
+import { agreedAt } from "./apply_standing.ts";
+
+/** How long to wait for a box's answer before asking again. */
+const askAgainMs = 1000;
+
+/** Whether a box can run the new grid: the hashes of its code for that, or why not. */
+export type Preparation =
+  | { readonly code: Readonly<Record<string, unknown>> }
+  | { readonly problem: string };
+
+/** The link to one box and its steward. */
+export class StewardLink {
+  readonly box: BoxId;
+  /** Why it has no report; undefined if it has one. */
+  problem: string | undefined = "it does not answer";
+  /** Why it does not let this client change the grid. */
+  refusal: string | undefined;
+  /** Whether it has reported, or could not be reached. A link that has just ended says neither. */
+  isSettled = false;
+  /** The latest one of this connection. Of an earlier connection, only one that tells of an agreed change. */
+  report: Report | undefined;
+  /** For this connection, since a box may have other files after a restart. */
+  preparation: Preparation | undefined;
+  readonly #client: AgentId = agentId(`apply-${crypto.randomUUID()}`);
+  readonly #link: ClientLink;
+  /** When each type of message was last sent without an answer so far. */
+  readonly #askedAt = new Map<string, number>();
+  #isGreeted = false;
+
+  /** @param boxes The addresses of all boxes. */
+  constructor(transport: Transport, box: BoxId, address: string, boxes: readonly string[]) {
+    this.box = box;
+    this.#link = new ClientLink({
+      transport,
+      address,
+      boxes,
+      client: this.#client,
+      hello: { steward: true },
+      random: Math.random,
+      receive: ({ message }) => this.#receive(message),
+      up: (name, { steward }) => {
+        this.refusal = name !== box
+          ? `${address} is box ${name}`
+          : steward !== true
+          ? "it runs a version of Ovid that cannot change a running grid; upgrade it first"
+          : undefined;
+        this.#isGreeted = true;
+        this.#askedAt.clear();
+        this.askSteward({ type: "ovid.inquire" });
+      },
+      down: (reason, isRefused) => {
+        if (isRefused) this.refusal = reason;
+        this.problem = reason;
+        this.isSettled = !this.#isGreeted;
+        this.#isGreeted = false;
+        this.preparation = undefined;
+        if (this.report && !agreedAt(this.report)) this.report = undefined;
+      },
+    });
+  }
+
+  get isUp(): boolean {
+    return this.problem === undefined;
+  }
+
+  /** Sends a message to the steward, unless it has yet to answer one of that type. */
+  askSteward(message: AnyMessage): void {
+    this.#ask(stewardOn(this.box), message);
+  }
+
+  /** The same for the box itself. */
+  askBox(message: AnyMessage): void {
+    this.#ask(agentId(this.box), message);
+  }
+
+  close(): Promise<void> {
+    return this.#link.close();
+  }
+
+  #ask(to: AgentId, message: AnyMessage): void {
+    const now = performance.now();
+    const askedAt = this.#askedAt.get(message.type) ?? -Infinity;
+    if (!this.#isGreeted || now < askedAt + askAgainMs) return;
+    this.#askedAt.set(message.type, now);
+    this.#link.send({ from: this.#client, to, message });
+  }
+
+  #receive(message: AnyMessage): void {
+    if (message.type === "ovid.preparedFor") {
+      const { problem, code } = message;
+      this.preparation = typeof problem === "string" ? { problem } : { code: fieldsOf(code) };
+    }
+    if (message.type !== "ovid.report") return;
+    const read = validate(stewardProtocol["ovid.report"], message);
+    if (!read.ok) return;
+    this.report = read.value.report;
+    this.problem = undefined;
+    this.isSettled = true;
+    this.#askedAt.delete("ovid.inquire");
+  }
+}

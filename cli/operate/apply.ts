@@ -1,0 +1,131 @@
+// `ovid apply`: changes a running grid.
+
+import type { AppliedGrid, ApplyGridOptions, ApplyStep } from "../../box/admin/apply_options.ts";
+import type { GridPlan } from "../../box/admin/apply_plan.ts";
+import { shellWord } from "../../core/config/wording.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import { applyGrid } from "../../sim/simulate/apply.ts";
+import { clientFlags, readReach } from "../grid/addresses.ts";
+import { gridFlags, requireGrid } from "../grid/file.ts";
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { muteAgents, print, printError } from "../shell/output.ts";
+import { leave, onStopSignals } from "../shell/signals.ts";
+import { readLines, standardInput, writeAll } from "../shell/terminal.ts";
+
+export const command: Command = {
+  name: "apply",
+  synopsis: "GRID NEW_GRID",
+  doc:
+    `GRID is the file of the grid that runs. It prints the difference to NEW_GRID as a plan, rehearses the change in the
+simulator if NEW_GRID has a "simulation", asks, and carries it out while the grid serves. It can add and remove agents and
+boxes, change routes and attrs, give an agent or Gobby other boxes, and change the number of shards. Any other difference
+is refused before the first step, with the way to do it offline.
+It starts no box: it says which ones to start, and waits for them. Only ovid box GRID starts its own local ones.
+A majority of the old boxes must be up. Once they have agreed on the change, they finish it without this command. Run it
+again to follow the same change to its end. Exits with 0 if the grid is NEW_GRID afterwards.
+Without certificates, run this on the machine of the boxes. With them, the client must have the right to control.`,
+  operands: [2, 2],
+  flags: {
+    "--plan": "Only print the plan; no box needs to run",
+    "--yes": "Do not ask; required without a terminal",
+    "--delete-data": "Allow the removal of agents that have data, which are deleted",
+    "--json": "Print the outcome and the plan as one JSON object; progress goes to standard error",
+    "--rehearse MS": "Time limit for the rehearsal, in ms; default 10000, and 0 for no rehearsal",
+    "--timeout MS":
+      "Time limit for the boxes, in ms; default: none. A change that has begun goes on after it",
+    ...clientFlags,
+    ...gridFlags,
+  },
+  examples: {
+    "ovid apply examples/growing/one.json examples/growing/five.json --plan":
+      "What it takes to divide a counter into four shards on five boxes",
+  },
+  async run(call) {
+    const [path = "", newPath = ""] = call.operands;
+    const isJson = call.has("json");
+    const say = isJson ? printError : print;
+    let plan: GridPlan | undefined;
+    let hasProposed = false;
+    function onProgress(step: ApplyStep): void {
+      hasProposed ||= step.type === "proposed" || step.type === "stage";
+      if (step.type === "planned") plan = step.plan;
+      else if (step.type !== "proposed") say(step.text);
+      if (step.type === "planned" && !isJson) say(describePlan(step.plan, call));
+    }
+    using _signals = onStopSignals((code) => {
+      printError(
+        hasProposed
+          ? "ovid: the boxes go on with the change; ovid status shows it, and this command follows it again"
+          : "ovid: nothing was changed",
+      );
+      void leave(code);
+    });
+    // Agents run in the rehearsal.
+    using _muted = muteAgents();
+    try {
+      const [from, to] = [await requireGrid(path, call), await requireGrid(newPath, call)];
+      const boxes = [...new Set([...from.grid.boxes, ...to.grid.boxes])];
+      const options: ApplyGridOptions = {
+        ...readReach(call, { ...from.grid, boxes }),
+        identity: call.value("identity"),
+        plan: call.has("plan"),
+        deleteData: call.has("delete-data"),
+        rehearseMs: call.integer("rehearse", 0, 86_400_000),
+        timeoutMs: call.integer("timeout", 1, 86_400_000),
+        confirm: () => call.has("yes") || ask(),
+        onProgress,
+      };
+      const applied = await applyGrid(from, to, options);
+      if (isJson) print(JSON.stringify(applied));
+      else if (applied.outcome !== "planned") print(describeOutcome(applied, newPath));
+      return exitCodes.fine;
+    } catch (error) {
+      const code = error instanceof OvidError ? error.code : undefined;
+      const outcome = code === "apply.unfinished" ? "unfinished" : "refused";
+      if (isJson) print(JSON.stringify({ outcome, code, error: messageOf(error), plan }));
+      throw error;
+    }
+  },
+};
+
+function describePlan({ changes, stages, start, deletes }: GridPlan, call: Call): string {
+  const [path = "", newPath = ""] = call.operands;
+  if (changes.length + stages.length === 0) return `${path} and ${newPath} do not differ.`;
+  const flags = ["port-offset", "at", "plugins"]
+    .flatMap((flag) => call.value(flag) === undefined ? [] : [`--${flag}`, call.value(flag) ?? ""]);
+  if (call.has("insecure")) flags.push("--insecure");
+  const starts = start.map((box) =>
+    ["ovid", "box", newPath, box, "--join", ...flags].map(shellWord).join(" ")
+  );
+  const needsFlag = deletes.length > 0 && call.has("plan") && !call.has("delete-data");
+  const section = (title: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+  return [
+    ...section(`From ${path} to ${newPath}:`, changes),
+    ...section(
+      "Start the new boxes, unless one ovid box runs the whole grid:",
+      stages.length === 0 ? [] : starts,
+    ),
+    ...needsFlag ? [`To delete the data of ${deletes.join(", ")}, it needs --delete-data.`] : [],
+  ].join("\n");
+}
+
+function describeOutcome({ outcome, version, plan: { stop } }: AppliedGrid, path: string): string {
+  const number = version === undefined ? "" : `, as version ${version}`;
+  if (outcome === "unchanged") {
+    return version === undefined ? "Nothing to change." : `The grid already runs ${path}${number}.`;
+  }
+  const unused = stop.length === 0 ? "" : ` It no longer needs ${stop.join(", ")}.`;
+  return `The grid runs ${path} now${number}.${unused}`;
+}
+
+async function ask(): Promise<boolean> {
+  if (!Deno.stdin.isTerminal()) {
+    throw new UsageError(
+      "Cannot ask whether to go on, since there is no terminal: use --yes. Nothing was changed",
+    );
+  }
+  writeAll(Deno.stderr, "Change the grid? [y/N] ");
+  for await (const line of readLines(standardInput())) return /^y(es)?$/i.test(line.trim());
+  return false;
+}

@@ -1,0 +1,27 @@
+// A counter for each name. Nothing in it depends on how many boxes or shards it has.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+
+export default defineAgent({
+  type: "counter",
+  doc: "Counts for each name.",
+  keyedBy: "name",
+  protocol: {
+    add: z.object({ name: z.string(), amount: z.int() }),
+    get: z.object({ name: z.string() }),
+    total: z.object({ value: z.int() }),
+  },
+  requests: { add: "total" },
+  queries: { get: "total" },
+  record: z.object({ amount: z.int() }),
+  durable: () => ({ value: 0 }),
+  apply: (durable, { amount }) => void (durable.value += amount),
+  on: {
+    add({ durable }, { amount }, ctx) {
+      ctx.append({ amount });
+      ctx.answer({ type: "total", value: durable.value });
+    },
+    get: ({ durable }, _, ctx) => ctx.answer({ type: "total", value: durable.value }),
+  },
+});

@@ -1,0 +1,202 @@
+// `ovid apply` and `applyGrid` on real boxes: what they print and refuse, and changes that add and remove.
+
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
+import { applyGrid, type ApplyStep, writeKeys } from "../../box/mod.ts";
+import { AgentClient } from "../../client/agent_client.ts";
+import { OvidError } from "../../core/error.ts";
+import { counterType as type, deadlineMs, runTrial, Site } from "./apply_support.ts";
+import { eventually, freePorts, type Outcome } from "./support.ts";
+
+function assertOutcome({ code, stdout, stderr }: Outcome, wanted: number, ...parts: string[]) {
+  assertEquals(code, wanted, stdout + stderr);
+  for (const part of parts) assertStringIncludes(stdout + stderr, part);
+}
+
+async function assertRefused(call: Promise<unknown>, code: string, part: string): Promise<void> {
+  assertEquals((await assertRejects(() => call, OvidError, part)).code, code);
+}
+
+/** Runs a test at a site, and shows what its processes have printed if it fails. */
+function siteTest(name: string, boxes: number, test: (site: Site, ...boxes: string[]) => unknown) {
+  Deno.test(name, async () => {
+    await using site = new Site(boxes);
+    try {
+      await test(site, ...site.boxes);
+    } catch (error) {
+      console.error(site.logs);
+      throw error;
+    }
+  });
+}
+
+siteTest(
+  "ovid apply --plan needs no box, and refuses what cannot be done",
+  2,
+  async (site, a, b) => {
+    const from = site.write("from", { counter: { type, box: a }, old: { type, box: a } });
+    const to = site.write("to", { counter: { type, box: a }, more: { type, box: b } });
+    assertOutcome(
+      await site.ovid("apply", "from.json", "to.json", "--plan"),
+      0,
+      `  add box ${b}\n  add more, of type ${type}, on ${b}\n  remove old, and delete its data\n`,
+      `  ovid box to.json ${b} --join\n`,
+      "it needs --delete-data",
+    );
+    const { plan, outcome } = JSON.parse(
+      (await site.ovid("apply", from, to, "--plan", "--json")).stdout,
+    );
+    assertEquals([outcome, plan.start, plan.stop, plan.deletes], ["planned", [b], [], ["old"]]);
+    assertEquals((await applyGrid(from, to, { plan: true })).plan, plan);
+    assertOutcome(await site.ovid("apply", from, to, "--yes"), 2, "without --delete-data");
+    await assertRefused(applyGrid(from, to), "apply.deletes_data", "`deleteData`");
+    await assertRefused(applyGrid(from, to, { timeoutMs: NaN }), "option.invalid", "`timeoutMs`");
+
+    const other = site.write("other", { counter: { type: "dummy", box: a } });
+    const refused = await site.ovid("apply", from, other, "--yes", "--delete-data", "--json");
+    assertOutcome(refused, 3, 'counter would change its "type"', "restart the boxes");
+    assertEquals(JSON.parse(refused.stdout).code, "apply.unsupported");
+  },
+);
+
+siteTest("ovid apply asks, waits for a box, and can be run again", 2, async (site, a, b) => {
+  const [port = 0] = freePorts(1);
+  const web = (...expose: string[]) => ({ type: "gateway", box: a, attrs: { port, expose } });
+  const counter = { type, box: a };
+  const from = site.write("from", { counter, web: web("counter") });
+  const to = site.write("to", {
+    counter,
+    more: { type, boxes: [a, b] },
+    web: web("counter", "more"),
+  });
+  await site.start(from, [a]);
+  assertOutcome(await site.ovid("apply", from, to), 2, "Nothing was rehearsed", "use --yes");
+  await assertRefused(applyGrid(from, to, { confirm: () => false }), "apply.declined", "confirmed");
+  await assertRefused(applyGrid(from, to, { timeoutMs: 200 }), "apply.unreachable", b);
+  const stopped = new AbortController();
+  const onProgress = (step: ApplyStep) => step.type === "waiting" && stopped.abort(new Error("no"));
+  await assertRejects(
+    () => applyGrid(from, to, { signal: stopped.signal, onProgress }),
+    Error,
+    "no",
+  );
+  assert(!(await site.ovid("status", from)).stdout.includes("the grid has version"));
+
+  const apply = site.run("apply", from, to, "--yes");
+  await eventually("it waits", () => apply.stdout.includes(`Waiting for ${b} to be started`));
+  await site.start(to, [b], "--join");
+  assertEquals((await apply.end()).code, 0);
+  assertMatch(
+    apply.stdout,
+    /\[1\/2\] start the new agents\n\[2\/2\] run the new grid\n.*version 1/,
+  );
+
+  const post = await fetch(`http://127.0.0.1:${port}/more/add`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: '{"key":"k"}',
+  });
+  assertEquals((await post.json()).total, 1);
+  const { paths } = await (await fetch(`http://127.0.0.1:${port}/openapi.json`)).json();
+  assert("/more/add" in paths);
+  const status = await site.ovid("status", "from.json");
+  assertOutcome(status, 0, "version 1, from to.json; from.json is another version", `\n${b} `);
+  assertMatch(status.stdout, /^more .* 2 of 2 replicas/m);
+  const lines = (await site.ovid("status", to, "--json")).stdout.trim().split("\n");
+  assertEquals(lines.map((line) => JSON.parse(line).grid.version), [1, 1]);
+
+  assertOutcome(await site.ovid("apply", from, to), 0, "already runs");
+  const third = site.write("third", { counter, web: web("counter"), third: counter });
+  await assertRefused(applyGrid(from, third), "apply.conflict", 'but "to.json", version 1');
+  const back = await applyGrid(to, from, { deleteData: true });
+  assertEquals([back.outcome, back.version, back.plan.stop], ["applied", 2, [b]]);
+  await site.kill(b);
+  assertOutcome(await site.ovid("status", to, "--wait", "10000"), 0, "version 2");
+  await assertRefused(applyGrid(third, to, { deleteData: true }), "apply.conflict", "from.json");
+});
+
+siteTest("of two changes at once one wins, though a box is lost", 3, async (site, a, b, c) => {
+  const agents = { counter: { type, boxes: [a, b, c] } };
+  let from = site.write("v0", agents);
+  await site.start(from, [a, b, c], "--new");
+  await site.kill(c);
+  await using client = new AgentClient({ agent: "counter", boxes: [a, b, c], deadlineMs });
+  for (const version of [1, 2]) {
+    const labels = ["red", "blue"].map((label) => `${label}${version}`);
+    const files = labels.map((label) =>
+      site.write(label, { counter: { ...agents.counter, attrs: { label } } })
+    );
+    // Both have seen the old grid.
+    const both = Promise.withResolvers<boolean>();
+    let asked = 0;
+    const confirm = () => (++asked === 2 && both.resolve(true), both.promise);
+    const ends = await Promise.allSettled(files.map((to) => applyGrid(from, to, { confirm })));
+    const winner = ends.findIndex(({ status }) => status === "fulfilled");
+    const lost = ends[1 - winner];
+    assertEquals(lost?.status === "rejected" && lost.reason.code, "apply.conflict");
+    assertEquals((await client.ask({ type: "get", key: "k" })).label, labels[winner]);
+    from = files[winner] ?? "";
+  }
+});
+
+siteTest("only a client that may control can apply", 1, async (site, a) => {
+  const security = { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" };
+  const counter = { type, box: a };
+  const from = site.write("from", { counter }, { security });
+  const to = site.write("to", { counter, more: counter }, { security });
+  await writeKeys(from);
+  for (const may of ["read", "write"] as const) await writeKeys(from, { client: may, may });
+  await site.start(from, [a]);
+  for (const identity of ["read", "write", a]) {
+    await assertRefused(applyGrid(from, to, { identity }), "apply.forbidden", "not to control");
+  }
+  assertOutcome(await site.ovid("apply", from, to, "--yes", "--identity", "write"), 1, "control");
+  assertEquals((await applyGrid(from, to)).version, 1);
+  assertOutcome(await site.ovid("status", from, "--identity", "read"), 0, "version 1");
+});
+
+siteTest("a box with other code, or another grid, stops the change", 1, async (site, a) => {
+  const counter = { type, box: a };
+  const from = site.write("from", { counter });
+  await site.start(from, [a]);
+  const unrelated = site.write("unrelated", { other: counter });
+  const to = site.write("to", { counter, other: counter });
+  await assertRefused(applyGrid(unrelated, to), "apply.conflict", `the grid on ${a} is not`);
+  const source = site.workspace.file("counter.ts");
+  const text = Deno.readTextFileSync(source);
+  Deno.mkdirSync(site.workspace.file("laptop"));
+  Deno.writeTextFileSync(site.workspace.file("laptop/counter.ts"), text.replace("++", " += 2"));
+  const copies = [
+    site.write("laptop/from", { counter }),
+    site.write("laptop/to", { counter, b: counter }),
+  ];
+  const outcome = await site.ovid("apply", ...copies, "--yes");
+  assertOutcome(outcome, 1, `box ${a} has other code for ${type}`);
+});
+
+Deno.test("agents and boxes come and go under load, while apply and boxes are killed", async () => {
+  await runTrial({
+    boxes: 4,
+    thinkMs: 20,
+    grids(boxes) {
+      const counter = { type, boxes: boxes.slice(0, 3) };
+      const other = { type, boxes: boxes.slice(1) };
+      return [{ counter }, {
+        agents: { counter: { ...counter, attrs: { label: "new" } }, other },
+        kills: [
+          { who: "apply", after: "Nothing was rehearsed" },
+          { who: 3, after: "Nothing was rehearsed" },
+          { who: 0, after: "[1/" },
+        ],
+      }, {
+        agents: { counter },
+        kills: [{ who: "apply", after: "[1/" }, { who: 1, after: "From " }],
+      }];
+    },
+  });
+});
