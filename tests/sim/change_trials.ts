@@ -165,6 +165,18 @@ export const mixedChanges: { readonly [what: string]: Trial } = {
   "grows a group and gives it other attrs": {
     grids: counters(three, counterOn({ boxes: [a, b, c, d], ...label })),
   },
+  "replaces a box of Gobby and brings it back": {
+    grids: [[b, c, d], [b, c, e], [b, c, d]].map((boxes) => ({ locks: gobby(boxes), user })),
+    ...locking,
+  },
+  "has a rival that divides the agent that it moves": {
+    grids: counters(three, counterOn({ box: d })),
+    rival: { counter: shards(2, [b, c, d]) },
+  },
+  "replaces a lost box and divides its agent": {
+    grids: counters(three, shards(2, [a, b, d])),
+    lost: [c],
+  },
   "has all kinds at once": {
     grids: [
       {
