@@ -3,7 +3,27 @@
 //
 //   deno run -A tests/bench/apply.ts [MEGABYTES [RUNS [PART OF A NAME]]]     default: 10 MB, 3 runs, all changes
 
-import { counterType as type, runTrial, type TrialOptions } from "../e2e/apply_support.ts";
+import { connectToGobby } from "../e2e/apply_gobby.ts";
+import {
+  type Agents,
+  counterType as type,
+  runTrial,
+  type TrialOptions,
+} from "../e2e/apply_support.ts";
+
+/** The entry goes from the boxes with the first indexes to those with the second. */
+function regrouping(entry: Agents[string], from: number[], to: number[], lost: number[] = []) {
+  const isGobby = entry.type === "gobby";
+  const grids: TrialOptions["grids"] = (boxes) => {
+    const on = (indexes: number[]) => ({
+      [isGobby ? "locks" : "counter"]: { ...entry, boxes: indexes.map((at) => boxes[at] ?? "") },
+    });
+    return [on(from), { agents: on(to), lost }];
+  };
+  return { boxes: 1 + Math.max(...from, ...to), grids, ...isGobby && { connect: connectToGobby } };
+}
+
+const [three, five, gobby] = [[0, 1, 2], [0, 1, 2, 3, 4], { type: "gobby" }];
 
 const changes: Record<string, TrialOptions> = {
   "add an agent and a box, and change attrs": {
@@ -15,6 +35,17 @@ const changes: Record<string, TrialOptions> = {
       },
     }],
   },
+  "group: three boxes to five": regrouping({ type }, three, five),
+  "group: replace a lost box": regrouping({ type }, three, [0, 3, 2], [1]),
+  "group: three other boxes, by Paxos": regrouping({ type, consensus: "paxos" }, three, [3, 4, 5]),
+  "group: four shards from five boxes to three, one lost": regrouping(
+    { type, shard: { by: "key", into: 4 } },
+    five,
+    [0, 2, 3],
+    [1],
+  ),
+  "Gobby: three boxes to five": regrouping(gobby, three, five),
+  "Gobby: three other boxes": regrouping(gobby, three, [3, 4, 5]),
 };
 
 const [megabytes = "10", runs = "3", part = ""] = Deno.args;
