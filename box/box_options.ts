@@ -102,11 +102,11 @@ export interface BoxOptions {
    */
   readonly wholeGrid?: Grid;
   /**
-   * Is asked for each connection while there is no `secret`.
+   * In place of `secret`: is asked for each connection.
    *
    * @internal
    */
-  readonly laterSecret?: () => string | undefined;
+  readonly presentSecret?: () => string | undefined;
 }
 
 /** The new version of an agent type. */

@@ -7,10 +7,10 @@ import type { BoxOptions } from "./box_options.ts";
 
 /** How the mesh reaches other boxes, and how programs outside the grid reach this one. */
 export function waysOf(
-  { box, links, secret: known, laterSecret, addressOf = (id) => id }: BoxOptions,
+  { box, links, secret: known, presentSecret, addressOf = (id) => id }: BoxOptions,
   transport: Transport,
 ): Pick<MeshOptions, "transport" | "addressOf" | "beat" | "entrance"> {
-  const secret = known ?? laterSecret;
+  const secret = known ?? presentSecret;
   if (links === undefined) return { addressOf, transport: withSecret(transport, secret) };
   return {
     addressOf: (id) => id,

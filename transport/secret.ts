@@ -26,11 +26,12 @@ export function withSecret(
   secret: string | undefined | (() => string | undefined),
 ): Transport {
   if (secret === undefined) return transport;
-  const known = typeof secret === "string" ? proverOf(secret) : undefined;
+  const provers = new Map<string, Prove>();
   const opened = (connection: Connection, address: string, open: typeof askBox) => {
-    const found = typeof secret === "string" ? undefined : secret();
-    const prove = found === undefined ? known : proverOf(found);
-    if (prove === undefined) return connection;
+    const found = typeof secret === "string" ? secret : secret();
+    if (found === undefined) return connection;
+    const prove = provers.get(found) ?? proverOf(found);
+    provers.set(found, prove);
     return new OpeningConnection(connection, (opening) => open(opening, address, prove));
   };
   return {

@@ -13,10 +13,10 @@ import type { AppliedGrid, ApplyGridOptions } from "./apply_options.ts";
 import { type GridPlan, type Planned, planOf, type Side } from "./apply_plan.ts";
 import { ApplyRun } from "./apply_run.ts";
 import { gridError } from "./error.ts";
-import { requireShareable, shareFolder } from "./folders.ts";
 import type { LoadedGrid } from "./load.ts";
 import { withGridSecret } from "./secret.ts";
 import { openAsClient } from "./security.ts";
+import { requireShareable, shareFolder } from "./shared_folder.ts";
 import { codeOf, versionOf, writtenOf } from "./versions.ts";
 
 const rehearseMsDefault = 10_000;
@@ -73,14 +73,15 @@ export async function changeGrid(
   if (found.kind === "unknown") return { outcome: "unchanged", rehearsed: 0, plan };
   let rehearsed = 0;
   if (found.kind === "before") {
-    requireShareable(from.path, to.path);
+    const sharing = { ...paths, boxes: from.grid.boxes };
+    requireShareable(sharing);
     await run.checkCode();
     rehearsed = await requireRehearsal(planned, rehearse, run.silentOldBoxes, options);
     if (await options.confirm?.(plan) === false) {
       throw gridError("apply.declined", "The change was not confirmed. Nothing was changed");
     }
     signal?.throwIfAborted();
-    shareFolder(from.path, to.path);
+    shareFolder(sharing);
   }
   const version = await run.carryOut();
   return { outcome: found.kind === "after" ? "unchanged" : "applied", version, rehearsed, plan };

@@ -9,7 +9,7 @@ import type { Journal } from "../journal/journal.ts";
 import { readManifest } from "../journal/manifest.ts";
 import { entryOfData } from "../../core/parts.ts";
 import { activitiesFor, deploy, type DeployOptions } from "./deploy.ts";
-import { requireShareable } from "./folders.ts";
+import { requireShareable } from "./shared_folder.ts";
 import { type Disk, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
 import { codeOf } from "./versions.ts";
@@ -55,7 +55,13 @@ export async function prepareFor(
   });
   await requireRoom(change, preparing);
   const beside = (name: string) => join(dirname(to.grid.file), name);
-  if (isAtHome) requireShareable(beside(versions.from.file), beside(versions.to.file));
+  if (isAtHome) {
+    requireShareable({
+      from: beside(versions.from.file),
+      to: beside(versions.to.file),
+      boxes: from.grid.boxes,
+    });
+  }
   return { code: await codeOf(to, box), activities };
 }
 

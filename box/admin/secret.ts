@@ -40,8 +40,12 @@ export function withGridSecret(transport: Transport, ...grids: readonly Grid[]):
   };
 }
 
-/** Finds the secret that a new box gets when a change joins the folder of its grid file with that of the running grid. */
-export function laterSecretOf(grid: Grid): () => string | undefined {
-  const first = gridFolder(grid.file);
-  return () => gridFolder(grid.file) === first ? undefined : findSecret(grid);
+/** The secret of a box that starts now. A new box gets that of the running grid when a change joins their folders. */
+export function followSecret(grid: Grid): () => string | undefined {
+  let [folder, secret] = [gridFolder(grid.file), findSecret(grid)];
+  return () => {
+    const now = gridFolder(grid.file);
+    if (now !== folder) [folder, secret] = [now, findSecret(grid)];
+    return secret;
+  };
 }

@@ -30,6 +30,8 @@ export interface Standing {
   readonly stored: Readonly<Stored>;
   /** Whether their progress comes from another box, and is not on the disk yet. */
   readonly isLearned: boolean;
+  /** Whether it has been started to join a grid that lacks it. */
+  readonly waits: boolean;
   /** A running box whose grid lacks this one. */
   readonly stranger?: BoxId | undefined;
 }
@@ -82,7 +84,7 @@ export async function findStanding(starting: Starting): Promise<Standing> {
   const stranger = hasNoData ? heard.find(({ expects }) => expects === false)?.box : undefined;
   // A restore has put the box into a grid that begins at version 0.
   const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
-  const found = { stored, isLearned: news !== undefined, stranger };
+  const found = { stored, isLearned: news !== undefined, waits, stranger };
   if (progress === undefined) return { ...found, runs: waits ? "nothing" : "file" };
   if (standingOfFile(version, progress) !== "edited") return { ...found, runs: "stage" };
   // A box that has left may be started from the file that is to bring it back.

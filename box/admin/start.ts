@@ -17,7 +17,7 @@ import { firstDeployment } from "./first_deployment.ts";
 import { dataFolder, gridFolder } from "./folders.ts";
 import { type LoadedGrid, loadGrid } from "./load.ts";
 import { groupNews } from "./news.ts";
-import { findSecret, laterSecretOf } from "./secret.ts";
+import { followSecret } from "./secret.ts";
 import { openLinks, openTransport } from "./security.ts";
 import { testimoniesIn } from "./standing.ts";
 import type { GridNews } from "./stewardship.ts";
@@ -165,8 +165,7 @@ export async function prepareBox(
   opened.defer(() => links?.close?.());
   const journal = await openData(folder, log);
   opened.defer(() => journal.journal.close());
-  const secret = useSecret ? findSecret(grid) : undefined;
-  const laterSecret = useSecret ? laterSecretOf(grid) : undefined;
+  const presentSecret = useSecret ? followSecret(grid) : undefined;
   const first = await firstDeployment(loaded, own, {
     ...options,
     activities,
@@ -174,7 +173,7 @@ export async function prepareBox(
     folder,
     journal,
     witnesses: { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
-    asker: { self: box, transport: withSecret(transport, secret ?? laterSecret), addressOf },
+    asker: { self: box, transport: withSecret(transport, presentSecret), addressOf },
   });
   const telemetry = await openTelemetry(box);
   opened.move();
@@ -185,8 +184,7 @@ export async function prepareBox(
     box,
     transport,
     ...links === undefined ? {} : { links },
-    ...secret === undefined ? {} : { secret },
-    ...laterSecret && { laterSecret },
+    ...presentSecret && { presentSecret },
     ...telemetry === undefined ? { journal } : {
       journal: { ...journal, journal: telemetry.journal(journal.journal) },
       telemetry: telemetry.box,

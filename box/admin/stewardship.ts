@@ -33,7 +33,7 @@ import { earlyMsMax } from "../post.ts";
 import { dismiss, enrolMore, readManifest } from "../journal/manifest.ts";
 import { readEntered, writeEntered } from "../journal/version.ts";
 import { activitiesFor, deploy, stewarded } from "./deploy.ts";
-import { hasOnly, shareFolder } from "./folders.ts";
+import { hasOnly, shareFolder } from "./shared_folder.ts";
 import { Lookout } from "./lookout.ts";
 import type { Preparing } from "./prepare_for.ts";
 import type { BoxStage } from "./stages.ts";
@@ -325,15 +325,19 @@ export class BoxStewardship implements Stewardship {
     // On this machine, another grid may have a file of that name.
     if (!isAtHome || !hasOnly(other, boxesOfChange(change))) return;
     try {
-      shareFolder(...isNext ? [other, file] as const : [file, other] as const);
+      const [from, to] = isNext ? [other, file] : [file, other];
+      shareFolder({ from, to, boxes: change.from.boxes });
     } catch (error) {
       log.warn(`${messageOf(error)}. Until then, start this box only from ${version.file}`);
     }
   }
 
   #announce(progress: Progress): void {
-    const { number, from, to } = progress.change;
-    const boxes = to.boxes.filter((box) => !from.boxes.includes(box));
+    const { box, standing: { waits, stored } } = this.#options;
+    const { id, number, from, to } = progress.change;
+    // It was removed before, and has been started to come back.
+    if (waits && id === stored.progress?.change.id && !to.boxes.includes(box)) return;
+    const boxes = to.boxes.filter((each) => !from.boxes.includes(each));
     this.#options.onNews?.(
       isFinished(progress)
         ? { type: "runs", number, boxes: to.boxes }

@@ -3,7 +3,15 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { AgentClient } from "ovid/client";
-import { backupGrid, loadGrid, restoreGrid, type RunningBox, startBox, writeKeys } from "ovid/grid";
+import {
+  applyGrid,
+  backupGrid,
+  loadGrid,
+  restoreGrid,
+  type RunningBox,
+  startBox,
+  writeKeys,
+} from "ovid/grid";
 import members from "../../examples/embedded/members.ts";
 import { freePorts } from "../../tests/ports.ts";
 import { eventually, Proposer } from "../../tests/rigs/proposer.ts";
@@ -11,6 +19,7 @@ import { realFiles } from "../journal/files.ts";
 import { readData } from "../journal/recovery.ts";
 import { checkData } from "../../cli/project/check_data.ts";
 import { dataFolder, gridFolder } from "./folders.ts";
+import { makeSecret } from "./secret.ts";
 
 class Site {
   readonly folder = Deno.makeTempDirSync({ prefix: "ovid-change-" });
@@ -306,4 +315,28 @@ Deno.test("a change that can never be finished is given up by a restore from sur
   await site.start(old, [a, b]);
   assertEquals([await add("one", [a], "red"), await add("two", [b], "blue")], [["red"], ["blue"]]);
   assertEquals((await proposer.report(a)).progress, undefined);
+});
+
+Deno.test("a box comes back from a new file, though its old folder is there and that file has failed to start", async () => {
+  await using site = new Site();
+  const [a, b] = site.boxes;
+  const grids = [];
+  for (const [index, box] of [a, b, a].entries()) {
+    grids.push(await site.grid(`${index}.json`, { list: box }));
+  }
+  makeSecret(grids[0].grid);
+  await site.start(grids[0], [a]);
+  await add("list", [a], "red");
+  // This one finds no box to ask, and runs its file until it is told of the change.
+  await site.start(grids[1], [b]);
+  await applyGrid(grids[0], grids[1]);
+  await site.stop([a]);
+  makeSecret(grids[2].grid);
+  await assertRejects(() => startBox(grids[2], b, { join: true }), Error, "in use");
+  await site.start(grids[2], [a], { join: true });
+  await applyGrid(grids[1], grids[2]);
+  await site.stop();
+  await site.start(grids[2], [a]);
+  assertEquals(await add("list", [a], "blue"), ["red", "blue"]);
+  assertEquals([...Deno.readDirSync(join(site.folder, ".ovid", ".unused"))].length, 2);
 });

@@ -23,11 +23,15 @@ export function describeStage(progress: Progress, box: BoxId, own?: GridVersion)
 
 /** What a starting box says; undefined if its grid was never changed. */
 export function describeStanding(
-  { runs, stored: { progress }, isLearned, stranger }: Standing,
+  { runs, stored: { progress }, isLearned, waits, stranger }: Standing,
   box: BoxId,
   own: GridVersion,
 ): string | undefined {
-  if (runs === "nothing") {
+  const hasLeft = progress && isFinished(progress) && !progress.change.to.boxes.includes(box);
+  // From an older file, it may just as well have been started by habit.
+  const returns = waits && hasLeft &&
+    (stranger === undefined || standingOfFile(own, progress) !== "older");
+  if (runs === "nothing" || returns) {
     const why = stranger === undefined
       ? ""
       : `, since the grid that ${stranger} runs lacks this box`;

@@ -2,6 +2,7 @@
 
 import { join } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
+import { ifThere } from "../if_there.ts";
 
 /**
  * A folder that this process holds until it releases it or ends, however it ends.
@@ -39,6 +40,15 @@ export function lockData(folder: string): DataLock {
       locked.close();
     },
   };
+}
+
+/** Whether any process holds the folder. */
+export function isLocked(folder: string): boolean {
+  using file = ifThere(() => Deno.openSync(join(folder, "lock")));
+  if (file === undefined) return false;
+  if (!file.tryLockSync(false)) return true;
+  file.unlockSync();
+  return false;
 }
 
 function inUse(folder: string, path: string): OvidError {

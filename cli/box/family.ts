@@ -12,6 +12,9 @@ import { type Child, stopChild } from "./child_box.ts";
 /** How long a box goes on after it was removed, so that its clients hear where their agents have gone. */
 const farewellMs = 3000;
 
+/** How long a box that has failed to start is not tried again. */
+const retryMs = 5000;
+
 export interface FamilyOptions {
   /** Those to start at once. */
   readonly boxes: readonly BoxId[];
@@ -40,6 +43,7 @@ export class Family {
   readonly #removed = new Map<BoxId, number>();
   readonly #farewells = new Map<BoxId, ReturnType<typeof setTimeout>>();
   readonly #stopping = new Map<BoxId, Promise<void>>();
+  readonly #failedAt = new Map<BoxId, number>();
   #isOver = false;
 
   constructor(options: FamilyOptions) {
@@ -80,6 +84,7 @@ export class Family {
     this.#running.delete(box);
     const isLast = this.#running.size === 0;
     const signal = endedBy(status);
+    if (signal === null) this.#failedAt.set(box, performance.now());
     // Somebody else may have started it at the same time, and have its port.
     if (signal === null && (!hasJoined || isLast)) {
       if (child === this.terminal || status.code !== 0) end(status.code);
@@ -125,6 +130,7 @@ export class Family {
     // Any other one has been started by somebody else, or has been killed.
     const isOurs = isAsked ? isOnThisMachine(box) : this.#standingBy.has(box);
     if (this.#isOver || this.#running.has(box) || !isOurs) return;
+    if (performance.now() < (this.#failedAt.get(box) ?? -Infinity) + retryMs) return;
     this.#options.say(`ovid: starts box ${box}, which a change of the grid needs`);
     this.#start(box, true);
   }

@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { loadGrid } from "ovid/grid";
-import { shareFolder } from "../../box/admin/folders.ts";
+import { shareFolder } from "../../box/admin/shared_folder.ts";
 import { natsForTests } from "../rigs/nats_server.ts";
 import { Proposer } from "../rigs/proposer.ts";
 import { eventually, freePorts, ovid, Running, Workspace } from "./support.ts";
@@ -108,7 +108,7 @@ Deno.test("ovid box GRID starts the boxes that a change needs, stops the removed
   await add("moves", [b], "red");
   // This one is started by hand, before it can know the secret.
   await says(site.start("next.json", d), "stands by");
-  shareFolder(old.path, next.path);
+  shareFolder({ from: old.path, to: next.path, boxes: [a, b] });
   const proposer = new Proposer(old, next);
   await proposer.ask(a, { type: "ovid.summon", boxes: [c] });
   await proposer.apply();
