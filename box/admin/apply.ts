@@ -33,7 +33,11 @@ export interface Rehearsed {
 
 /** Runs the change in the simulator, which this layer does not know. The `lost` boxes are down throughout. */
 export type Rehearse = (
-  options: { readonly timeMsMax: number; readonly lost: readonly BoxId[] },
+  options: {
+    readonly timeMsMax: number;
+    readonly lost: readonly BoxId[];
+    readonly onProgress: (done: { runs: number }) => void;
+  },
 ) => Promise<Rehearsed>;
 
 const sideOf = (loaded: LoadedGrid): Side => ({ ...writtenOf(loaded), version: versionOf(loaded) });
@@ -128,8 +132,13 @@ async function requireRehearsal(
     return 0;
   }
   const text = `Rehearsing the change in the simulator, for at most ${timeMsMax / 1000} s.`;
-  onProgress?.({ type: "rehearsing", text });
-  const { runs, notices, story } = await rehearse({ timeMsMax, lost });
+  onProgress?.({ type: "rehearsing", runs: 0, text });
+  const { runs, notices, story } = await rehearse({
+    timeMsMax,
+    lost,
+    onProgress: ({ runs }) =>
+      onProgress?.({ type: "rehearsing", runs, text: `Rehearsed ${plural(runs, "run")}.` }),
+  });
   signal?.throwIfAborted();
   if (story !== undefined) {
     const first = "The rehearsal has failed, so nothing was changed:";

@@ -28,7 +28,8 @@ export type ApplyStep =
   & { readonly text: string }
   & (
     | { readonly type: "planned"; readonly plan: GridPlan }
-    | { readonly type: "rehearsing" }
+    /** Told at the start, and after each run. */
+    | { readonly type: "rehearsing"; readonly runs: number }
     /** With 0 runs, the text says why nothing was rehearsed. */
     | { readonly type: "rehearsed"; readonly runs: number }
     /** The change cannot begin without some of these boxes. */

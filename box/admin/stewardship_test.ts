@@ -153,7 +153,7 @@ Deno.test("a box that has missed changes learns the last one, and deletes what t
 
   // No box links to this one any more.
   await site.start(grids[0], [d], apart(d));
-  await eventually("it knows", () => site.log(d).includes("this box was removed in version 2"));
+  await eventually("it knows", () => site.log(d).includes("this box is no part of version 2"));
   assertEquals([site.status(d).agents, await stored(d)], [0, []]);
 
   await site.stop([b]);

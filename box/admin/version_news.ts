@@ -6,17 +6,22 @@ import { type Standing, standingOfFile } from "./standing.ts";
 
 /** @param own The box's grid file, if the box comes from that and not from an earlier stage. */
 export function describeStage(progress: Progress, box: BoxId, own?: GridVersion): string {
-  const { change: { number, to, stages }, stage } = progress;
+  const { change: { number, from, to, stages }, stage } = progress;
   const version = `version ${number} of the grid, from ${to.file}`;
   if (stage === standingBy) {
     return `stands by for ${version}, and runs no agent until that is agreed`;
   }
   if (!isFinished(progress)) {
-    return `changes to ${version}; step ${stage + 1} of ${stages.length}: ${stages[stage]?.words}`;
+    // As `ovid apply` counts them: the last one is to run the new grid.
+    return `changes to ${version}; step ${stage + 1} of ${stages.length + 1}: ${
+      stages[stage]?.words
+    }`;
   }
   const runs = to.boxes.includes(box)
     ? `runs ${version}`
-    : `was removed in ${version}; it runs no agent, and can be stopped`;
+    : from.boxes.includes(box)
+    ? `was removed in ${version}; it runs no agent, and can be stopped`
+    : `is no part of ${version}, and runs no agent until a change adds it`;
   if (own === undefined || standingOfFile(own, progress) !== "older") return runs;
   return `${own.file} is older than the running grid: this box ${runs}`;
 }

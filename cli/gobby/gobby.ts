@@ -17,7 +17,8 @@ import {
   UsageError,
 } from "../shell/command.ts";
 import { findSubcommand, splitWords, type Spoken, subcommands } from "./subcommands.ts";
-import { gridFlags, requireGrid } from "../grid/file.ts";
+import { gridFlags, refused } from "../grid/file.ts";
+import { readRunningFile } from "../grid/later.ts";
 import { openClientTransport } from "../grid/security.ts";
 import { printOn, readLines, standardInput, typedLines } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
@@ -95,7 +96,8 @@ another client has the lock, so lock or elect did not run its command.`,
     const [path = "", ...spoken] = call.operands;
     // A wrong command is reported first, even if the grid is wrong, too.
     if (spoken.length > 0) findSubcommand(spoken);
-    const { grid } = await requireGrid(path, call);
+    const { grid, problems } = await readRunningFile(path, call);
+    if (grid === undefined) throw refused("run", path, problems);
     const addresses = readAddresses(call, grid);
     const servers = serversOf(grid, path, addresses);
     const replicas = replicasOf(grid, addresses);

@@ -9,6 +9,7 @@ import { clientFlags, readReach } from "../grid/addresses.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
+import { Progress } from "../shell/progress.ts";
 import { leave, onStopSignals } from "../shell/signals.ts";
 import { readLines, standardInput, writeAll } from "../shell/terminal.ts";
 
@@ -45,12 +46,16 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     const isJson = call.has("json");
     const say = isJson ? printError : print;
     let plan: GridPlan | undefined;
+    const line = new Progress();
     let hasProposed = false;
     function onProgress(step: ApplyStep): void {
       hasProposed ||= step.type === "proposed" || step.type === "stage";
-      if (step.type === "planned") plan = step.plan;
-      else if (step.type !== "proposed") say(step.text);
-      if (step.type === "planned" && !isJson) say(describePlan(step.plan, call));
+      if (step.type === "rehearsing" && step.runs > 0) return line.show(() => step.text);
+      line.end();
+      if (step.type === "planned") {
+        plan = step.plan;
+        if (!isJson) say(describePlan(plan, call));
+      } else if (step.type !== "proposed") say(step.text);
     }
     using _signals = onStopSignals((code) => {
       printError(
@@ -80,6 +85,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
       else if (applied.outcome !== "planned") print(describeOutcome(applied, newPath));
       return exitCodes.fine;
     } catch (error) {
+      line.end();
       const code = error instanceof OvidError ? error.code : undefined;
       const outcome = code === "apply.unfinished" ? "unfinished" : "refused";
       if (isJson) print(JSON.stringify({ outcome, code, error: messageOf(error), plan }));

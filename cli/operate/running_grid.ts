@@ -6,6 +6,7 @@ import { fingerprintOf } from "../../core/change.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
+import { laterVersionOf } from "../grid/later.ts";
 
 /** What the boxes have answered, and their grid. */
 export interface Look {
@@ -33,7 +34,9 @@ export async function lookAt(options: LookOptions): Promise<Look> {
   const { grid, only, transport, addressOf } = options;
   const asked = new Map<BoxId, StatusAnswer>();
   let latest: GridStatus | undefined;
-  let boxes = only === undefined ? grid.boxes : [only];
+  let boxes = only === undefined
+    ? laterVersionOf(grid)?.boxes as BoxId[] | undefined ?? grid.boxes
+    : [only];
   for (let open; (open = boxes.filter((box) => !asked.has(box))).length > 0;) {
     const ask = (box: BoxId) => askStatus(transport, box, addressOf(box), undefined, true);
     for (const answer of await Promise.all(open.map(ask))) {
@@ -61,7 +64,7 @@ function describe(running: GridStatus, { path, grid }: LookOptions): string[] {
   const { stage, stages, doing, waitsFor } = change;
   return [
     `a change is under way, from version ${version} (${file}) to ${change.version} (${change.file})`,
-    `stage ${stage} of ${stages}: ${doing}`,
+    `step ${stage} of ${stages}: ${doing}`,
     ...waitsFor.length === 0 ? [] : [`it waits for ${waitsFor.join(", ")}`],
   ];
 }

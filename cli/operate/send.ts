@@ -18,7 +18,8 @@ import { validateIdempotencyKey } from "../../core/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
-import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { gridFlags, refused } from "../grid/file.ts";
+import { readRunningFile } from "../grid/later.ts";
 import { openClientTransport } from "../grid/security.ts";
 import { print } from "../shell/output.ts";
 import { askRepeatedly } from "./send_repeated.ts";
@@ -53,7 +54,7 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
   },
   async run(call) {
     const [path = "", name = "", text = ""] = call.operands;
-    const { grid, draft, problems, loaded } = await readGridFile(path, call);
+    const { grid, draft, problems, loaded } = await readRunningFile(path, call);
     if (grid === undefined) throw refused("send to", path, problems);
     const agents = [...grid.agents.values()];
     const written = [...draft.agents.values()].find(({ id }) => id === name);

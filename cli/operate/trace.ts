@@ -10,7 +10,8 @@ import { isInternalType, WholeAgents } from "../../core/host/whole_agents.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
-import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { gridFlags, refused } from "../grid/file.ts";
+import { readRunningFile } from "../grid/later.ts";
 import { wantsColour } from "../shell/log.ts";
 import { provingSecret } from "../grid/secret.ts";
 import { openClientTransport } from "../grid/security.ts";
@@ -56,7 +57,7 @@ Boxes on other machines can be traced if the grid has "security", GoOvid boxes n
   },
   async run(call) {
     const [path = ""] = call.operands;
-    const { grid, draft, problems } = await readGridFile(path, call, false);
+    const { grid, draft, problems } = await readRunningFile(path, call, false);
     if (grid === undefined) throw refused("trace", path, problems);
     // An agent on several boxes is in the file alone; the grid has its parts.
     const agents = [...draft.agents.keys(), ...grid.agents.keys()];

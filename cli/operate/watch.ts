@@ -10,7 +10,8 @@ import { homesOf } from "../../sim/viewer/trace.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, UsageError } from "../shell/command.ts";
-import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { gridFlags, refused } from "../grid/file.ts";
+import { readRunningFile } from "../grid/later.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { provingSecret } from "../grid/secret.ts";
 import { openClientTransport } from "../grid/security.ts";
@@ -55,7 +56,7 @@ with the flags of this command. Such a box ends together with this command.`,
     if (!mayControl && passSandbox(call).length > 0) {
       throw new UsageError("Cannot use --sandbox without --control, which starts boxes");
     }
-    const { grid, problems } = await readGridFile(path, call, false);
+    const { grid, problems } = await readRunningFile(path, call, false);
     if (grid === undefined) throw refused("watch", path, problems);
     const addresses = readAddresses(call, grid);
     const homes = homesOf(grid);

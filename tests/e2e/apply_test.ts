@@ -179,6 +179,91 @@ siteTest("a box with other code, or another grid, stops the change", 1, async (s
   assertOutcome(outcome, 1, `box ${a} has other code for ${type}`);
 });
 
+siteTest("clients follow an agent whose box leaves the grid", 3, async (site, a, b, c) => {
+  const [port = 0] = freePorts(1);
+  const web = { type: "gateway", box: c, attrs: { port, expose: ["counter"] } };
+  const from = site.write("from", { counter: { type, box: a }, web });
+  const to = site.write("to", { counter: { type, box: b }, web });
+  await site.start(from, [a, c]);
+  await site.start(to, [b], "--join");
+  await using client = new AgentClient({ agent: "counter", boxes: [a], deadlineMs });
+  const events = client.subscribe({ key: "k" });
+  await events.started();
+  const stream = await fetch(`http://127.0.0.1:${port}/counter/events?key=k`);
+  const add = { type: "add", key: "k" };
+  assertEquals((await client.ask(add)).total, 1);
+
+  // The change cannot end without the box that is to get the agent.
+  const onProgress = ({ type }: ApplyStep) =>
+    type === "proposed" && site.running.get(b)?.kill("SIGKILL");
+  await assertRefused(applyGrid(from, to, { onProgress, timeoutMs: 2500 }), "apply.unfinished", b);
+  assertEquals((await client.ask(add)).total, 2);
+  const during = await site.ovid("status", from);
+  assertOutcome(during, 1, "a change is under way, from version 0 (from.json) to 1 (to.json)");
+  assertMatch(during.stdout, /^step \d of 4: .*\nit waits for /m);
+  const other = site.write("other", { counter: { type, box: c }, web });
+  await assertRefused(applyGrid(from, other), "apply.conflict", "another change is under way");
+  await site.kill(b);
+  await site.start(to, [b]);
+  assertOutcome(await site.ovid("apply", from, to), 0, "to.json");
+  await site.kill(a);
+
+  assertEquals((await client.ask(add)).total, 3);
+  assertOutcome(await site.ovid("send", from, "counter", JSON.stringify(add)), 0, '"total":4');
+  // On another machine, only the box that has stayed can tell.
+  Deno.mkdirSync(site.workspace.file("laptop"));
+  for (const name of ["counter.ts", "from.json"]) {
+    Deno.copyFileSync(site.workspace.file(name), site.workspace.file(`laptop/${name}`));
+  }
+  const sent = await site.ovid("send", "laptop/from.json", "counter", JSON.stringify(add));
+  assertOutcome(sent, 0, '"total":5');
+  assertOutcome(await site.ovid("status", "laptop/from.json"), 0, `\n${b} `, "version 1");
+
+  // A subscriber gets each event, or is told that it may have missed some.
+  let seen = 0;
+  let mayHaveMissed = false;
+  const adding = setInterval(() => client.ask(add).catch(() => {}), 100);
+  try {
+    for await (const event of events) {
+      if (event.type === "counted") {
+        assert(event.total === seen + 1 || mayHaveMissed, `${event.total} follows ${seen}`);
+        seen = Number(event.total);
+      }
+      mayHaveMissed = event.type === "ovid.missed";
+      if (seen > 5) break;
+    }
+    let text = "";
+    for await (const part of stream.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      if (/"total":([6-9]|\d\d)/.test(text += part)) break;
+    }
+    assertMatch(text, /"total":1}[^]*"total":([6-9]|\d\d)/);
+  } finally {
+    clearInterval(adding);
+  }
+});
+
+siteTest("a rehearsal that fails stops the change, and shows its story", 1, async (site, a) => {
+  const message = { message: { type: "add", key: "{key}" }, answers: ["total"] };
+  const simulation = { workload: { type: "mail", to: "counter", messages: [message] } };
+  const source = site.workspace.file("counter.ts");
+  const throws = 'if (ctx.attrs.label === "bad") throw new Error("a bad label"); ctx.append({});';
+  Deno.writeTextFileSync(source, Deno.readTextFileSync(source).replace("ctx.append({});", throws));
+  const [from = "", good = "", bad = ""] = ["", "good", "bad"].map((label) =>
+    site.write(`${label}_grid`, { counter: { type, box: a, attrs: { label } } }, { simulation })
+  );
+  await site.start(from, [a]);
+  const failed = await site.ovid("apply", from, bad, "--yes");
+  assertOutcome(
+    failed,
+    1,
+    "The rehearsal has failed, so nothing was changed",
+    "a bad label",
+    "ovid sim ",
+  );
+  const { version, rehearsed } = await applyGrid(from, good, { rehearseMs: 1 });
+  assertEquals([version, rehearsed], [1, 1]);
+});
+
 Deno.test("agents and boxes come and go under load, while apply and boxes are killed", async () => {
   await runTrial({
     boxes: 4,
