@@ -9,6 +9,8 @@ import { messageOf, stackOf } from "../core/error.ts";
 import { listeningEvent } from "../core/gateway.ts";
 import { typeOf } from "../core/grid.ts";
 import type { AgentId } from "../core/id.ts";
+import type { AgentEntry } from "../core/grid.ts";
+import { groupOf, usherType } from "../core/parts.ts";
 import { formatAddress } from "../transport/address.ts";
 import { NoteThrottle } from "../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
@@ -97,12 +99,21 @@ export class BoxLogger {
     const change = news?.get(event);
     if (change !== undefined) this.#log.info(`agent ${agent} ${change}`);
     if (event === listeningEvent) return this.#sayUrl(note);
-    const meaning = warnings?.get(event) ?? ownWarnings.get(event);
+    const meaning = warnings?.has(event) && !this.#hasUsher(agent)
+      ? warnings.get(event)
+      : ownWarnings.get(event);
     if (meaning === undefined && (!debug || quiet.has(event))) return;
     const about = detail === undefined ? "" : ` ${JSON.stringify(detail)}`;
     const said = `${agent ?? "box"} ${event}${about}`;
     if (meaning === undefined) this.#log.debug(said);
     else this.#log.warn(`${said}: ${meaning}`);
+  }
+
+  /** A replica is meant to wait while a change takes its group to other boxes. */
+  #hasUsher(agent: string | undefined): boolean {
+    const isIts = ({ id, type }: AgentEntry) =>
+      type === usherType && groupOf(id) === groupOf(agent ?? "");
+    return this.#options.grid.agents.values().some(isIts);
   }
 
   /** Warns of something that may happen with each message. */

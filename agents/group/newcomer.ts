@@ -37,14 +37,22 @@ export function successionOf(step: Step): Step["state"]["succession"] {
   return succession?.epoch === step.consensus.stamp(step).epoch ? succession : undefined;
 }
 
+/** Nothing waits for a newcomer, and all newcomers of all shards fetch at once. So each takes one part at a time. */
+export function isNewcomer(step: Step): boolean {
+  return step.state.succession !== undefined && !step.consensus.takesPart(step);
+}
+
+/** How long a newcomer leaves its box and the leader's to their other work after each part. */
+const restMs = 5;
+
 /**
  * Whether this replica puts off its next question to `agent` until the timer `fetch`. A newcomer may share a box with
  * the leader, and would otherwise fetch all data in one step of it.
  */
 export function putsOffAsking(step: Step, agent: AgentId): boolean {
-  const { state, ctx, consensus } = step;
-  if (state.succession === undefined || consensus.takesPart(step)) return false;
-  if (state.asksNext === undefined) ctx.setTimer("fetch", 0);
+  const { state, ctx } = step;
+  if (!isNewcomer(step)) return false;
+  if (state.asksNext === undefined) ctx.setTimer("fetch", restMs);
   state.asksNext = agent;
   return true;
 }

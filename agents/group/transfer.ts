@@ -220,11 +220,16 @@ export function fetchedCopy(fetched: DeepReadonly<Fetched> | undefined): Data {
   return copiesOf(fetched.decoded.reader as DataReader)[1];
 }
 
-/** The offsets of the parts to ask for next. From now on they count as being on their way. */
+/**
+ * The offsets of the parts to ask for next. From now on they count as being on their way.
+ *
+ * @param isGentle Whether to ask for one part at a time.
+ */
 export function partsToAsk(
   fetched: DeepReadonly<Fetched>,
   { asked, wantsFirst }: Inquiry,
   agent: AgentId,
+  isGentle = false,
 ): number[] {
   if (wantsFirst) return [0];
   const { length, size, from } = fetched;
@@ -233,7 +238,7 @@ export function partsToAsk(
     if (offset >= length || hasPart(fetched, offset)) asked.delete(offset);
   }
   // Another replica may have another checkpoint; one request is enough to find out.
-  const most = agent === from ? partsUnderWayMax : 1;
+  const most = agent === from && !isGentle ? partsUnderWayMax : 1;
   const first = decodedLength(fetched);
   const end = Math.min(length, first + partsAheadMax * size);
   for (let offset = first; offset < end && asked.size < most; offset += size) {

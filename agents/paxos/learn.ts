@@ -4,7 +4,7 @@
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
-import { putsOffAsking, takeNextAsked } from "../group/newcomer.ts";
+import { isNewcomer, putsOffAsking, takeNextAsked } from "../group/newcomer.ts";
 import { applicationOf } from "../group/step.ts";
 import {
   countAnswer,
@@ -95,7 +95,7 @@ function askForDecisions(step: Step, learning: Learning, agent: AgentId): void {
   } as const;
   learning.askedAt = ctx.now;
   if (fetched === undefined) return ctx.sendTo(agent, question);
-  for (const offset of partsToAsk(fetched, learning, agent)) {
+  for (const offset of partsToAsk(fetched, learning, agent, isNewcomer(step))) {
     ctx.sendTo(agent, { ...question, part: { slot: fetched.op, offset } });
   }
 }

@@ -19,7 +19,7 @@ const attrs = z.strictObject({
   waitMs: count,
 });
 
-const { review, standing, catchUp, request, reply } = groupProtocol;
+const { review, standing, catchUp, request, reply, group } = groupProtocol;
 
 const protocol = {
   review,
@@ -27,6 +27,7 @@ const protocol = {
   catchUp,
   request,
   reply,
+  group,
   /** The chief asks who is in this leg, and says where its replica is. */
   roll: z.object({ leg: count, ...catchUp.shape }),
   /** The answer to a roll of `epoch`: whether `waitMs` is over, and how far the future member on this box is. */

@@ -45,6 +45,8 @@ export const usher: AgentDefinition = defineAgent({
     },
     present: onPresent,
     reply: onReply,
+    // Its replica no longer leads, as the next standing shows.
+    group() {},
   },
   onTimer: {
     tick(state, ctx) {

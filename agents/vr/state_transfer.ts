@@ -4,7 +4,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
-import { putsOffAsking, successionOf } from "../group/newcomer.ts";
+import { isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { othersOf } from "../group/step.ts";
 import {
@@ -98,7 +98,7 @@ export function askForState(step: Step, agent?: AgentId): void {
   } as const;
   if (fetched === undefined) ctx.sendTo(asked, question);
   else {
-    for (const offset of partsToAsk(fetched, transfer, asked)) {
+    for (const offset of partsToAsk(fetched, transfer, asked, isNewcomer(step))) {
       ctx.sendTo(asked, { ...question, part: { op: fetched.op, offset } });
     }
   }
