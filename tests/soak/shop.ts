@@ -74,14 +74,40 @@ class Customers {
 
 const sum = (numbers: Iterable<number>) => [...numbers].reduce((a, b) => a + b, 0);
 
+/** The shop while its customers order. */
+export interface OpenShop {
+  readonly workspace: Workspace;
+  readonly boxes: readonly string[];
+  readonly orders: AgentClient<typeof order>;
+  /** Starts a box from `grid.json`. */
+  start(box: string): Promise<void>;
+  kill(box: string): Promise<void>;
+  /** Waits for further orders, and returns how many there are. */
+  goesOn(when: string): Promise<number>;
+}
+
 /** Runs the shop through so many kills of one box, and one of all. Throws unless its books agree. */
-export async function surviveShopping(
-  { kills, customers: count, say = () => {} }: {
+export function surviveShopping(
+  { kills, customers, say = () => {} }: {
     readonly kills: number;
     readonly customers: number;
     readonly say?: (progress: string) => void;
   },
 ) {
+  return shopDuring(customers, async ({ boxes, start, kill, goesOn }) => {
+    for (let turn = 0; turn <= kills; turn++) {
+      const isBlackout = turn === kills >> 1;
+      const victims = boxes.filter((_, at) => isBlackout || at === turn % boxes.length);
+      await Promise.all(victims.map(kill));
+      if (!isBlackout) await goesOn(`without ${victims}`);
+      await Promise.all(victims.map((box) => start(box)));
+      say(`killed ${victims.join(", ")}; ${await goesOn(`with ${victims} again`)} orders`);
+    }
+  });
+}
+
+/** Runs the shop for so many customers until `disturb` is done. Throws unless its books agree. */
+export async function shopDuring(count: number, disturb: (shop: OpenShop) => Promise<void>) {
   using workspace = new Workspace().copy("examples", "shop");
   const file = workspace.file("grid.json");
   const grid = JSON.parse(Deno.readTextFileSync(file));
@@ -108,21 +134,14 @@ export async function surviveShopping(
   const orders = stack.use(new AgentClient<typeof order>({ agent: "orders", boxes, deadlineMs }));
   const customers = new Customers(orders, `http://127.0.0.1:${grid.agents.web.attrs.port}`);
   const shopping = Promise.all(Array.from({ length: count }, () => customers.shop()));
-  const goesOn = (when: string) => {
+  const goesOn = async (when: string) => {
     const enough = customers.orders.size + 3 * count;
     const hasEnough = () => customers.orders.size >= enough;
-    return Promise.race([shopping, eventually(`orders ${when}`, hasEnough, deadlineMs)]);
+    await Promise.race([shopping, eventually(`orders ${when}`, hasEnough, deadlineMs)]);
+    return customers.orders.size;
   };
   await goesOn("at first");
-  for (let turn = 0; turn <= kills; turn++) {
-    const isBlackout = turn === kills >> 1;
-    const victims = boxes.filter((_, at) => isBlackout || at === turn % boxes.length);
-    await Promise.all(victims.map(kill));
-    if (!isBlackout) await goesOn(`without ${victims}`);
-    await Promise.all(victims.map((box) => start(box)));
-    await goesOn(`with ${victims} again`);
-    say(`killed ${victims.join(", ")}; ${customers.orders.size} orders`);
-  }
+  await disturb({ workspace, boxes, orders, start, kill, goesOn });
   customers.isClosing = true;
   await shopping;
 
