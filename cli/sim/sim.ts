@@ -136,6 +136,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     },
     "ovid sim examples/guide/11_upgrade/repaired.json 1 --from examples/guide/11_upgrade/old.json --runs 20":
       "A rolling upgrade among all other faults",
+    "ovid sim examples/growing/five.json 1 --apply-to examples/growing/one.json":
+      "A change from one box to five, with crashes at its stages",
     "ovid sim compare paxos vr --seed 1": "Two protocols under the same faults",
     "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
       "Messages and latencies of agents of your own",
