@@ -1,8 +1,11 @@
 // The changes of the `boxes` of a replicated agent that the simulator tries.
 
 import { assertEquals } from "@std/assert";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid.ts";
 import { groupOf, roleOf } from "../../core/parts.ts";
+import { plainSchema, validate } from "../../core/schema.ts";
 import { GroupJudge, paxosGroup, vrGroup } from "../../sim/grid/replicated.ts";
 import type { World } from "../../sim/world/world.ts";
 import { a, b, c, counterOn, d, e, f, type Trial, written } from "./change.ts";
@@ -18,10 +21,24 @@ function requireMembers(world: World, { agents }: Grid): void {
   }
 }
 
+/** Replicas keep so little of their logs that a newcomer needs a checkpoint, which has several parts. */
+export const shortLogs: NonNullable<Trial["broken"]> = {
+  withParts: (definitions, grid) =>
+    new Map(Array.from(withParts(definitions, grid), ([type, definition]) => {
+      if (roleOf(type) !== "replica") return [type, definition];
+      const short = { checkpointOperations: 4, keepOperations: 2, partLength: 400 };
+      const attrs = plainSchema((given) => {
+        const checked = validate(definition.attrs, { ...fieldsOf(given), ...short });
+        return checked.ok ? { value: checked.value } : { issues: [{ message: "is not valid" }] };
+      }, { type: "object" });
+      return [type, { ...definition, attrs }];
+    })),
+};
+
 function trialOf(places: object[], lost: string[] = []): Trial {
   const grids = places.map((place) => ({ counter: counterOn(place) }));
   const { grid } = written(grids.at(-1) ?? {});
-  return { grids, lost, conclude: (world) => requireMembers(world, grid) };
+  return { grids, lost, broken: shortLogs, conclude: (world) => requireMembers(world, grid) };
 }
 
 function trialsOf(consensus: string): [string, Trial][] {

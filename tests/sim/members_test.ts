@@ -1,8 +1,25 @@
 // Changes of the `boxes` of a replicated agent and of Gobby, in the simulator. CHANGE_RUNS=1000 runs more seeds.
 
-import { assertStringIncludes } from "@std/assert";
+import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import type { Plan } from "../../core/config/change/plan.ts";
-import { a, b, c, d, e, f, failChange, passChange } from "../rigs/change.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import type { History } from "../../sim/checker/history.ts";
+import type { Model } from "../../sim/checker/model.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import {
+  a,
+  b,
+  c,
+  counting,
+  d,
+  e,
+  f,
+  failChange,
+  passChange,
+  scenarioOf,
+  sums,
+} from "../rigs/change.ts";
 import { gobbyTrial, gobbyTrials, steadyClocks } from "../rigs/gobby_trials.ts";
 import { memberTrials } from "../rigs/member_trials.ts";
 
@@ -13,6 +30,26 @@ for (const [name, trial] of memberTrials) {
 for (const [name, trial] of gobbyTrials) {
   Deno.test(`a change ${name}`, async () => void await passChange(trial, 1, steadyClocks));
 }
+
+Deno.test("without faults, no request waits for a timeout while a group moves", () => {
+  const workload = { ...counting().workload, clients: [2, 2], requests: [80, 80] };
+  for (const [name, trial] of memberTrials.filter(([name]) => name.includes("to other boxes"))) {
+    const scenario = scenarioOf({
+      ...trial,
+      model: sums as Model<unknown>,
+      simulation: { workload },
+    });
+    let history: History | undefined;
+    const play: Scenario["play"] = (stage) => (history = stage.history, scenario.play(stage));
+    const changes = { without: faultNames, steps: [], sizes: { applyAt: 5, applyKilled: 0 } };
+    assertEquals(runScenario({ ...scenario, play }, 1n, { changes }).verdict, "fine");
+    const waitsUs = history?.calls().map(({ invokeUs, returnUs = Infinity }) =>
+      returnUs - invokeUs
+    );
+    // The box of a client follows each stage up to 300 ms late.
+    assertLess(Math.max(...waitsUs ?? [Infinity]), 400_000, name);
+  }
+});
 
 Deno.test("canary: Gobby's new servers elect a master without the old ones", () => {
   const alone = (plan: Plan): Plan => ({
