@@ -285,6 +285,8 @@ function askersOf(
   return agents;
 }
 
+const thinkMsMax = 15_000;
+
 class MailClient implements Client {
   committed = 0;
   readonly box: string;
@@ -319,7 +321,9 @@ class MailClient implements Client {
     this.#eagerBelow = oldBoxes > 0 && stage.random() < 0.75 ? oldBoxes : 0;
     this.#stage = stage;
     this.#shared = shared;
-    this.#think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);
+    const think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);
+    // The faults of a change last longer, and so would pauses. Two of them must not use up the time for an answer.
+    this.#think = stage.world.staging ? () => Math.min(think(), thinkMsMax) : think;
     this.#plan();
   }
 
