@@ -340,3 +340,36 @@ Deno.test("a box comes back from a new file, though its old folder is there and 
   assertEquals(await add("list", [a], "blue"), ["red", "blue"]);
   assertEquals([...Deno.readDirSync(join(site.folder, ".ovid", ".unused"))].length, 2);
 });
+
+Deno.test("an agent that has moved starts, is restored and moves again by its new file alone", async () => {
+  await using site = new Site();
+  const [a, b, c] = site.boxes;
+  let grid = await site.grid("0.json", { list: a });
+  await site.start(grid, [a]);
+  const names = await add("list", [a], "first");
+  for (const [index, place] of [b, [a, b, c], b, a].entries()) {
+    const next = await site.grid(`${index + 1}.json`, { list: place });
+    const boxes = [place].flat();
+    await site.start(next, boxes.filter((box) => !site.running.has(box)), { join: true });
+    await new Proposer(grid, next).apply();
+    const backup = join(site.folder, `backup${index}`);
+    await backupGrid(next, backup);
+    for (const box of site.running.keys()) {
+      const own = (await site.stored(grid, box)).filter((id) => /^list($|\/(old|new|r))/.test(id));
+      const wanted = box === place ? "list" : `list/r${boxes.indexOf(box) + 1}of3`;
+      assertEquals(own, boxes.includes(box) ? [wanted] : []);
+    }
+    await site.stop();
+    await site.start(grid = next, boxes);
+    names.push(`after ${index}`);
+    assertEquals(await add("list", boxes, `after ${index}`), names);
+
+    await using elsewhere = new Site();
+    const places = elsewhere.boxes.slice(0, boxes.length);
+    const copy = await elsewhere.grid("copy.json", { list: boxes.length > 1 ? places : places[0] });
+    await restoreGrid(copy, backup);
+    await elsewhere.start(copy, places);
+    assertEquals(await add("list", places, `after ${index}`), names);
+  }
+  assert(!/keeps the data|dropped|cannot/.test(site.log()), site.log());
+});

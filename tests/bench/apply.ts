@@ -25,6 +25,18 @@ function regrouping(entry: Agents[string], from: number[], to: number[], lost: n
 
 const [three, five, gobby] = [[0, 1, 2], [0, 1, 2, 3, 4], { type: "gobby" }];
 
+/** From one place of the counter to another, by the indexes of boxes. */
+const move = (from: number | number[], to: number | number[]): TrialOptions => ({
+  boxes: 1 + Math.max(...[from, to].flat()),
+  grids(all) {
+    const [first = {}, agents = {}] = [from, to].map((place) => {
+      const boxes = [place].flat().map((index) => all[index] ?? "");
+      return { counter: Array.isArray(place) ? { type, boxes } : { type, box: boxes[0] ?? "" } };
+    });
+    return [first, { agents }];
+  },
+});
+
 const changes: Record<string, TrialOptions> = {
   "add an agent and a box, and change attrs": {
     boxes: 4,
@@ -46,6 +58,9 @@ const changes: Record<string, TrialOptions> = {
   ),
   "Gobby: three boxes to five": regrouping(gobby, three, five),
   "Gobby: three other boxes": regrouping(gobby, three, [3, 4, 5]),
+  "move: one box to another": move(0, 1),
+  "move: one box to three": move(0, [0, 1, 2]),
+  "move: three boxes to one": move([0, 1, 2], 1),
 };
 
 const [megabytes = "10", runs = "3", part = ""] = Deno.args;
