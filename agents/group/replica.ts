@@ -51,8 +51,12 @@ export interface ReplicaOptions<R extends GroupRules> {
   readonly lengths?: Lengths;
 }
 
-/** The founders count only until the group has changed its members, so other ones need no restart. */
-export const liveFounders = { "~liveAttrs": ["replicas"] } as object;
+/** What a replica does when its grid changes. The founders count only in the first epoch, so other ones need no restart. */
+export const followsGrid = {
+  "~liveAttrs": ["replicas"],
+  // It would decide who leads after some later reconfiguration.
+  "~regrid": (state: GroupState) => void (state.succession = undefined),
+} as object;
 
 /** Makes the handlers of a type of replica from its protocol. */
 export function makeHandlers<S extends GroupState, C extends GroupContext, R extends GroupRules>(

@@ -10,8 +10,8 @@ import { coldStamp } from "../group/delay.ts";
 import { beginPatience, drawPatience } from "../group/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import {
+  followsGrid,
   incarnationOf,
-  liveFounders,
   makeHandlers,
   type ReplicaOptions,
   urgeMembers,
@@ -214,7 +214,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
     start: roles.start,
     on: { ...roles.onClient, ...roles.onMember },
     onTimer: roles.onTimer,
-    ...liveFounders,
+    ...followsGrid,
     onStop: roles.onStop,
     status: roles.status,
     check: checkMember,

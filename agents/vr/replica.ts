@@ -7,7 +7,7 @@ import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
 import { drawPatience } from "../group/leader.ts";
 import { takeNextAsked } from "../group/newcomer.ts";
-import { liveFounders, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
+import { followsGrid, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import type { Consensus } from "../group/step.ts";
 import { builtInMachines } from "../machines.ts";
@@ -174,7 +174,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       resend: alone(onResend),
       fetch: alone((step) => askForState(step, takeNextAsked(step))),
     },
-    ...liveFounders,
+    ...followsGrid,
     onStop,
     status,
     check: checkReplica,
