@@ -1,14 +1,14 @@
-// The usher beside the group's leader. It lets the future members catch up, reconfigures the group, and reports its task
-// once a majority of them has all data. The next chief begins anew, from the group as it is.
+// The usher beside the group's leader. It lets the future members catch up, reconfigures the group, and reports its
+// task once a majority of them has all data. The next chief begins anew, from the group as it is.
 //
 // A box may stay in a leg long after the others have left it, and its replica may still lead. It must not act then:
 //
 // 1. The first leg takes the group from r1, r2, r3 to r1, r2, r4. The second one takes it on to a new r3.
 // 2. The box of r1 has missed that. Its usher finds r1, r2, r3, and takes r3 out again for r4, which is gone.
 //
-// So the chief first notes the epoch, and then needs a majority of the old boxes and one of the new boxes to say that they
-// are in its leg. The next leg needs a majority of those new boxes too, and no box goes back. So no later leg had changed
-// the group at that epoch, and the group refuses a reconfiguration for any other one.
+// So the chief first notes the epoch, and then needs a majority of the old boxes and one of the new boxes to say that
+// they are in its leg. The next leg needs a majority of those new boxes too, and no box goes back. So no later leg had
+// changed the group at that epoch, and the group refuses a reconfiguration for any other one.
 
 import type { Received } from "../../core/agent.ts";
 import { taskDone } from "../../core/change.ts";

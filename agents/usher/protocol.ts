@@ -8,7 +8,7 @@ import { agentIdAttr } from "../ids.ts";
 
 const count = z.int().nonnegative();
 
-/** See `UsherAttrs` in core/config/change/seats.ts. */
+/** See `UsherAttrs` in core/config/change/stations.ts. */
 const attrs = z.strictObject({
   task: z.string(),
   leg: count,

@@ -1,8 +1,8 @@
-// An usher takes a group to other members during one leg of a change (core/config/change/seats.ts plans it). There is
-// one on each old and each new box of the group. It keeps no data, so any of them may be killed at any time.
+// An usher takes a group to other members during one leg of a change (core/config/change/stations.ts plans it). There
+// is one on each old and each new box of the group. It keeps no data, so any of them may be killed at any time.
 //
-// This file is the wiring, and what every usher does: it looks at the replicas of its box, and answers the roll. The one
-// beside the group's leader is the chief: see chief.ts.
+// This file is the wiring, and what every usher does: it looks at the replicas of its box, and answers the roll. The
+// one beside the group's leader is the chief: see chief.ts.
 
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { usherType } from "../../core/parts.ts";
@@ -32,7 +32,7 @@ export const usher: AgentDefinition = defineAgent({
     roll(state, { leg, ...call }, ctx) {
       const { after, waitMs } = ctx.attrs;
       if (leg !== ctx.attrs.leg) return;
-      const agent = after.find((seat) => seat.usher === ctx.self)?.member;
+      const agent = after.find((station) => station.usher === ctx.self)?.member;
       const standing = agent && state.standings.get(agent);
       if (agent !== undefined) ctx.sendTo(agent, { ...call, type: "catchUp" });
       ctx.reply({

@@ -27,6 +27,7 @@ const shards = (into: number, boxes = [a, b, c]): Placing => (by) => ({
 const ways: Record<string, Placing[]> = {
   "from one box to 4 shards": [oneBox, shards(4)],
   "from 4 shards to 2": [shards(4), shards(2)],
+  "with its 2 shards to other boxes": [shards(2), shards(2, [d, b, e])],
   "from 2 shards to 3 on other boxes": [shards(2), shards(3, [c, d, e])],
   "from 3 shards to one box": [shards(3), oneBox],
   "from no shards to 2, and back": [noShards, shards(2), noShards],

@@ -1,27 +1,27 @@
-// Plans other `boxes` for Gobby. Its replicas shift as seats.ts says. Its servers elect the master by a lease from a
+// Plans other `boxes` for Gobby. Its replicas shift as stations.ts says. Its servers elect the master by a lease from a
 // majority, so each shift takes two legs:
 //
 //   copy   The new servers start, and sit out one lease as after any start. Only the old ones elect, and are elected.
 //   elect  A lease needs a majority of the old servers and one of the new. Only new ones are elected.
 //
-// So the servers of two consecutive stages never elect two masters. Nor do those of stages further apart: a server helps
-// none that is in an earlier stage (see `era` in agents/lease/step.ts), and a leg ends only when a majority of the old
-// servers has been in it for longer than a lease.
+// So the servers of two consecutive stages never elect two masters. Nor do those of stages further apart: a server
+// helps none that is in an earlier stage (see `era` in agents/lease/step.ts), and a leg ends only when a majority of
+// the old servers has been in it for longer than a lease.
 
 import type { AgentEntry } from "../../grid.ts";
 import type { AgentId } from "../../id.ts";
 import { groupOf } from "../../parts.ts";
 import type { Leg, Placed, Planner } from "./passage.ts";
 import {
-  describeSeats,
+  describeStations,
   keepersOf,
   named,
-  type Seat,
   type Shift,
   shiftsOf,
+  type Station,
   ushersOf,
   withAttrs,
-} from "./seats.ts";
+} from "./stations.ts";
 
 /** As many as can share a lease. */
 const serversMax = 31;
@@ -29,22 +29,25 @@ const serversMax = 31;
 export const planGobby: Planner = ({ before, after }) => {
   const { id: group, type } = after.entry;
   if (type !== "gobby") return undefined;
-  const [from, to] = [seatsOf(before), seatsOf(after)];
-  const shifts = shiftsOf({ group, from, to }, (seat, index) => renumbered(seat, index, from));
+  const [from, to] = [stationsOf(before), stationsOf(after)];
+  const shifts = shiftsOf(
+    { group, from, to },
+    (station, index) => renumbered(station, index, from),
+  );
   if (shifts.some((shift) => serversOf(shift).length > serversMax)) {
     return {
       found: `${group} would have more than ${serversMax} servers for a while`,
       advice: "Change fewer of its boxes at a time",
     };
   }
-  const boxesOf = (seats: readonly Seat[]) => seats.map(({ box }) => box);
+  const boxesOf = (stations: readonly Station[]) => stations.map(({ box }) => box);
   return {
-    words: [describeSeats(group, boxesOf(from), boxesOf(to))],
+    words: [describeStations(group, boxesOf(from), boxesOf(to))],
     legs: shifts.flatMap((shift, index) => legsOf(shift, index === 0, to)),
   };
 };
 
-function seatsOf({ agents }: Placed): Seat[] {
+function stationsOf({ agents }: Placed): Station[] {
   return agents.filter(isServer).map((front) => {
     const client = named(agents, front.attrs["group"]);
     const replica = named(agents, front.attrs["replica"]);
@@ -56,14 +59,14 @@ function seatsOf({ agents }: Placed): Seat[] {
 const isServer = ({ type }: AgentEntry): boolean => type === "gobby_server";
 
 /** Its replica is a spare of the old group. */
-function renumbered(seat: Seat, index: number, [old = seat]: readonly Seat[]): Seat {
+function renumbered(station: Station, index: number, [old = station]: readonly Station[]): Station {
   const nameOf = ({ id }: AgentEntry) => id.replace(/\d+$/, `${index + 1}`) as AgentId;
-  const [group, replica] = [nameOf(seat.client), nameOf(seat.replica)];
+  const [group, replica] = [nameOf(station.client), nameOf(station.replica)];
   return {
-    ...seat,
-    front: { ...withAttrs(seat.front, { group, replica }), id: nameOf(seat.front) },
-    client: { ...seat.client, id: group },
-    replica: { ...old.replica, id: replica, box: seat.box },
+    ...station,
+    front: { ...withAttrs(station.front, { group, replica }), id: nameOf(station.front) },
+    client: { ...station.client, id: group },
+    replica: { ...old.replica, id: replica, box: station.box },
   };
 }
 
@@ -71,14 +74,15 @@ function serversOf({ from, to }: Shift): AgentEntry[] {
   return [...new Map([...from, ...to].map(({ front }) => [front.id, front])).values()];
 }
 
-function legsOf(shift: Shift, isFirst: boolean, last: readonly Seat[]): Leg[] {
+function legsOf(shift: Shift, isFirst: boolean, last: readonly Station[]): Leg[] {
   const { group, from, to } = shift;
   const fronts = serversOf(shift);
   const servers = fronts.map(({ id }) => id);
   // The first is the next master, and should not have to hand over again.
-  const stays = (seat: Seat) => Number(last.some(({ front }) => front.id === seat.front.id));
-  const electorateOf = (seats: readonly Seat[]) =>
-    seats.toSorted((a, b) => stays(b) - stays(a)).map(({ front }) => front.id);
+  const stays = (station: Station) =>
+    Number(last.some(({ front }) => front.id === station.front.id));
+  const electorateOf = (stations: readonly Station[]) =>
+    stations.toSorted((a, b) => stays(b) - stays(a)).map(({ front }) => front.id);
   const [old, next] = [electorateOf(from), electorateOf(to)];
   // A tenth more, for the errors of clocks.
   const leaseMs = Math.ceil(1.1 * Number(fronts[0]?.attrs["maxLeaseMs"]));

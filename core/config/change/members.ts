@@ -1,9 +1,9 @@
 // Plans other `boxes` for an agent that has them, and keeps its `consensus` and `shard`. Each of its groups shifts as
-// seats.ts says, all at the same time.
+// stations.ts says, all at the same time.
 //
-// Old and new actors run side by side, and doors know both. So the agent moves as it does whenever another replica leads:
-// the new actor ends the term of the old one, which returns its mail to the doors. If the box on which it runs keeps its
-// place in the list, it does not move at all.
+// Old and new actors run side by side, and doors know both. So the agent moves as it does whenever another replica
+// leads: the new actor ends the term of the old one, which returns its mail to the doors. If the box on which it runs
+// keeps its place in the list, it does not move at all.
 
 import { digestOf } from "../../data/digest.ts";
 import { doorsOf } from "../../doors.ts";
@@ -21,54 +21,54 @@ import {
 } from "../../parts.ts";
 import type { Leg, Placed, Planner } from "./passage.ts";
 import {
-  describeSeats,
+  describeStations,
   keepersOf,
   named,
-  type Seat,
   type Shift,
   shiftsOf,
+  type Station,
   ushersOf,
   withAttrs,
-} from "./seats.ts";
+} from "./stations.ts";
 
 export const planMembers: Planner = ({ before, after, definition }) => {
   const [was, now] = [before.entry, after.entry];
   if (definition === undefined || was.boxes === undefined || now.boxes === undefined) return;
-  const [old, next] = [seatsOf(before), seatsOf(after)];
+  const [old, next] = [stationsOf(before), stationsOf(after)];
   const isSameKind = (was.consensus ?? "vr") === (now.consensus ?? "vr") &&
     digestOf([was.shard]) === digestOf([now.shard]);
   if (!isSameKind || was.former !== now.former) return;
   const shifts = Array.from(old, ([group, from]) => {
     const to = next.get(group) ?? [];
-    return shiftsOf({ group, from, to }, (seat, index) => renumbered(seat, index, from));
+    return shiftsOf({ group, from, to }, (station, index) => renumbered(station, index, from));
   });
   const former = before.agents.filter(({ type }) => roleOf(type) === "former");
   const legs = (shifts[0] ?? []).map((_, index) =>
     legOf(now.id, index, shifts.flatMap((each) => each[index] ?? []), former)
   );
-  return { words: [describeSeats(now.id, was.boxes, now.boxes)], legs };
+  return { words: [describeStations(now.id, was.boxes, now.boxes)], legs };
 };
 
 /** By group. */
-function seatsOf({ agents }: Placed): Map<string, Seat[]> {
-  const seats = agents.filter(({ type }) => roleOf(type) === "actor").map((front): Seat => {
+function stationsOf({ agents }: Placed): Map<string, Station[]> {
+  const stations = agents.filter(({ type }) => roleOf(type) === "actor").map((front): Station => {
     const client = named(agents, front.attrs["client"]);
     const replica = named(agents, front.attrs["replica"]);
     return { box: front.box, front, client, replica, isMember: true };
   });
-  return Map.groupBy(seats, ({ front }) => groupOf(front.id));
+  return Map.groupBy(stations, ({ front }) => groupOf(front.id));
 }
 
 /** Its replica is a spare of the old group. */
-function renumbered(seat: Seat, index: number, [old]: readonly Seat[]): Seat {
+function renumbered(station: Station, index: number, [old]: readonly Station[]): Station {
   const part = old && replicaPartOf(old.replica.id);
   assert(old !== undefined && part !== undefined, "a group has a replica");
   const [client, replica] = [clientName(part.group, index), replicaName({ ...part, index })];
   return {
-    ...seat,
-    front: { ...withAttrs(seat.front, { client, replica }), id: actorName(part.group, index) },
-    client: { ...seat.client, id: client },
-    replica: { ...old.replica, id: replica, box: seat.box },
+    ...station,
+    front: { ...withAttrs(station.front, { client, replica }), id: actorName(part.group, index) },
+    client: { ...station.client, id: client },
+    replica: { ...old.replica, id: replica, box: station.box },
   };
 }
 
@@ -94,9 +94,10 @@ function legOf(name: AgentId, index: number, shifts: Shift[], former: AgentEntry
 
 /** An actor that stays follows both its old replica and its new one. */
 function actorsOf({ from, to }: Shift): AgentEntry[] {
-  const leaving = from.filter(({ front }) => !to.some((seat) => seat.front.id === front.id));
+  const leaving = from.filter(({ front }) => !to.some((station) => station.front.id === front.id));
   const coming = to.map(({ front, replica }) => {
-    const formerReplica = from.find((seat) => seat.front.id === front.id)?.replica.id ?? replica.id;
+    const formerReplica = from.find((station) => station.front.id === front.id)?.replica.id ??
+      replica.id;
     return formerReplica === replica.id ? front : withAttrs(front, { formerReplica });
   });
   return [...leaving.map(({ front }) => withAttrs(front, { preferred: false })), ...coming];

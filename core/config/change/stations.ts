@@ -1,9 +1,10 @@
-// How a group gets to other boxes by its own reconfiguration. On each box the group has a seat: a replica, the replicas'
-// client, and the agent that uses them, which is an actor or one of Gobby's servers.
+// How a group gets to other boxes by its own reconfiguration. On each box the group has a station: a replica, the
+// replicas' client, and the agent that uses them, which is an actor or one of Gobby's servers.
 //
-// In a shift, the old seats and the new ones run side by side, and ushers (agents/usher/) take the group from the former
-// to the latter. Seats are named by their place in the list of boxes, and no name can be on two boxes at once. So where a
-// name changes its box, a first shift goes to a seat with an unused number, and a second one to the final name:
+// In a shift, the old stations and the new ones run side by side, and ushers (agents/usher/) take the group from the
+// former to the latter. Stations are named by their place in the list of boxes, and no name can be on two boxes at
+// once. So where a name changes its box, a first shift goes to a station with an unused number, and a second one to the
+// final name:
 //
 //   boxes    a   b   c   d
 //   before   1   2   3
@@ -18,7 +19,7 @@ import type { AgentId, BoxId } from "../../id.ts";
 import { usherName, usherType } from "../../parts.ts";
 
 /** What a group has on one box. */
-export interface Seat {
+export interface Station {
   readonly box: BoxId;
   readonly front: AgentEntry;
   readonly client: AgentEntry;
@@ -30,8 +31,8 @@ export interface Seat {
 /** One move of a group, in which no name is on two boxes. */
 export interface Shift {
   readonly group: string;
-  readonly from: readonly Seat[];
-  readonly to: readonly Seat[];
+  readonly from: readonly Station[];
+  readonly to: readonly Station[];
   /** The boxes of all its shifts. They number the ushers. */
   readonly boxes: readonly BoxId[];
 }
@@ -45,18 +46,18 @@ type UsherAttrs = {
   readonly leg: number;
   /** Those on its box. */
   readonly replicas: AgentId[];
-  /** The ushers of the old seats. */
+  /** The ushers of the old stations. */
   readonly before: AgentId[];
-  /** Those of the new seats, each with its replica unless that is a spare. The earlier one is the likelier to lead. */
+  /** Those of the new stations, each with its replica unless that is a spare. The earlier one is the likelier to lead. */
   readonly after: { readonly usher: AgentId; readonly member?: AgentId }[];
   /** For how long a majority of each side must have been in the leg. */
   readonly waitMs: number;
 };
 
-/** The part of a seat that an attr names. */
+/** The part of a station that an attr names. */
 export function named(agents: readonly AgentEntry[], id: unknown): AgentEntry {
   const entry = agents.find((each) => each.id === id);
-  assert(entry !== undefined, "a seat has a client and a replica");
+  assert(entry !== undefined, "a station has a client and a replica");
   return entry;
 }
 
@@ -66,25 +67,25 @@ export function withAttrs(entry: AgentEntry, attrs: AgentEntry["attrs"]): AgentE
 }
 
 /**
- * The shifts from the old seats of a group to its new ones.
+ * The shifts from the old stations of a group to its new ones.
  *
- * @param renumbered Makes a new seat into one with the names of this index, from 0.
+ * @param renumbered Makes a new station into one with the names of this index, from 0.
  */
 export function shiftsOf(
   { group, from, to }: Omit<Shift, "boxes">,
-  renumbered: (seat: Seat, index: number) => Seat,
+  renumbered: (station: Station, index: number) => Station,
 ): Shift[] {
   const boxes = [...new Set([...from, ...to].map(({ box }) => box))];
-  const isTaken = ({ box }: Seat, index: number) => (from[index]?.box ?? box) !== box;
+  const isTaken = ({ box }: Station, index: number) => (from[index]?.box ?? box) !== box;
   if (!to.some(isTaken)) return [{ group, from, to, boxes }];
   const unused = Math.max(from.length, to.length);
-  const seats = to.map((seat, index) =>
-    isTaken(seat, index) ? renumbered(seat, unused + index) : seat
+  const stations = to.map((station, index) =>
+    isTaken(station, index) ? renumbered(station, unused + index) : station
   );
-  const replicas = seats.map(({ replica }) => replica.id);
-  const between = seats.map((seat) => {
-    const attrs = { replicas, replica: seat.replica.id };
-    return { ...seat, client: { ...seat.client, attrs } };
+  const replicas = stations.map(({ replica }) => replica.id);
+  const between = stations.map((station) => {
+    const attrs = { replicas, replica: station.replica.id };
+    return { ...station, client: { ...station.client, attrs } };
   });
   return [{ group, from, to: between, boxes }, { group, from: between, to, boxes }];
 }
@@ -108,14 +109,14 @@ export function ushersOf(
   { task, waitMs = 0 }: { readonly task: string; readonly waitMs?: number },
 ): AgentEntry[] {
   const usherOn = (box: BoxId) => usherName(group, boxes.indexOf(box));
-  const isPreferred = ({ front }: Seat) => Number(front.attrs["preferred"] === true);
+  const isPreferred = ({ front }: Station) => Number(front.attrs["preferred"] === true);
   const before = from.map(({ box }) => usherOn(box));
-  const after = to.toSorted((a, b) => isPreferred(b) - isPreferred(a)).map((seat) => (
-    { usher: usherOn(seat.box), ...seat.isMember && { member: seat.replica.id } }
+  const after = to.toSorted((a, b) => isPreferred(b) - isPreferred(a)).map((station) => (
+    { usher: usherOn(station.box), ...station.isMember && { member: station.replica.id } }
   ));
   const leg = digestOf([task, boxes, from.map(({ replica }) => replica.id), after]);
-  return [...Map.groupBy([...from, ...to], ({ box }) => box)].map(([box, seats]) => {
-    const replicas = [...new Set(seats.map(({ replica }) => replica.id))];
+  return [...Map.groupBy([...from, ...to], ({ box }) => box)].map(([box, stations]) => {
+    const replicas = [...new Set(stations.map(({ replica }) => replica.id))];
     const attrs: UsherAttrs = {
       task,
       steward: stewardOn(box),
@@ -130,7 +131,11 @@ export function ushersOf(
 }
 
 /** The line of the plan for an entry that gets other boxes. */
-export function describeSeats(name: string, from: readonly BoxId[], to: readonly BoxId[]): string {
+export function describeStations(
+  name: string,
+  from: readonly BoxId[],
+  to: readonly BoxId[],
+): string {
   const [gained, lost] = [[to, from], [from, to]].map(([some = [], others = []]) =>
     some.filter((box) => !others.includes(box)).join(", ")
   );
