@@ -38,14 +38,27 @@ const move = (from: number | number[], to: number | number[]): TrialOptions => (
 });
 
 const changes: Record<string, TrialOptions> = {
-  "add an agent and a box, and change attrs": {
+  "add an agent and a box, and remove them": {
     boxes: 4,
-    grids: (boxes) => [{ counter: { type, boxes: boxes.slice(0, 3) } }, {
-      agents: {
-        counter: { type, boxes: boxes.slice(0, 3), attrs: { label: "new" } },
-        other: { type, boxes: boxes.slice(1) },
-      },
-    }],
+    grids(boxes) {
+      const counter = { type, boxes: boxes.slice(0, 3) };
+      const other = { type, boxes: boxes.slice(1) };
+      return [{ counter }, { agents: { counter, other } }, { agents: { counter } }];
+    },
+  },
+  "attrs: on one box": {
+    boxes: 1,
+    grids: ([box = ""]) => [
+      { counter: { type, box } },
+      { agents: { counter: { type, box, attrs: { label: "new" } } } },
+    ],
+  },
+  "attrs: on three boxes": {
+    boxes: 3,
+    grids: (boxes) => [
+      { counter: { type, boxes } },
+      { agents: { counter: { type, boxes, attrs: { label: "new" } } } },
+    ],
   },
   "group: three boxes to five": regrouping({ type }, three, five),
   "group: replace a lost box": regrouping({ type }, three, [0, 3, 2], [1]),
