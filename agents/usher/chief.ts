@@ -92,7 +92,8 @@ function awaitedRunners(
 }
 
 function isSame(a: readonly Member[], b: readonly Member[], keyOf: (member: Member) => string) {
-  return new Set(a.map(keyOf)).symmetricDifference(new Set(b.map(keyOf))).size === 0;
+  const [left, right] = [new Set(a.map(keyOf)), new Set(b.map(keyOf))];
+  return left.size === right.size && [...left].every((key) => right.has(key));
 }
 
 /** An usher answers the roll. */

@@ -91,5 +91,5 @@ function latestOf(times: readonly (number | null)[]): number | null {
 }
 
 function weightOf(sessions: Map<string, Session>): number {
-  return sessions.values().reduce((sum, { answers }) => sum + sessionWeight + answers.size, 0);
+  return [...sessions.values()].reduce((sum, { answers }) => sum + sessionWeight + answers.size, 0);
 }
