@@ -63,8 +63,10 @@ function isMissing(members: readonly Member[], incarnation: number, { attrs }: C
 export function renew(state: Client, own: GroupMessage<"group">, ctx: ClientContext): void {
   const { incarnation } = own;
   state.isSettled = !isMissing(state.group.members, incarnation, ctx);
-  // If the replica itself thinks otherwise, both may be behind.
-  if (state.isSettled && !isMissing(own.replicas, incarnation, ctx)) ctx.clearTimer("renew");
+  // A replica that a change has added takes itself for a founder, and this client may know only the old members.
+  const mayBeAdded = isMissing(own.replicas, incarnation, ctx) &&
+    state.group.members.some(({ agent }) => !ctx.attrs.replicas.includes(agent));
+  if (state.isSettled && !mayBeAdded) ctx.clearTimer("renew");
   if (state.isSettled) return;
   const { attrs: { replica, deadlineMs }, self, now } = ctx;
   if (replica === undefined) return;
