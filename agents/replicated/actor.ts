@@ -127,8 +127,9 @@ function onWho(step: ActorStep, door: AgentId, term: number): void {
   const { state, ctx } = step;
   const isFree = state.status === "idle" && ctx.now >= state.waitsUntil;
   if (isFree && state.hesitatesSince !== undefined) return takeOver(step);
-  // A door that has waited for the election must not ask for another one now.
+  // A door that has waited for the election, or waits for a handover, must not ask for another one now.
   if (state.status === "taking") return ctx.sendTo(door, { type: "ovid.busy", term });
+  if (state.status === "arriving") return ctx.sendTo(door, { type: "ovid.busy", term: state.term });
   if (state.status !== "acting") return;
   // An actor whose agent is idle does not ask the group, and would never notice that another one has taken over.
   if (term > state.term) return resign(step);

@@ -90,8 +90,10 @@ function checkTerm(step: ActorStep): void {
 }
 
 /** Brings the agent back to the box that it belongs to, so that the shards of an agent do not gather on one. */
-function claimLead({ state, ctx }: ActorStep): void {
+function claimLead({ state, ctx, grid }: ActorStep): void {
   if (!ctx.attrs.preferred || ctx.now < state.ledAt + leadMs) return;
+  // With another actor on either side, a handover would copy the data again.
+  if (grid.agents.get(ctx.self)?.handover !== undefined) return;
   state.ledAt = ctx.now;
   tellReplicas(ctx, "lead");
 }
