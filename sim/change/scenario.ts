@@ -133,7 +133,10 @@ function playOf(
       if (grid !== plans.first && plans.first.boxes.every((each) => each === box)) return false;
       // The judges do not know which members the ushers are about to ask for.
       const isShifting = grid.agents.values().some(({ type }) => roleOf(type) === "usher");
-      if (isShifting && hasLostDisk) return false;
+      // Nor of a group that a later stage founds, which needs a majority of the disks that the change has named.
+      const isFounding = version().agents.values()
+        .some(({ id, type }) => roleOf(type) === "replica" && !grid.agents.has(id));
+      if ((isShifting || isFounding) && hasLostDisk) return false;
       const may = exposure.disks?.boxes.includes(box) === true && replicated(grid).mayLose(box);
       hasLostDisk ||= may;
       return may;
