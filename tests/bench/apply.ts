@@ -37,6 +37,19 @@ const move = (from: number | number[], to: number | number[]): TrialOptions => (
   },
 });
 
+/** From so many shards on three boxes to so many; 0 stands for a single box. */
+const reshard = (from: number, into: number, to = three): TrialOptions => ({
+  boxes: 1 + Math.max(...three, ...to),
+  grids(all) {
+    const on = (into: number, indexes: number[]): Agents => {
+      const boxes = indexes.map((index) => all[index] ?? "");
+      const place = into === 0 ? { box: boxes[0] ?? "" } : { boxes, shard: { by: "key", into } };
+      return { counter: { type, ...place } };
+    };
+    return [on(from, three), { agents: on(into, to) }];
+  },
+});
+
 const changes: Record<string, TrialOptions> = {
   "add an agent and a box, and remove them": {
     boxes: 4,
@@ -74,6 +87,10 @@ const changes: Record<string, TrialOptions> = {
   "move: one box to another": move(0, 1),
   "move: one box to three": move(0, [0, 1, 2]),
   "move: three boxes to one": move([0, 1, 2], 1),
+  "shards: one box to four shards": reshard(0, 4),
+  "shards: four to two": reshard(4, 2),
+  "shards: two to three, on other boxes": reshard(2, 3, [1, 2, 3]),
+  "shards: three to one box": reshard(3, 0),
 };
 
 const [megabytes = "10", runs = "3", part = ""] = Deno.args;
