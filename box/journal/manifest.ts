@@ -356,8 +356,13 @@ function remedyFor(former: string, name: string, id: string): string {
   if (isResized && before.consensus === now?.consensus && before.founders < now.founders) {
     return `If it has got more boxes, start the old grid and apply this one, or add "founders": ${before.founders} beside "boxes"`;
   }
-  return `Change them back, ${isResized ? "let ovid restore take these data along, " : ""}or ` +
-    "give the agent a new name, under which it begins anew";
+  const anew = "give the agent a new name, under which it begins anew";
+  if ((before?.group ?? former) !== (now?.group ?? id)) {
+    return `If it has keyedBy, start the old grid and apply this one. Otherwise change them back, or ${anew}`;
+  }
+  return `Change them back, ${
+    isResized ? "let ovid restore take these data along, " : ""
+  }or ${anew}`;
 }
 
 /**

@@ -208,6 +208,9 @@ Deno.test("requireUndivided() refuses data from before an agent's boxes or shard
       if (before === "several" && now === "five") {
         assertThrows(check, Error, 'apply this one, or add "founders": 3');
       }
+      if (now === "eight" && !mayStart) {
+        assertThrows(check, Error, "If it has keyedBy, start the old grid and apply this one");
+      }
       if (before === "five" && now === "one") {
         assertThrows(check, Error, 'Write "boxes" with one address instead of "box"');
       }
