@@ -42,26 +42,31 @@ export function isNewcomer(step: Step): boolean {
   return step.state.succession !== undefined && !step.consensus.takesPart(step);
 }
 
-/** How long a newcomer leaves its box and the leader's to their other work after each part. */
-const restMs = 5;
+/** After each part a newcomer rests for as long as its box has worked on it, within these limits. */
+const restMs = { least: 5, most: 200 } as const;
 
 /**
- * Whether this replica puts off its next question to `agent` until the timer `fetch`. A newcomer may share a box with
- * the leader, and would otherwise fetch all data in one step of it.
+ * Whether this replica puts off its next question to `agent` until it has rested. A newcomer may share a box with the
+ * leader. That box would otherwise be busy until all data are copied, and read no socket meanwhile.
  */
 export function putsOffAsking(step: Step, agent: AgentId): boolean {
   const { state, ctx } = step;
   if (!isNewcomer(step)) return false;
-  if (state.asksNext === undefined) ctx.setTimer("fetch", restMs);
-  state.asksNext = agent;
+  if (state.putOff === undefined) ctx.setTimer("fetch", 0);
+  state.putOff = { takenAt: ctx.now, isResting: false, ...state.putOff, agent };
   return true;
 }
 
-/** The replica to ask now that the timer `fetch` has fired. */
-export function takeNextAsked({ state }: Step): AgentId | undefined {
-  const { asksNext } = state;
-  state.asksNext = undefined;
-  return asksNext;
+/** The timer `fetch` has fired: first when the work is done, and then after the rest. Returns whom to ask now. */
+export function agentAfterRest({ state, ctx }: Step): AgentId | undefined {
+  const { putOff } = state;
+  if (putOff?.isResting !== false) {
+    state.putOff = undefined;
+    return putOff?.agent;
+  }
+  putOff.isResting = true;
+  ctx.setTimer("fetch", Math.min(restMs.least + ctx.now - putOff.takenAt, restMs.most));
+  return undefined;
 }
 
 /** How many agents {@linkcode tellMisled} remembers. */

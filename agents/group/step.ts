@@ -133,8 +133,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   succession:
     | { readonly epoch: number; readonly leader: AgentId; readonly successor: AgentId }
     | undefined;
-  /** Only at a newcomer: the replica that it asks when the timer `fetch` fires. */
-  asksNext: AgentId | undefined;
+  /** Only at a newcomer: the replica that it asks next, and when it took the last answer. */
+  putOff: { readonly agent: AgentId; readonly takenAt: number; isResting: boolean } | undefined;
   /** The agents that this replica has told that the group does not name it. */
   readonly misled: Set<AgentId>;
 
@@ -192,7 +192,7 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     follower: undefined,
     toRedirect: undefined,
     succession: undefined,
-    asksNext: undefined,
+    putOff: undefined,
     misled: new Set(),
     epochStarted: new Set(),
     supply: newSupply(),

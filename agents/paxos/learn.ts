@@ -4,7 +4,7 @@
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
-import { isNewcomer, putsOffAsking, takeNextAsked } from "../group/newcomer.ts";
+import { agentAfterRest, isNewcomer, putsOffAsking } from "../group/newcomer.ts";
 import { applicationOf } from "../group/step.ts";
 import {
   countAnswer,
@@ -110,6 +110,7 @@ function agentsToAsk(step: Step, { toldBy }: Learning): AgentId[] {
 
 /** Asks again, or asks another agent, since the last one has not answered. */
 export function askNext(step: Step, learning: Learning): void {
+  if (step.state.putOff !== undefined) return;
   const agent = nextToAsk(fetchedOf(step), learning, agentsToAsk(step, learning));
   if (agent !== undefined) askForDecisions(step, learning, agent);
 }
@@ -163,7 +164,7 @@ export function onDecisions(step: Step, message: Paxos<"decisions">): void {
 /** A newcomer asks the question that it has put off. */
 export function onFetch(step: Step): void {
   const { learning } = step.state;
-  const agent = takeNextAsked(step);
+  const agent = agentAfterRest(step);
   if (learning !== undefined && agent !== undefined) askForDecisions(step, learning, agent);
 }
 

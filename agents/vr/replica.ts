@@ -6,7 +6,6 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
 import { drawPatience } from "../group/leader.ts";
-import { takeNextAsked } from "../group/newcomer.ts";
 import { followsGrid, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import type { Consensus } from "../group/step.ts";
@@ -28,7 +27,7 @@ import { applyRecord } from "./records.ts";
 import { onRecovery, onRecoveryResponse, onStart, sendRecovery } from "./recovery.ts";
 import { type VrRules, vrRules } from "./rules.ts";
 import { checkReplica, entryAt, newDurable, newVolatile, opNumber, recordSchema } from "./state.ts";
-import { askForEpoch, askForState, catchUp, onGetState } from "./state_transfer.ts";
+import { askForEpoch, askForState, catchUp, onFetch, onGetState } from "./state_transfer.ts";
 import { isActingPrimary, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
 import {
   onDoViewChange,
@@ -172,7 +171,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       heartbeat: (state, ctx) => onHeartbeat(stepOf(state, ctx)),
       patience: alone(onPatience),
       resend: alone(onResend),
-      fetch: alone((step) => askForState(step, takeNextAsked(step))),
+      fetch: alone(onFetch),
     },
     ...followsGrid,
     onStop,

@@ -4,7 +4,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
-import { isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
+import { agentAfterRest, isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { othersOf } from "../group/step.ts";
 import {
@@ -273,7 +273,15 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
     if (state.status === "normal") return transfer;
     stageEntries(step, transfer);
   }
-  if (came && !putsOffAsking(step, ctx.from)) askForState(step, ctx.from);
+  if (!came) return;
+  if (putsOffAsking(step, ctx.from)) ctx.clearTimer("resend");
+  else askForState(step, ctx.from);
+}
+
+/** A newcomer asks the question that it has put off. */
+export function onFetch(step: Step): void {
+  const agent = agentAfterRest(step);
+  if (agent !== undefined) askForState(step, agent);
 }
 
 /** Goes on after the entries that this replica's own log shares with the sender's. Returns whether there are any. */
