@@ -70,10 +70,16 @@ export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): v
   }
 }
 
-/** The future members. The first is to lead: if possible that of this box, where the agent runs or Gobby's master is. */
-function wantedMembers({ runners, standing }: Reign, { attrs, self }: UsherContext): Member[] {
-  const rank = ({ usher, member }: typeof attrs.after[number]) =>
-    usher === self ? 0 : member !== undefined && runners.has(member) ? 1 : 2;
+/**
+ * The future members. The first is to lead: the one that a shard would return to anyway, or else that of this box, where
+ * the agent runs or Gobby's master is.
+ */
+function wantedMembers({ runners, standing }: Reign, { attrs, self, now }: UsherContext): Member[] {
+  function rank({ usher, member, preferred }: typeof attrs.after[number]): number {
+    const { heardAt = -Infinity } = (member && runners.get(member)) ?? {};
+    if (now >= heardAt + freshMs) return 3;
+    return preferred ? 0 : usher === self ? 1 : 2;
+  }
   return attrs.after.toSorted((a, b) => rank(a) - rank(b)).flatMap(({ member: agent }) => {
     if (agent === undefined) return [];
     const known = runners.get(agent)?.standing ?? standing.members.find((m) => m.agent === agent);

@@ -15,7 +15,13 @@ const attrs = z.strictObject({
   steward: agentIdAttr,
   replicas: z.array(agentIdAttr),
   before: z.array(agentIdAttr),
-  after: z.array(z.strictObject({ usher: agentIdAttr, member: agentIdAttr.optional() })),
+  after: z.array(
+    z.strictObject({
+      usher: agentIdAttr,
+      member: agentIdAttr.optional(),
+      preferred: z.boolean().optional(),
+    }),
+  ),
   waitMs: count,
 });
 

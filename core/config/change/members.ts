@@ -100,5 +100,7 @@ function actorsOf({ from, to }: Shift): AgentEntry[] {
       replica.id;
     return formerReplica === replica.id ? front : withAttrs(front, { formerReplica });
   });
-  return [...leaving.map(({ front }) => withAttrs(front, { preferred: false })), ...coming];
+  // The ushers choose who leads, and each further move of the agent is a pause.
+  return [...leaving.map(({ front }) => front), ...coming]
+    .map((actor) => withAttrs(actor, { preferred: false }));
 }

@@ -48,8 +48,12 @@ type UsherAttrs = {
   readonly replicas: AgentId[];
   /** The ushers of the old stations. */
   readonly before: AgentId[];
-  /** Those of the new stations, each with its replica unless that is a spare. The earlier one is the likelier to lead. */
-  readonly after: { readonly usher: AgentId; readonly member?: AgentId }[];
+  /** Those of the new stations, each with its replica unless that is a spare. A shard has a preferred one. */
+  readonly after: {
+    readonly usher: AgentId;
+    readonly member?: AgentId;
+    readonly preferred?: boolean;
+  }[];
   /** For how long a majority of each side must have been in the leg. */
   readonly waitMs: number;
 };
@@ -109,11 +113,12 @@ export function ushersOf(
   { task, waitMs = 0 }: { readonly task: string; readonly waitMs?: number },
 ): AgentEntry[] {
   const usherOn = (box: BoxId) => usherName(group, boxes.indexOf(box));
-  const isPreferred = ({ front }: Station) => Number(front.attrs["preferred"] === true);
   const before = from.map(({ box }) => usherOn(box));
-  const after = to.toSorted((a, b) => isPreferred(b) - isPreferred(a)).map((station) => (
-    { usher: usherOn(station.box), ...station.isMember && { member: station.replica.id } }
-  ));
+  const after = to.map(({ box, front, replica, isMember }) => ({
+    usher: usherOn(box),
+    ...isMember && { member: replica.id },
+    ...front.attrs["preferred"] === true && { preferred: true },
+  }));
   const leg = digestOf([task, boxes, from.map(({ replica }) => replica.id), after]);
   return [...Map.groupBy([...from, ...to], ({ box }) => box)].map(([box, stations]) => {
     const replicas = [...new Set(stations.map(({ replica }) => replica.id))];
