@@ -88,9 +88,14 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
     const boxes = boxesOf(now);
     // Only a box that answers can tell that it has no old data under this name.
     if (was === undefined) needs.push({ boxes, count: boxes.length, why: `to run ${name}` });
-    if (was === undefined || !passages.has(name)) continue;
+    const legs = passages.get(name)?.legs;
+    if (was === undefined || legs === undefined) continue;
+    // Without tasks, nothing has to come from the old place.
+    if (legs.some(({ tasks }) => tasks.length > 0)) {
+      needs.push(most(boxesOf(was), `for the data of ${name}`));
+    }
     const gained = boxes.filter((box) => !boxesOf(was).includes(box));
-    needs.push(most(boxesOf(was), `for the data of ${name}`), most(boxes, `to run ${name}`));
+    needs.push(most(boxes, `to run ${name}`));
     needs.push({ boxes: gained, count: gained.length, why: `to run ${name}` });
   }
   return needs;

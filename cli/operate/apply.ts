@@ -47,6 +47,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     const say = isJson ? printError : print;
     let plan: GridPlan | undefined;
     const line = new Progress();
+    let hasKeys = false;
     let hasProposed = false;
     function onProgress(step: ApplyStep): void {
       hasProposed ||= step.type === "proposed" || step.type === "stage";
@@ -54,7 +55,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
       line.end();
       if (step.type === "planned") {
         plan = step.plan;
-        if (!isJson) say(describePlan(plan, call));
+        if (!isJson) say(describePlan(plan, call, hasKeys));
       } else if (step.type !== "proposed") say(step.text);
     }
     using _signals = onStopSignals((code) => {
@@ -69,6 +70,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     using _muted = muteAgents();
     try {
       const [from, to] = [await requireGrid(path, call), await requireGrid(newPath, call)];
+      hasKeys = to.grid.security !== undefined;
       const boxes = [...new Set([...from.grid.boxes, ...to.grid.boxes])];
       const options: ApplyGridOptions = {
         ...readReach(call, { ...from.grid, boxes }),
@@ -94,13 +96,17 @@ Without certificates, run this on the machine of the boxes. With them, the clien
   },
 };
 
-function describePlan({ changes, stages, start, deletes }: GridPlan, call: Call): string {
+function describePlan(
+  { changes, stages, start, deletes }: GridPlan,
+  call: Call,
+  hasKeys: boolean,
+): string {
   const [path = "", newPath = ""] = call.operands;
   if (changes.length + stages.length === 0) return `${path} and ${newPath} do not differ.`;
   const flags = ["port-offset", "at", "plugins"]
     .flatMap((flag) => call.value(flag) === undefined ? [] : [`--${flag}`, call.value(flag) ?? ""]);
   if (call.has("insecure")) flags.push("--insecure");
-  const starts = start.map((box) =>
+  const starts = (stages.length === 0 ? [] : start).map((box) =>
     ["ovid", "box", newPath, box, "--join", ...flags].map(shellWord).join(" ")
   );
   const needsFlag = deletes.length > 0 && call.has("plan") && !call.has("delete-data");
@@ -109,8 +115,12 @@ function describePlan({ changes, stages, start, deletes }: GridPlan, call: Call)
   return [
     ...section(`From ${path} to ${newPath}:`, changes),
     ...section(
+      "Write certificates for the new boxes, unless they have them:",
+      hasKeys && starts.length > 0 ? [`ovid keys ${shellWord(newPath)}`] : [],
+    ),
+    ...section(
       "Start the new boxes, unless one ovid box runs the whole grid:",
-      stages.length === 0 ? [] : starts,
+      starts,
     ),
     ...needsFlag ? [`To delete the data of ${deletes.join(", ")}, it needs --delete-data.`] : [],
   ].join("\n");

@@ -7,9 +7,10 @@ import {
   assertRejects,
   assertStringIncludes,
 } from "@std/assert";
-import { applyGrid, type ApplyStep, writeKeys } from "../../box/mod.ts";
+import { applyGrid, type ApplyStep, loadGrid, startBox, writeKeys } from "../../box/mod.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { OvidError } from "../../core/error.ts";
+import members from "../../examples/embedded/members.ts";
 import { counterType as type, deadlineMs, runTrial, Site } from "./apply_support.ts";
 import { eventually, freePorts, type Outcome } from "./support.ts";
 
@@ -124,9 +125,9 @@ siteTest("of two changes at once one wins, though a box is lost", 3, async (site
   const agents = { counter: { type, boxes: [a, b, c] } };
   let from = site.write("v0", agents);
   await site.start(from, [a, b, c], "--new");
-  await site.kill(c);
   await using client = new AgentClient({ agent: "counter", boxes: [a, b, c], deadlineMs });
   for (const version of [1, 2]) {
+    if (version === 2) await site.kill(c);
     const labels = ["red", "blue"].map((label) => `${label}${version}`);
     const files = labels.map((label) =>
       site.write(label, { counter: { ...agents.counter, attrs: { label } } })
@@ -135,7 +136,9 @@ siteTest("of two changes at once one wins, though a box is lost", 3, async (site
     const both = Promise.withResolvers<boolean>();
     let asked = 0;
     const confirm = () => (++asked === 2 && both.resolve(true), both.promise);
-    const ends = await Promise.allSettled(files.map((to) => applyGrid(from, to, { confirm })));
+    const apply = (to: string) =>
+      applyGrid(from, to, { confirm }).finally(() => both.resolve(true));
+    const ends = await Promise.allSettled(files.map(apply));
     const winner = ends.findIndex(({ status }) => status === "fulfilled");
     const lost = ends[1 - winner];
     assertEquals(lost?.status === "rejected" && lost.reason.code, "apply.conflict");
@@ -241,6 +244,40 @@ siteTest("clients follow an agent whose box leaves the grid", 3, async (site, a,
     clearInterval(adding);
   }
 });
+
+siteTest(
+  "a program changes a grid that has no file, and replaces a lost box",
+  3,
+  async (site, a, b, c) => {
+    const [port = 0] = freePorts(1);
+    const load = (web: string) =>
+      loadGrid(site.workspace.file("none.json"), {
+        definitions: [members],
+        content: {
+          agents: {
+            members: { type: "members", box: a },
+            idle: { type: "dummy", box: b },
+            web: { type: "gateway", box: web, attrs: { port, expose: ["members"] } },
+          },
+        },
+      });
+    const [from, to] = [await load(c), await load(b)];
+    await using _a = await startBox(from, a);
+    await using _b = await startBox(from, b);
+    const steps: string[] = [];
+    const { outcome, plan } = await applyGrid(from, to, {
+      onProgress: ({ type }) => steps.push(type),
+    });
+    assertEquals([outcome, plan.stop], ["applied", [c]]);
+    assertEquals([...new Set(steps)], ["planned", "rehearsed", "skipping", "proposed", "stage"]);
+    const answer = await fetch(`http://127.0.0.1:${port}/members/join`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: '{"name":"red"}',
+    });
+    assertEquals(await answer.json(), { names: ["red"] });
+  },
+);
 
 siteTest("a rehearsal that fails stops the change, and shows its story", 1, async (site, a) => {
   const message = { message: { type: "add", key: "{key}" }, answers: ["total"] };
