@@ -82,11 +82,12 @@ export const boxItself = "ovid.box" as AgentId;
 /** The task of a box to enter a stage. It only spares lost mail, so no stage waits long for a box that is silent. */
 export const entering = (box: string): string => `enter ${box}`;
 
+export const isEntering = (task: string): boolean => task.startsWith(entering(""));
+
 /** The tasks that a stage waits for, in words. */
 export function waitedFor({ change, stage, done }: Progress): string[] {
   const open = change.stages[stage]?.tasks.filter((task) => !done.includes(task)) ?? [];
-  const prefix = entering("");
-  return open.map((task) => task.startsWith(prefix) ? `box ${task.slice(prefix.length)}` : task);
+  return open.map((task) => isEntering(task) ? `box ${task.slice(entering("").length)}` : task);
 }
 
 /**

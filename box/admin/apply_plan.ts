@@ -1,6 +1,6 @@
 // What `applyGrid` works out from the two grid files alone: the plan for people, and the boxes that it cannot do without.
 
-import { gridTextLengthMax, type GridVersion } from "../../core/change.ts";
+import { gridTextLengthMax, type GridVersion, isEntering } from "../../core/change.ts";
 import { differenceOf, type WrittenGrid } from "../../core/config/change/difference.ts";
 import type { Placed, Refusal } from "../../core/config/change/passage.ts";
 import { type Plan, planChange } from "../../core/config/change/plan.ts";
@@ -90,8 +90,8 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
     if (was === undefined) needs.push({ boxes, count: boxes.length, why: `to run ${name}` });
     const legs = passages.get(name)?.legs;
     if (was === undefined || legs === undefined) continue;
-    // Without tasks, nothing has to come from the old place.
-    if (legs.some(({ tasks }) => tasks.length > 0)) {
+    // Otherwise nothing has to come from the old place.
+    if (legs.some(({ tasks }) => !tasks.every(isEntering))) {
       needs.push(most(boxesOf(was), `for the data of ${name}`));
     }
     const gained = boxes.filter((box) => !boxesOf(was).includes(box));
