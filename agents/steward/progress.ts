@@ -39,6 +39,8 @@ function knowsAll(theirs: Position | undefined, ours: Position): boolean {
 /** Takes what another steward knows, or the outcome of an agreement. */
 export function adopt(state: Steward, progress: Progress, ctx: StewardContext): void {
   const own = state.durable.progress;
+  // A box that left earlier knows only of an old change, in which this box may have had agents whose data are gone.
+  if (own?.stage === standingBy && progress.change.number < own.change.number) return;
   const [theirs, ours] = [positionOf(progress), positionOf(own)];
   if (theirs.number <= ours.number) {
     const isSame = theirs.number < ours.number || theirs.number === 0 ||

@@ -103,6 +103,28 @@ Deno.test("canary: stewards that forget their votes let both changes begin", () 
   assert(seeds.some((seed) => winnersOf(race(seed, { forgetsVotes: true })).size > 1));
 });
 
+Deno.test("a box that stands by does not go back to an earlier change", () => {
+  const host = new Host({
+    box: "d",
+    grid: withStewards({ agents: new Map(), boxes }, { box: "d", fingerprint: "new" }),
+    definitions: new Map([[stewardType, steward]]),
+    seed: 1n,
+    isGuest: (id) => id === boxItself || id === "user",
+  });
+  host.boot(0);
+  const entered = (from, message) =>
+    host.step(0, [{ kind: "mail", envelope: { from, to: stewardOn("d"), message } }]).sends
+      .filter(({ to }) => to === boxItself).map(({ message }) => message.progress.stage);
+  const change = { ...changeOf("third"), number: 3 };
+  const news = (change, stage) => ({
+    type: "ovid.progress",
+    progress: { change, stage, done: [] },
+  });
+  assertEquals(entered("user", { type: "ovid.standBy", change }), [-1]);
+  assertEquals(entered(stewardOn("a"), news(changeOf("first"), 2)), []);
+  assertEquals(entered(stewardOn("b"), news(change, 0)), [0]);
+});
+
 Deno.test("standingOf() tells an older file from one that was edited by hand", () => {
   const change = { ...changeOf("new"), earlier: ["first"] };
   const standing = (fingerprint, stage) => standingOf(fingerprint, { change, stage, done: [] });
