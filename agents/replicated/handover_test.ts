@@ -286,6 +286,19 @@ Deno.test("a single box reads an arrival from its disk at every point, from reco
   }
 });
 
+Deno.test("a single box takes one part for each sync, also from a source beside it", () => {
+  const boxes = new Boxes({ boxes: [a, b, c] }, { box: a });
+  for (const number of [1, 2, 3, 4, 5, 6]) boxes.put(a, number, long(number));
+  boxes.finish(0);
+  boxes.run(50);
+  const parts = () => on(a, boxes.disks).get("notes" as AgentId)?.records.length ?? 0;
+  boxes.enter(1);
+  boxes.until(() => parts() > 0);
+  assertEquals(parts(), 1);
+  boxes.finish(1);
+  assert(parts() > 3);
+});
+
 Deno.test("an agent does not start with a part of its data", () => {
   const boxes = new Boxes({ box: a }, { box: b });
   boxes.finish(0, 1);

@@ -39,6 +39,8 @@ export interface HostingContext {
   declaredBy(agent: AgentId): AgentDefinition | undefined;
   /** Like `ctx.sendTo`, for a message that is not in the sender's protocol. */
   sendUnchecked(agent: AgentId, message: AnyMessage): void;
+  /** The same, and the message waits for the sender's records also within the box. So it never arrives in this step. */
+  sendAfterSync(agent: AgentId, message: AnyMessage): void;
   /** Another agent of this box, to read its data. What the handler sends then waits until they are on the disk. */
   neighbour(agent: AgentId): AgentInstance | undefined;
   /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
@@ -307,6 +309,11 @@ export class RecordingContext implements HostingContext, Step {
     const other = this.#effects.instanceOf(agent);
     this.instance.writes = Math.max(this.instance.writes, other?.writes ?? 0);
     return other;
+  }
+
+  sendAfterSync(agent: AgentId, message: AnyMessage): void {
+    this.#requireOpen();
+    this.#effects.mailAfterSync(this.self, agent, message);
   }
 
   relay(from: AgentId, to: AgentId, message: AnyMessage): void {

@@ -344,6 +344,14 @@ export class Effects {
     else this.#sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
   }
 
+  /** See `HostingContext.sendAfterSync`. */
+  mailAfterSync(from: AgentId, to: AgentId, message: AnyMessage): void {
+    const { router, counters, box } = this.#options;
+    if (router.boxOf(to) !== box) return this.mail(from, to, message, undefined);
+    counters.sent++;
+    this.#sends.push({ from, to, message: copyJson(message), box });
+  }
+
   #drop(what: "unknown" | "lost", from: AgentId, to: AgentId, type: string): void {
     this.#options.counters[what]++;
     this.note(from, `mail.${what}`, { to, type });

@@ -412,6 +412,8 @@ export class SimulatedBox {
       send: (outgoing) =>
         staging?.isGuest(outgoing.to)
           ? staging.take(this.id, outgoing)
+          : outgoing.box === this.id && staging !== undefined
+          ? this.visit(outgoing)
           : network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
       output: (output) => {
         this.#emitEvent({ kind: "output", output });

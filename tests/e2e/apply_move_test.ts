@@ -53,3 +53,21 @@ Deno.test("an agent and its gateway move, though a new replica loses its disk me
   await site.kill(a);
   assertEquals([await add("one"), await add("three")], [1, 3], site.logs);
 });
+
+Deno.test("a gateway leaves a box that is lost", async () => {
+  await using site = new Site(3);
+  const [[a, b, c], [port]] = [site.boxes, freePorts(1)];
+  const web = { type: "gateway", attrs: { port, expose: ["counter"] } };
+  const counter = { type, boxes: [a, b] };
+  const from = site.write("from", { counter, web: { ...web, box: c } });
+  const to = site.write("to", { counter, web: { ...web, box: a } });
+  await site.start(from, [a, b, c], "--new");
+  await site.kill(c);
+  assertEquals((await site.ovid("apply", from, to, "--yes")).code, 0, site.logs);
+  const answer = await fetch(`http://127.0.0.1:${port}/counter/get`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: '{"key":"k"}',
+  });
+  assertEquals((await answer.json()).total, 0);
+});

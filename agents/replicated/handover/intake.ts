@@ -3,6 +3,7 @@
 
 import { type Handover, placeOf } from "../../../core/handover.ts";
 import type { Piece } from "../../../core/host/arrival.ts";
+import { internalsOf } from "../../../core/host/context.ts";
 import { sourcesOf } from "../../../core/host/division.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { HandoverContext, Part } from "./protocol.ts";
@@ -77,7 +78,8 @@ export function pull({ intake, ctx, handover: { isClosing } }: IntakeStep, sourc
   inflow.status = "asking";
   const { id, supply, index, supplier, suppliers } = inflow;
   for (const agent of isRepeated || supplier === undefined ? suppliers : [supplier]) {
-    ctx.sendTo(agent, { type: "ovid.pull", id, supply, index, isClosing });
+    // A source on the same box would otherwise hand over all its parts in one step, faster than the disk takes them.
+    internalsOf(ctx).sendAfterSync(agent, { type: "ovid.pull", id, supply, index, isClosing });
   }
   ctx.setTimer("pull", inflow.waitMs, String(source));
 }
