@@ -3,7 +3,7 @@
 
 import { LateMail } from "../../agents/steward/late_mail.ts";
 import { readSteward } from "../../agents/steward/on_box.ts";
-import { boxItself, isSteward, type Progress, stewardOn } from "../../core/change.ts";
+import { boxItself, isSteward, type Progress, standingBy, stewardOn } from "../../core/change.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage, Envelope } from "../../core/envelope.ts";
@@ -63,6 +63,8 @@ export class Staging {
   readonly #first: Grid;
   readonly #boxes: () => StagedBoxes;
   readonly #settings = new Map<BoxId, Setting>();
+  /** The stage that the steward of each box has asked for last. */
+  readonly #wanted = new Map<BoxId, Progress>();
   /** They outlive their boxes, since the mail of a simulated link does. */
   readonly #late = new Map<BoxId, LateMail>();
   /** When each box entered its latest change. */
@@ -147,11 +149,18 @@ export class Staging {
 
   /** Lets a box run a stage, as soon as it can. */
   enter(box: BoxId, progress: Progress): void {
-    const { change: { id }, stage } = progress;
-    this.#boxOf(box).enter((images) => this.#course.settingOf(box, progress, images), () => {
-      this.post(box, boxItself, { type: "ovid.entered", id, stage });
-      this.onEntered(box, progress);
-    });
+    this.#wanted.set(box, progress);
+    // A busy box enters later. It must not stand by then, if its steward has gone on meanwhile.
+    const due = () => progress.stage === standingBy ? this.#wanted.get(box) ?? progress : progress;
+    let entering = progress;
+    this.#boxOf(box).enter(
+      (images) => this.#course.settingOf(box, entering = due(), images),
+      () => {
+        const { change: { id }, stage } = entering;
+        this.post(box, boxItself, { type: "ovid.entered", id, stage });
+        this.onEntered(box, entering);
+      },
+    );
   }
 
   #boxOf(box: BoxId): Staged {
