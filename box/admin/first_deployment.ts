@@ -4,12 +4,18 @@ import { join } from "@std/path";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { boxItself, isFinished, isSteward, standingBy, stewardOn } from "../../core/change.ts";
 import type { DurableImage } from "../../core/envelope.ts";
-import { byPresentNames } from "../../core/grid.ts";
+import { agentsOf, byPresentNames } from "../../core/grid.ts";
 import { discarding } from "../../core/host/discard.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
 import type { OpenedJournal } from "../journal/journal.ts";
-import { requireAtHome, requireOwn, requireUndivided, unnamedIn } from "../journal/manifest.ts";
+import {
+  keepsData,
+  requireAtHome,
+  requireOwn,
+  requireUndivided,
+  unnamedIn,
+} from "../journal/manifest.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
 import { validateAddress } from "./addresses.ts";
@@ -66,6 +72,9 @@ export async function firstDeployment(
     grid: loaded.grid,
     version,
     images: journal.images,
+    keepsData: agentsOf(loaded.grid, box).some(({ type }) =>
+      keepsData(loaded.definitions.get(type))
+    ),
     join: start.join,
     ask,
   });

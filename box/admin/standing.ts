@@ -54,6 +54,8 @@ export interface Starting {
   /** Its journal, and the data in it. */
   readonly folder: string;
   readonly images: ReadonlyMap<AgentId, DurableImage>;
+  /** Whether its file gives it an agent that keeps data. */
+  readonly keepsData: boolean;
   /** Whether the folders of other boxes lie beside its own. */
   readonly isAtHome: boolean;
   /** See `StartBoxOptions.join`. */
@@ -132,13 +134,16 @@ export const mayHaveGoOvid = ({ agents }: Grid): boolean =>
   agents.values().every(({ type }) => goOvidType.test(type));
 
 /** A box whose data fit a grid that was never changed starts at once. If it has missed a change, it hears of it later. */
-function shouldAsk({ box, grid, images, join }: Starting, others: readonly BoxId[]): boolean {
+function shouldAsk(
+  { box, grid, images, keepsData, join }: Starting,
+  others: readonly BoxId[],
+): boolean {
   if (join === false || others.length === 0) return false;
   if (join || images.has(stewardOn(box))) return true;
   const fits = byPresentNames(images, grid).keys().every((id) => grid.agents.get(id)?.box === box);
   if (images.size > 0 && fits) return false;
-  if (!mayHaveGoOvid(grid)) return true;
-  // Unless another grid file beside this one has run them.
+  if (keepsData && !mayHaveGoOvid(grid)) return true;
+  // Little is at stake, so it asks only if another grid file beside its own has run the other boxes.
   const home = gridFolder(grid.file);
   return foldersIn(dirname(home)).some((folder) =>
     folder !== home && others.some((other) => isFolder(`${folder}/${fileNameOf(other)}`))

@@ -5,12 +5,12 @@ import { join } from "@std/path";
 import { boxesOfChange } from "../../core/change.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
-import { withSecret } from "../../transport/secret.ts";
 import { Box } from "../box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../box_options.ts";
 import { type OpenedJournal, openJournal } from "../journal/journal.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
+import { waysOf } from "../ways.ts";
 import { addressesOf, boxOf, findBox, type ReachOptions } from "./addresses.ts";
 import { deploy } from "./deploy.ts";
 import { firstDeployment } from "./first_deployment.ts";
@@ -173,7 +173,7 @@ export async function prepareBox(
     folder,
     journal,
     witnesses: { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
-    asker: { self: box, transport: withSecret(transport, presentSecret), addressOf },
+    asker: { self: box, ...waysOf({ box, links, presentSecret, addressOf }, transport) },
   });
   const telemetry = await openTelemetry(box);
   opened.move();

@@ -18,7 +18,8 @@ machine the folders of its boxes. Gobby begins a new store with the old keys: al
 lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas.`,
   operands: [2, 2],
   flags: {
-    "--from-survivor": "Go on without a majority of a group; acknowledged changes may be lost",
+    "--from-survivor":
+      "Go on without a majority of a group, or from the middle of a change; acknowledged changes may be lost",
     ...gridFlags,
   },
   examples: {

@@ -78,7 +78,7 @@ Deno.test("a change is finished though a box is killed whenever it enters a stag
   await eventually("all boxes have finished", async () => {
     let finished = 0;
     for (const [box, running] of [...site.running]) {
-      const steps = [...running.stderr.matchAll(/step \d+ of|(runs|removed in) version 1/g)];
+      const steps = [...running.stderr.matchAll(/stage \d+ of|(runs|removed in) version 1/g)];
       const key = steps.length > 0 &&
         (isAll ? box + steps.at(-1)[0] : steps.at(-1)[0].replace(/.* version.*/, "end"));
       if (key && !killed.has(key)) {
@@ -185,10 +185,10 @@ Deno.test({
     const [a, b] = site.boxes;
     const links = { nats: nats.url };
     const old = await site.grid("old.json", { list: list(b) }, { links });
-    const next = await site.grid("next.json", { list: list(a) }, { links });
+    const next = await site.grid("next.json", { list: list(a), more: list(b) }, { links });
     site.start("old.json", b);
-    site.start("next.json", a, "--join");
     await add("list", [b], "red");
+    await says(site.start("next.json", a), "stands by");
     await new Proposer(old, next).apply();
     assertEquals(await add("list", [a], "blue"), ["red", "blue"]);
   },
