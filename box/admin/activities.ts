@@ -102,7 +102,9 @@ export async function loadActivities(loaded: LoadedGrid, box: BoxId): Promise<Ac
   requireModules(loaded, box);
   const all = Object.entries(loaded.activities ?? {});
   for (const module of activityModules(loaded, box)) {
-    const code = await importActivities(module.file, declaredFor(module));
+    const code = await importActivities(module.file, declaredFor(module), {
+      imported: loaded.written?.options.imported,
+    });
     for (const { name } of module.users) all.push([name, code]);
   }
   return Object.fromEntries(all);

@@ -75,6 +75,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox"> {
   /** Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
   readonly skipped?: Set<string> | undefined;
   readonly running?: LoaderOptions["running"];
+  readonly imported?: LoaderOptions["imported"];
   /** The text of the file, which is then not read. */
   readonly text?: string | undefined;
 }
@@ -208,6 +209,7 @@ function loaderOptions(
   return {
     importModule: options.importModule,
     running: options.running,
+    imported: options.imported,
     builtIns,
     pluginFolders,
     nameOption,

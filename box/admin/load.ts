@@ -6,7 +6,7 @@ import type { Grid } from "../../core/grid.ts";
 import { asInCode, type OptionNamer } from "../../core/option_name.ts";
 import { roleOf, wholeType } from "../../core/parts.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
-import { definitionsOf, type Loaded } from "../loader.ts";
+import { definitionsOf, type Loaded, type LoaderOptions } from "../loader.ts";
 import type { PluginSource } from "../plugins/source.ts";
 import type { SandboxOptions } from "../sandbox/type.ts";
 import { gridError } from "./error.ts";
@@ -52,7 +52,7 @@ export interface LoadedGrid extends CheckedGrid, RunnableGrid {
   readonly written?: {
     readonly text: string;
     readonly draft: Draft;
-    readonly options: LoadGridOptions;
+    readonly options: LoadGridOptions & Pick<LoaderOptions, "imported">;
   } | undefined;
 }
 
@@ -81,7 +81,7 @@ export function loadGrid(path: string, options: LoadGridOptions = {}): Promise<L
 /** The same for a text in place of the file, or beside types that run already. */
 export async function loadGridWith(
   path: string,
-  options: LoadGridOptions & Pick<ReadGridOptions, "text" | "running">,
+  options: LoadGridOptions & Pick<ReadGridOptions, "text" | "running" | "imported">,
 ): Promise<LoadedGrid> {
   const { insecure = false, nameOption = asInCode, sandbox, activities, pluginFolders } = options;
   const { grid, problems, loaded: { types, errors }, serviceFiles, text, draft } =

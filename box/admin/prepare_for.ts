@@ -32,7 +32,6 @@ export async function prepareFor(
   preparing: Preparing,
 ): Promise<{ code: { [name: string]: string }; activities: ActivitiesByAgent }> {
   const { box, stages, isAtHome } = preparing;
-  stages.forget();
   const change = await stages.change(versions);
   const { from, to, plan: { refusals: [refusal] } } = change;
   if (fingerprintOf(to.grid) !== versions.to.fingerprint) {

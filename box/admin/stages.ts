@@ -19,7 +19,7 @@ import type { Entered } from "../journal/version.ts";
 import { definitionsOf, type LoadedType } from "../loader.ts";
 import { gridError } from "./error.ts";
 import { type LoadedGrid, loadGridWith } from "./load.ts";
-import { writtenOf } from "./versions.ts";
+import { isWrittenSince, writtenOf } from "./versions.ts";
 
 /** What one box does in a stage. */
 export interface BoxStage {
@@ -49,17 +49,22 @@ export class Stages {
   readonly #own: LoadedGrid;
   /** The code that runs. A change does not replace it, whatever has become of its files. */
   #running: Map<string, LoadedType>;
+  readonly #imported: Set<string>;
+  readonly #madeAt = Date.now();
+  /** Whether the code of its own file has been replaced since it was loaded, and none of it has run. */
+  #isOutdated = false;
   #latest: (LoadedChange & { readonly key: string }) | undefined;
 
   /** @param own The box's own grid file. */
   constructor(own: LoadedGrid) {
     this.#own = own;
     this.#running = new Map(own.types);
+    this.#imported = new Set(own.types.values().flatMap(({ file }) => file ? [file] : []));
   }
 
   /** The box has begun to run these types. */
-  run({ types }: LoadedGrid): void {
-    this.#running = new Map(types);
+  run({ grid, types }: LoadedGrid): void {
+    if (grid.agents.size > 0) this.#running = new Map(types);
   }
 
   /** The box has reloaded a type. */
@@ -69,18 +74,27 @@ export class Stages {
     this.#latest = undefined;
   }
 
-  /** @throws {OvidError} `grid.invalid` if this machine lacks its code. */
-  async version({ text, fingerprint }: GridVersion): Promise<LoadedGrid> {
+  /**
+   * @param beside Another version, whose plugins are not loaded again.
+   * @throws {OvidError} `grid.invalid` if this machine lacks its code.
+   */
+  async version({ text, fingerprint }: GridVersion, beside?: LoadedGrid): Promise<LoadedGrid> {
     const { path, grid, written } = this.#own;
-    if (fingerprint === fingerprintOf(grid)) return this.#own;
-    return await loadGridWith(path, { ...written?.options, text, running: this.#running });
+    if (fingerprint === fingerprintOf(grid) && !this.#isOutdated) return this.#own;
+    return await loadGridWith(path, {
+      ...written?.options,
+      text,
+      running: new Map([...beside?.types ?? [], ...this.#running]),
+      imported: this.#imported,
+    });
   }
 
   /** Loads both versions, and plans the change as every other box does. */
   async change(versions: Pick<Change, "from" | "to">): Promise<LoadedChange> {
     const key = `${versions.from.fingerprint} ${versions.to.fingerprint}`;
     if (this.#latest?.key === key) return this.#latest;
-    const [from, to] = [await this.version(versions.from), await this.version(versions.to)];
+    const from = await this.version(versions.from);
+    const to = await this.version(versions.to, from);
     const { planChange } = await import("../../core/config/change/plan.ts");
     const definitions = new Map([...from.definitions, ...to.definitions]);
     const plan = planChange(writtenOf(from), writtenOf(to), definitions);
@@ -88,9 +102,16 @@ export class Stages {
     return this.#latest;
   }
 
-  /** Lets the next change read the files of new plugins again. */
-  forget(): void {
+  /**
+   * Lets the next change read the files of plugins that do not run again. Somebody may have mended them after a refusal.
+   *
+   * @param isIdle Whether the box runs no agent.
+   */
+  forget(isIdle: boolean): void {
     this.#latest = undefined;
+    if (!isIdle || !isWrittenSince(this.#imported, this.#madeAt)) return;
+    this.#running.clear();
+    this.#isOutdated = true;
   }
 
   /**

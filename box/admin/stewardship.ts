@@ -294,6 +294,7 @@ export class BoxStewardship implements Stewardship {
     const { prepareFor } = await import("./prepare_for.ts");
     try {
       this.#prepared = undefined;
+      this.#options.stages.forget(agentsOf(this.#running.grid, this.#options.box).length === 0);
       const given = this.#activitiesFor(versions.to);
       const { code, activities } = await prepareFor(versions, {
         ...this.#options,

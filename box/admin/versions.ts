@@ -40,20 +40,32 @@ export async function codeOf(loaded: LoadedGrid, box: BoxId): Promise<{ [name: s
 const relativeImport =
   /\b(?:from|import)\s*\(?\s*["'](\.\.?\/[^"'\n]+\.(?:[cm]?[jt]sx?|json))["']/g;
 
-/** The SHA-256 of a file and the files beside or below it that it imports. Packages are left to the lock file. */
-async function hashOf(file: string): Promise<string> {
-  const folder = dirname(file);
-  const files = new Set([file]);
-  const texts: string[] = [];
-  for (const each of files) {
+/** The texts of a file, and of the files beside or below it that it imports. Packages are left to the lock file. */
+function textsOf(file: string): Map<string, string> {
+  const texts = new Map([[file, ""]]);
+  for (const each of texts.keys()) {
     // Git may have checked the file out with other line ends.
     const text = ifThere(() => Deno.readTextFileSync(each))?.replaceAll("\r\n", "\n") ?? "";
-    texts.push(text);
+    texts.set(each, text);
     for (const [, path = ""] of text.matchAll(relativeImport)) {
       const imported = resolve(dirname(each), path);
-      if (imported.startsWith(folder)) files.add(imported);
+      if (imported.startsWith(dirname(file))) texts.getOrInsert(imported, "");
     }
   }
-  const bytes = new TextEncoder().encode(JSON.stringify(texts));
+  return texts;
+}
+
+async function hashOf(file: string): Promise<string> {
+  const bytes = new TextEncoder().encode(JSON.stringify([...textsOf(file).values()]));
   return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)).toHex();
+}
+
+/** Whether any of these files, or one that it imports, has been written since this time of day. */
+export function isWrittenSince(files: Iterable<string>, at: number): boolean {
+  return [...files].flatMap((file) => [...textsOf(file).keys()])
+    .some((file) => {
+      // A copy may keep the time of its original as `mtime`, and `ctime` has only whole seconds.
+      const { mtime, ctime } = ifThere(() => Deno.statSync(file)) ?? {};
+      return Math.max(Number(mtime ?? 0), Number(ctime ?? 0)) > at;
+    });
 }

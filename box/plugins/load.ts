@@ -25,6 +25,13 @@ export interface LoadOptions {
    * imports it, except where it cannot: a single executable cannot import files from outside.
    */
   readonly bundled?: boolean;
+  /**
+   * The files that this program has tried to import. The runtime remembers their code, and their failures, so they are
+   * bundled. Gets the others.
+   *
+   * @internal
+   */
+  readonly imported?: Set<string> | undefined;
   /** Imports a file that is not bundled, in a runtime that cannot import TypeScript itself. @ignore */
   readonly importModule?: ((file: string) => Promise<{ default?: unknown }>) | undefined;
 }
@@ -79,14 +86,15 @@ export interface ImportedModule extends Omit<LoadedPlugin, "definition"> {
 export async function importFile(
   file: string,
   what: string,
-  { bundled = Deno.build.standalone, importModule = importFromProject }: LoadOptions,
+  { bundled = Deno.build.standalone, imported, importModule = importFromProject }: LoadOptions,
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
   return await naming(what, source, async () => {
-    if (bundled) {
+    if (bundled || imported?.has(file)) {
       const { bundlePlugin } = await import("./bundle.ts");
       return await importBundle(await bundlePlugin(file), what);
     }
+    imported?.add(file);
     const module: { default?: unknown } = await importModule(file);
     return { value: module.default, source };
   });

@@ -78,7 +78,7 @@ Deno.test("a change is finished though a box is killed whenever it enters a stag
   await eventually("all boxes have finished", async () => {
     let finished = 0;
     for (const [box, running] of [...site.running]) {
-      const steps = [...running.stderr.matchAll(/stage \d+ of|(runs|removed in) version 1/g)];
+      const steps = [...running.stderr.matchAll(/step \d+ of|(runs|removed in) version 1/g)];
       const key = steps.length > 0 &&
         (isAll ? box + steps.at(-1)[0] : steps.at(-1)[0].replace(/.* version.*/, "end"));
       if (key && !killed.has(key)) {
