@@ -5,6 +5,7 @@ import { z } from "zod";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { doorRules } from "../../agents/replicated/door.ts";
 import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
+import type { Plan } from "../../core/config/change/plan.ts";
 import { defineAgent } from "../../core/define.ts";
 import order from "../../examples/shop/order.ts";
 import books from "../../examples/shop/books.ts";
@@ -138,8 +139,19 @@ Deno.test("canary: the new place opens first", () => {
   assertEquals(verdict, "safety");
 });
 
-Deno.test("canary: a late write of the old place is accepted", () => {
+/** The closed group stays for some more stages, as it does when its boxes are slow to follow. */
+function lingering({ stages: [first, copy, close, last], ...plan }: Plan): Plan {
+  const waits = Array.from({ length: 10 }, () => ({ ...close, tasks: first.tasks }));
+  return { ...plan, stages: [first, copy, close, ...waits, last] };
+}
+
+Deno.test("canary: a late write of the old place is accepted", async () => {
   const trial = lotteryOn({ boxes: [a, b, c] }, { box: b });
-  const { failure = "" } = failChange(broken(trial, { mayWrite: () => true }), 100);
+  const { withParts } = broken(trial, { mayWrite: () => true }).broken ?? {};
+  const { failure = "", seed } = failChange(
+    { ...trial, broken: { withParts, plan: lingering } },
+    100,
+  );
   assertMatch(failure, /was drawn twice/);
+  await passChange({ ...trial, broken: { plan: lingering } }, Number(seed));
 });
