@@ -45,6 +45,8 @@ export type ApplyStep =
       readonly stages: number;
       readonly waitsFor: readonly string[];
     }
+    /** The change has ended, but these agents of one box have failed, as a gateway does whose port is in use. */
+    | { readonly type: "failed"; readonly agents: readonly string[] }
   );
 
 /** What {@linkcode applyGrid} returns. */

@@ -55,9 +55,11 @@ export function planOf(
   const isSame = from.version.fingerprint === to.version.fingerprint;
   const refusals = isSame ? [] : [...plan.refusals, ...[from, to].flatMap(refusalOfLength)];
   const stages = isSame || refusals.length > 0 ? [] : plan.stages;
-  const isSilent = !isSame && plan.words.length + refusals.length === 0;
+  // Two files may write one grid in different ways.
+  const words = isSame ? [] : plan.words;
+  const isSilent = !isSame && words.length + refusals.length === 0;
   const shown: GridPlan = {
-    changes: isSilent ? ["take up the new file, which leaves every agent as it is"] : plan.words,
+    changes: isSilent ? ["take up the new file, which leaves every agent as it is"] : words,
     stages: stages.map(({ words }) => words),
     start: to.grid.boxes.filter((box) => !from.grid.boxes.includes(box)),
     stop: from.grid.boxes.filter((box) => !to.grid.boxes.includes(box)),

@@ -157,7 +157,7 @@ export class ApplyRun implements AsyncDisposable {
     if (standing.kind === "other") {
       if (this.#hasProposed) return { kind: "unknown" };
       const boxes = standing.boxes.join(", ");
-      const advice = "name the file that the boxes were started from first";
+      const advice = "name the grid as it runs first, and keep your edits in a second file";
       throw this.#error("apply.conflict", `the grid on ${boxes} is not ${paths.from}; ${advice}`);
     }
     if (standing.kind === "during") this.#number = standing.latest.change.number;
@@ -379,13 +379,19 @@ export class ApplyRun implements AsyncDisposable {
 
   /** So that the next step of a script finds new groups at work, and new replicas up to date. */
   async #awaitReadiness(): Promise<void> {
-    const { transport, addresses, planned: { to }, signal } = this.#options;
+    const { transport, addresses, planned: { to }, signal, onProgress } = this.#options;
     const endsAt = Math.min(this.#endsAt, performance.now() + readyMsMax);
     const needed = this.#links.filter(({ box, isUp }) => isUp && to.grid.boxes.includes(box));
     await Promise.all(needed.map(async ({ box }) => {
       while (performance.now() < endsAt && !signal?.aborted) {
         const answer = await askStatus(transport, box, addresses.get(box) ?? box);
         if ("fault" in answer || answer.status.awaits.length === 0) return;
+        const { statuses, awaits } = answer.status;
+        const agents = statuses.filter(({ life }) => life === "failed").map(({ agent }) => agent);
+        if (agents.length > 0) {
+          const text = `Warning: ${box} waits for ${awaits.join("; ")}`;
+          return onProgress?.({ type: "failed", agents, text });
+        }
         await pause(2 * lookMs, signal);
       }
     }));

@@ -11,13 +11,14 @@ import {
   standingBy,
 } from "../../core/change.ts";
 import type { Plan } from "../../core/config/change/plan.ts";
+import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
 import type { Replacement } from "../box_options.ts";
 import type { Entered } from "../journal/version.ts";
 import { definitionsOf, type LoadedType } from "../loader.ts";
-import { gridError } from "./error.ts";
+import { gridError, hasCode } from "./error.ts";
 import { type LoadedGrid, loadGridWith } from "./load.ts";
 import { isWrittenSince, writtenOf } from "./versions.ts";
 
@@ -78,7 +79,10 @@ export class Stages {
    * @param beside Another version, whose plugins are not loaded again.
    * @throws {OvidError} `grid.invalid` if this machine lacks its code.
    */
-  async version({ text, fingerprint }: GridVersion, beside?: LoadedGrid): Promise<LoadedGrid> {
+  async version(
+    { text, fingerprint, file }: GridVersion,
+    beside?: LoadedGrid,
+  ): Promise<LoadedGrid> {
     const { path, grid, written } = this.#own;
     if (fingerprint === fingerprintOf(grid) && !this.#isOutdated) return this.#own;
     return await loadGridWith(path, {
@@ -86,6 +90,14 @@ export class Stages {
       text,
       running: new Map([...beside?.types ?? [], ...this.#running]),
       imported: this.#imported,
+    }).catch((error) => {
+      if (!hasCode(error, "grid.invalid")) throw error;
+      // The lines and columns are those of the other file.
+      const found = messageOf(error).replaceAll(path, file);
+      throw gridError(
+        "grid.invalid",
+        `${found}\nThe box looks for the code of ${file} beside its own grid file, ${path}`,
+      );
     });
   }
 

@@ -58,6 +58,11 @@ siteTest(
     await assertRefused(applyGrid(from, to), "apply.deletes_data", "`deleteData`");
     await assertRefused(applyGrid(from, to, { timeoutMs: NaN }), "option.invalid", "`timeoutMs`");
 
+    const [listed = "", single = ""] = [{ boxes: [a] }, { box: a }].map((place, index) =>
+      site.write(`locks${index}`, { locks: { type: "gobby", ...place } })
+    );
+    assertOutcome(await site.ovid("apply", listed, single, "--plan"), 0, "do not differ");
+
     const other = site.write("other", { counter: { type: "dummy", box: a } });
     const refused = await site.ovid("apply", from, other, "--yes", "--delete-data", "--json");
     assertOutcome(refused, 3, 'counter would change its "type"', "restart the boxes");
@@ -180,6 +185,20 @@ siteTest("a box with other code, or another grid, stops the change", 1, async (s
   ];
   const outcome = await site.ovid("apply", ...copies, "--yes");
   assertOutcome(outcome, 1, `box ${a} has other code for ${type}`);
+
+  Deno.writeTextFileSync(site.workspace.file("laptop/more.ts"), text);
+  const more = site.write("laptop/more", { counter, more: { type: "./more.ts", box: a } });
+  await assertRefused(applyGrid(from, more), "apply.unprepared", "\nmore.json:");
+});
+
+siteTest("ovid apply says so if an agent fails in the new grid", 1, async (site, a) => {
+  using taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const counter = { type, box: a };
+  const web = { type: "gateway", box: a, attrs: { port: taken.addr.port, expose: ["counter"] } };
+  const [from, to] = [site.write("from", { counter }), site.write("to", { counter, web })];
+  await site.start(from, [a]);
+  const outcome = await site.ovid("apply", from, to, "--yes");
+  assertOutcome(outcome, 0, "Warning: ", "agent web has failed", "the address is in use");
 });
 
 siteTest("clients follow an agent whose box leaves the grid", 3, async (site, a, b, c) => {
