@@ -119,7 +119,7 @@ export class ApplyRun implements AsyncDisposable {
     const hasEnded = this.#standing().kind === "after";
     await this.#propose();
     const version = await this.#follow();
-    if (!hasEnded) await this.#awaitReadiness();
+    if (!hasEnded) await this.#awaitReadiness(version);
     return version;
   }
 
@@ -378,15 +378,20 @@ export class ApplyRun implements AsyncDisposable {
   }
 
   /** So that the next step of a script finds new groups at work, and new replicas up to date. */
-  async #awaitReadiness(): Promise<void> {
-    const { transport, addresses, planned: { to }, signal, onProgress } = this.#options;
+  async #awaitReadiness(version: number): Promise<void> {
+    const { transport, addresses, planned: { to }, paths, signal, onProgress } = this.#options;
     const endsAt = Math.min(this.#endsAt, performance.now() + readyMsMax);
     const needed = this.#links.filter(({ box, isUp }) => isUp && to.grid.boxes.includes(box));
     await Promise.all(needed.map(async ({ box }) => {
       while (performance.now() < endsAt && !signal?.aborted) {
         const answer = await askStatus(transport, box, addresses.get(box) ?? box);
-        if ("fault" in answer || answer.status.awaits.length === 0) return;
-        const { statuses, awaits } = answer.status;
+        if ("fault" in answer) return;
+        const { statuses, awaits, grid, objections = [] } = answer.status;
+        if (grid?.change?.version === version && objections.length > 0) {
+          const found = `The change to ${JSON.stringify(paths.to)} has not ended`;
+          throw gridError("apply.unfinished", `${found}: box ${box} ${objections.join("; ")}`);
+        }
+        if (awaits.length === 0) return;
         const agents = statuses.filter(({ life }) => life === "failed").map(({ agent }) => agent);
         if (agents.length > 0) {
           const text = `Warning: ${box} waits for ${awaits.join("; ")}`;

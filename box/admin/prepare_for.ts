@@ -3,12 +3,16 @@
 
 import { dirname, join } from "@std/path";
 import { type Change, fingerprintOf } from "../../core/change.ts";
-import { agentsOf } from "../../core/grid.ts";
+import { messageOf } from "../../core/error.ts";
+import { type AgentEntry, agentsOf } from "../../core/grid.ts";
+import { attrsOf } from "../../core/host/instance.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import type { Journal } from "../journal/journal.ts";
 import { readManifest } from "../journal/manifest.ts";
-import { entryOfData } from "../../core/parts.ts";
+import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../core/parts.ts";
 import { activitiesFor, deploy, type DeployOptions } from "./deploy.ts";
+import type { LoadedGrid } from "./load.ts";
 import { requireShareable } from "./shared_folder.ts";
 import { type Disk, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
@@ -52,6 +56,7 @@ export async function prepareFor(
     ...preparing,
     activities: activitiesFor(to.grid, preparing.activities),
   });
+  requireStartable(to, box);
   await requireRoom(change, preparing);
   const beside = (name: string) => join(dirname(to.grid.file), name);
   if (isAtHome) {
@@ -62,6 +67,23 @@ export async function prepareFor(
     });
   }
   return { code: await codeOf(to, box), activities };
+}
+
+/** Tries the `init` of each agent, which may throw for its new attrs. */
+function requireStartable({ grid, types }: LoadedGrid, box: BoxId): void {
+  for (const entry of agentsOf(grid, box)) {
+    const isActor = roleOf(entry.type) === "actor";
+    const { definition, sandboxed } = types.get(isActor ? wholeType(entry.type) : entry.type) ?? {};
+    if (definition === undefined || sandboxed || (!isActor && roleOf(entry.type))) continue;
+    const whole = isActor
+      ? { ...entry, id: agentOfGroup(groupOf(entry.id)), attrs: entry.attrs.agent }
+      : entry;
+    try {
+      definition.init(attrsOf(whole as AgentEntry, definition), whole.id as AgentId);
+    } catch (error) {
+      throw new Error(`init of agent ${whole.id} throws: ${messageOf(error)}`, { cause: error });
+    }
+  }
 }
 
 /** Refuses to let an agent begin on data from another time. */

@@ -191,12 +191,27 @@ siteTest("a box with other code, or another grid, stops the change", 1, async (s
   await assertRefused(applyGrid(from, more), "apply.unprepared", "\nmore.json:");
 });
 
-siteTest("ovid apply says so if an agent fails in the new grid", 1, async (site, a) => {
+siteTest("an agent that cannot start is refused, one that fails is told", 1, async (site, a) => {
+  Deno.writeTextFileSync(
+    site.workspace.file("picky.ts"),
+    `import { defineAgent } from "ovid";
+     import { z } from "zod";
+     const init = ({ label }) => { throw new Error("a " + label + " label"); };
+     const attrs = z.object({ label: z.string() });
+     export default defineAgent({ type: "picky", attrs, init, protocol: {}, on: {} });`,
+  );
   using taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const counter = { type, box: a };
   const web = { type: "gateway", box: a, attrs: { port: taken.addr.port, expose: ["counter"] } };
   const [from, to] = [site.write("from", { counter }), site.write("to", { counter, web })];
   await site.start(from, [a]);
+  for (const place of [{ box: a }, { boxes: [a] }]) {
+    const bad = site.write("bad", {
+      counter,
+      more: { type: "./picky.ts", ...place, attrs: { label: "bad" } },
+    });
+    await assertRefused(applyGrid(from, bad), "apply.unprepared", "agent more throws: a bad label");
+  }
   const outcome = await site.ovid("apply", from, to, "--yes");
   assertOutcome(outcome, 0, "Warning: ", "agent web has failed", "the address is in use");
 });
