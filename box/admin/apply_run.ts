@@ -152,7 +152,9 @@ export class ApplyRun implements AsyncDisposable {
     const standing = standingOf(from.version, to.version, reports);
     const { box, refusal } = this.#links.find(({ refusal }) => refusal !== undefined) ?? {};
     if (refusal !== undefined && !this.#hasProposed) {
-      throw this.#error("apply.forbidden", `box ${box} refuses: ${refusal}`);
+      // Each grid file has its own secret.
+      const advice = refusal.includes("secret") ? "; name the file that it runs, not a copy" : "";
+      throw this.#error("apply.forbidden", `box ${box} refuses: ${refusal}${advice}`);
     }
     if (standing.kind === "other") {
       if (this.#hasProposed) return { kind: "unknown" };
