@@ -9,7 +9,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf, shardIn, wholeType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { askingShardOf } from "../../core/tags.ts";
-import type { ActorContext, ActorStep } from "./actor_state.ts";
+import type { ActorStep } from "./actor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
 
 const here = "here" as BoxId;
@@ -54,18 +54,19 @@ export function newInnerHost(step: ActorStep): Host {
     audiences: state.audiences,
     needsCopies: true,
     handlerLengthMax: stepLengthMax,
-    ...shardingOf(ctx),
+    ...shardingOf(step),
   });
   return host;
 }
 
 /** The shard of an actor, and which of the messages that its agent sends to its own name are for another one. */
-function shardingOf({ self, attrs }: ActorContext): Pick<HostOptions, "shard" | "leavesBox"> {
-  const own = shardIn(groupOf(self), attrs.name);
+function shardingOf({ ctx, rules }: ActorStep): Pick<HostOptions, "shard" | "leavesBox"> {
+  const own = shardIn(groupOf(ctx.self), ctx.attrs.name);
   if (own === undefined) return {};
   const { by, into, shard } = own;
   return {
     shard,
-    leavesBox: (message) => (askingShardOf(message) ?? shardOf(message[by], into)) !== shard,
+    leavesBox: (message) =>
+      rules.leavesShard(shard, askingShardOf(message) ?? shardOf(message[by], into)),
   };
 }

@@ -13,6 +13,8 @@ export const actorRules = {
   mayReturn: (isCertain: boolean) => isCertain,
   /** Whether an actor may go on, and append records, by its own term and that of the group. */
   isLatest: (own: number, latest: number | undefined) => own === latest,
+  /** Whether a message that the agent sends to its own name leaves its shard, by that shard and the message's. */
+  leavesShard: (own: number, target: number) => own !== target,
   /** Whether an actor keeps the agent's subscribers, by its last term and the one that it begins. */
   keepsFeeds: (last: number, next: number) => next === last + 1,
   ...handoverRules,

@@ -14,27 +14,7 @@ import stock from "../../examples/shop/stock.ts";
 import type { Invariant } from "../../sim/grid/invariant.ts";
 import { a, b, c, counterOn, d, failChange, passChange, type Trial } from "../rigs/change.ts";
 import { dice, listening } from "../rigs/dice.ts";
-
-const gridsOf = (...places: object[]) => places.map((place) => ({ counter: counterOn(place) }));
-
-const moves = {
-  "from one box to another": gridsOf({ box: a }, { box: b }),
-  "from one box to three that include it": gridsOf({ box: a }, { boxes: [a, b, c] }),
-  "from one box to three others": gridsOf({ box: a }, { boxes: [b, c, d], consensus: "paxos" }),
-  "from three boxes to one of them": gridsOf({ boxes: [a, b, c] }, { box: b }),
-  "from three boxes to another": gridsOf({ boxes: [a, b, c], consensus: "paxos" }, { box: d }),
-  "to three boxes, back, and there again": gridsOf(
-    { box: a },
-    { boxes: [a, b, c] },
-    { box: a },
-    { boxes: [a, b, c], consensus: "paxos" },
-  ),
-  'to "box" beside "boxes", and on without it': gridsOf(
-    { box: a },
-    { box: a, boxes: [b, c, d] },
-    { boxes: [b, c, d] },
-  ),
-};
+import { moves } from "./move_trials.ts";
 
 for (const [way, grids] of Object.entries(moves)) {
   Deno.test(`an agent moves ${way}`, async () => {

@@ -4,10 +4,11 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
+import { doorRules } from "../../agents/replicated/door.ts";
+import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/runs/run.ts";
@@ -70,8 +71,7 @@ const homes = {
   shard: { boxes, shard: { by: "key", into: 3 } },
 };
 
-/** @param seen The grid as the actors know it. */
-function scenarioOf(home: object, messages: object[], seen = (grid: Grid) => grid): Scenario {
+function scenarioOf(home: object, messages: object[], broken: Partial<ActorRules> = {}): Scenario {
   const { grid } = parseGrid(JSON.stringify({ agents: { it: { type: "./it.ts", ...home } } }), "");
   assert(grid !== undefined);
   const own = new Map<string, AgentDefinition>([["./it.ts", store], [vrClient.type, vrClient]]);
@@ -80,7 +80,7 @@ function scenarioOf(home: object, messages: object[], seen = (grid: Grid) => gri
     model: "kv",
     faults: { spares: ["duplicate"] },
   });
-  const definitions = withParts(own, seen(grid));
+  const definitions = withParts(own, grid, { ...actorRules, ...doorRules, ...broken });
   return gridScenario({ name: "store", grid, definitions, simulation, invariants: [] });
 }
 
@@ -92,16 +92,7 @@ function firstFailure(scenario: Scenario, seeds: number): string | undefined {
 }
 
 Deno.test("canary: a shard that keeps its messages to its own name is noticed", () => {
-  const withoutKey = (grid: Grid): Grid => ({
-    ...grid,
-    agents: new Map(
-      Array.from(
-        grid.agents,
-        ([id, { attrs: { by: _, ...attrs }, ...entry }]) => [id, { ...entry, attrs }],
-      ),
-    ),
-  });
-  const broken = scenarioOf(homes.shard, [put, ask], withoutKey);
+  const broken = scenarioOf(homes.shard, [put, ask], { leavesShard: () => false });
   assertMatch(firstFailure(broken, 200) ?? "", /not linearizable/);
   assertEquals(firstFailure(scenarioOf(homes.shard, [put, ask]), 3), undefined);
 });
