@@ -57,3 +57,14 @@ Deno.test("roll call: only a new node that has never asked for the lease answers
   node.take();
   assertEquals(answers("n2", call), []);
 });
+
+Deno.test("roll call: a node calls back one that it misses, before it answers", () => {
+  const { node, life, answers } = start();
+  const sentFor = (from: string) => {
+    node.deliver(from, { type: "rollCall", life: 7 });
+    return node.take().sent.map(({ message }) => message.type);
+  };
+  answers("n2", { type: "present", life });
+  assertEquals(sentFor("n2"), ["present"]);
+  assertEquals(sentFor("n3"), ["rollCall", "present"]);
+});
