@@ -114,12 +114,12 @@ const rowsOf = (text: string) =>
 Deno.test("ovid status has a row for each shard of an agent with boxes, and its parts on request", () => {
   const answers = boxes.map((_, index) => replicasOn(index, {}));
   assertEquals(rowsOf(asText(answers, grid)), [
-    ["votes (shard 1 of 2)", "10.0.0.1:5000", "entities 1, 3 of 3 replicas up to date"],
-    ["votes (shard 2 of 2)", "10.0.0.1:5000", "entities 2, 3 of 3 replicas up to date"],
+    ["votes/topic/1of2", "10.0.0.1:5000", "leads, entities 1, 3 of 3 replicas up to date"],
+    ["votes/topic/2of2", "10.0.0.1:5000", "leads, entities 2, 3 of 3 replicas up to date"],
   ]);
   assertEquals(rowsOf(asText(answers, grid, true)).length, 8);
   assertEquals(rowsOf(asText(answers.slice(1, 2), grid))[0], [
-    "votes (shard 1 of 2)",
+    "votes/topic/1of2",
     "10.0.0.1:5000",
     "its replica on 10.0.0.2:5000 takes part",
   ]);

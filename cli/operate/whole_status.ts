@@ -56,11 +56,13 @@ export class WholeStatus {
       const own = this.#reported.find((each) => each.agent === group && each.box === box);
       const version = leader?.says.groupVersion ?? leader?.says.version;
       const phrases = [
-        ...box === undefined ? ["no box leads it"] : own === undefined ? [] : phrasesOf(own),
+        // Scripts find the leader's box by this word, in the second column.
+        ...leader !== undefined ? ["leads"] : box === undefined ? ["no leader"] : [],
+        ...own === undefined ? [] : phrasesOf(own),
         ...version === undefined ? [] : [`version ${version}`],
         this.#describeReplicas(asked, asked.length === all.length, leader),
       ];
-      return asked.length === 0 ? [] : [[describeGroup(group), box ?? "-", phrases.join(", ")]];
+      return asked.length === 0 ? [] : [[group, box ?? "-", phrases.join(", ")]];
     });
   }
 
