@@ -17,8 +17,8 @@ import type { ApplyGridOptions, ApplyStep } from "./apply_options.ts";
 import type { Need, Planned } from "./apply_plan.ts";
 import {
   agreedAt,
-  compareProgress,
   fingerprintAfter,
+  hasReached,
   type Standing,
   standingOf,
 } from "./apply_standing.ts";
@@ -273,9 +273,7 @@ export class ApplyRun implements AsyncDisposable {
    */
   #isEnrolled(latest: Progress | undefined, waitedMs: number): boolean {
     const up = this.#old.filter(({ isUp }) => isUp);
-    const behind = up.filter(({ report }) =>
-      !report?.hasEntered || compareProgress(agreedAt(report), latest) !== 0
-    ).map(({ box }) => box);
+    const behind = up.filter(({ report }) => !hasReached(report, latest)).map(({ box }) => box);
     const isMajority = 2 * (up.length - behind.length) > this.#old.length;
     if (behind.length > 0 && (!isMajority || waitedMs < downMsMax)) {
       const text = `Waiting for ${behind.join(", ")} to catch up with the last change.`;
@@ -368,7 +366,7 @@ export class ApplyRun implements AsyncDisposable {
         onProgress?.(stepOf(told, []));
       }
       const behind = this.#links.filter(({ isUp, report }) =>
-        isUp && report && !(report.hasEntered && compareProgress(agreedAt(report), latest) === 0)
+        isUp && report && !hasReached(report, latest)
       ).map(({ box }) => box);
       const waitedMs = performance.now() - stageAt;
       // A box that has left the grid is not worth a long wait, nor is one that the others cannot reach.

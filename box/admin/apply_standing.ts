@@ -28,6 +28,12 @@ export function compareProgress(a: Progress | undefined, b: Progress | undefined
     (a?.done.length ?? 0) - (b?.done.length ?? 0);
 }
 
+/** Whether a box has come exactly as far as `latest`, and runs that stage. */
+export function hasReached(report: Report | undefined, latest: Progress | undefined): boolean {
+  return report !== undefined && report.hasEntered &&
+    compareProgress(agreedAt(report), latest) === 0;
+}
+
 /** The versions that a grid has had, or is about to have: the fingerprint of each by its number. */
 export function fingerprintAfter({ change }: Progress, number: number): string | undefined {
   const all = [...change.earlier, change.from.fingerprint, change.to.fingerprint];
