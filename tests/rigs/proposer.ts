@@ -20,7 +20,7 @@ export async function eventually<T>(what: string, probe: () => T | Promise<T>, m
   for (;;) {
     const found = await probe();
     if (found) return found;
-    assert(performance.now() < until, `waited in vain until ${what}`);
+    assert(performance.now() < until, `Timed out after ${ms} ms, waiting until ${what}`);
     await pause(20);
   }
 }
