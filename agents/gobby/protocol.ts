@@ -180,6 +180,8 @@ export const serverProtocol = {
   lead: groupProtocol.lead,
   look: groupProtocol.look,
   looked: groupProtocol.looked,
+  review: groupProtocol.review,
+  standing: groupProtocol.standing,
   /** Asks the master how far it is: up to which place in the log it knows that everything is carried out. */
   howFar: z.object({ number: count }),
   soFar: z.object({ number: count, place: count }),

@@ -48,6 +48,11 @@ export const gobbyRules = {
     return ownsLease;
   },
 
+  /** Whether a server keeps out of elections: see server/lost_disk.ts. */
+  abstains(hasLostDisk: boolean): boolean {
+    return hasLostDisk;
+  },
+
   /** Whether a server may answer a read from its replica's copy at this very moment. */
   mayRead(isMaster: boolean): boolean {
     return isMaster;

@@ -83,6 +83,7 @@ function takesPart(
   from: AgentId,
   { ballot, leaseMs, era = 0 }: Omit<Lease<"prepareRequest">, "type">,
 ): boolean {
+  if (options.abstains) return false;
   // Section 2: a longer lease might outlast the silence of an acceptor that has restarted and forgotten it.
   return ctx.now >= state.acceptor.votesAt && leaseMs <= options.maxLeaseMs &&
     ballot.node === from && options.nodes.includes(from) && era >= (options.era ?? 0);

@@ -21,6 +21,8 @@ export interface LeaseOptions {
    * may share no node with the present ones.
    */
   readonly era?: number | undefined;
+  /** Whether the acceptor answers no request, since `nodes` and `era` may be out of date. */
+  readonly abstains?: boolean;
   /** How long a lease lasts at the acceptors. At most `maxLeaseMs`. */
   readonly leaseMs: number;
   /** The longest lease that any node asks for. An acceptor is silent for this long after a start. */

@@ -10,7 +10,7 @@ import {
 import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import { AgentInstance } from "../../core/host/instance.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { asNew } from "../new_group.ts";
@@ -78,6 +78,28 @@ export interface Founding {
   readonly hasTakenPart: (replica: AgentEntry) => boolean;
 }
 
+/** A stage for the disk that the box has. */
+export function onDisk(
+  grid: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+  founding: Founding,
+): Grid {
+  const { box, stored: { disk, progress } } = founding;
+  const named = progress?.change.disks[box];
+  if (progress === undefined || named === undefined) return grid;
+  if (named === disk) return withFounders(grid, definitions, founding);
+  return isFinished(progress) ? grid : withoutVotes(grid, box);
+}
+
+/** On its former disk the box may have been in a later stage, and the change may have counted on that. */
+function withoutVotes(grid: Grid, box: BoxId): Grid {
+  const agents = new Map(grid.agents);
+  for (const entry of agentsOf(grid, box).filter(({ type }) => type === "gobby_server")) {
+    agents.set(entry.id, { ...entry, attrs: { ...entry.attrs, hasNewDisk: true } });
+  }
+  return { ...grid, agents };
+}
+
 /**
  * Lets the replicas of new groups begin without data. That is safe only on the disk that the box had before the change:
  *
@@ -85,12 +107,11 @@ export interface Founding {
  * 2. B loses its disk, and hears of the change from C.
  * 3. If B began again, B and C would be a majority that knows nothing of the request.
  */
-export function withFounders(
+function withFounders(
   grid: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,
-  { box, stored: { disk, progress }, founded, hasTakenPart }: Founding,
+  { box, founded, hasTakenPart }: Founding,
 ): Grid {
-  if (disk === undefined || progress?.change.disks[box] !== disk) return grid;
   const others = [...grid.agents.values()]
     .filter((entry) => entry.box !== box || !founded.has(entry.id) || hasTakenPart(entry));
   return asNew(grid, definitions, new Set(others.map(({ id }) => id)));

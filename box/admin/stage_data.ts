@@ -1,6 +1,6 @@
 // What the stages of a change do to the data folder of a box, whether it enters them while it runs or starts in them.
 
-import { type Founding, withFounders } from "../../agents/steward/on_box.ts";
+import { type Founding, onDisk } from "../../agents/steward/on_box.ts";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { type GridVersion, type Progress, standingBy } from "../../core/change.ts";
 import type { DurableImage } from "../../core/envelope.ts";
@@ -30,7 +30,7 @@ export function founding(
   founder: Omit<Founding, "founded">,
 ): { readonly deployment: Deployment; readonly beginning: AgentEntry[] } {
   const { definitions } = deployment;
-  const grid = withFounders(deployment.grid, definitions, { ...founder, founded });
+  const grid = onDisk(deployment.grid, definitions, { ...founder, founded });
   const beginning = agentsOf(grid, founder.box).filter(({ id, type, attrs }) =>
     definitions.get(type)?.replica && attrs !== deployment.grid.agents.get(id)?.attrs
   );

@@ -3,7 +3,7 @@
 
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { readSteward, withFounders, withStewards } from "../../agents/steward/on_box.ts";
+import { onDisk, readSteward, withStewards } from "../../agents/steward/on_box.ts";
 import { steward } from "../../agents/steward/steward.ts";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { fingerprintOf, type Progress, stewardOn, stewardType } from "../../core/change.ts";
@@ -175,7 +175,7 @@ export class RunCourse implements Course {
       };
     }
     if (progress !== undefined && stage !== undefined) {
-      grid = withFounders(grid, definitions, {
+      grid = onDisk(grid, definitions, {
         box,
         stored: { ...readSteward(box, images.get(stewardOn(box))), progress },
         founded: stage.founded,

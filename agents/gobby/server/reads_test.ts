@@ -94,8 +94,7 @@ Deno.test("gobby_server says how old its replica's copy is: counted from when it
     ...{ replica: "replica", freshMs: 100, clockDriftPpm: 100_000 },
   });
   const look = () => {
-    const [found] = setting.sent().filter(({ to }) => to === "replica");
-    return found?.message;
+    return setting.sent().find(({ message }) => message.type === "look")?.message;
   };
   const copy = gobbyService.initial();
   gobbyService.apply(copy, { kind: "beginTerm", master: "s2" });

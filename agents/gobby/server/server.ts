@@ -53,6 +53,7 @@ import {
   passBack,
 } from "./forward.ts";
 import { onResult, onSilence, pump, tellsTimeAt, wantLeader } from "./group.ts";
+import { askForStanding, onStanding } from "./lost_disk.ts";
 import {
   batchCallsMax,
   isMaster,
@@ -111,7 +112,7 @@ export function makeGobbyServer(
     doc: "Serves Gobby's clients while it is the master, which at most one server is at any time.",
     attrs: serverAttrs,
     protocol: serverProtocol,
-    timers: ["lease", "clock", "rest", "sweep", "fresh", "group"],
+    timers: ["lease", "clock", "rest", "sweep", "fresh", "group", "review"],
     fromClients: ["checkMaster", "open", "request", "keepAlive", "follow", "unfollow", "staleRead"],
     init: newServerState,
     start(state, ctx: ServerContext) {
@@ -119,6 +120,7 @@ export function makeGobbyServer(
       state.asked = Math.floor(ctx.random() * askedMax);
       ctx.setTimer("sweep", ctx.attrs.watchMs);
       if (ctx.attrs.replica !== undefined) ctx.setTimer("fresh", ctx.attrs.freshMs);
+      askForStanding(ctx);
       step(state, ctx, ({ lease }) => {
         startLease(lease);
         acquire(lease);
@@ -163,6 +165,7 @@ export function makeGobbyServer(
           onStaleLooked(taken, message);
         });
       },
+      standing: taking(onStanding),
       howFar: taking(onHowFar),
       soFar: taking(onSoFar),
       staleRead: taking(onStaleRead),
@@ -191,20 +194,23 @@ export function makeGobbyServer(
         ctx.setTimer("sweep", ctx.attrs.watchMs);
       },
       fresh: (state, ctx) => step(state, ctx, freshen),
+      review: (_state, ctx) => askForStanding(ctx),
     },
     ...{
-      "~liveAttrs": ["servers", "electorates", "era"],
+      "~liveAttrs": ["servers", "electorates", "era", "hasNewDisk"],
       "~regrid"(state: ServerState, ctx: ServerContext) {
-        followNodes(leaseOf(state, ctx));
+        followNodes(leaseOf(state, ctx, rules));
         step(state, ctx, () => {});
       },
     } as object,
-    onStop: (state, ctx) => step(state, ctx, () => leave(leaseOf(state, ctx))),
+    onStop: (state, ctx) => step(state, ctx, () => leave(leaseOf(state, ctx, rules))),
     status(state, ctx) {
       const { phase, term } = state;
       if (phase === "serving") return { master: true, term };
       if (phase !== "none") return { master: false, term, [awaitsField]: "to begin its term" };
-      return knownOwner(leaseOf(state, ctx)).owner === null ? { [awaitsField]: "a master" } : {};
+      return knownOwner(leaseOf(state, ctx, rules)).owner === null
+        ? { [awaitsField]: "a master" }
+        : {};
     },
     check(state) {
       checkLease(state.lease);
@@ -221,7 +227,7 @@ function newStep(
   rules: GobbyRules,
   lengths: Lengths,
 ): ServerStep {
-  const lease = leaseOf(state, ctx);
+  const lease = leaseOf(state, ctx, rules);
   return {
     state,
     ctx,
@@ -281,10 +287,11 @@ function retire({ state, ctx, rules, ownsLease }: ServerStep): void {
   Object.assign(state, newMasterState());
 }
 
-function leaseOf(state: ServerState, ctx: ServerContext): LeaseStep {
+function leaseOf(state: ServerState, ctx: ServerContext, rules: GobbyRules): LeaseStep {
   const { attrs } = ctx;
   const renewMs = attrs.renewMs ?? Math.ceil(attrs.leaseMs / 3);
-  const options = { ...attrs, nodes: attrs.servers, renewMs };
+  const abstains = rules.abstains(state.isReplicaLost || attrs.hasNewDisk === true);
+  const options = { ...attrs, nodes: attrs.servers, renewMs, abstains };
   return { state: state.lease, ctx, options, rules: leaseRules };
 }
 

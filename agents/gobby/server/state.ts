@@ -24,6 +24,8 @@ export const serverAttrs = z.strictObject({
     .describe("Set by ovid apply while the servers change: the lease needs a majority of each"),
   era: z.int().nonnegative().optional()
     .describe("Set by the box once its grid has changed: a server helps none of an earlier era"),
+  hasNewDisk: z.boolean().optional()
+    .describe("Set by a box that has lost its disk during a change: its server does not vote"),
   group: agentIdAttr
     .describe("The vr_client on the same box that asks the replicas"),
   replica: agentIdAttr.optional()
@@ -157,6 +159,8 @@ export type Asked =
 
 export interface ServerState {
   readonly lease: LeaseState;
+  /** Whether the replica of its box has lost its disk, and is not taken in yet. */
+  isReplicaLost: boolean;
   /**
    * `none`: it is not the master. `beginning`: it owns the lease, and begins its term. `reading`: it reads the
    * deadlines. It answers clients only while `serving`.
@@ -248,6 +252,7 @@ export function newServerState(): ServerState {
   return {
     ...newMasterState(),
     lease: newLeaseState(),
+    isReplicaLost: false,
     term: 0,
     termAt: 0,
     toldAt: 0,
@@ -267,7 +272,7 @@ export function newServerState(): ServerState {
   };
 }
 
-export type ServerTimer = "lease" | "clock" | "rest" | "sweep" | "fresh" | "group";
+export type ServerTimer = "lease" | "clock" | "rest" | "sweep" | "fresh" | "group" | "review";
 
 export type ServerContext = Context<
   ServerAttrs,
