@@ -33,8 +33,13 @@ export type Change = {
   readonly earlier: readonly string[];
   /** What each stage but the last does, and what must be done before the next one begins. */
   readonly stages: readonly { readonly words: string; readonly tasks: readonly string[] }[];
-  /** The name that each box has given its disk. Only on that disk may a new replica begin without data. */
+  /**
+   * The name that each box has given its disk, if it has run `from` when the change began. Only on that disk may a new
+   * replica begin without data.
+   */
   readonly disks: { readonly [box: string]: string };
+  /** The groups that this change ends, and those of earlier ones whose end some box may have missed. */
+  readonly ended: readonly string[];
 };
 
 /** How far the latest change has come, as far as one box knows. */

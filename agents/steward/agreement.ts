@@ -10,6 +10,7 @@
 import type { Received } from "../../core/agent.ts";
 import { type Change, isFinished, stewardOn } from "../../core/change.ts";
 import { assert } from "../../core/error.ts";
+import { isMajority } from "../../core/majority.ts";
 import { adopt, tellProgress } from "./progress.ts";
 import type { Ballot, Steward, StewardContext, stewardProtocol } from "./protocol.ts";
 
@@ -102,12 +103,12 @@ function answered(
   const voters = proposal.change.from.boxes;
   if (!voters.some((box) => stewardOn(box) === from)) return undefined;
   proposal.answered.push(from);
-  return { proposal, isMajority: 2 * proposal.answered.length > voters.length };
+  return { proposal, isComplete: isMajority(proposal.answered.length, voters.length) };
 }
 
 /** Phase 2a. */
 export function onPromise(state: Steward, promise: Message<"ovid.promise">, ctx: StewardContext) {
-  const { proposal, isMajority } = answered(state, "prepare", promise, ctx) ?? {};
+  const { proposal, isComplete } = answered(state, "prepare", promise, ctx) ?? {};
   if (proposal === undefined) return;
   const { vote } = promise;
   if (vote && (proposal.votedAt === undefined || compare(vote.ballot, proposal.votedAt) > 0)) {
@@ -115,7 +116,7 @@ export function onPromise(state: Steward, promise: Message<"ovid.promise">, ctx:
     proposal.change = vote.change;
     proposal.votedAt = vote.ballot;
   }
-  if (!isMajority) return;
+  if (!isComplete) return;
   proposal.phase = "accept";
   proposal.answered = [];
   const { ballot, change } = proposal;
@@ -136,8 +137,8 @@ export function onAccept(state: Steward, call: Message<"ovid.accept">, ctx: Stew
 }
 
 export function onAccepted(state: Steward, call: Message<"ovid.accepted">, ctx: StewardContext) {
-  const { proposal, isMajority } = answered(state, "accept", call, ctx) ?? {};
-  if (proposal && isMajority) adopt(state, { change: proposal.change, stage: 0, done: [] }, ctx);
+  const { proposal, isComplete } = answered(state, "accept", call, ctx) ?? {};
+  if (proposal && isComplete) adopt(state, { change: proposal.change, stage: 0, done: [] }, ctx);
 }
 
 export function onOutbid(state: Steward, { ballot }: Message<"ovid.outbid">): void {

@@ -53,6 +53,7 @@ const change = having({
   earlier: texts,
   stages: listOf(having({ words: text, tasks: texts })),
   disks: having({}),
+  ended: texts,
 });
 const progress = having({ change, stage: integer, done: texts });
 

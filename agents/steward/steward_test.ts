@@ -17,6 +17,7 @@ const changeOf = (id) => ({
   from: version("old", old),
   to: version(id, next),
   earlier: [],
+  ended: [],
   stages: [{ words: "add", tasks: next.map(entering) }, { words: "move", tasks: ["moved"] }],
   disks: {},
 });

@@ -13,6 +13,7 @@
 import type { Received } from "../../core/agent.ts";
 import { taskDone } from "../../core/change.ts";
 import type { AgentId } from "../../core/id.ts";
+import { isMajority } from "../../core/majority.ts";
 import type { GroupMessage, Member } from "../group/protocol.ts";
 import type { parts, Reign, Runner, Standing, Usher, UsherContext } from "./protocol.ts";
 
@@ -32,9 +33,6 @@ const lingerMs = 300;
 /** No replica draws this incarnation. One that is named with it is taken in like one that has lost its disk. */
 const unknownIncarnation = 2 ** 32;
 
-const isMajority = (some: readonly unknown[], all: readonly unknown[]): boolean =>
-  2 * some.length > all.length;
-
 /** The replica that has just answered leads. */
 export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): void {
   const { from: leader, now, attrs: { leg, before, after, waitMs } } = ctx;
@@ -51,7 +49,7 @@ export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): v
     ctx.sendTo(usher, { type: "roll", leg, leader, successor, epoch, view, position });
   }
   const isConfirmedBy = (side: readonly AgentId[]) =>
-    isMajority(side.filter((usher) => reign.present.has(usher)), side);
+    isMajority(side.filter((usher) => reign.present.has(usher)).length, side.length);
   // Once the group has left the old boxes, they may go down for good.
   const needsOld = waitMs > 0 || !isSame(wanted, standing.members, ({ agent }) => agent);
   if (!isConfirmedBy(ushers) || (needsOld && !isConfirmedBy(before))) return;
@@ -59,13 +57,13 @@ export function callRoll(state: Usher, standing: Standing, ctx: UsherContext): v
   if (!runners.every((runner) => runner?.hasCaughtUp)) return;
   if (!isSame(wanted, standing.members, ({ agent, incarnation }) => `${agent} ${incarnation}`)) {
     const up = runners.filter((runner) => runner && now < runner.heardAt + freshMs);
-    if (isMajority(up, wanted)) reconfigure(state, reign, wanted, ctx);
+    if (isMajority(up.length, wanted.length)) reconfigure(state, reign, wanted, ctx);
     return;
   }
   const voting = runners.filter((runner) =>
     runner?.standing.votes && runner.standing.epoch === epoch
   );
-  if (isMajority(voting, wanted) && now >= reign.since + lingerMs) {
+  if (isMajority(voting.length, wanted.length) && now >= reign.since + lingerMs) {
     ctx.sendTo(ctx.attrs.steward, taskDone(ctx.attrs.task));
   }
 }

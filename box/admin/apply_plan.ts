@@ -1,11 +1,19 @@
 // What `applyGrid` works out from the two grid files alone: the plan for people, and the boxes that it cannot do without.
 
-import { gridTextLengthMax, type GridVersion, isEntering } from "../../core/change.ts";
+import {
+  type Change,
+  earlierMax,
+  gridTextLengthMax,
+  type GridVersion,
+  isEntering,
+} from "../../core/change.ts";
 import { differenceOf, type WrittenGrid } from "../../core/config/change/difference.ts";
 import type { Placed, Refusal } from "../../core/config/change/passage.ts";
-import { type Plan, planChange } from "../../core/config/change/plan.ts";
+import { groupsIn, type Plan, planChange } from "../../core/config/change/plan.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { BoxId } from "../../core/id.ts";
+import { majorityOf } from "../../core/majority.ts";
+import { describeGroup } from "../../core/parts.ts";
 
 /** What a change does. It is plain data. */
 export interface GridPlan {
@@ -44,8 +52,6 @@ export interface Planned {
   readonly needs: readonly Need[];
 }
 
-export const majorityOf = (boxes: readonly unknown[]): number => Math.floor(boxes.length / 2) + 1;
-
 export function planOf(
   from: Side,
   to: Side,
@@ -83,7 +89,11 @@ const boxesOf = ({ entry: { box, boxes } }: Placed): readonly BoxId[] =>
 /** A change only goes forward. So it must not begin if it would wait for a box that may be lost for good. */
 function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDefinition>): Need[] {
   const { before, after, passages } = differenceOf(from, to, definitions);
-  const most = (boxes: readonly BoxId[], why: string) => ({ boxes, count: majorityOf(boxes), why });
+  const most = (boxes: readonly BoxId[], why: string) => ({
+    boxes,
+    count: majorityOf(boxes.length),
+    why,
+  });
   const needs = [most(from.grid.boxes, "to agree on the change")];
   for (const [name, now] of after) {
     const was = before.get(name);
@@ -101,4 +111,44 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
     needs.push({ boxes: gained, count: gained.length, why: `to run ${name}` });
   }
   return needs;
+}
+
+const stayingIn = ({ from, to }: Planned): BoxId[] =>
+  from.grid.boxes.filter((box) => to.grid.boxes.includes(box));
+
+/**
+ * The needs of a change that follows another one. No box may miss both the end of a group and the beginning of one with
+ * the same name:
+ *
+ * 1. C is down. A change gives an agent on A, B and C two shards, and the next one joins them again.
+ * 2. C returns. Its replica has the name of one in the new group, and the log of the old one.
+ */
+export function needsAfter(planned: Planned, last: Change | undefined): readonly Need[] {
+  const { begun } = groupsIn({ from: planned.from.grid, stages: planned.stages });
+  const group = last?.ended.find((each) => begun.has(each));
+  if (group === undefined) return planned.needs;
+  const boxes = stayingIn(planned);
+  const why = `to forget an earlier ${describeGroup(group)}`;
+  return [...planned.needs, { boxes, count: boxes.length, why }];
+}
+
+/** @param disks Those of the boxes that have run the last change to its end, and of the new boxes. */
+export function changeAfter(
+  planned: Planned,
+  last: Change | undefined,
+  disks: Change["disks"],
+): Change {
+  const { from, to, stages } = planned;
+  const { ended } = groupsIn({ from: from.grid, stages });
+  const isKnownToAll = stayingIn(planned).every((box) => box in disks);
+  return {
+    number: (last?.number ?? 0) + 1,
+    id: crypto.randomUUID(),
+    from: from.version,
+    to: to.version,
+    earlier: last === undefined ? [] : [...last.earlier, last.from.fingerprint].slice(-earlierMax),
+    stages: stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
+    disks,
+    ended: [...ended.union(new Set(isKnownToAll ? [] : last?.ended))],
+  };
 }

@@ -3,7 +3,6 @@
 
 import {
   type Change,
-  earlierMax,
   isFinished,
   type Progress,
   standingBy,
@@ -14,7 +13,7 @@ import type { BoxId } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { ApplyGridOptions, ApplyStep } from "./apply_options.ts";
-import type { Need, Planned } from "./apply_plan.ts";
+import { changeAfter, type Need, needsAfter, type Planned } from "./apply_plan.ts";
 import {
   agreedAt,
   fingerprintAfter,
@@ -64,6 +63,9 @@ type Reachable = Exclude<Standing, { kind: "changed" | "other" }>;
 const reasonsOf = (down: readonly StewardLink[]): string =>
   down.map(({ box, problem }) => `\n  ${box}: ${problem}`).join("");
 
+const unmetOf = (needs: readonly Need[], present: readonly StewardLink[]): Need | undefined =>
+  needs.find(({ boxes, count }) => present.filter(({ box }) => boxes.includes(box)).length < count);
+
 /** See the top of this file. */
 export class ApplyRun implements AsyncDisposable {
   readonly #options: ApplyRunOptions;
@@ -74,6 +76,8 @@ export class ApplyRun implements AsyncDisposable {
   /** The number that the change has, or would have, once the boxes were seen before its end. */
   #number: number | undefined;
   #hasProposed = false;
+  /** Since when an old box that is up has been behind the last change. */
+  #behindSince: number | undefined;
   #endsAt = Infinity;
   #told = { text: "", at: 0 };
 
@@ -91,15 +95,17 @@ export class ApplyRun implements AsyncDisposable {
 
   /** Finds out what the boxes run. It is `unknown` only if none answers, and the two files are the same grid. */
   survey(): Promise<Reachable> {
-    const { needs, stages } = this.#options.planned;
+    const { planned } = this.#options;
     const old = new Set(this.#old.map(({ box }) => box));
-    const ofOld = needs.filter(({ boxes }) => boxes.every((box) => old.has(box)));
     return this.#until((waitedMs) => {
       if (!this.#isSettled(waitedMs)) return;
       const standing = this.#standing();
-      if (stages.length === 0 || standing.kind === "during" || standing.kind === "after") {
-        return standing;
-      }
+      if (standing.kind === "during" || standing.kind === "after") return standing;
+      if (planned.stages.length === 0) return standing;
+      const last = standing.kind === "before" ? standing.latest?.change : undefined;
+      const ofOld = needsAfter(planned, last).filter(({ boxes }) =>
+        old.isSupersetOf(new Set(boxes))
+      );
       return this.#lacks(ofOld, waitedMs) || standing.kind === "unknown" && this.#disagree(waitedMs)
         ? undefined
         : standing;
@@ -189,11 +195,9 @@ export class ApplyRun implements AsyncDisposable {
 
   /** Whether boxes are missing. It says which ones, and gives up on old boxes after some time. */
   #lacks(needs: readonly Need[], waitedMs: number): boolean {
-    const downIn = ({ boxes }: Need) =>
-      this.#links.filter(({ box, isUp }) => boxes.includes(box) && !isUp);
-    const need = needs.find((each) => each.boxes.length - downIn(each).length < each.count);
+    const need = unmetOf(needs, this.#links.filter(({ isUp }) => isUp));
     if (need === undefined) return false;
-    const down = downIn(need);
+    const down = this.#links.filter(({ box, isUp }) => need.boxes.includes(box) && !isUp);
     const boxes = down.map(({ box }) => box);
     const count = need.count - need.boxes.length + down.length;
     const which = `${count === down.length ? "" : `${count} of `}${boxes.join(", ")}`;
@@ -235,9 +239,9 @@ export class ApplyRun implements AsyncDisposable {
   }
 
   async #propose(): Promise<void> {
-    const { needs } = this.#options.planned;
+    const { planned } = this.#options;
     const boxes = this.#new.map(({ box }) => box);
-    const all = [{ boxes, count: boxes.length, why: "to be started" }, ...needs];
+    const started = { boxes, count: boxes.length, why: "to be started" };
     let change: Change | undefined;
     let completeAt = performance.now();
     let proposedAt = 0;
@@ -254,10 +258,13 @@ export class ApplyRun implements AsyncDisposable {
         for (const link of this.#old) link.askBox({ type: "ovid.summon", boxes: absent });
         completeAt = now;
       }
-      if (this.#lacks(all, now - completeAt) || standing.kind === "unknown") return;
+      const latest = standing.kind === "before" ? standing.latest : undefined;
+      const needs = [started, ...needsAfter(planned, latest?.change)];
+      if (this.#lacks(needs, now - completeAt) || standing.kind === "unknown") return;
       completeAt = now;
-      if (!this.#isEnrolled(standing.latest, waitedMs) || !this.#prepare()) return;
-      const next = this.#changeAfter(standing.latest);
+      const disks = this.#enrolled(latest, needs);
+      if (disks === undefined || !this.#prepare()) return;
+      const next = changeAfter(planned, latest?.change, disks);
       const isSame = JSON.stringify({ ...next, id: change?.id }) === JSON.stringify(change);
       if (change === undefined || !isSame) change = next;
       if (!this.#standBy(change)) return;
@@ -268,36 +275,30 @@ export class ApplyRun implements AsyncDisposable {
   }
 
   /**
-   * Whether each box that is up has named its disk, and the old ones have come to the same version. One that the others
-   * cannot reach may stay behind.
+   * The disks of the boxes that take part, once each has named its own. An old box that the others cannot reach may stay
+   * behind, unless the change needs it.
    */
-  #isEnrolled(latest: Progress | undefined, waitedMs: number): boolean {
-    const up = this.#old.filter(({ isUp }) => isUp);
-    const behind = up.filter(({ report }) => !hasReached(report, latest)).map(({ box }) => box);
-    const isMajority = 2 * (up.length - behind.length) > this.#old.length;
-    if (behind.length > 0 && (!isMajority || waitedMs < downMsMax)) {
-      const text = `Waiting for ${behind.join(", ")} to catch up with the last change.`;
-      if (waitedMs >= tellMs.first) this.#tellWait({ type: "waiting", boxes: behind, text });
-      return false;
+  #enrolled(latest: Progress | undefined, needs: readonly Need[]): Change["disks"] | undefined {
+    const behind = this.#old.filter(({ isUp, report }) => isUp && !hasReached(report, latest));
+    const present = this.#links.filter((link) => link.isUp && !behind.includes(link));
+    const now = performance.now();
+    this.#behindSince = behind.length === 0 ? undefined : this.#behindSince ?? now;
+    if (this.#behindSince !== undefined) {
+      const boxes = behind.map(({ box }) => box);
+      const waitedMs = now - this.#behindSince;
+      const text = `Waiting for ${boxes.join(", ")} to catch up with the last change.`;
+      if (waitedMs >= tellMs.first) this.#tellWait({ type: "waiting", boxes, text });
+      if (waitedMs < downMsMax) return undefined;
+      const need = unmetOf(needs, present);
+      if (need !== undefined) {
+        const found = `it needs ${
+          boxes.join(", ")
+        } ${need.why}, which the last change has not reached`;
+        throw this.#error("apply.unreachable", `${found}; ovid status shows why`);
+      }
     }
-    return this.#links.every(({ isUp, report }) => !isUp || report?.disk !== undefined);
-  }
-
-  #changeAfter(latest: Progress | undefined): Change {
-    const { from, to, stages } = this.#options.planned;
-    const { number = 0, earlier = [], from: before } = latest?.change ?? {};
-    const disks = this.#links.flatMap(({ box, isUp, report }) =>
-      isUp && report?.disk !== undefined ? [[box, report.disk]] : []
-    );
-    return {
-      number: number + 1,
-      id: crypto.randomUUID(),
-      from: from.version,
-      to: to.version,
-      earlier: [...earlier, ...before ? [before.fingerprint] : []].slice(-earlierMax),
-      stages: stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
-      disks: Object.fromEntries(disks),
-    };
+    const disks = present.flatMap(({ box, report }) => report?.disk ? [[box, report.disk]] : []);
+    return disks.length === present.length ? Object.fromEntries(disks) : undefined;
   }
 
   /**

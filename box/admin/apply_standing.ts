@@ -2,6 +2,7 @@
 
 import type { Report } from "../../agents/steward/protocol.ts";
 import { type GridVersion, isFinished, type Progress, standingBy } from "../../core/change.ts";
+import { isMajority } from "../../core/majority.ts";
 
 export type Standing =
   /** Too few boxes have reported. */
@@ -66,7 +67,7 @@ export function standingOf(
   if (running.length === 0) return { kind: "unknown" };
   if (running.every((each) => each === to.fingerprint)) {
     const count = to.boxes.filter((box) => reports.get(box)?.fingerprint === to.fingerprint).length;
-    const isSure = latest !== undefined || 2 * count > to.boxes.length;
+    const isSure = latest !== undefined || isMajority(count, to.boxes.length);
     return isSure ? { kind: "after", latest } : { kind: "unknown" };
   }
   if (running.every((each) => each === from.fingerprint)) return { kind: "before", latest };

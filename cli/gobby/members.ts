@@ -10,6 +10,7 @@ import {
 import { inColumns } from "../../core/config/wording.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { UsageError } from "../shell/command.ts";
+import { isMajority } from "../../core/majority.ts";
 
 /** The group, one line for each replica. */
 export function showMembers({ epoch, primary, replicas }: GroupMembers): string {
@@ -150,7 +151,7 @@ export function changedGroup(
   const there = next.filter((id) =>
     id === joins || replicas.some((each) => each.id === id && each.state === "present")
   );
-  if (2 * there.length > next.length) return next;
+  if (isMajority(there.length, next.length)) return next;
   throw new Error(`${there.length} of ${next.length} would be there, expected more than half`);
 }
 

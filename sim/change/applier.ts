@@ -77,6 +77,8 @@ export class Applier {
       from: versionOf(from),
       to: versionOf(to),
       earlier: [],
+      // All boxes take part in each change of a run, or are lost for good.
+      ended: [],
       stages: plan.stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
       disks: Object.fromEntries(Array.from(this.#reports, ([box, { disk = "" }]) => [box, disk])),
     };

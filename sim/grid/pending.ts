@@ -14,6 +14,7 @@ import type { AgentId } from "../../core/id.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
 import { describeWork, formatSpan } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
+import { isMajority } from "../../core/majority.ts";
 
 /** How often it looks whether time can be skipped. */
 const lookMs = 50;
@@ -194,7 +195,7 @@ export class PendingWatch {
   #canRun(name: string, inCore: ReadonlyMap<string, number>): boolean {
     const all = [...this.#grid.agents.values()]
       .filter(({ id, type }) => roleOf(type) === "actor" && groupOf(id) === name);
-    if (all.length > 0) return 2 * (inCore.get(name) ?? 0) > all.length;
+    if (all.length > 0) return isMajority(inCore.get(name) ?? 0, all.length);
     // A change has removed it.
     if (!this.#grid.agents.has(name as AgentId)) return false;
     const { status = "idle" } = this.#world.inspect(name) ?? {};

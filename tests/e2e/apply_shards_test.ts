@@ -1,8 +1,10 @@
 // `ovid apply` changes the number of shards on real boxes.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { applyGrid } from "../../box/mod.ts";
+import { AgentClient } from "../../client/agent_client.ts";
 import { shopDuring } from "../soak/shop.ts";
-import { counterType, runTrial } from "./apply_support.ts";
+import { counterType, deadlineMs, runTrial, Site } from "./apply_support.ts";
 import { ovid } from "./support.ts";
 
 const counter = (place) => ({ counter: { type: counterType, ...place } });
@@ -50,4 +52,33 @@ Deno.test("the books of examples/shop agree after changes of its shards, and a s
     await Promise.all(boxes.map((box) => start(box)));
     await goesOn("after a start from the new file");
   });
+});
+
+Deno.test("a group comes back under its old name only when every box knows of its end", async () => {
+  await using site = new Site(3);
+  const [a, b, c] = site.boxes;
+  const whole = site.write("whole", counter({ boxes: [a, b, c] }));
+  const [two, three] = [2, 3].map((into) =>
+    site.write(`${into}`, counter(shards(into, [a, b, c])))
+  );
+  await site.start(whole, [a, b, c], "--new");
+  await using client = new AgentClient({ agent: "counter", boxes: [a, b, c], deadlineMs });
+  const add = async () => (await client.ask({ type: "add", key: "k" })).total;
+  assertEquals(await add(), 1);
+  await site.kill(c);
+  await applyGrid(whole, two);
+  await applyGrid(two, three);
+  assertEquals(await add(), 2);
+
+  let started;
+  const onProgress = ({ text }) => {
+    if (text === `Waiting for ${c} to forget an earlier counter.`) {
+      started ??= site.start(whole, [c]);
+    }
+  };
+  await applyGrid(three, whole, { onProgress });
+  assert(started, "it has waited for the box that still has the old group");
+  await started;
+  await site.kill(a);
+  assertEquals(await add(), 3);
 });

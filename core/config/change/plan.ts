@@ -10,7 +10,7 @@ import type { AgentDefinition } from "../../define.ts";
 import { assert } from "../../error.ts";
 import type { AgentEntry, Grid } from "../../grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
-import { doorOn, formerOf, heirOf } from "../../parts.ts";
+import { doorOn, formerOf, groupOf, heirOf } from "../../parts.ts";
 import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
 import { withPresentServers } from "./gobby.ts";
 import type { Passage, Placement, Refusal } from "./passage.ts";
@@ -121,6 +121,20 @@ function assertNoneReturns(grids: readonly Grid[]): void {
       lastSeen.set(place, index);
     }
   }
+}
+
+/** The groups of replicas that a change begins, and those that it ends. */
+export function groupsIn({ from, stages }: Pick<Plan, "from" | "stages">) {
+  const [before, after] = [from, stages.at(-1)?.grid ?? from].map(groupsOf) as [
+    Set<string>,
+    Set<string>,
+  ];
+  return { begun: after.difference(before), ended: before.difference(after) };
+}
+
+function groupsOf({ agents }: Grid): Set<string> {
+  const keepers = agents.values().filter(({ attrs }) => attrs["replicas"] !== undefined);
+  return new Set(keepers.map(({ id }) => groupOf(id)).filter((group) => group !== ""));
 }
 
 /** The agents whose data a box no longer needs in a stage, by the names that the disk may have for them. */
