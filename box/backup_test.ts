@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { agentId } from "../core/id.ts";
 import { type BackupMessage, Backups } from "./backup.ts";
 import { openJournal } from "./journal/journal.ts";
-import { eventually } from "../tests/rigs/boxes.ts";
+import { eventually } from "../tests/eventually.ts";
 
 Deno.test("a box refuses to be copied by a client that may not control it", () => {
   const hello = { backup: true };

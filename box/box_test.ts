@@ -18,7 +18,8 @@ import { tcp } from "../transport/tcp.ts";
 import { Box } from "./box.ts";
 import { openJournal } from "./journal/journal.ts";
 import { memoryJournal, MemoryStore } from "./journal/memory.ts";
-import { eventually, Grounds } from "../tests/rigs/boxes.ts";
+import { Grounds } from "../tests/rigs/boxes.ts";
+import { eventually } from "../tests/eventually.ts";
 
 const echo = defineAgent({
   type: "echo",

@@ -8,10 +8,11 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../core/define.ts";
 import { Authority, days } from "../tests/rigs/certificates.ts";
-import { eventually, Grounds } from "../tests/rigs/boxes.ts";
+import { Grounds } from "../tests/rigs/boxes.ts";
 import { boxA, boxB } from "../tests/rigs/hosts.ts";
 import { tls, type TlsKeys } from "../transport/tls.ts";
 import type { Transport } from "../transport/transport.ts";
+import { eventually } from "../tests/eventually.ts";
 import { certify } from "./admin/certificates.ts";
 
 /** Prints whatever reaches it. */

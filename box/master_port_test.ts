@@ -4,7 +4,7 @@ import { Backlog } from "../transport/backlog.ts";
 import { tcp } from "../transport/tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { MasterPort, mastersMax } from "./master_port.ts";
-import { eventually } from "../tests/rigs/boxes.ts";
+import { eventually } from "../tests/eventually.ts";
 
 interface Served extends AsyncDisposable {
   readonly port: number;

@@ -9,8 +9,8 @@ import { Box } from "../box/box.ts";
 import { parseGrid } from "../core/config/parse.ts";
 import { defineAgent } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
-import { eventually } from "../tests/rigs/boxes.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
+import { eventually } from "../tests/eventually.ts";
 import { AgentClient } from "./agent_client.ts";
 
 /** Gives each question a place in the order of arrival, once. */

@@ -8,8 +8,8 @@ import { withParts } from "../agents/replicated/definitions.ts";
 import { Box } from "../box/box.ts";
 import { parseGrid } from "../core/config/parse.ts";
 import { type AgentDefinition, defineAgent } from "../core/define.ts";
-import { eventually } from "../tests/rigs/boxes.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
+import { eventually } from "../tests/eventually.ts";
 import { AgentClient } from "./agent_client.ts";
 import { OperationError } from "./operation_error.ts";
 

@@ -1,13 +1,13 @@
 // Locks, permits and places in a queue end with their call or program, even if the network fails.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { eventually } from "../tests/rigs/boxes.ts";
 import type { GobbyClient } from "./gobby.ts";
 import { isTaken, RefusedError, SessionError } from "./gobby_error.ts";
 import { OperationError } from "./operation_error.ts";
 import { barrier, type GobbyPermit } from "./gobby_recipes.ts";
 import { Place } from "../tests/gobby/place.ts";
 import type { Connection, Listener, Transport } from "../transport/transport.ts";
+import { eventually } from "../tests/eventually.ts";
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 

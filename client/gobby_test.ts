@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
-import { eventually } from "../tests/rigs/boxes.ts";
 import { GobbyClient } from "./gobby.ts";
 import { CompactedError, RefusedError, SessionError } from "./gobby_error.ts";
 import { OperationError } from "./operation_error.ts";
 import { Place } from "../tests/gobby/place.ts";
+import { eventually } from "../tests/eventually.ts";
 
 Deno.test("GobbyClient puts, gets, swaps, deletes and lists keys", async () => {
   await using place = await new Place().start();

@@ -1,11 +1,11 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { eventually } from "../tests/rigs/boxes.ts";
 import { defineAgent } from "../core/define.ts";
 import { agentId } from "../core/id.ts";
 import { LineDecoder } from "../transport/lines.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { Connection } from "../transport/transport.ts";
+import { eventually } from "../tests/eventually.ts";
 import { Guest } from "./guest.ts";
 
 const address = "127.0.0.1:5000";

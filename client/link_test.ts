@@ -1,11 +1,11 @@
 import { assertEquals } from "@std/assert";
-import { eventually } from "../tests/rigs/boxes.ts";
 import { agentId } from "../core/id.ts";
 import { seededRandom } from "../core/random.ts";
 import { LineDecoder } from "../transport/lines.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection } from "../transport/transport.ts";
+import { eventually } from "../tests/eventually.ts";
 import { ClientLink } from "./link.ts";
 
 const address = "127.0.0.1:5000";

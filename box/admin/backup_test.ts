@@ -6,7 +6,7 @@ import { openJournal } from "../journal/journal.ts";
 import { readData } from "../journal/recovery.ts";
 import { defineAgent } from "../../core/define.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
-import { eventually, Grounds } from "../../tests/rigs/boxes.ts";
+import { Grounds } from "../../tests/rigs/boxes.ts";
 import { boxA, boxB } from "../../tests/rigs/hosts.ts";
 import { freePorts } from "../../tests/e2e/support.ts";
 import { pause } from "../../transport/pause.ts";
@@ -15,6 +15,7 @@ import type { Transport } from "../../transport/transport.ts";
 import { copyGrid } from "./backup.ts";
 import { requireWhole } from "./checksums.ts";
 import { OvidError } from "../../core/error.ts";
+import { eventually } from "../../tests/eventually.ts";
 import { fileNameOf } from "./folders.ts";
 
 /** Two players pass a ball, and each writes down how often it has been passed. */

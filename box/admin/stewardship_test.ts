@@ -14,10 +14,11 @@ import {
 } from "ovid/grid";
 import members from "../../examples/embedded/members.ts";
 import { freePorts } from "../../tests/ports.ts";
-import { eventually, Proposer } from "../../tests/rigs/proposer.ts";
+import { Proposer } from "../../tests/rigs/proposer.ts";
 import { realFiles } from "../journal/files.ts";
 import { readData } from "../journal/recovery.ts";
 import { checkData } from "../../cli/project/check_data.ts";
+import { eventually } from "../../tests/eventually.ts";
 import { dataFolder, gridFolder } from "./folders.ts";
 import { makeSecret } from "./secret.ts";
 

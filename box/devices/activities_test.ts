@@ -5,9 +5,9 @@ import { z } from "zod";
 import { NonRetryableError } from "../../core/activity.ts";
 import { defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
-import { eventually } from "../../tests/rigs/boxes.ts";
 import { Box } from "../box.ts";
 import { silent } from "../logger.ts";
+import { eventually } from "../../tests/eventually.ts";
 import { type ActivityCode, resultLengthMax } from "./activities.ts";
 
 const caller = (timeoutMs = 60_000) =>

@@ -1,5 +1,4 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { eventually } from "../../tests/rigs/boxes.ts";
 import {
   again,
   agent,
@@ -11,6 +10,7 @@ import {
   send,
 } from "../../tests/rigs/http_bench.ts";
 import { tcp } from "../../transport/tcp.ts";
+import { eventually } from "../../tests/eventually.ts";
 
 type Bench = Awaited<ReturnType<typeof bench>>;
 

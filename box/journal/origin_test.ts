@@ -1,9 +1,10 @@
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { makeVrReplica } from "../../agents/vr/replica.ts";
-import { eventually, Grounds } from "../../tests/rigs/boxes.ts";
+import { Grounds } from "../../tests/rigs/boxes.ts";
 import { boxA, boxB } from "../../tests/rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
+import { eventually } from "../../tests/eventually.ts";
 import { memoryJournal, MemoryStore } from "./memory.ts";
 import { markRestored } from "./origin.ts";
 

@@ -7,7 +7,8 @@ import { agentId } from "../../core/id.ts";
 import { BundleError, bundlePlugin } from "./bundle.ts";
 import { loadPlugin } from "./load.ts";
 import { PluginWatch } from "./watch.ts";
-import { eventually, Folder, pluginText } from "../../tests/rigs/boxes.ts";
+import { Folder, pluginText } from "../../tests/rigs/boxes.ts";
+import { eventually } from "../../tests/eventually.ts";
 
 /** The bundler's own process ends shortly after the test; no other process may be left running. */
 const bundling = { sanitizeOps: false, sanitizeResources: false };

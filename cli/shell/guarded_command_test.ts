@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
-import { eventually } from "../../tests/rigs/boxes.ts";
 import { UsageError } from "./command.ts";
 import { startGuarded } from "./guarded_command.ts";
 import { linuxTest } from "../../tests/rigs/linux.ts";
+import { eventually } from "../../tests/eventually.ts";
 
 const graceMs = 5000;
 const silenceMs = 3000;

@@ -20,7 +20,8 @@ import type { AgentId } from "../../core/id.ts";
 import { type Consensus, replicaPartOf } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { pause } from "../../transport/pause.ts";
-import { eventually, freePorts, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { eventually } from "../eventually.ts";
 
 const shards = 4;
 const recordsPerKey = 12;

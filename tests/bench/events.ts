@@ -1,8 +1,8 @@
 // What open streams of events cost a gateway's ordinary requests, and how soon all of them have an event.
 // `deno run -A tests/bench/events.ts [STREAMS] [BOXES]`
 
-import { eventually } from "../e2e/support.ts";
 import { inTurn, type Reader, Site } from "../rigs/topics/site.ts";
+import { eventually } from "../eventually.ts";
 import { median, quantile } from "./support.ts";
 
 const [streams = 5000, boxCount = 3] = Deno.args.map(Number);

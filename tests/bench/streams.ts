@@ -4,7 +4,8 @@
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
 import { rest } from "../../master/bench/contest.ts";
-import { eventually, freePorts, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { eventually } from "../eventually.ts";
 import { countProcessorTime, memoryOf } from "./peers/usage.ts";
 
 const streams = 5000;

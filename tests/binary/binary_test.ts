@@ -2,7 +2,8 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { dirname } from "@std/path";
-import { binary, eventually, leftBehind, making, removeFolders, scratch } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { binary, leftBehind, making, removeFolders, scratch } from "./support.ts";
 import "./commands.ts";
 import "./containers.ts";
 import "./first_start.ts";

@@ -2,10 +2,10 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { basename, dirname, join } from "@std/path";
+import { eventually } from "../eventually.ts";
 import {
   binary,
   copyExample,
-  eventually,
   freeOffset,
   leftBehind,
   makeFolder,

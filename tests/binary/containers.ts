@@ -4,16 +4,8 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { join } from "@std/path";
 import { parse } from "@std/yaml";
-import {
-  binary,
-  copyExample,
-  eventually,
-  makeFolder,
-  ovid,
-  projectPath,
-  run,
-  start,
-} from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { binary, copyExample, makeFolder, ovid, projectPath, run, start } from "./support.ts";
 
 interface Compose {
   readonly services: Readonly<

@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { basename, join } from "@std/path";
+import { eventually } from "../eventually.ts";
 import {
   binary,
-  eventually,
   makeFolder,
   ovid,
   readHead,

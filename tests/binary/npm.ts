@@ -2,11 +2,11 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join, toFileUrl } from "@std/path";
+import { eventually } from "../eventually.ts";
 import { tryService } from "./service.ts";
 import {
   binary,
   copyExample,
-  eventually,
   fine,
   follow,
   freeOffset,

@@ -2,7 +2,8 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { binary, eventually, freePorts, makeFolder, ovid, start, warm } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { binary, freePorts, makeFolder, ovid, start, warm } from "./support.ts";
 
 /** A folder with a grid of one agent, whose type is its first file. */
 async function makeGrid(files: Readonly<Record<string, string>>): Promise<string> {

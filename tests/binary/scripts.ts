@@ -3,10 +3,10 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { join } from "@std/path";
+import { eventually } from "../eventually.ts";
 import {
   binary,
   copyExample,
-  eventually,
   freeOffset,
   freePorts,
   makeFolder,

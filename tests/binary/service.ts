@@ -2,7 +2,8 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { eventually, fine, follow, freePorts, npmEnv, projectPath, run } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { fine, follow, freePorts, npmEnv, projectPath, run } from "./support.ts";
 
 /** What the project's own tests do not show of `ovid` and `ovid/sim` in Node. */
 const nodeTest = `

@@ -131,21 +131,6 @@ export async function ovid(args: readonly string[], options: RunOptions = {}): P
   return await run(binary, args, options);
 }
 
-/** Waits until `condition` returns a value, and fails with `what` after the deadline. */
-export async function eventually<T>(
-  what: string,
-  condition: () => T | undefined | false | Promise<T | undefined | false>,
-  withinMs = 60_000,
-): Promise<T> {
-  const deadline = performance.now() + withinMs;
-  while (true) {
-    const result = await condition();
-    if (result !== undefined && result !== false) return result;
-    if (performance.now() > deadline) throw new Error(`Not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
-
 /** Copies files of a folder of the project, with its grids on free ports. */
 export async function copyExample(folder: string, ...from: string[]): Promise<void> {
   for await (const { name, isFile } of Deno.readDir(projectPath(...from))) {

@@ -2,7 +2,8 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
-import { eventually, freePorts, ovid, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const order = `import { defineAgent } from "ovid"; import { z } from "zod";
 const order = z.string();

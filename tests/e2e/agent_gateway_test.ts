@@ -1,7 +1,8 @@
 // The gateway on a real box with certificates, before an agent in a sandbox.
 
 import { assertEquals } from "@std/assert";
-import { eventually, freePorts, ovid, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const counter = `import { defineAgent } from "ovid";
 import { z } from "zod";

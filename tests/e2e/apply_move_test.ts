@@ -3,8 +3,9 @@
 import { assertEquals } from "@std/assert";
 import { dataFolder } from "../../box/admin/folders.ts";
 import type { BoxId } from "../../core/id.ts";
+import { eventually } from "../eventually.ts";
 import { counterType as type, runTrial, Site } from "./apply_support.ts";
-import { eventually, freePorts } from "./support.ts";
+import { freePorts } from "./support.ts";
 
 Deno.test("an agent goes to another box, to three, and back to one, while boxes are killed", async () => {
   await runTrial({

@@ -7,7 +7,8 @@ import type { Json } from "../../core/data/data.ts";
 import { History } from "../../sim/checker/history.ts";
 import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
 import type { Model } from "../../sim/checker/model.ts";
-import { eventually, freePorts, type Outcome, ovid, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, type Outcome, ovid, Running, Workspace } from "./support.ts";
 
 /** The type of the keyed counter in a {@linkcode Site}. */
 export const counterType = "./counter.ts";

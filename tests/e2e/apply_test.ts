@@ -11,8 +11,9 @@ import { applyGrid, type ApplyStep, loadGrid, startBox, writeKeys } from "../../
 import { AgentClient } from "../../client/agent_client.ts";
 import { OvidError } from "../../core/error.ts";
 import members from "../../examples/embedded/members.ts";
+import { eventually } from "../eventually.ts";
 import { counterType as type, deadlineMs, runTrial, Site } from "./apply_support.ts";
-import { eventually, freePorts, type Outcome } from "./support.ts";
+import { freePorts, type Outcome } from "./support.ts";
 
 function assertOutcome({ code, stdout, stderr }: Outcome, wanted: number, ...parts: string[]) {
   assertEquals(code, wanted, stdout + stderr);

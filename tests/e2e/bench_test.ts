@@ -1,8 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { sideBySide } from "./case_support.ts";
 import { isShort } from "../rigs/short.ts";
+import { eventually } from "../eventually.ts";
 import { join } from "@std/path";
-import { eventually, ovid, Running, Workspace } from "./support.ts";
+import { ovid, Running, Workspace } from "./support.ts";
 
 /** Runs benchmarks one after the other. How fast the machine is today does not matter here. */
 async function bench(...names: readonly string[]): Promise<void> {

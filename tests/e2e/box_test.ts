@@ -2,8 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { eventually, freePorts, ovid, ovidCommand, Running, Workspace } from "./support.ts";
+import { freePorts, ovid, ovidCommand, Running, Workspace } from "./support.ts";
 import { linuxTest, processesWith } from "../rigs/linux.ts";
+import { eventually } from "../eventually.ts";
 
 linuxTest("ovid box answers piped lines in order, exits 0, and keeps its data", async () => {
   using workspace = new Workspace().copy("examples", "kvs");

@@ -8,8 +8,9 @@ import { seededRandom } from "../../core/random.ts";
 import { dataFolder } from "../../box/admin/folders.ts";
 import { formatControl } from "../../cli/shell/terminal.ts";
 import { FaultyWay, type MailFaults, type Toll } from "./faulty_way.ts";
-import { eventually, freePorts, Running, Workspace } from "./support.ts";
+import { freePorts, Running, Workspace } from "./support.ts";
 import { isShort } from "../rigs/short.ts";
+import { eventually } from "../eventually.ts";
 
 /** A generous time limit: a case should not fail because the machine is busy. */
 export const withinMs = 120_000;

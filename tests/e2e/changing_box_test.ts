@@ -7,7 +7,8 @@ import { loadGrid } from "ovid/grid";
 import { shareFolder } from "../../box/admin/shared_folder.ts";
 import { natsForTests } from "../rigs/nats_server.ts";
 import { Proposer } from "../rigs/proposer.ts";
-import { eventually, freePorts, ovid, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 class Site extends Workspace {
   readonly boxes = freePorts(4).map((port) => `127.0.0.1:${port}`);

@@ -1,14 +1,8 @@
 // The example of a program with a replicated agent inside, in processes as its page describes.
 
 import { assertEquals } from "@std/assert";
-import {
-  eventually,
-  freePorts,
-  programCommand,
-  projectPath,
-  Running,
-  Workspace,
-} from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, programCommand, projectPath, Running, Workspace } from "./support.ts";
 
 Deno.test("examples/embedded: a process that starts again finds all names", async () => {
   using workspace = new Workspace();

@@ -3,9 +3,10 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
 import { eventsOf, inTurn, Site } from "../rigs/topics/site.ts";
+import { eventually } from "../eventually.ts";
 import { bundleClient, runOnNode } from "./node_support.ts";
 import { olderBuild } from "./older.ts";
-import { eventually, freePorts, Running, Workspace } from "./support.ts";
+import { freePorts, Running, Workspace } from "./support.ts";
 
 const said = (key: string, count: number) => ({ type: "said", key, count, text: "" });
 

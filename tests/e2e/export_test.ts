@@ -5,7 +5,8 @@ import { dirname, join } from "@std/path";
 import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { ConfigMap, Secret } from "kubernetes-types/core";
-import { eventually, freePorts, ovid, ovidCommand, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, ovidCommand, Running, Workspace } from "./support.ts";
 
 Deno.test("ovid export kubernetes: its pods find each other by certificate, and become ready", async () => {
   using workspace = new Workspace().copy("examples", "machines");

@@ -1,7 +1,8 @@
 // The gateway of a real box with real clients, both authorized and not. The box survives all of them.
 
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { eventually, freePorts, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, Running, Workspace } from "./support.ts";
 
 const token = "correct-horse-battery";
 

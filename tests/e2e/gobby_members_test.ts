@@ -5,8 +5,9 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { GobbyClient } from "../../client/gobby.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import { GobbyBoxes } from "./gobby_support.ts";
-import { eventually, freePorts, ovid, Running } from "./support.ts";
+import { freePorts, ovid, Running } from "./support.ts";
 import { isShort } from "../rigs/short.ts";
+import { eventually } from "../eventually.ts";
 
 /** Increments a number under a lock, again and again, and counts the results. */
 class Counter {

@@ -13,9 +13,10 @@ import type { GobbyEvent } from "../../agents/gobby/machine/event.ts";
 import { RefusedError } from "../../client/gobby_error.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import { assertInTime } from "../rigs/real_time.ts";
+import { eventually } from "../eventually.ts";
 import { GobbyBoxes, leaseMs, roundMs } from "./gobby_support.ts";
 import { bundleClient, runOnNode } from "./node_support.ts";
-import { eventually, ovid, Running } from "./support.ts";
+import { ovid, Running } from "./support.ts";
 
 Deno.test("GobbyClient puts, swaps and watches on real boxes, over a kill -9 of the master", async () => {
   await using boxes = new GobbyBoxes().startAll();

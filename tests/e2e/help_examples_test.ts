@@ -5,7 +5,8 @@ import { dirname, join } from "@std/path";
 import type { CommandExample } from "../../cli/shell/command.ts";
 import { commands } from "../../cli/commands.ts";
 import { originalPorts } from "../ports.ts";
-import { eventually, freePorts, ovidCommand, projectPath } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovidCommand, projectPath } from "./support.ts";
 
 /** How long an example may take before it is killed, and has failed. */
 const endMsMax = 300_000;

@@ -3,16 +3,9 @@
 
 import { assertEquals, assertLess } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import {
-  eventually,
-  freePorts,
-  LineClient,
-  projectPath,
-  Running,
-  wasStarved,
-  Workspace,
-} from "./support.ts";
+import { freePorts, LineClient, projectPath, Running, wasStarved, Workspace } from "./support.ts";
 import { descriptors, linuxTest, residentBytes } from "../rigs/linux.ts";
+import { eventually } from "../eventually.ts";
 
 /** How many connections are opened to each port. */
 const opens = 10_000;

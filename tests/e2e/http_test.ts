@@ -5,7 +5,8 @@ import { join } from "@std/path";
 import { AgentClient } from "../../client/mod.ts";
 import { createApp } from "../../examples/hono/app.ts";
 import type stock from "../../examples/hono/stock.ts";
-import { eventually, freePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
 
 const blockOf = (page: string, language: string) =>
   page.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";

@@ -3,7 +3,8 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { GobbyClient } from "../../client/gobby.ts";
 import { tls, type TlsKeys } from "../../transport/tls.ts";
-import { eventually, ovid, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { ovid, Running, Workspace } from "./support.ts";
 
 const upMsMax = 60_000;
 

@@ -2,7 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { assertAllNoticed } from "../rigs/mutants.ts";
-import { eventually, projectPath, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { projectPath, Workspace } from "./support.ts";
 
 Deno.test("deno task mutants: the tests of the lease notice every mutant of a sample", () =>
   assertAllNoticed(12, ["--seeds", "0", "--draw", "1", "agents/lease"]));

@@ -2,7 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { natsForTests } from "../rigs/nats_server.ts";
-import { eventually, onFreePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { onFreePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
 
 const nats = await natsForTests();
 

@@ -15,7 +15,7 @@ import { OvidError } from "../../core/error.ts";
 import { byPresentNames } from "../../core/grid.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
-import { eventually } from "../rigs/boxes.ts";
+import { eventually } from "../eventually.ts";
 import { ovid, Workspace } from "./support.ts";
 
 const at = (number: number) => `127.0.0.1:${5000 + number}` as BoxId;

@@ -5,9 +5,9 @@ import { join, toFileUrl } from "@std/path";
 import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { ConfigMap, Secret } from "kubernetes-types/core";
+import { eventually } from "../eventually.ts";
 import { hasBrowser, withPage } from "./browser.ts";
 import { gridOf, Project, teller } from "./packages_support.ts";
-import { eventually } from "./support.ts";
 
 const store = "node_modules/.pnpm";
 

@@ -4,8 +4,9 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { dataFolder } from "../../box/admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
-import { eventually, onFreePorts, ovid, Running, Workspace } from "./support.ts";
+import { onFreePorts, ovid, Running, Workspace } from "./support.ts";
 import { linuxTest, processesWith } from "../rigs/linux.ts";
+import { eventually } from "../eventually.ts";
 
 interface Agent {
   readonly type: string;

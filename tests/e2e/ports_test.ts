@@ -1,7 +1,8 @@
 // A machine with one or two ports for outgoing connections, in its own network namespace: what takes up to an hour of
 // dialling elsewhere happens at once. No dial may keep a box from starting.
 
-import { eventually, ovidCommand, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { ovidCommand, Running, Workspace } from "./support.ts";
 
 const canIsolate = Deno.build.os === "linux" && await isFine("unshare", ["-rn", "true"]) &&
   await isFine("ip", ["-V"]);

@@ -4,14 +4,8 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { dirname, join } from "@std/path";
 import { projectFiles } from "../../tools/files.ts";
-import {
-  eventually,
-  expressionOf,
-  onFreePorts,
-  projectPath,
-  Running,
-  Workspace,
-} from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { expressionOf, onFreePorts, projectPath, Running, Workspace } from "./support.ts";
 
 const readme = Deno.readTextFileSync(projectPath("README.md"));
 

@@ -2,9 +2,10 @@
 // disturb no other link.
 
 import { assertEquals, assertLess } from "@std/assert";
-import { eventually, freePorts, LineClient, Running, wasStarved, Workspace } from "./support.ts";
+import { freePorts, LineClient, Running, wasStarved, Workspace } from "./support.ts";
 import { isShort } from "../rigs/short.ts";
 import { descriptors, linuxTest, residentBytes } from "../rigs/linux.ts";
+import { eventually } from "../eventually.ts";
 
 const reconnects = isShort ? 200 : 1000;
 const megabyte = 1024 * 1024;

@@ -4,7 +4,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { dataFolder } from "../../box/admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
-import { eventually, freePorts, ovid, projectPath, Running } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, projectPath, Running } from "./support.ts";
 
 /** An agent that counts the lines it is given; `more` runs at each. */
 const counter = (words: string, more = "") =>

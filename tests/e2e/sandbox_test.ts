@@ -19,8 +19,8 @@ import { faultsMax } from "../../core/host/host.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
-import { eventually } from "./support.ts";
 import { isShort } from "../rigs/short.ts";
+import { eventually } from "../eventually.ts";
 
 const file = fromFileUrl(new URL("./sandbox_probe.ts", import.meta.url));
 const probe = agentId("probe");

@@ -2,15 +2,8 @@
 // its links, and accepts again afterwards. Without room for its journal it ends, and keeps what it acknowledged.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import {
-  eventually,
-  freePorts,
-  LineClient,
-  ovidCommand,
-  Running,
-  wasStarved,
-  Workspace,
-} from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, LineClient, ovidCommand, Running, wasStarved, Workspace } from "./support.ts";
 
 /** More than a box itself needs, and less than many connections would take. */
 const filesMax = 70;

@@ -2,7 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { surviveShopping } from "../soak/shop.ts";
-import { eventually, freePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
 
 Deno.test("the books of examples/shop agree after the loss of one box, and of all", async () => {
   const { sold, paid, charged } = await surviveShopping({ kills: 1, customers: 4 });

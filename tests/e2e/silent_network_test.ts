@@ -4,15 +4,9 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { join } from "@std/path";
 import { assertInTime } from "../rigs/real_time.ts";
+import { eventually } from "../eventually.ts";
 import { Lan } from "./lan.ts";
-import {
-  eventually,
-  ovid,
-  ovidCommand,
-  programCommand,
-  projectPath,
-  type Running,
-} from "./support.ts";
+import { ovid, ovidCommand, programCommand, projectPath, type Running } from "./support.ts";
 
 const silentMs = 1000 * Number(Deno.env.get("OVID_SILENT_SECONDS") ?? 15);
 

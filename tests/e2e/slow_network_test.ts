@@ -2,8 +2,9 @@
 // address, and comes back under its old name.
 
 import { assertEquals } from "@std/assert";
+import { eventually } from "../eventually.ts";
 import { Lan } from "./lan.ts";
-import { eventually, ovid, ovidCommand, Workspace } from "./support.ts";
+import { ovid, ovidCommand, Workspace } from "./support.ts";
 
 /** Little more than the boxes need to see that all are well. */
 const kilobits = 500;

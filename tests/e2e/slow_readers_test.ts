@@ -9,16 +9,9 @@ import { Grounds } from "../rigs/boxes.ts";
 import { GobbyClient } from "../../client/gobby.ts";
 import type { BoxId } from "../../core/id.ts";
 import { tcp } from "../../transport/tcp.ts";
-import {
-  eventually,
-  freePorts,
-  LineClient,
-  ovidCommand,
-  Running,
-  wasStarved,
-  Workspace,
-} from "./support.ts";
+import { freePorts, LineClient, ovidCommand, Running, wasStarved, Workspace } from "./support.ts";
 import { linuxTest, residentBytes } from "../rigs/linux.ts";
+import { eventually } from "../eventually.ts";
 
 const megabyte = 1024 * 1024;
 

@@ -2,6 +2,7 @@
 
 import { fromFileUrl, join } from "@std/path";
 import { freePorts } from "../ports.ts";
+import { eventually } from "../eventually.ts";
 
 export { freePorts } from "../ports.ts";
 
@@ -160,21 +161,6 @@ async function collect(
 ): Promise<void> {
   const decoder = new TextDecoder();
   for await (const bytes of stream) add(decoder.decode(bytes, { stream: true }));
-}
-
-/** Waits until `condition` returns a value, and fails with `what` after the deadline. */
-export async function eventually<T>(
-  what: string,
-  condition: () => T | undefined | false | Promise<T | undefined | false>,
-  withinMs = 60_000,
-): Promise<T> {
-  const deadline = performance.now() + withinMs;
-  while (true) {
-    const result = await condition();
-    if (result !== undefined && result !== false) return result;
-    if (performance.now() > deadline) throw new Error(`Not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
 }
 
 /**

@@ -1,7 +1,8 @@
 // OpenTelemetry of real boxes, received by a small collector.
 
 import { assert, assertEquals } from "@std/assert";
-import { eventually, freePorts, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, Running, Workspace } from "./support.ts";
 
 const waitMs = 120_000;
 

@@ -5,7 +5,8 @@ import { Box } from "../../box/box.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { agentId } from "../../core/id.ts";
 import { builtIns } from "../../agents/registry.ts";
-import { eventually, freePorts, ovid, Running, Workspace } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const waitMs = 120_000;
 

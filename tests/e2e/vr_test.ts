@@ -11,8 +11,9 @@ import { History } from "../../sim/checker/history.ts";
 import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
 import { machineModel } from "../../sim/checker/model.ts";
 import { assertInTime } from "../rigs/real_time.ts";
+import { eventually } from "../eventually.ts";
 import { bundleClient, runOnNode } from "./node_support.ts";
-import { eventually, ovid } from "./support.ts";
+import { ovid } from "./support.ts";
 import { Servers } from "./vr_support.ts";
 
 /** How often the primary is killed under load. */

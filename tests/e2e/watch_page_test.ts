@@ -1,9 +1,10 @@
 // `ovid watch`: the page of a running grid, in a real browser. Without Chromium it is skipped.
 
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { eventually } from "../eventually.ts";
 import { browserTest as test, withPage } from "./browser.ts";
 import { assertReadable } from "./overlaps.ts";
-import { eventually, ovid, Running, Workspace } from "./support.ts";
+import { ovid, Running, Workspace } from "./support.ts";
 
 const waitMs = 60_000;
 

@@ -1,7 +1,8 @@
 // `ovid box GRID --watch`: a user edits an agent while it runs.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { eventually, freePorts, Running } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts, Running } from "./support.ts";
 
 /** An agent that counts lines; `words` come before the count, which is durable. */
 function counter(words: string, more = ""): string {

@@ -6,7 +6,8 @@ import { fromFileUrl } from "@std/path";
 import { foreignLauncher, runBuild } from "../../master/foreign.ts";
 import { gradeFolder } from "../../master/grader.ts";
 import type { TestResult } from "../../master/report.ts";
-import { eventually, Folder, freePorts, runScript } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { Folder, freePorts, runScript } from "./support.ts";
 
 const root = fromFileUrl(new URL("../../", import.meta.url));
 

@@ -2,7 +2,8 @@
 
 import { fromFileUrl } from "@std/path";
 import { accepts } from "../../master/conversation.ts";
-import { eventually, Folder, freePorts } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { Folder, freePorts } from "./support.ts";
 
 const root = fromFileUrl(new URL("../../", import.meta.url));
 

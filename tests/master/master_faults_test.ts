@@ -5,7 +5,8 @@ import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import { accepts } from "../../master/conversation.ts";
 import { Master } from "../../master/master.ts";
 import type { Launch } from "../../master/process.ts";
-import { eventually, Folder, freePorts, ownLauncher, runScript } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { Folder, freePorts, ownLauncher, runScript } from "./support.ts";
 
 Deno.test("Master.run: a broadcast without text is refused, and the server does not hear of it (C3)", async () => {
   const port = freePorts(1);

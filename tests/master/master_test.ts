@@ -5,7 +5,8 @@ import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { accepts } from "../../master/conversation.ts";
 import { foreignLauncher } from "../../master/foreign.ts";
 import type { Launch } from "../../master/process.ts";
-import { eventually, Folder, freePorts, ownLauncher, runScript } from "./support.ts";
+import { eventually } from "../eventually.ts";
+import { Folder, freePorts, ownLauncher, runScript } from "./support.ts";
 
 Deno.test("Master.run: prints answers as they are, with the blank after an empty log", async () => {
   const port = freePorts(1);

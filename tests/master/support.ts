@@ -116,16 +116,3 @@ export class Folder implements Disposable {
     Deno.removeSync(this.path, { recursive: true });
   }
 }
-
-/** Waits until `condition` holds, and fails with `what` after the deadline. */
-export async function eventually(
-  what: string,
-  condition: () => Promise<boolean>,
-  withinMs = 60_000,
-): Promise<void> {
-  const deadline = performance.now() + withinMs;
-  while (!await condition()) {
-    if (performance.now() > deadline) throw new Error(`Not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}

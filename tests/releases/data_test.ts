@@ -17,7 +17,7 @@ import { AgentInstance } from "../../core/host/instance.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { builtInServices } from "../../core/config/service.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
-import { eventually } from "../rigs/boxes.ts";
+import { eventually } from "../eventually.ts";
 import { readArchive, writeFiles } from "./data_archive.ts";
 import { connect, digestOfDurable, gridOf, read, write } from "./data_grid.ts";
 import scribe from "./data_scribe.ts";

@@ -8,7 +8,7 @@
 
 import { fromFileUrl, join, resolve, toFileUrl } from "@std/path";
 import { freePorts } from "../ports.ts";
-import { eventually } from "../rigs/boxes.ts";
+import { eventually } from "../eventually.ts";
 import { type Files, readFiles, writeArchive, writeFiles } from "./data_archive.ts";
 import { connect, digestOfDurable, gridOf, read, type Site, write } from "./data_grid.ts";
 import { writeMachineLogs } from "./data_machine_logs.ts";

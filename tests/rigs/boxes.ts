@@ -62,18 +62,6 @@ export class Grounds {
   }
 }
 
-/** Waits until `condition` holds, and fails with `what` after five seconds. */
-export async function eventually(
-  what: string,
-  condition: () => boolean | Promise<boolean>,
-): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!await condition()) {
-    if (performance.now() > deadline) throw new Error(`Not within 60 s: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-}
-
 /** A plugin that does nothing. */
 export const pluginText = (type: string): string => `
   import { defineAgent } from "ovid";

@@ -3,6 +3,7 @@
 
 import { assert } from "@std/assert";
 import type { Report } from "../../agents/steward/protocol.ts";
+import { changeAfter, planOf } from "../../box/admin/apply_plan.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
 import { withGridSecret } from "../../box/admin/secret.ts";
 import { openTransport } from "../../box/admin/security.ts";
@@ -10,20 +11,8 @@ import { versionOf, writtenOf } from "../../box/admin/versions.ts";
 import { ClientLink } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { type Change, isFinished, stewardOn } from "../../core/change.ts";
-import { planChange } from "../../core/config/change/plan.ts";
 import { agentId } from "../../core/id.ts";
-import { pause } from "../../transport/pause.ts";
-
-/** Waits until `probe` gives something. */
-export async function eventually<T>(what: string, probe: () => T | Promise<T>, ms = 60_000) {
-  const until = performance.now() + ms;
-  for (;;) {
-    const found = await probe();
-    if (found) return found;
-    assert(performance.now() < until, `Timed out after ${ms} ms, waiting until ${what}`);
-    await pause(20);
-  }
-}
+import { eventually } from "../eventually.ts";
 
 export class Proposer {
   constructor(readonly from: LoadedGrid, readonly to: LoadedGrid, readonly identity = "client") {}
@@ -68,8 +57,12 @@ export class Proposer {
   async draft(down: readonly string[] = []): Promise<Change> {
     const [from, to] = [versionOf(this.from), versionOf(this.to)];
     const definitions = new Map([...this.from.definitions, ...this.to.definitions]);
-    const plan = planChange(writtenOf(this.from), writtenOf(this.to), definitions);
-    assert(plan.refusals.length === 0, plan.refusals[0]?.found);
+    const planned = planOf(
+      { ...writtenOf(this.from), version: from },
+      { ...writtenOf(this.to), version: to },
+      definitions,
+    );
+    assert(planned.shown.refusals.length === 0, planned.shown.refusals[0]?.found);
     const disks: Record<string, string> = {};
     let last: Change | undefined;
     for (const box of new Set([...from.boxes, ...to.boxes]).difference(new Set(down))) {
@@ -78,15 +71,7 @@ export class Proposer {
       disks[box] = disk;
       if (from.boxes.includes(box)) last = progress?.change;
     }
-    const change = {
-      number: (last?.number ?? 0) + 1,
-      id: crypto.randomUUID(),
-      from,
-      to,
-      earlier: last === undefined ? [] : [...last.earlier, last.from.fingerprint],
-      stages: plan.stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
-      disks,
-    };
+    const change = changeAfter(planned, last, disks);
     for (const box of to.boxes.filter((each) => !from.boxes.includes(each))) {
       const standBy = () => this.report(box, { type: "ovid.standBy", change });
       await eventually(`${box} stands by`, async () => (await standBy())?.hasEntered);

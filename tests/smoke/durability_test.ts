@@ -2,7 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import { eventually, Running, Workspace } from "../e2e/support.ts";
+import { Running, Workspace } from "../e2e/support.ts";
+import { eventually } from "../eventually.ts";
 
 const kills = 30;
 const keys = 7;

@@ -20,7 +20,8 @@ import { History } from "../../sim/checker/history.ts";
 import { checkLinearizable } from "../../sim/checker/linearizable.ts";
 import { counterModel } from "../../sim/checker/model.ts";
 import { tcp } from "../../transport/tcp.ts";
-import { eventually, freePorts, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { eventually } from "../eventually.ts";
 
 const waitMs = 120_000;
 

@@ -13,7 +13,8 @@ import type { Charges } from "../../examples/shop/bank.ts";
 import { serveBank } from "../../examples/shop/mock_bank.ts";
 import { centsPerUnit, type default as order } from "../../examples/shop/order.ts";
 import type stock from "../../examples/shop/stock.ts";
-import { eventually, Running, Workspace } from "../e2e/support.ts";
+import { Running, Workspace } from "../e2e/support.ts";
+import { eventually } from "../eventually.ts";
 
 const deadlineMs = 300_000;
 const items = ["tea", "jam", "oats"];

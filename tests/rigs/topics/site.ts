@@ -1,7 +1,8 @@
 // The agent of topic.ts on real boxes behind a gateway, and thousands of readers of its events.
 
 import { connect, type Socket } from "node:net";
-import { eventually, freePorts, Running, Workspace } from "../../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../../e2e/support.ts";
+import { eventually } from "../../eventually.ts";
 
 /** A stream of events, on a socket of its own. */
 export interface Reader {
