@@ -165,7 +165,7 @@ export interface StewardedBox {
 
 /**
  * Takes one box through the changes of its grid (see core/change.ts). That means loading grid files, which a box knows
- * nothing of: admin/stewardship.ts does it.
+ * nothing of: admin/change/stewardship.ts does it.
  *
  * @internal
  */

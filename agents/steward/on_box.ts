@@ -57,7 +57,7 @@ export function readSteward(box: BoxId, image: DurableImage | undefined): Readon
  * How the grid file of a starting box relates to what the box has stored. It runs its file if that is `current` or
  * `edited`, and otherwise the stage of its progress.
  */
-export function standingOf(
+export function relationOf(
   fingerprint: string,
   progress: Progress | undefined,
 ): "current" | "older" | "edited" | "changing" {

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { boxItself, entering, isFinished, stewardOn, stewardType } from "../../core/change.ts";
 import { Host } from "../../core/host/host.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { readSteward, standingOf, withStewards } from "./on_box.ts";
+import { readSteward, relationOf, withStewards } from "./on_box.ts";
 import { steward } from "./steward.ts";
 
 const old = ["a", "b", "c"];
@@ -126,10 +126,10 @@ Deno.test("a box that stands by does not go back to an earlier change", () => {
   assertEquals(entered(stewardOn("b"), news(change, 0)), [0]);
 });
 
-Deno.test("standingOf() tells an older file from one that was edited by hand", () => {
+Deno.test("relationOf() tells an older file from one that was edited by hand", () => {
   const change = { ...changeOf("new"), earlier: ["first"] };
-  const standing = (fingerprint, stage) => standingOf(fingerprint, { change, stage, done: [] });
-  assertEquals(standingOf("any", undefined), "current");
+  const standing = (fingerprint, stage) => relationOf(fingerprint, { change, stage, done: [] });
+  assertEquals(relationOf("any", undefined), "current");
   assertEquals(
     ["first", "old", "new", "other"].map((each) => standing(each, 2)),
     ["older", "older", "current", "edited"],

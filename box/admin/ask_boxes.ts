@@ -5,7 +5,7 @@ import { ClientLink } from "../../client/link.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
 import type { Transport } from "../../transport/transport.ts";
-import { type Testimony, testimonyOf } from "./standing.ts";
+import { type Testimony, testimonyOf } from "./change/starting_point.ts";
 
 /** How long another box may take to answer. Mostly it answers at once, or nothing listens there. */
 const answerMsMax = 1000;

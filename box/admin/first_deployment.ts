@@ -1,4 +1,4 @@
-// What a starting box runs first, and whether its data allow that. standing.ts decides which grid it is.
+// What a starting box runs first, and whether its data allow that. change/starting_point.ts decides which grid it is.
 
 import { join } from "@std/path";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
@@ -26,10 +26,10 @@ import { beginReplicas, requireNew } from "./first_start.ts";
 import { folderNames } from "./folders.ts";
 import type { LoadedGrid } from "./load.ts";
 import type { Witnesses } from "./lost_disk.ts";
-import { type BoxStage, Stages, withoutAgents } from "./stages.ts";
-import { findStanding, type Standing } from "./standing.ts";
-import { BoxStewardship, type StewardshipOptions } from "./stewardship.ts";
-import { describeStanding } from "./version_news.ts";
+import { type BoxStage, Stages, withoutAgents } from "./change/stages.ts";
+import { findStartingPoint, type StartingPoint } from "./change/starting_point.ts";
+import { BoxStewardship, type StewardshipOptions } from "./change/stewardship.ts";
+import { describeStartingPoint } from "./change/version_news.ts";
 import { versionOf } from "./versions.ts";
 
 type Images = Map<AgentId, DurableImage>;
@@ -67,7 +67,7 @@ export async function firstDeployment(
   };
   const ask = async (boxes: readonly BoxId[], isChanged = false) =>
     await (await import("./ask_boxes.ts")).askBoxes(boxes, { ...asker, isChanged });
-  const standing = await findStanding({
+  const startingPoint = await findStartingPoint({
     ...disk,
     grid: loaded.grid,
     version,
@@ -79,18 +79,18 @@ export async function firstDeployment(
     ask,
   });
   const stages = new Stages(loaded);
-  const { runs, stored: { progress } } = standing;
+  const { runs, stored: { progress } } = startingPoint;
   const stage = runs === "stage"
     ? progress && await stages.stage(progress, box, readEntered(disk.folder))
     : undefined;
   if (stage !== undefined) stages.run(stage.loaded);
   const first = stage !== undefined
-    ? await startInStage(loaded, stage, standing, start)
+    ? await startInStage(loaded, stage, startingPoint, start)
     : runs === "nothing"
     ? await deploy(withoutAgents(loaded, loaded.grid.boxes).loaded, box, {})
     : await startFromFile(loaded, own, start, progress?.change.to.boxes);
-  await storeStanding(standing, first, start);
-  const news = describeStanding(standing, box, version);
+  await storeStartingPoint(startingPoint, first, start);
+  const news = describeStartingPoint(startingPoint, box, version);
   if (news !== undefined) log.info(news);
   const blank = { ...start, journal: { ...journal, images: new Map() } };
   const stewardship = new BoxStewardship({
@@ -101,7 +101,7 @@ export async function firstDeployment(
     journal: journal.journal,
     release: start.join === true ? undefined : () => startFromFile(loaded, own, blank),
     version,
-    standing,
+    startingPoint,
     stages,
     first,
     founded: stage?.founded ?? new Set(),
@@ -150,7 +150,7 @@ async function startFromFile(
 async function startInStage(
   own: LoadedGrid,
   stage: BoxStage,
-  { stored, isLearned }: Standing,
+  { stored, isLearned }: StartingPoint,
   start: Start,
 ): Promise<Deployment> {
   const { box, journal: { journal, images: onDisk } } = start;
@@ -159,7 +159,7 @@ async function startInStage(
   const activities = activitiesFor(grid, start.activities);
   const plain = await deploy(stage.loaded, box, { ...start, activities });
   if (progress === undefined || progress.stage === standingBy) return plain;
-  const { discardedOf, founding, markReplicas, pastOf } = await import("./stage_data.ts");
+  const { discardedOf, founding, markReplicas, pastOf } = await import("./change/stage_data.ts");
   const disk = { box, folder: join(start.folder, "journal") };
   const past = await pastOf(disk, progress, { grid: own.grid, version: versionOf(own) }, grid);
   const discarded = discardedOf(stage, box, onDisk.keys(), past);
@@ -188,8 +188,8 @@ async function startInStage(
  * Writes what the box has learned. If its folder has the steward of an address that has left the grid, the box has taken
  * that one's place, and deletes it.
  */
-async function storeStanding(
-  { stored: { progress }, isLearned }: Standing,
+async function storeStartingPoint(
+  { stored: { progress }, isLearned }: StartingPoint,
   { grid }: Deployment,
   start: Start,
 ) {

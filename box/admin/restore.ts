@@ -34,9 +34,14 @@ import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import { fitGroups, groupName, groupsOf } from "./restore_groups.ts";
 import { drawSeed } from "./seed.ts";
-import { Stages } from "./stages.ts";
-import { journalsIn } from "./standing.ts";
-import { atOldPlaces, describeVersion, type StoredBox, storedVersionOf } from "./stored_version.ts";
+import { Stages } from "./change/stages.ts";
+import { journalsIn } from "./change/starting_point.ts";
+import {
+  atOldPlaces,
+  describeVersion,
+  type StoredBox,
+  storedVersionOf,
+} from "./change/stored_version.ts";
 
 /** How many characters of records are written at once. */
 const stretchLength = 4 * 1024 * 1024;

@@ -19,8 +19,8 @@ import { type LoadedGrid, loadGrid } from "./load.ts";
 import { groupNews } from "./news.ts";
 import { followSecret } from "./secret.ts";
 import { openLinks, openTransport } from "./security.ts";
-import { testimoniesIn } from "./standing.ts";
-import type { GridNews } from "./stewardship.ts";
+import { testimoniesIn } from "./change/starting_point.ts";
+import type { GridNews } from "./change/stewardship.ts";
 import { openTelemetry } from "./telemetry.ts";
 
 /** How to start a box. Those options that {@linkcode BoxOptions} has as well go to the box as they are. */

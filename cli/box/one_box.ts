@@ -3,7 +3,7 @@
 import { dataFolder } from "../../box/admin/folders.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
 import { groupNews } from "../../box/admin/news.ts";
-import { versionEntered } from "../../box/admin/running_version.ts";
+import { versionEntered } from "../../box/admin/change/running_version.ts";
 import { drawSeed } from "../../box/admin/seed.ts";
 import { prepareBox } from "../../box/admin/start.ts";
 import { Box } from "../../box/box.ts";

@@ -4,7 +4,7 @@
 import { blue, cyan, green, magenta, yellow } from "@std/fmt/colors";
 import { requireBegun } from "../../box/admin/first_start.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
-import { boxesStandingBy, versionEntered } from "../../box/admin/running_version.ts";
+import { boxesStandingBy, versionEntered } from "../../box/admin/change/running_version.ts";
 import { makeSecret } from "../../box/admin/secret.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";

@@ -3,7 +3,7 @@
 
 import { gridFolder } from "../../box/admin/folders.ts";
 import { type GridFile, inspectGrid } from "../../box/admin/grid_file.ts";
-import { descendsFrom, latestOf, testimoniesIn } from "../../box/admin/standing.ts";
+import { descendsFrom, latestOf, testimoniesIn } from "../../box/admin/change/starting_point.ts";
 import { fingerprintOf, type GridVersion, isFinished } from "../../core/change.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { Call } from "../shell/command.ts";

@@ -1,7 +1,7 @@
 // `ovid apply`: changes a running grid.
 
-import type { AppliedGrid, ApplyGridOptions, ApplyStep } from "../../box/admin/apply_options.ts";
-import type { GridPlan } from "../../box/admin/apply_plan.ts";
+import type { AppliedGrid, ApplyGridOptions, ApplyStep } from "../../box/admin/apply/options.ts";
+import type { GridPlan } from "../../box/admin/apply/plan.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { applyGrid } from "../../sim/simulate/apply.ts";

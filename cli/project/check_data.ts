@@ -2,8 +2,8 @@
 
 import { join } from "@std/path";
 import { replayLog, requireRunnable } from "../../agents/replay_log.ts";
-import { readSteward, standingOf } from "../../agents/steward/on_box.ts";
-import { describeVersion } from "../../box/admin/stored_version.ts";
+import { readSteward, relationOf } from "../../agents/steward/on_box.ts";
+import { describeVersion } from "../../box/admin/change/stored_version.ts";
 import { fingerprintOf, type Progress, standingBy, stewardOn } from "../../core/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
@@ -84,9 +84,9 @@ export async function checkData(
 /** A box would not run this file, but the version that it has stored. */
 function requireVersion(grid: Grid, progress: Progress | undefined): void {
   if (progress === undefined || progress.stage === standingBy) return;
-  const standing = standingOf(fingerprintOf(grid), progress);
-  if (standing === "current" || standing === "edited") return;
-  const advice = standing === "older" ? "with that file" : "when it is finished";
+  const relation = relationOf(fingerprintOf(grid), progress);
+  if (relation === "current" || relation === "edited") return;
+  const advice = relation === "older" ? "with that file" : "when it is finished";
   throw new Error(`Its data ${describeVersion(progress)}; check them ${advice}`);
 }
 

@@ -1,7 +1,7 @@
-// `applyGrid`: joins the change of a running grid (box/admin/apply.ts) with its rehearsal, since boxes know nothing of the
+// `applyGrid`: joins the change of a running grid (box/admin/apply/apply.ts) with its rehearsal, since boxes know nothing of the
 // simulator. Both are only loaded by a call.
 
-import type { AppliedGrid, ApplyGridOptions } from "../../box/admin/apply_options.ts";
+import type { AppliedGrid, ApplyGridOptions } from "../../box/admin/apply/options.ts";
 import { type LoadedGrid, loadGrid } from "../../box/admin/load.ts";
 
 /**
@@ -30,7 +30,7 @@ export async function applyGrid(
 ): Promise<AppliedGrid> {
   const from = typeof grid === "string" ? await loadGrid(grid) : grid;
   const to = typeof next === "string" ? await loadGrid(next) : next;
-  const { changeGrid } = await import("../../box/admin/apply.ts");
+  const { changeGrid } = await import("../../box/admin/apply/apply.ts");
   return await changeGrid(from, to, async (limits) => {
     const { rehearseChange } = await import("./rehearse.ts");
     const definitions = [from, to].flatMap(({ written }) => written?.options.definitions ?? []);

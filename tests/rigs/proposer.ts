@@ -3,7 +3,7 @@
 
 import { assert } from "@std/assert";
 import type { Report } from "../../agents/steward/protocol.ts";
-import { changeAfter, planOf } from "../../box/admin/apply_plan.ts";
+import { changeAfter, planOf } from "../../box/admin/apply/plan.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
 import { withGridSecret } from "../../box/admin/secret.ts";
 import { openTransport } from "../../box/admin/security.ts";

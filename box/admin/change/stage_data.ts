@@ -1,21 +1,21 @@
 // What the stages of a change do to the data folder of a box, whether it enters them while it runs or starts in them.
 
-import { type Founding, onDisk } from "../../agents/steward/on_box.ts";
-import { hasTakenPart } from "../../agents/stored_replica.ts";
-import { type GridVersion, type Progress, standingBy } from "../../core/change.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import { formerOf } from "../../core/parts.ts";
-import { forgetFounders, foundersOf, markFounders } from "../journal/founders.ts";
-import { forgetHeard, readHeard } from "../journal/heard.ts";
-import type { Journal } from "../journal/journal.ts";
-import { keepsData, readManifest } from "../journal/manifest.ts";
-import { readEntered } from "../journal/version.ts";
-import type { Deployment } from "../box_options.ts";
-import type { RunnableGrid } from "./load.ts";
+import { type Founding, onDisk } from "../../../agents/steward/on_box.ts";
+import { hasTakenPart } from "../../../agents/stored_replica.ts";
+import { type GridVersion, type Progress, standingBy } from "../../../core/change.ts";
+import type { DurableImage } from "../../../core/envelope.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../../core/grid.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { formerOf } from "../../../core/parts.ts";
+import { forgetFounders, foundersOf, markFounders } from "../../journal/founders.ts";
+import { forgetHeard, readHeard } from "../../journal/heard.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { keepsData, readManifest } from "../../journal/manifest.ts";
+import { readEntered } from "../../journal/version.ts";
+import type { Deployment } from "../../box_options.ts";
+import type { RunnableGrid } from "../load.ts";
 import type { BoxStage } from "./stages.ts";
-import { descendsFrom } from "./standing.ts";
+import { descendsFrom } from "./starting_point.ts";
 
 /** A box and the folder of its journal. */
 export interface Disk {

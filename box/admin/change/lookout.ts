@@ -2,10 +2,10 @@
 // only until their next change, and all boxes that this one knows may have left. So it asks the boxes that do not link, and
 // those that ask it and are not in its grid.
 
-import type { Progress } from "../../core/change.ts";
-import type { BoxId } from "../../core/id.ts";
-import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
-import type { Testimony } from "./standing.ts";
+import type { Progress } from "../../../core/change.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { startTimer, stopTimer, type Timer } from "../../../transport/timer.ts";
+import type { Testimony } from "./starting_point.ts";
 
 /** After how long it asks first, and at the latest again. */
 const askMs = { least: 2000, most: 60_000 } as const;

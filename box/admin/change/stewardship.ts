@@ -2,8 +2,8 @@
 // the disk. This file loads the stage, lets the box run it, and answers. All of it may be done twice.
 
 import { dirname, join } from "@std/path";
-import type { Steward, StewardAttrs, Stored } from "../../agents/steward/protocol.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { Steward, StewardAttrs, Stored } from "../../../agents/steward/protocol.ts";
+import type { AnyMessage } from "../../../core/agent.ts";
 import {
   boxesOfChange,
   boxItself,
@@ -13,13 +13,13 @@ import {
   type Progress,
   standingBy,
   stewardOn,
-} from "../../core/change.ts";
-import { readBox } from "../../core/config/address.ts";
-import type { Json } from "../../core/data/data.ts";
-import { fieldsOf } from "../../core/data/record.ts";
-import { messageOf } from "../../core/error.ts";
-import { agentsOf, diskNameOf } from "../../core/grid.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
+} from "../../../core/change.ts";
+import { readBox } from "../../../core/config/address.ts";
+import type { Json } from "../../../core/data/data.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { messageOf } from "../../../core/error.ts";
+import { agentsOf, diskNameOf } from "../../../core/grid.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
 import type {
   BoxLog,
   Deployment,
@@ -27,17 +27,17 @@ import type {
   Replacement,
   StewardedBox,
   Stewardship,
-} from "../box_options.ts";
-import type { ActivitiesByAgent } from "../devices/activities.ts";
-import { earlyMsMax } from "../post.ts";
-import { dismiss, enrolMore, readManifest } from "../journal/manifest.ts";
-import { readEntered, writeEntered } from "../journal/version.ts";
-import { activitiesFor, deploy, stewarded } from "./deploy.ts";
-import { hasOnly, shareFolder } from "./shared_folder.ts";
+} from "../../box_options.ts";
+import type { ActivitiesByAgent } from "../../devices/activities.ts";
+import { earlyMsMax } from "../../post.ts";
+import { dismiss, enrolMore, readManifest } from "../../journal/manifest.ts";
+import { readEntered, writeEntered } from "../../journal/version.ts";
+import { activitiesFor, deploy, stewarded } from "../deploy.ts";
+import { hasOnly, shareFolder } from "../shared_folder.ts";
 import { Lookout } from "./lookout.ts";
 import type { Preparing } from "./prepare_for.ts";
 import type { BoxStage } from "./stages.ts";
-import { mayHaveGoOvid, newsIn, type Standing, type Starting } from "./standing.ts";
+import { mayHaveGoOvid, newsIn, type Starting, type StartingPoint } from "./starting_point.ts";
 import { describeStage } from "./version_news.ts";
 
 /** What a box tells the program that has started it, if that can start and stop other boxes. */
@@ -51,7 +51,7 @@ export interface StewardshipOptions extends Preparing {
   /** The path of the box's own grid file, and what it has. */
   readonly file: string;
   readonly version: GridVersion;
-  readonly standing: Standing;
+  readonly startingPoint: StartingPoint;
   /** What the box starts with, without stewards. */
   readonly first: Deployment;
   readonly founded: BoxStage["founded"];
@@ -96,7 +96,7 @@ export class BoxStewardship implements Stewardship {
   #isClosed = false;
 
   constructor(options: StewardshipOptions) {
-    const { box, version, first, standing: { runs, stored: { progress } } } = options;
+    const { box, version, first, startingPoint: { runs, stored: { progress } } } = options;
     const edited = runs === "edited file" && { edited: version };
     this.#options = options;
     this.#attrs = { box, fingerprint: version.fingerprint, ...edited };
@@ -134,7 +134,7 @@ export class BoxStewardship implements Stewardship {
 
   get #stored(): Readonly<Stored> {
     const state = this.#box?.host.stateOf(stewardOn(this.#options.box)) as Steward | undefined;
-    return state?.durable ?? this.#options.standing.stored;
+    return state?.durable ?? this.#options.startingPoint.stored;
   }
 
   start(box: StewardedBox): void {
@@ -334,7 +334,7 @@ export class BoxStewardship implements Stewardship {
   }
 
   #announce(progress: Progress): void {
-    const { box, standing: { waits, stored } } = this.#options;
+    const { box, startingPoint: { waits, stored } } = this.#options;
     const { id, number, from, to } = progress.change;
     // It was removed before, and has been started to come back.
     if (waits && id === stored.progress?.change.id && !to.boxes.includes(box)) return;

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { standingBy } from "../../core/change.ts";
-import { fingerprintAfter, standingOf } from "./apply_standing.ts";
+import { standingBy } from "../../../core/change.ts";
+import { fingerprintAfter, surveyOf } from "./survey.ts";
 
 const version = (name: string, ...boxes: string[]) => (
   { text: "", fingerprint: name, file: name, boxes }
@@ -21,7 +21,7 @@ function at(stage: number, to = next, from = old, earlier: string[] = []) {
 
 const started = (fingerprint: string) => ({ fingerprint, hasEntered: true });
 
-Deno.test("standingOf() goes by the box that is furthest", () => {
+Deno.test("surveyOf() goes by the box that is furthest", () => {
   const cases = [
     [{}, "unknown"],
     [{ a: started("old"), c: started("new") }, "before"],
@@ -38,13 +38,13 @@ Deno.test("standingOf() goes by the box that is furthest", () => {
     [{ a: started("old"), b: started("edited") }, "other"],
   ] as const;
   for (const [reports, kind] of cases) {
-    const found = standingOf(old, next, new Map(Object.entries(reports)));
+    const found = surveyOf(old, next, new Map(Object.entries(reports)));
     assertEquals(found.kind, kind, JSON.stringify(reports));
   }
 });
 
-Deno.test("standingOf() does not believe a new box that was started too early, or in another grid", () => {
-  const kindOf = (reports: object) => standingOf(old, next, new Map(Object.entries(reports))).kind;
+Deno.test("surveyOf() does not believe a new box that was started too early, or in another grid", () => {
+  const kindOf = (reports: object) => surveyOf(old, next, new Map(Object.entries(reports))).kind;
   assertEquals(kindOf({ c: started("new") }), "unknown");
   assertEquals(kindOf({ a: started("old"), c: at(1, rival, version("foreign", "c")) }), "before");
 });

@@ -1,15 +1,15 @@
 // Which version of its grid a folder of boxes has the data of: a backup, or the folder of a grid that is stopped.
 
 import { basename, dirname } from "@std/path";
-import { readSteward } from "../../agents/steward/on_box.ts";
-import { isFinished, isSteward, type Progress, stewardOn } from "../../core/change.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import type { Grid } from "../../core/grid.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import { entryOfData, formerOf, groupOf } from "../../core/parts.ts";
-import { readEntered } from "../journal/version.ts";
-import { folderNames } from "./folders.ts";
-import { latestOf } from "./standing.ts";
+import { readSteward } from "../../../agents/steward/on_box.ts";
+import { isFinished, isSteward, type Progress, stewardOn } from "../../../core/change.ts";
+import type { DurableImage } from "../../../core/envelope.ts";
+import type { Grid } from "../../../core/grid.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { entryOfData, formerOf, groupOf } from "../../../core/parts.ts";
+import { readEntered } from "../../journal/version.ts";
+import { folderNames } from "../folders.ts";
+import { latestOf } from "./starting_point.ts";
 
 /** The data of one box. */
 export interface StoredBox {

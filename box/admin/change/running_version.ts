@@ -1,15 +1,15 @@
 // Which version the boxes of a grid file will run, as far as their folders tell without opening a journal.
 
 import { join } from "@std/path";
-import { boxesOfChange, isFinished, standingBy } from "../../core/change.ts";
-import type { BoxId } from "../../core/id.ts";
-import { readEntered } from "../journal/version.ts";
-import { isOnThisMachine } from "../tracing.ts";
-import { dataFolder, gridFolder } from "./folders.ts";
-import type { LoadedGrid } from "./load.ts";
+import { boxesOfChange, isFinished, standingBy } from "../../../core/change.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { readEntered } from "../../journal/version.ts";
+import { isOnThisMachine } from "../../tracing.ts";
+import { dataFolder, gridFolder } from "../folders.ts";
+import type { LoadedGrid } from "../load.ts";
 import { Stages } from "./stages.ts";
-import { latestOf, standingOfFile, testimoniesIn } from "./standing.ts";
-import { versionOf } from "./versions.ts";
+import { latestOf, relationOfFile, testimoniesIn } from "./starting_point.ts";
+import { versionOf } from "../versions.ts";
 
 export interface RunningVersion {
   /** The version that the boxes run, or that a change is taking them to. */
@@ -35,7 +35,7 @@ export async function versionEntered(
     own ?? {},
     ...folder === undefined ? testimoniesIn(gridFolder(path)) : [],
   ]);
-  if (progress === undefined || standingOfFile(versionOf(loaded), progress) === "edited") {
+  if (progress === undefined || relationOfFile(versionOf(loaded), progress) === "edited") {
     return { loaded, boxes: grid.boxes, isChanged: false };
   }
   const { change } = progress;

@@ -1,7 +1,7 @@
 // The options and results of `applyGrid`: the types around apply.ts.
 
-import type { ReachOptions } from "./addresses.ts";
-import type { GridPlan } from "./apply_plan.ts";
+import type { ReachOptions } from "../addresses.ts";
+import type { GridPlan } from "./plan.ts";
 
 /** How to change a grid. */
 export interface ApplyGridOptions extends ReachOptions {

@@ -1,10 +1,10 @@
 // Where a running grid stands with respect to one change, by what its boxes report. Each box may be behind the others.
 
-import type { Report } from "../../agents/steward/protocol.ts";
-import { type GridVersion, isFinished, type Progress, standingBy } from "../../core/change.ts";
-import { isMajority } from "../../core/majority.ts";
+import type { Report } from "../../../agents/steward/protocol.ts";
+import { type GridVersion, isFinished, type Progress, standingBy } from "../../../core/change.ts";
+import { isMajority } from "../../../core/majority.ts";
 
-export type Standing =
+export type Survey =
   /** Too few boxes have reported. */
   | { readonly kind: "unknown" }
   /** It runs the old grid. `latest` is the change that has led there, if any. */
@@ -41,11 +41,11 @@ export function fingerprintAfter({ change }: Progress, number: number): string |
   return number > change.number ? undefined : all.at(number - change.number - 1);
 }
 
-export function standingOf(
+export function surveyOf(
   from: GridVersion,
   to: GridVersion,
   reports: ReadonlyMap<string, Report>,
-): Standing {
+): Survey {
   const old = [...reports].filter(([box]) => from.boxes.includes(box));
   // A new box may have been in another grid. It counts only once it has joined this one.
   const joined = [...reports].filter(([, report]) => {

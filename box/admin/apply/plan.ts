@@ -6,14 +6,14 @@ import {
   gridTextLengthMax,
   type GridVersion,
   isEntering,
-} from "../../core/change.ts";
-import { differenceOf, type WrittenGrid } from "../../core/config/change/difference.ts";
-import type { Placed, Refusal } from "../../core/config/change/passage.ts";
-import { groupsIn, type Plan, planChange } from "../../core/config/change/plan.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { BoxId } from "../../core/id.ts";
-import { majorityOf } from "../../core/majority.ts";
-import { describeGroup } from "../../core/parts.ts";
+} from "../../../core/change.ts";
+import { differenceOf, type WrittenGrid } from "../../../core/config/change/difference.ts";
+import type { Placed, Refusal } from "../../../core/config/change/passage.ts";
+import { groupsIn, type Plan, planChange } from "../../../core/config/change/plan.ts";
+import type { AgentDefinition } from "../../../core/define.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { majorityOf } from "../../../core/majority.ts";
+import { describeGroup } from "../../../core/parts.ts";
 
 /** What a change does. It is plain data. */
 export interface GridPlan {

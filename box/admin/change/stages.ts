@@ -9,18 +9,18 @@ import {
   isFinished,
   type Progress,
   standingBy,
-} from "../../core/change.ts";
-import type { Plan } from "../../core/config/change/plan.ts";
-import { messageOf } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
-import type { Replacement } from "../box_options.ts";
-import type { Entered } from "../journal/version.ts";
-import { definitionsOf, type LoadedType } from "../loader.ts";
-import { gridError, hasCode } from "./error.ts";
-import { type LoadedGrid, loadGridWith } from "./load.ts";
-import { isWrittenSince, writtenOf } from "./versions.ts";
+} from "../../../core/change.ts";
+import type { Plan } from "../../../core/config/change/plan.ts";
+import { messageOf } from "../../../core/error.ts";
+import type { Grid } from "../../../core/grid.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { roleOf } from "../../../core/parts.ts";
+import type { Replacement } from "../../box_options.ts";
+import type { Entered } from "../../journal/version.ts";
+import { definitionsOf, type LoadedType } from "../../loader.ts";
+import { gridError, hasCode } from "../error.ts";
+import { type LoadedGrid, loadGridWith } from "../load.ts";
+import { isWrittenSince, writtenOf } from "../versions.ts";
 
 /** What one box does in a stage. */
 export interface BoxStage {
@@ -107,7 +107,7 @@ export class Stages {
     if (this.#latest?.key === key) return this.#latest;
     const from = await this.version(versions.from);
     const to = await this.version(versions.to, from);
-    const { planChange } = await import("../../core/config/change/plan.ts");
+    const { planChange } = await import("../../../core/config/change/plan.ts");
     const definitions = new Map([...from.definitions, ...to.definitions]);
     const plan = planChange(writtenOf(from), writtenOf(to), definitions);
     this.#latest = { key, from, to, plan };
@@ -158,7 +158,7 @@ export class Stages {
           "Give this box the same version of Ovid, and the same code",
       );
     }
-    const { discardedIn } = await import("../../core/config/change/plan.ts");
+    const { discardedIn } = await import("../../../core/config/change/plan.ts");
     const isLast = stage === change.stages.length;
     return {
       loaded: await this.#withCode(planned.grid, isLast ? [to] : [from, to]),
@@ -175,7 +175,7 @@ export class Stages {
     const types = new Map(wholes.map(([type, found]) => [type, this.#running.get(type) ?? found]));
     const plain = definitionsOf({ types, errors: new Map() });
     const definitions = grid.agents.values().some(({ type }) => roleOf(type) !== undefined)
-      ? (await import("../../agents/replicated/definitions.ts")).withParts(plain, grid)
+      ? (await import("../../../agents/replicated/definitions.ts")).withParts(plain, grid)
       : plain;
     return { ...this.#own, grid, types, definitions };
   }

@@ -1,14 +1,14 @@
 // The links over which `applyGrid` talks to the boxes of both grids, and what it has heard from each.
 
-import { type Report, stewardProtocol } from "../../agents/steward/protocol.ts";
-import { ClientLink } from "../../client/link.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { stewardOn } from "../../core/change.ts";
-import { fieldsOf } from "../../core/data/record.ts";
-import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { validate } from "../../core/schema.ts";
-import type { Transport } from "../../transport/transport.ts";
-import { agreedAt } from "./apply_standing.ts";
+import { type Report, stewardProtocol } from "../../../agents/steward/protocol.ts";
+import { ClientLink } from "../../../client/link.ts";
+import type { AnyMessage } from "../../../core/agent.ts";
+import { stewardOn } from "../../../core/change.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { type AgentId, agentId, type BoxId } from "../../../core/id.ts";
+import { validate } from "../../../core/schema.ts";
+import type { Transport } from "../../../transport/transport.ts";
+import { agreedAt } from "./survey.ts";
 
 /** How long to wait for a box's answer before asking again. */
 const askAgainMs = 1000;

@@ -7,23 +7,17 @@ import {
   type Progress,
   standingBy,
   waitedFor,
-} from "../../core/change.ts";
-import type { OvidError } from "../../core/error.ts";
-import type { BoxId } from "../../core/id.ts";
-import { pause } from "../../transport/pause.ts";
-import type { Transport } from "../../transport/transport.ts";
-import type { ApplyGridOptions, ApplyStep } from "./apply_options.ts";
-import { changeAfter, type Need, needsAfter, type Planned } from "./apply_plan.ts";
-import {
-  agreedAt,
-  fingerprintAfter,
-  hasReached,
-  type Standing,
-  standingOf,
-} from "./apply_standing.ts";
-import { StewardLink } from "./apply_stewards.ts";
-import { askStatus } from "./ask_status.ts";
-import { gridError, type GridErrorCode } from "./error.ts";
+} from "../../../core/change.ts";
+import type { OvidError } from "../../../core/error.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { pause } from "../../../transport/pause.ts";
+import type { Transport } from "../../../transport/transport.ts";
+import type { ApplyGridOptions, ApplyStep } from "./options.ts";
+import { changeAfter, type Need, needsAfter, type Planned } from "./plan.ts";
+import { agreedAt, fingerprintAfter, hasReached, type Survey, surveyOf } from "./survey.ts";
+import { StewardLink } from "./stewards.ts";
+import { askStatus } from "../ask_status.ts";
+import { gridError, type GridErrorCode } from "../error.ts";
 
 /** The time between two looks at the boxes. */
 const lookMs = 40;
@@ -57,8 +51,8 @@ export interface ApplyRunOptions
 
 type Code = Readonly<Record<string, string>>;
 
-/** A standing from which the new grid can be reached. */
-type Reachable = Exclude<Standing, { kind: "changed" | "other" }>;
+/** A state from which the new grid can be reached. */
+type Reachable = Exclude<Survey, { kind: "changed" | "other" }>;
 
 const reasonsOf = (down: readonly StewardLink[]): string =>
   down.map(({ box, problem }) => `\n  ${box}: ${problem}`).join("");
@@ -99,16 +93,16 @@ export class ApplyRun implements AsyncDisposable {
     const old = new Set(this.#old.map(({ box }) => box));
     return this.#until((waitedMs) => {
       if (!this.#isSettled(waitedMs)) return;
-      const standing = this.#standing();
-      if (standing.kind === "during" || standing.kind === "after") return standing;
-      if (planned.stages.length === 0) return standing;
-      const last = standing.kind === "before" ? standing.latest?.change : undefined;
+      const seen = this.#seen();
+      if (seen.kind === "during" || seen.kind === "after") return seen;
+      if (planned.stages.length === 0) return seen;
+      const last = seen.kind === "before" ? seen.latest?.change : undefined;
       const ofOld = needsAfter(planned, last).filter(({ boxes }) =>
         old.isSupersetOf(new Set(boxes))
       );
-      return this.#lacks(ofOld, waitedMs) || standing.kind === "unknown" && this.#disagree(waitedMs)
+      return this.#lacks(ofOld, waitedMs) || seen.kind === "unknown" && this.#disagree(waitedMs)
         ? undefined
-        : standing;
+        : seen;
     });
   }
 
@@ -116,13 +110,13 @@ export class ApplyRun implements AsyncDisposable {
   async checkCode(): Promise<void> {
     const { codeOn } = this.#options;
     for (const { box } of this.#links) this.#code.set(box, await codeOn(box));
-    await this.#until(() => this.#standing().kind !== "before" || this.#prepare() || undefined);
+    await this.#until(() => this.#seen().kind !== "before" || this.#prepare() || undefined);
   }
 
   /** Gets the change agreed, unless it is, and follows it to its end. Returns the number of the version. */
   async carryOut(): Promise<number> {
     this.#endsAt = performance.now() + (this.#options.timeoutMs ?? Infinity);
-    const hasEnded = this.#standing().kind === "after";
+    const hasEnded = this.#seen().kind === "after";
     await this.#propose();
     const version = await this.#follow();
     if (!hasEnded) await this.#awaitReadiness(version);
@@ -150,30 +144,30 @@ export class ApplyRun implements AsyncDisposable {
   }
 
   /** @throws {OvidError} if the new grid cannot be reached from what the boxes run. */
-  #standing(): Reachable {
+  #seen(): Reachable {
     const { planned: { from, to }, paths } = this.#options;
     const reports = new Map(
       this.#links.flatMap(({ box, report }) => report ? [[box, report]] : []),
     );
-    const standing = standingOf(from.version, to.version, reports);
+    const seen = surveyOf(from.version, to.version, reports);
     const { box, refusal } = this.#links.find(({ refusal }) => refusal !== undefined) ?? {};
     if (refusal !== undefined && !this.#hasProposed) {
       // Each grid file has its own secret.
       const advice = refusal.includes("secret") ? "; name the file that it runs, not a copy" : "";
       throw this.#error("apply.forbidden", `box ${box} refuses: ${refusal}${advice}`);
     }
-    if (standing.kind === "other") {
+    if (seen.kind === "other") {
       if (this.#hasProposed) return { kind: "unknown" };
-      const boxes = standing.boxes.join(", ");
+      const boxes = seen.boxes.join(", ");
       const advice = "name the grid as it runs first, and keep your edits in a second file";
       throw this.#error("apply.conflict", `the grid on ${boxes} is not ${paths.from}; ${advice}`);
     }
-    if (standing.kind === "during") this.#number = standing.latest.change.number;
-    if (standing.kind === "before" && !this.#hasProposed) {
-      this.#number = (standing.latest?.change.number ?? 0) + 1;
+    if (seen.kind === "during") this.#number = seen.latest.change.number;
+    if (seen.kind === "before" && !this.#hasProposed) {
+      this.#number = (seen.latest?.change.number ?? 0) + 1;
     }
-    const latest = standing.kind === "unknown" ? undefined : standing.latest;
-    if (latest === undefined) return standing as Reachable;
+    const latest = seen.kind === "unknown" ? undefined : seen.latest;
+    if (latest === undefined) return seen as Reachable;
     const { number, to: { file } } = latest.change;
     const fate = this.#number === undefined ? undefined : fingerprintAfter(latest, this.#number);
     // A further change may have begun since this one.
@@ -181,7 +175,7 @@ export class ApplyRun implements AsyncDisposable {
       return { kind: "after", latest };
     }
     const hasLost = fate !== undefined && fate !== to.version.fingerprint;
-    if (standing.kind !== "changed" && !hasLost) return standing;
+    if (seen.kind !== "changed" && !hasLost) return seen;
     const other = `${JSON.stringify(file)}, version ${number}`;
     throw this.#error(
       "apply.conflict",
@@ -249,8 +243,8 @@ export class ApplyRun implements AsyncDisposable {
     for (const link of this.#links) link.isSettled = false;
     await this.#until((waitedMs) => {
       if (!this.#isSettled(waitedMs)) return;
-      const standing = this.#standing();
-      if (standing.kind === "during" || standing.kind === "after") return true;
+      const seen = this.#seen();
+      if (seen.kind === "during" || seen.kind === "after") return true;
       const now = performance.now();
       if (change !== undefined && this.#hasProposed) return this.#urge(change, now - proposedAt);
       const absent = this.#new.filter(({ isUp }) => !isUp).map(({ box }) => box);
@@ -258,9 +252,9 @@ export class ApplyRun implements AsyncDisposable {
         for (const link of this.#old) link.askBox({ type: "ovid.summon", boxes: absent });
         completeAt = now;
       }
-      const latest = standing.kind === "before" ? standing.latest : undefined;
+      const latest = seen.kind === "before" ? seen.latest : undefined;
       const needs = [started, ...needsAfter(planned, latest?.change)];
-      if (this.#lacks(needs, now - completeAt) || standing.kind === "unknown") return;
+      if (this.#lacks(needs, now - completeAt) || seen.kind === "unknown") return;
       completeAt = now;
       const disks = this.#enrolled(latest, needs);
       if (disks === undefined || !this.#prepare()) return;
@@ -347,9 +341,9 @@ export class ApplyRun implements AsyncDisposable {
     let told = -1;
     let stageAt = performance.now();
     return this.#until(() => {
-      const standing = this.#standing();
-      if (standing.kind === "unknown") return;
-      const { latest } = standing;
+      const seen = this.#seen();
+      if (seen.kind === "unknown") return;
+      const { latest } = seen;
       if (latest === undefined) return 0;
       const { number, stages } = latest.change;
       if (number !== (this.#number ?? number)) return this.#number;
@@ -415,7 +409,7 @@ export class ApplyRun implements AsyncDisposable {
   #late(): OvidError {
     const { timeoutMs, paths } = this.#options;
     const last = reasonsOf(this.#links.filter(({ isUp }) => !isUp));
-    if (!this.#hasProposed && this.#standing().kind !== "during") {
+    if (!this.#hasProposed && this.#seen().kind !== "during") {
       return this.#error("apply.unreachable", `the boxes were not ready in ${timeoutMs} ms`, last);
     }
     const found = `The change to ${JSON.stringify(paths.to)} has not ended in ${timeoutMs} ms`;

@@ -1,8 +1,8 @@
 // What the log of a box says about the versions of its grid.
 
-import { type GridVersion, isFinished, type Progress, standingBy } from "../../core/change.ts";
-import type { BoxId } from "../../core/id.ts";
-import { type Standing, standingOfFile } from "./standing.ts";
+import { type GridVersion, isFinished, type Progress, standingBy } from "../../../core/change.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { relationOfFile, type StartingPoint } from "./starting_point.ts";
 
 /** @param own The box's grid file, if the box comes from that and not from an earlier stage. */
 export function describeStage(progress: Progress, box: BoxId, own?: GridVersion): string {
@@ -22,20 +22,20 @@ export function describeStage(progress: Progress, box: BoxId, own?: GridVersion)
     : from.boxes.includes(box)
     ? `was removed in ${version}; it runs no agent, and can be stopped`
     : `is no part of ${version}, and runs no agent until a change adds it`;
-  if (own === undefined || standingOfFile(own, progress) !== "older") return runs;
+  if (own === undefined || relationOfFile(own, progress) !== "older") return runs;
   return `${own.file} is older than the running grid: this box ${runs}`;
 }
 
 /** What a starting box says; undefined if its grid was never changed. */
-export function describeStanding(
-  { runs, stored: { progress }, isLearned, waits, stranger }: Standing,
+export function describeStartingPoint(
+  { runs, stored: { progress }, isLearned, waits, stranger }: StartingPoint,
   box: BoxId,
   own: GridVersion,
 ): string | undefined {
   const hasLeft = progress && isFinished(progress) && !progress.change.to.boxes.includes(box);
   // From an older file, it may just as well have been started by habit.
   const returns = waits && hasLeft &&
-    (stranger === undefined || standingOfFile(own, progress) !== "older");
+    (stranger === undefined || relationOfFile(own, progress) !== "older");
   if (runs === "nothing" || returns) {
     const why = stranger === undefined
       ? ""

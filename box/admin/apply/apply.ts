@@ -6,18 +6,18 @@
 //   propose                                              the boxes agree on this change or on another one, and finish it
 //   follow                                               only watches
 
-import { plural } from "../../core/config/wording.ts";
-import type { BoxId } from "../../core/id.ts";
-import { addressesOf } from "./addresses.ts";
-import type { AppliedGrid, ApplyGridOptions } from "./apply_options.ts";
-import { type GridPlan, type Planned, planOf, type Side } from "./apply_plan.ts";
-import { ApplyRun } from "./apply_run.ts";
-import { gridError } from "./error.ts";
-import type { LoadedGrid } from "./load.ts";
-import { withGridSecret } from "./secret.ts";
-import { openAsClient } from "./security.ts";
-import { requireShareable, shareFolder } from "./shared_folder.ts";
-import { codeOf, versionOf, writtenOf } from "./versions.ts";
+import { plural } from "../../../core/config/wording.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { addressesOf } from "../addresses.ts";
+import type { AppliedGrid, ApplyGridOptions } from "./options.ts";
+import { type GridPlan, type Planned, planOf, type Side } from "./plan.ts";
+import { ApplyRun } from "./run.ts";
+import { gridError } from "../error.ts";
+import type { LoadedGrid } from "../load.ts";
+import { withGridSecret } from "../secret.ts";
+import { openAsClient } from "../security.ts";
+import { requireShareable, shareFolder } from "../shared_folder.ts";
+import { codeOf, versionOf, writtenOf } from "../versions.ts";
 
 const rehearseMsDefault = 10_000;
 

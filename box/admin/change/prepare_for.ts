@@ -2,21 +2,21 @@
 // a stage would hold up all others.
 
 import { dirname, join } from "@std/path";
-import { type Change, fingerprintOf } from "../../core/change.ts";
-import { messageOf } from "../../core/error.ts";
-import { type AgentEntry, agentsOf } from "../../core/grid.ts";
-import { attrsOf } from "../../core/host/instance.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import type { ActivitiesByAgent } from "../devices/activities.ts";
-import type { Journal } from "../journal/journal.ts";
-import { readManifest } from "../journal/manifest.ts";
-import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../core/parts.ts";
-import { activitiesFor, deploy, type DeployOptions } from "./deploy.ts";
-import type { LoadedGrid } from "./load.ts";
-import { requireShareable } from "./shared_folder.ts";
+import { type Change, fingerprintOf } from "../../../core/change.ts";
+import { messageOf } from "../../../core/error.ts";
+import { type AgentEntry, agentsOf } from "../../../core/grid.ts";
+import { attrsOf } from "../../../core/host/instance.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import type { ActivitiesByAgent } from "../../devices/activities.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { readManifest } from "../../journal/manifest.ts";
+import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../../core/parts.ts";
+import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";
+import type { LoadedGrid } from "../load.ts";
+import { requireShareable } from "../shared_folder.ts";
 import { type Disk, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
-import { codeOf } from "./versions.ts";
+import { codeOf } from "../versions.ts";
 
 /** A box that is asked. */
 export interface Preparing extends Disk, DeployOptions {

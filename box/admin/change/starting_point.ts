@@ -2,8 +2,8 @@
 // its own steward's data, the folders of the other boxes of this machine, and the boxes that run.
 
 import { dirname, join } from "@std/path";
-import { readSteward, standingOf } from "../../agents/steward/on_box.ts";
-import type { Stored } from "../../agents/steward/protocol.ts";
+import { readSteward, relationOf } from "../../../agents/steward/on_box.ts";
+import type { Stored } from "../../../agents/steward/protocol.ts";
 import {
   boxesOfChange,
   type GridVersion,
@@ -11,19 +11,19 @@ import {
   type Progress,
   standingBy,
   stewardOn,
-} from "../../core/change.ts";
-import type { Json } from "../../core/data/data.ts";
-import { fieldsOf } from "../../core/data/record.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import { byPresentNames, type Grid } from "../../core/grid.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
-import { ifThere, isFolder } from "../if_there.ts";
-import { Origin, readRestored } from "../journal/origin.ts";
-import { readEntered } from "../journal/version.ts";
-import { fileNameOf, gridFolder } from "./folders.ts";
+} from "../../../core/change.ts";
+import type { Json } from "../../../core/data/data.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import type { DurableImage } from "../../../core/envelope.ts";
+import { byPresentNames, type Grid } from "../../../core/grid.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { ifThere, isFolder } from "../../if_there.ts";
+import { Origin, readRestored } from "../../journal/origin.ts";
+import { readEntered } from "../../journal/version.ts";
+import { fileNameOf, gridFolder } from "../folders.ts";
 
 /** What a starting box knows of the versions of its grid. */
-export interface Standing {
+export interface StartingPoint {
   /** It runs its file, the stage of `stored.progress`, or no agent. */
   readonly runs: "file" | "edited file" | "stage" | "nothing";
   /** The data of its steward. */
@@ -42,7 +42,7 @@ export interface Testimony {
   readonly progress?: Progress | undefined;
   /** Whether its grid has the box that asks; undefined if that is not known. */
   readonly expects?: boolean | undefined;
-  /** See ../journal/origin.ts. */
+  /** See ../../journal/origin.ts. */
   readonly restored?: string | undefined;
 }
 
@@ -64,13 +64,13 @@ export interface Starting {
 }
 
 /** How a file relates to a change. The text counts too, since another release may expand the same file otherwise. */
-export function standingOfFile({ text, fingerprint }: GridVersion, progress?: Progress) {
+export function relationOfFile({ text, fingerprint }: GridVersion, progress?: Progress) {
   const { from, to } = progress?.change ?? {};
   const same = [to, from].find((each) => each?.text === text);
-  return standingOf(same?.fingerprint ?? fingerprint, progress);
+  return relationOf(same?.fingerprint ?? fingerprint, progress);
 }
 
-export async function findStanding(starting: Starting): Promise<Standing> {
+export async function findStartingPoint(starting: Starting): Promise<StartingPoint> {
   const { box, grid, version, folder, images, isAtHome, join } = starting;
   const own = readSteward(box, images.get(stewardOn(box)));
   const known = own.progress === undefined ? [] : boxesOfChange(own.progress.change);
@@ -88,7 +88,7 @@ export async function findStanding(starting: Starting): Promise<Standing> {
   const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
   const found = { stored, isLearned: news !== undefined, waits, stranger };
   if (progress === undefined) return { ...found, runs: waits ? "nothing" : "file" };
-  if (standingOfFile(version, progress) !== "edited") return { ...found, runs: "stage" };
+  if (relationOfFile(version, progress) !== "edited") return { ...found, runs: "stage" };
   // A box that has left may be started from the file that is to bring it back.
   const hasLeft = !progress.change.to.boxes.includes(box);
   const isNamed = grid.boxes.includes(box);
