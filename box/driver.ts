@@ -53,6 +53,9 @@ export interface Elsewhere {
   hold(): Promise<{ readonly parts: Snapshot; release(): void } | undefined> | undefined;
 }
 
+/** How long after data were discarded a snapshot frees their room. */
+const reclaimMs = { least: 500, most: 3000 } as const;
+
 /** Until its first change, a grid stores nothing of stewards. */
 function isIdleSteward(host: Host, agent: AgentId): boolean {
   const { durable } = fieldsOf(isSteward(agent) ? host.inspect(agent)?.state : undefined);
@@ -78,6 +81,7 @@ export class Driver {
   /** The agents that have data here, and do not run. A snapshot would drop their data. */
   readonly #kept = new Set<AgentId>();
   #syncMs: number | undefined;
+  #reclaim: Timer | undefined;
 
   constructor(options: DriverOptions) {
     this.#options = options;
@@ -177,7 +181,10 @@ export class Driver {
     const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
     this.carry({ ...nothing, appends: discarding(agents) });
     for (const agent of agents) this.#kept.delete(agent);
-    this.compact();
+    // All boxes get here at once, just when requests have had to wait. Their snapshots would make them wait again.
+    const { least, most } = reclaimMs;
+    stopTimer(this.#reclaim);
+    this.#reclaim = startTimer(least + Math.random() * (most - least), () => this.compact());
   }
 
   /** Carries out the effects of an agent that another host runs, like those of this host. */
@@ -220,6 +227,7 @@ export class Driver {
   #stop(): void {
     this.#closed = true;
     stopTimer(this.#timer);
+    stopTimer(this.#reclaim);
   }
 
   /** Runs a disk operation, then its continuation. Any failure ends the box. */

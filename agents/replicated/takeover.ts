@@ -38,6 +38,9 @@ import { beginText, nextPart } from "./state_text.ts";
 /** How often an actor reminds the replica on its box, which may have restarted, to say when it leads. */
 export const followMs = 1000;
 
+/** How long a new place serves the mail that has waited, before it lets the change go on and keep all boxes busy. */
+const settleMs = 250;
+
 /** How often an actor that should run the agent asks the group to make its replica the leader. */
 const leadMs = 10_000;
 
@@ -299,7 +302,8 @@ function startAgent(step: ActorStep, host: Host): void {
   state.wallNow = ctx.wallNow;
   announceTerm(step, "ovid.acting");
   holdUntilCommitted(step, host.boot(ctx.now));
-  followHandover(step);
+  if (incoming(step) === undefined) followHandover(step);
+  else ctx.setTimer("look", settleMs);
 }
 
 /**

@@ -93,13 +93,16 @@ const changes: Record<string, TrialOptions> = {
   "shards: three to one box": reshard(3, 0),
 };
 
+/** Long enough for the snapshots that follow a change. */
+const afterMs = 3500;
+
 const [megabytes = "10", runs = "3", part = ""] = Deno.args;
 const range = (values: number[]) => values.map(Math.round).sort((a, b) => a - b).join(", ");
 for (const [name, options] of Object.entries(changes)) {
   if (!name.includes(part)) continue;
   const all = [];
   for (let run = 0; run < Number(runs); run++) {
-    all.push(...await runTrial({ ...options, megabytes: Number(megabytes) }));
+    all.push(...await runTrial({ ...options, megabytes: Number(megabytes), afterMs }));
   }
   const pauses = range(all.map(({ pauseMs }) => pauseMs));
   const times = range(all.map(({ applyMs }) => applyMs));

@@ -166,13 +166,15 @@ export interface TrialOptions {
   readonly clients?: number;
   /** How long each waits between two requests, in ms; default 0. Tests spare the processor with it. */
   readonly thinkMs?: number;
+  /** How long the load goes on after each change, in ms; default 0. The boxes write snapshots then. */
+  readonly afterMs?: number;
   /** Makes a client from the first grid; default: one of the entry `counter`, of {@linkcode counterType}. */
   readonly connect?: (agents: Agents) => Counting;
 }
 
 /** The figures of one change. */
 export interface Measured {
-  /** The longest time that a request has taken, from the start of `ovid apply` until the boxes that left were killed. */
+  /** The longest time that a request has taken, from the start of `ovid apply` until `afterMs` after the boxes that left were killed. */
   readonly pauseMs: number;
   /** How long `ovid apply` has run. */
   readonly applyMs: number;
@@ -290,7 +292,7 @@ async function runAt(site: Site, options: TrialOptions): Promise<Measured[]> {
   const measured: Measured[] = [];
   for (const [index, step] of steps.entries()) {
     const next = site.write(`v${index + 1}`, step.agents);
-    measured.push(await change(site, load, [grid, next], step));
+    measured.push(await change(site, load, [grid, next], step, options.afterMs));
     grid = next;
   }
   await load.end();
@@ -312,6 +314,7 @@ async function change(
   load: Load,
   [from, to]: readonly [string, string],
   { agents, lost = [], kills = [] }: Step,
+  afterMs = 0,
 ): Promise<Measured> {
   const old = allBoxesOf(JSON.parse(Deno.readTextFileSync(from)).agents);
   const boxes = allBoxesOf(agents);
@@ -343,5 +346,6 @@ async function change(
   await load.goesOn("after the change");
   for (const box of old) if (!boxes.includes(box)) await site.kill(box);
   await load.goesOn("without the boxes that have left");
+  await new Promise((resolve) => setTimeout(resolve, afterMs));
   return { pauseMs: load.longestMs, applyMs, answered: load.answered - answered };
 }
