@@ -324,6 +324,9 @@ const encodingPatienceMs = 1000;
 /** See {@linkcode heldLengthMax}. */
 const heldLengthMin = 16 * 1024 * 1024;
 
+/** Requests wait while a box works on a part, and nothing waits for a replica that is no member yet. So its parts are short. */
+const newcomerPartLength = 48 * 1024;
+
 /** How many parts to encode for one request at most, so that no step takes long. */
 const partsAtOnceMax = 4;
 
@@ -407,21 +410,28 @@ export function supplyAfter<E>(
   { after, part }: { readonly after: number; readonly part?: PartName | undefined },
   checkpoint: Omit<Offerable, "size">,
   entries: () => readonly E[],
+  isForMember = true,
 ): { readonly after: number; readonly entries: readonly E[]; readonly part?: CheckpointPart } {
   const { state: { supply, durable: { base, incarnation, starts } }, ctx: { from, now } } = step;
   const { journal, version = 1 } = step.machine;
-  const source = journal === undefined && version === 1
-    ? undefined
-    : digestOf([step.ctx.self, incarnation, starts]).toString(36);
+  const namesSource = journal !== undefined || version > 1;
+  const size = Math.min(
+    partLengthOf(step),
+    isForMember || !namesSource ? Infinity : newcomerPartLength,
+  );
   const offered = after < base
-    ? partOfCheckpoint(supply, { ...checkpoint, size: partLengthOf(step) }, base, part)
+    ? partOfCheckpoint(supply, { ...checkpoint, size }, base, part)
     : undefined;
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {
     supply.readers.set(from, { op, askedAt: now });
   }
-  if (offered === undefined) return { after, entries: firstPart(step, entries()) };
-  return { after: op, entries: [], part: { ...offered, ...source && { source } } };
+  if (offered === undefined) return { after, entries: firstPart(step, entries(), size) };
+  if (!namesSource) return { after: op, entries: [], part: offered };
+  // Parts of two lengths cannot be joined either.
+  const mark = supply.offer?.size === partLengthOf(step) ? "" : "s";
+  const source = digestOf([step.ctx.self, incarnation, starts]).toString(36) + mark;
+  return { after: op, entries: [], part: { ...offered, source } };
 }
 
 /**
@@ -486,8 +496,11 @@ export function partLengthOf({ lengths, ctx }: Carrying): number {
 }
 
 /** The first of `entries`, as many as one message carries. */
-export function firstPart<E>(step: Carrying, entries: readonly E[]): readonly E[] {
-  const lengthMax = partLengthOf(step);
+export function firstPart<E>(
+  step: Carrying,
+  entries: readonly E[],
+  lengthMax = partLengthOf(step),
+): readonly E[] {
   let length = 0;
   for (const [index, entry] of entries.entries()) {
     length += jsonLength(entry) + 1;

@@ -313,3 +313,21 @@ Deno.test("partOfCheckpoint() offers no text of a state that is not plain data, 
   }
   assertEquals(isEncoding(supply), false);
 });
+
+Deno.test("supplyAfter() gives a newcomer short parts, which are never joined with long ones", () => {
+  const checkpoint = { op: 5, application: ["x".repeat(lengths.part)] };
+  const partFor = (isMember: boolean, machine: object) => {
+    const step = {
+      lengths,
+      machine,
+      state: { supply: newSupply(), durable: { base: 5, incarnation: 0, starts: 1 } },
+      ctx: { self: "r1", from: "r4", now: 0, attrs: { partLength: lengths.part } },
+    };
+    const { text, source } = supplyAfter(step, { after: 0 }, checkpoint, () => [], isMember).part;
+    return { length: text.length, source };
+  };
+  const [long, short] = [true, false].map((isMember) => partFor(isMember, { journal: {} }));
+  assertEquals([long.length, short.length], [lengths.part, 48 * 1024]);
+  assertEquals(new Set([long.source, short.source, undefined]).size, 3);
+  assertEquals(partFor(false, {}), { length: lengths.part, source: undefined });
+});

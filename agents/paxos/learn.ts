@@ -5,7 +5,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { agentAfterRest, isNewcomer, putsOffAsking } from "../group/newcomer.ts";
-import { applicationOf } from "../group/step.ts";
+import { applicationOf, isMember } from "../group/step.ts";
 import {
   countAnswer,
   fetchedCopy,
@@ -135,7 +135,13 @@ export function onLearn(step: Step, { after, part }: Paxos<"learn">): void {
     after,
     part: part && { op: part.slot, offset: part.offset },
   };
-  const sent = supplyAfter(step, asked, { op, application }, () => decisionsAfter(step, after));
+  const sent = supplyAfter(
+    step,
+    asked,
+    { op, application },
+    () => decisionsAfter(step, after),
+    isMember(step, ctx.from),
+  );
   const answer = { type: "decisions", epoch, decided, window, after: sent.after } as const;
   if (sent.part === undefined) return ctx.reply({ ...answer, values: sent.entries });
   const { op: slot, ...text } = sent.part;

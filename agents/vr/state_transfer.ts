@@ -6,7 +6,7 @@ import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
 import { agentAfterRest, isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
 import type { GroupMessage } from "../group/protocol.ts";
-import { othersOf } from "../group/step.ts";
+import { isMember, othersOf } from "../group/step.ts";
 import {
   type CheckpointPart,
   countAnswer,
@@ -211,7 +211,7 @@ export function onGetState(step: Step, message: Vr<"getState">): void {
       message.after - durable.base,
       Math.max(message.after, wanted.op) - durable.base,
     );
-  const sent = supplyAfter(step, message, durable.checkpoint, entries);
+  const sent = supplyAfter(step, message, durable.checkpoint, entries, isMember(step, ctx.from));
   const viewstamps = wanted.want === "view" ? viewstampsOf(durable, step.lengths) : undefined;
   ctx.reply({ type: "newState", ...stampOf(step), ...wanted, ...sent, viewstamps });
 }
