@@ -201,11 +201,16 @@ for (const { from, to, old, next } of moves) {
     boxes.enter(2);
     // These wait at a door, also while that is replaced, or goes.
     for (const number of [5, 2, 6]) boxes.put(next, number);
+    const requireAnswers = () => {
+      boxes.until(() => boxes.answers.length === 3);
+      assertEquals(boxes.answers, [5, 2, 6]);
+      assert(boxes.now - closedAt < 30, `a pause of ${boxes.now - closedAt} message delays`);
+    };
+    // A group serves before it lets the last stage begin. On a single box, the agent starts with that stage.
+    if ("boxes" in to) requireAnswers();
     boxes.until(() => boxes.isDone(2));
     boxes.enter(3);
-    boxes.until(() => boxes.answers.length === 3);
-    assertEquals(boxes.answers, [5, 2, 6]);
-    assert(boxes.now - closedAt < 30, `a pause of ${boxes.now - closedAt} message delays`);
+    if (!("boxes" in to)) requireAnswers();
     for (const box of boxes.hosts.keys()) boxes.restart(box);
     boxes.run(4100 - boxes.now);
     assertEquals(boxes.texts, [...[1, 2, 3].map(long), "note 4", "note 5", "note 6", "reminded"]);
