@@ -276,6 +276,8 @@ export interface Supply {
   readonly lengths: number[];
   /** How many characters of entries were executed since the last checkpoint. */
   uncoveredLength: number;
+  /** The same since the start of the replica. */
+  executedLength: number;
   /** When a checkpoint last covered only a part of those. */
   caughtUpAt?: number;
 }
@@ -300,6 +302,8 @@ interface Offer {
 interface Reader {
   readonly op: number;
   readonly askedAt: number;
+  /** That of the supply at this time, if the replica gets short parts. */
+  readonly executedLength?: number;
 }
 
 /** The checkpoint to send, and the size of its parts. */
@@ -324,7 +328,10 @@ const encodingPatienceMs = 1000;
 /** See {@linkcode heldLengthMax}. */
 const heldLengthMin = 16 * 1024 * 1024;
 
-/** Requests wait while a box works on a part, and nothing waits for a replica that is no member yet. So its parts are short. */
+/**
+ * Requests wait while a box works on a part, and it may get one for each shard of an agent at once. So the parts of a journal
+ * are short for a replica that is no member yet.
+ */
 const newcomerPartLength = 48 * 1024;
 
 /** How many parts to encode for one request at most, so that no step takes long. */
@@ -332,11 +339,18 @@ const partsAtOnceMax = 4;
 
 /** The supply of a replica that has just started. */
 export function newSupply(): Supply {
-  return { offer: undefined, readers: new Map(), lengths: [], uncoveredLength: 0 };
+  return {
+    offer: undefined,
+    readers: new Map(),
+    lengths: [],
+    uncoveredLength: 0,
+    executedLength: 0,
+  };
 }
 
 /** Counts an executed entry of `length` characters. */
 export function countEntry(supply: Supply, length: number): void {
+  supply.executedLength += length;
   supply.lengths.push(length);
   supply.uncoveredLength += length;
 }
@@ -415,18 +429,22 @@ export function supplyAfter<E>(
   const { state: { supply, durable: { base, incarnation, starts } }, ctx: { from, now } } = step;
   const { journal, version = 1 } = step.machine;
   const namesSource = journal !== undefined || version > 1;
-  const size = Math.min(
-    partLengthOf(step),
-    isForMember || !namesSource ? Infinity : newcomerPartLength,
-  );
+  const isGentle = journal !== undefined && !isForMember;
+  const { executedLength } = supply;
+  const grown = executedLength - (supply.readers.get(from)?.executedLength ?? executedLength);
+  const size = Math.min(partLengthOf(step), isGentle ? newcomerPartLength : Infinity);
   const offered = after < base
     ? partOfCheckpoint(supply, { ...checkpoint, size }, base, part)
     : undefined;
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {
-    supply.readers.set(from, { op, askedAt: now });
+    supply.readers.set(from, { op, askedAt: now, ...isGentle && { executedLength } });
   }
-  if (offered === undefined) return { after, entries: firstPart(step, entries(), size) };
+  if (offered === undefined) {
+    // A newcomer must fetch the log faster than it grows.
+    const lengthMax = Math.min(partLengthOf(step), Math.max(size, 3 * grown));
+    return { after, entries: firstPart(step, entries(), lengthMax) };
+  }
   if (!namesSource) return { after: op, entries: [], part: offered };
   // Parts of two lengths cannot be joined either.
   const mark = supply.offer?.size === partLengthOf(step) ? "" : "s";

@@ -331,3 +331,20 @@ Deno.test("supplyAfter() gives a newcomer short parts, which are never joined wi
   assertEquals(new Set([long.source, short.source, undefined]).size, 3);
   assertEquals(partFor(false, {}), { length: lengths.part, source: undefined });
 });
+
+Deno.test("supplyAfter() gives a newcomer more of the log when that grows fast", () => {
+  const supply = newSupply();
+  const step = {
+    lengths,
+    machine: { journal: {} },
+    state: { supply, durable: { base: 0 } },
+    ctx: { from: "r4", now: 0, attrs: { partLength: lengths.part } },
+  };
+  const entries = () => Array(1000).fill("x".repeat(1021));
+  const counts = [0, 1024, 40 * 1024, 1 << 20, 0].map((grown) => {
+    countEntry(supply, grown);
+    return supplyAfter(step, { after: 0 }, { op: 0, application: [] }, entries, false).entries
+      .length;
+  });
+  assertEquals(counts, [48, 48, 120, Math.floor(lengths.part / 1024), 48]);
+});
