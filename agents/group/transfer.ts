@@ -277,7 +277,7 @@ export interface Supply {
   /** How many characters of entries were executed since the last checkpoint. */
   uncoveredLength: number;
   /** The same since the start of the replica. */
-  executedLength: number;
+  executedLength?: number;
   /** When a checkpoint last covered only a part of those. */
   caughtUpAt?: number;
 }
@@ -350,7 +350,7 @@ export function newSupply(): Supply {
 
 /** Counts an executed entry of `length` characters. */
 export function countEntry(supply: Supply, length: number): void {
-  supply.executedLength += length;
+  supply.executedLength = (supply.executedLength ?? 0) + length;
   supply.lengths.push(length);
   supply.uncoveredLength += length;
 }
@@ -430,7 +430,7 @@ export function supplyAfter<E>(
   const { journal, version = 1 } = step.machine;
   const namesSource = journal !== undefined || version > 1;
   const isGentle = journal !== undefined && !isForMember;
-  const { executedLength } = supply;
+  const { executedLength = 0 } = supply;
   const grown = executedLength - (supply.readers.get(from)?.executedLength ?? executedLength);
   const size = Math.min(partLengthOf(step), isGentle ? newcomerPartLength : Infinity);
   const offered = after < base
