@@ -31,7 +31,7 @@ function runWithStraggler(cutAt: number, types: Trial["types"] = {}) {
     staging.onEntered = (box, progress) => {
       onEntered(box, progress);
       const hasCome = cutAt === 0 ? box !== c : box === c;
-      if (phase === "whole" && hasCome && progress.stage === Math.max(0, cutAt)) {
+      if (phase === "whole" && hasCome && progress.stage === cutAt) {
         phase = "cut";
         cutOff(c, c);
       }

@@ -203,7 +203,7 @@ export function makeGobbyServer(
         step(state, ctx, () => {});
       },
     } as object,
-    onStop: (state, ctx) => step(state, ctx, () => leave(leaseOf(state, ctx, rules))),
+    onStop: (state, ctx) => step(state, ctx, ({ lease }) => leave(lease)),
     status(state, ctx) {
       const { phase, term } = state;
       if (phase === "serving") return { master: true, term };

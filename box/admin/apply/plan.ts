@@ -50,6 +50,7 @@ export interface Planned {
   readonly shown: GridPlan;
   readonly stages: Plan["stages"];
   readonly needs: readonly Need[];
+  readonly groups: ReturnType<typeof groupsIn>;
 }
 
 export function planOf(
@@ -72,7 +73,8 @@ export function planOf(
     deletes: plan.losses,
     refusals: refusals.map(({ found, advice }) => ({ found, advice })),
   };
-  return { from, to, shown, stages, needs: needsOf(from, to, definitions) };
+  const groups = groupsIn({ from: from.grid, stages });
+  return { from, to, shown, stages, needs: needsOf(from, to, definitions), groups };
 }
 
 function refusalOfLength({ version: { file, text } }: Side): Refusal[] {
@@ -124,8 +126,7 @@ const stayingIn = ({ from, to }: Planned): BoxId[] =>
  * 2. C returns. Its replica has the name of one in the new group, and the log of the old one.
  */
 export function needsAfter(planned: Planned, last: Change | undefined): readonly Need[] {
-  const { begun } = groupsIn({ from: planned.from.grid, stages: planned.stages });
-  const group = last?.ended.find((each) => begun.has(each));
+  const group = last?.ended.find((each) => planned.groups.begun.has(each));
   if (group === undefined) return planned.needs;
   const boxes = stayingIn(planned);
   const why = `to forget an earlier ${describeGroup(group)}`;
@@ -138,8 +139,7 @@ export function changeAfter(
   last: Change | undefined,
   disks: Change["disks"],
 ): Change {
-  const { from, to, stages } = planned;
-  const { ended } = groupsIn({ from: from.grid, stages });
+  const { from, to, stages, groups: { ended } } = planned;
   const isKnownToAll = stayingIn(planned).every((box) => box in disks);
   return {
     number: (last?.number ?? 0) + 1,
