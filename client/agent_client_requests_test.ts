@@ -8,6 +8,7 @@ import { withParts } from "../agents/replicated/definitions.ts";
 import { Box } from "../box/box.ts";
 import { parseGrid } from "../core/config/parse.ts";
 import { defineAgent } from "../core/define.ts";
+import type { AgentDefinition } from "../core/definition.ts";
 import type { AnyMessage } from "../core/agent.ts";
 import { requestTagOf } from "../core/tags.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
@@ -64,7 +65,8 @@ async function start(count: number) {
   const agents = { till: { type: "till", ...place } };
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
   assert(grid !== undefined);
-  const definitions = withParts(new Map([["till", till], ["vr_client", vrClient]]), grid);
+  const own = new Map<string, AgentDefinition>([["till", till], ["vr_client", vrClient]]);
+  const definitions = withParts(own, grid);
   const transport = new MemoryNetwork();
   /** The messages of clients, with the box that they went through. */
   const seen: { box: string; message: AnyMessage }[] = [];
