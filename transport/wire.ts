@@ -107,8 +107,7 @@ export function parseFrame(line: string, dialect: Dialect): Frame | NoFrame {
 /** Parses the lines of one link, as {@linkcode parseFrame} does. Faster, since most mail has the names of the mail before. */
 export class FrameReader {
   readonly #dialect: Dialect;
-  /** The last line of mail up to its message, and the names in it. */
-  #last: { readonly head: string; readonly from: AgentId; readonly to: AgentId } | undefined;
+  #last: Head | undefined;
 
   constructor(dialect: Dialect) {
     this.#dialect = dialect;
@@ -116,17 +115,33 @@ export class FrameReader {
 
   read(line: string): Frame | NoFrame {
     const last = this.#last;
-    if (last !== undefined && line.slice(0, last.head.length) === last.head) {
-      const message = parseMessage(line.slice(last.head.length));
-      if (message) return { kind: "mail", envelope: { from: last.from, to: last.to, message } };
+    if (last !== undefined && line.slice(0, last.text.length) === last.text) {
+      const { from, to, port } = last;
+      const rest = line.slice(last.text.length);
+      const message = port === undefined ? parseMessage(rest) : { type: "text", port, text: rest };
+      if (message) return { kind: "mail", envelope: { from, to, message } };
     }
     const frame = parseFrame(line, this.#dialect);
-    if (frame.kind === "mail") {
-      const { from, to } = frame.envelope;
-      this.#last = { head: mailHead(from, to), from, to };
-    }
+    if (frame.kind === "mail") this.#last = headOf(line, frame.envelope);
     return frame;
   }
+}
+
+/** A line of mail up to its message or its text, and what that part says. */
+interface Head extends Pick<Envelope, "from" | "to"> {
+  readonly text: string;
+  /** Only a `msg` has one. */
+  readonly port: number | undefined;
+}
+
+function headOf(line: string, { from, to, message }: Envelope): Head {
+  return line.startsWith("msg ") && isText(message)
+    ? { text: textHead(from, to, message.port), from, to, port: message.port }
+    : { text: mailHead(from, to), from, to, port: undefined };
+}
+
+function textHead(from: AgentId, to: AgentId, port: number): string {
+  return `msg ${from} ${to} ${port} `;
 }
 
 /** A line of mail is this, followed by its message as JSON. */
@@ -160,7 +175,7 @@ export function formatFrame(frame: Frame, dialect: Dialect): string {
   const { from, to, message } = frame.envelope;
   // From an agent named "chatroom", a `msg` would be read as a broadcast.
   return isText(message) && from !== messageWord
-    ? `msg ${from} ${to} ${message.port} ${flat(message.text)}`
+    ? textHead(from, to, message.port) + flat(message.text)
     : mailHead(from, to) + JSON.stringify(message);
 }
 

@@ -232,7 +232,11 @@ Deno.test("FrameReader.read() reads every line as parseFrame() does, whatever ca
   const lines = [
     ...['{"type":"x"}', '{"type":"y","n":-0}', '{"type":1}', "[]", "{", ""]
       .flatMap((rest) => ["mail a b", "mail a bc", "mail b a"].map((head) => `${head} ${rest}`)),
-    ...["msg a b 1 hi", "ping a", "mail a b"],
+    ...["", " ", " hi", "  hi there ", "2 hi", ' {"type":"x"}']
+      .flatMap((rest) => ["msg a b 1", "msg a b 01", "msg a bc 1"].map((head) => head + rest)),
+    ...['{"type":"text","port":1,"text":"hi"}', "1 hi"]
+      .flatMap((rest) => ["mail chatroom b ", "msg chatroom b "].map((head) => head + rest)),
+    ...["ping a", "mail a b"],
   ];
   for (const dialect of ["grid", "numeric"] as const) {
     for (const before of lines) {

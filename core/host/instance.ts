@@ -195,9 +195,9 @@ export class AgentInstance {
 
   /** The field that a message of this type must have. An answer or a failure goes to the entity that has asked. */
   #keyedBy(type: string): string | undefined {
-    const { keyedBy, asks = {} } = this.definition;
-    const isOfHost = type === failureType || type === subscribeType;
-    return isOfHost || Object.values(asks).includes(type) ? undefined : keyedBy;
+    const { keyedBy, asks } = this.definition;
+    if (keyedBy === undefined || type === failureType || type === subscribeType) return undefined;
+    return Object.values(asks ?? {}).includes(type) ? undefined : keyedBy;
   }
 
   /** The full check of a message that the quick one has not accepted: what is wrong with it, or undefined. */
