@@ -1,7 +1,6 @@
 // What a starting box runs first, and whether its data allow that. change/starting_point.ts decides which grid it is.
 
 import { join } from "@std/path";
-import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { boxItself, isFinished, isSteward, standingBy, stewardOn } from "../../core/change.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { agentsOf, byPresentNames } from "../../core/grid.ts";
@@ -160,6 +159,7 @@ async function startInStage(
   const plain = await deploy(stage.loaded, box, { ...start, activities });
   if (progress === undefined || progress.stage === standingBy) return plain;
   const { discardedOf, founding, markReplicas, pastOf } = await import("./change/stage_data.ts");
+  const { hasTakenPart } = await import("../../agents/stored_replica.ts");
   const disk = { box, folder: join(start.folder, "journal") };
   const past = await pastOf(disk, progress, { grid: own.grid, version: versionOf(own) }, grid);
   const discarded = discardedOf(stage, box, onDisk.keys(), past);

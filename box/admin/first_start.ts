@@ -2,7 +2,6 @@
 
 import { join } from "@std/path";
 import { asNew, strangersIn } from "../../agents/new_group.ts";
-import { hasTakenPart } from "../../agents/stored_replica.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
@@ -18,6 +17,9 @@ import type { CheckedGrid, LoadedGrid, RunnableGrid } from "./load.ts";
 import type { Witnesses } from "./lost_disk.ts";
 
 type Images = ReadonlyMap<AgentId, DurableImage>;
+
+/** It brings VR, Paxos and Gobby's machine with it, so only a box with data of a replica loads it. */
+const loadStoredReplica = () => import("../../agents/stored_replica.ts");
 
 const notMoved = (name: string, isNew: string) =>
   `"${name}" has not moved to its "boxes" yet; use ${isNew} for their first start, which keeps all data`;
@@ -44,6 +46,7 @@ export async function requireBegun(
   const dataOf = async (box: BoxId) =>
     byPresentNames(await readData(realFiles, journalOf(box)).catch(() => []), grid);
   for (const former of grid.agents.values().filter(({ type }) => roleOf(type) === "former")) {
+    const { hasTakenPart } = await loadStoredReplica();
     const name = groupOf(former.id);
     const replicas = members.filter(({ id }) => groupOf(id) === name);
     // Mostly this spares reading the journals.
@@ -93,9 +96,11 @@ export async function beginReplicas(
   { box, folder, images, isNew, warn }: Start,
   witnesses: Witnesses,
 ): Promise<Grid> {
+  const here = strangersIn(grid, definitions).filter((replica) => replica.box === box);
+  const stored = here.some(({ id }) => images.has(id)) ? await loadStoredReplica() : undefined;
   const { withData = [], empty = [] } = Object.groupBy(
-    strangersIn(grid, definitions).filter((replica) => replica.box === box),
-    (replica) => hasTakenPart(replica, definitions, images) ? "withData" : "empty",
+    here,
+    (replica) => stored?.hasTakenPart(replica, definitions, images) ? "withData" : "empty",
   );
   // A replica that has only waited relies on no promise, but earlier releases have counted the requests that it got.
   forgetHeard(folder, foundersOf(empty.filter(({ id }) => images.has(id))));
