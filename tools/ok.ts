@@ -25,7 +25,7 @@ const TESTS: Readonly<Record<string, RegExp>> = {
   "other unit tests": /^(?!(client|cli|box|transport|agents|sim|tests|master\/bench)\/)/,
   "golden and property tests":
     /^tests\/(golden|property)\/|^tests\/releases\/(data_machines|api_test)|^tests\/long\/(linearizable|gobby_machine|long_history)/,
-  "type tests": /^tests\/types_test\.ts$/,
+  "tests of types and imports": /^tests\/(types|box_imports)_test\.ts$/,
   "smoke test": /^tests\/smoke\/box_test\.ts$/,
 };
 
