@@ -11,7 +11,8 @@ import { open } from "../machine/sessions.ts";
 import { checkpointLength, type Command, type Entry, type Outcome } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
 import type { GroupApplication, GroupVolatile, Step } from "./step.ts";
-import { cutLengths, type Fetched, fetchedState, releaseSupply } from "./transfer.ts";
+import { cutLengths, releaseSupply } from "./supply.ts";
+import { type Fetched, fetchedState } from "./transfer.ts";
 
 /** A RECONFIGURATION of the current epoch. */
 export type Reconfiguration = DeepReadonly<Extract<Command, { kind: "reconfigure" }>>;

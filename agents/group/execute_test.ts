@@ -5,7 +5,7 @@ import { checkpointIfDue, copyCheckpoint, executeOnce } from "./execute.ts";
 import { checkpointLength, type Entry } from "./protocol.ts";
 import { groupRules } from "./rules.ts";
 import type { Step } from "./step.ts";
-import { countEntry, newSupply, partOfCheckpoint, type Supply } from "./transfer.ts";
+import { countEntry, newSupply, partOfCheckpoint, type Supply } from "./supply.ts";
 
 Deno.test("executeOnce() executes each request once, in whatever order the log has them", () => {
   const application = { state: { total: 0 }, sessions: new Map() as Sessions };

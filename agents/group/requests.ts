@@ -10,7 +10,7 @@ import { mayRead } from "./lease.ts";
 import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./protocol.ts";
 import { readAll, share } from "./shared_entry.ts";
 import { applicationOf, isMember, type Step } from "./step.ts";
-import { partLengthOf } from "./transfer.ts";
+import { partLengthOf } from "./supply.ts";
 
 /**
  * A request from a client, or one that another replica forwards. A replica that does not lead tells the client who does.

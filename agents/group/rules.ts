@@ -4,7 +4,7 @@
 import { copyData, type Json } from "../../core/data/data.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
 import { judge, type Mark, remember } from "../machine/sessions.ts";
-import { isEncoding, type Supply } from "./transfer.ts";
+import { isEncoding, type Supply } from "./supply.ts";
 
 /**
  * See the top of this file.

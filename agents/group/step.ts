@@ -12,7 +12,7 @@ import type { Sessions } from "../machine/sessions.ts";
 import type { ReplicaAttrs } from "./attrs.ts";
 import type { Command, Entry, GroupMessage, Member, ReplicaProtocol } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
-import { newSupply, type Supply } from "./transfer.ts";
+import { newSupply, type Supply } from "./supply.ts";
 
 /** The replicated state: the same decisions give the same state on every replica. */
 export interface GroupApplication {

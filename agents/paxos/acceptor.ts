@@ -5,7 +5,7 @@ import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
 import { noteElection } from "../group/delay.ts";
 import { promise as promiseLease, promisedMs } from "../group/lease.ts";
-import { partLengthOf } from "../group/transfer.ts";
+import { partLengthOf } from "../group/supply.ts";
 import { type Ballot, isSameBallot } from "./ballot.ts";
 import { configurationOf, hearBallot, hearLeader, isAcceptor, type Step } from "./leadership.ts";
 import { learnUpTo, writeDecisions } from "./learn.ts";

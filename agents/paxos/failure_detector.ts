@@ -21,7 +21,7 @@ import {
 } from "../group/leader.ts";
 import { takeGrant } from "../group/lease.ts";
 import { isMember } from "../group/step.ts";
-import { releaseSupply } from "../group/transfer.ts";
+import { releaseSupply } from "../group/supply.ts";
 import { grant } from "./acceptor.ts";
 import { isSameBallot } from "./ballot.ts";
 import { startScout } from "./leader.ts";

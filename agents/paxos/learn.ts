@@ -6,6 +6,7 @@ import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { agentAfterRest, isNewcomer, putsOffAsking } from "../group/newcomer.ts";
 import { applicationOf, isMember } from "../group/step.ts";
+import { supplyAfter } from "../group/supply.ts";
 import {
   countAnswer,
   fetchedCopy,
@@ -13,7 +14,6 @@ import {
   newInquiry,
   nextToAsk,
   partsToAsk,
-  supplyAfter,
   takePart,
 } from "../group/transfer.ts";
 import { withholdsCheckpoint } from "../group/versions.ts";

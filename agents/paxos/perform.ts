@@ -5,7 +5,7 @@ import { assert } from "../../core/error.ts";
 import { checkpointIfDue, executeFrom, reply, takeWaiting } from "../group/execute.ts";
 import { checkpointLength, type Entry, type Outcome } from "../group/protocol.ts";
 import { applicationOf } from "../group/step.ts";
-import { countEntry, cutLengths, entriesToKeep } from "../group/transfer.ts";
+import { countEntry, cutLengths, entriesToKeep } from "../group/supply.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { configurationOf, type Step } from "./leadership.ts";
 import { writeDecisions } from "./learn.ts";

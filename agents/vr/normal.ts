@@ -18,7 +18,7 @@ import { onPatienceEnd } from "../group/leader.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
-import { countEntry, entriesToKeep, releaseSupply } from "../group/transfer.ts";
+import { countEntry, entriesToKeep, releaseSupply } from "../group/supply.ts";
 import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
 import { entryAt, opNumber } from "./state.ts";

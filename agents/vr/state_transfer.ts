@@ -7,6 +7,7 @@ import { beginPatience } from "../group/leader.ts";
 import { agentAfterRest, isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { isMember, othersOf } from "../group/step.ts";
+import { supplyAfter } from "../group/supply.ts";
 import {
   type CheckpointPart,
   countAnswer,
@@ -16,7 +17,6 @@ import {
   newInquiry,
   nextToAsk,
   partsToAsk,
-  supplyAfter,
   takePart,
 } from "../group/transfer.ts";
 import { withholdsCheckpoint } from "../group/versions.ts";

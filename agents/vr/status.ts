@@ -8,7 +8,7 @@ import type { ReplicaAttrs } from "../group/attrs.ts";
 import { beginPatience } from "../group/leader.ts";
 import { dropRequests } from "../group/requests.ts";
 import { othersOf, type Step as GroupStep } from "../group/step.ts";
-import { partLengthOf } from "../group/transfer.ts";
+import { partLengthOf } from "../group/supply.ts";
 import type { Vr, VrProtocol } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
 import { opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";

@@ -14,7 +14,8 @@ import {
 } from "../group/leader.ts";
 import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
-import { cutLengths, fetchedCopy } from "../group/transfer.ts";
+import { cutLengths } from "../group/supply.ts";
+import { fetchedCopy } from "../group/transfer.ts";
 import { codeReport } from "../group/versions.ts";
 import { commitTo } from "./normal.ts";
 import type { Entry, Vr } from "./protocol.ts";
