@@ -6,6 +6,7 @@ import type { InstanceStatus } from "../core/host/instance.ts";
 import type { Grid } from "../core/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import { agentOfGroup, formerOf, groupOf } from "../core/parts.ts";
+import { isMajority } from "../core/majority.ts";
 
 /** An agent of the box, as its host describes it. */
 export interface AgentCondition {
@@ -35,8 +36,8 @@ export function readinessOf(
   const boxOf = (id: AgentId) => grid.agents.get(id)?.box;
   const isDown = (box: BoxId | undefined) => box === undefined || down.has(box);
   const lacksMajority = (ids: readonly AgentId[]) => {
-    const boxes = ids.map(boxOf);
-    return boxes.length > 0 && 2 * boxes.filter(isDown).length >= boxes.length;
+    const up = ids.filter((id) => !isDown(boxOf(id)));
+    return ids.length > 0 && !isMajority(up.length, ids.length);
   };
   const needsOthers = ({ agent, members }: AgentCondition) => {
     const group = groupOf(agent);

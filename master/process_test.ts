@@ -1,16 +1,9 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { type LaunchCommand, startServer } from "./process.ts";
+import { eventually } from "../tests/eventually.ts";
 
 function shell(script: string, supervised: boolean): LaunchCommand {
   return { command: "sh", args: ["-c", script], supervised };
-}
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!await condition()) {
-    if (performance.now() > deadline) throw new Error("Not within 60 s");
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 async function isRunning(pid: number): Promise<boolean> {
@@ -25,7 +18,7 @@ for (const supervised of [true, false]) {
 
   Deno.test(`startServer: ${kind} that ends is noticed, with its code and last words`, async () => {
     const server = startServer(shell("echo no room >&2; exit 3", supervised));
-    await until(() => server.ending !== undefined);
+    await eventually("the server has ended", () => server.ending !== undefined);
     assertEquals(server.ending, "ended with code 3");
     assertEquals(await server.lastOutput(), "no room");
     await server.kill();
@@ -36,7 +29,7 @@ for (const supervised of [true, false]) {
     const lines: string[] = [];
     const script = "echo one; echo two >&2; printf three >&2; exit 1";
     const server = startServer(shell(script, supervised), { onLine: (line) => lines.push(line) });
-    await until(() => server.ending !== undefined);
+    await eventually("the server has ended", () => server.ending !== undefined);
     await server.kill();
     // Lines on different outputs have no defined order.
     assertEquals(lines.sort(), ["one", "three", "two"]);
@@ -45,7 +38,7 @@ for (const supervised of [true, false]) {
   Deno.test(`startServer: keeps no more than the last 2 kB of ${kind}`, async () => {
     const script = "seq 1 100000 >&2; exit 1";
     const server = startServer(shell(script, supervised));
-    await until(() => server.ending !== undefined);
+    await eventually("the server has ended", () => server.ending !== undefined);
     const words = await server.lastOutput();
     await server.kill();
     assertMatch(words, /99999\n100000$/);
@@ -66,12 +59,12 @@ Deno.test("startServer: a script of others may put its server into the backgroun
   const server = startServer(shell("sleep 1000 & echo $! >&2; cat", false), {
     onLine: (line) => lines.push(line),
   });
-  await until(() => lines.length === 1);
+  await eventually("a line has come", () => lines.length === 1);
   const pid = Number(lines[0]);
   assertEquals(server.ending, undefined);
   assertEquals(await isRunning(pid), true);
   await server.kill();
-  await until(async () => !await isRunning(pid));
+  await eventually("the process is gone", async () => !await isRunning(pid));
 });
 
 Deno.test("startServer: who escapes from the group does not keep kill() waiting", async () => {
@@ -85,7 +78,7 @@ Deno.test("startServer: who escapes from the group does not keep kill() waiting"
     ],
     supervised: false,
   }, { onLine: (line) => lines.push(line) });
-  await until(() => lines.length === 1);
+  await eventually("a line has come", () => lines.length === 1);
   await server.kill();
   assertEquals(await isRunning(Number(lines[0])), true);
   Deno.kill(Number(lines[0]), "SIGKILL");
@@ -107,7 +100,7 @@ Deno.test("startServer: gives a server its environment and its folder", async ()
     const server = startServer({ ...command, env: { MARK: "here" } }, {
       onLine: (line) => lines.push(line),
     });
-    await until(() => server.ending !== undefined);
+    await eventually("the server has ended", () => server.ending !== undefined);
     await server.kill();
   }
   const path = await Deno.realPath(folder);

@@ -1,6 +1,7 @@
 // How a vr_client changes its group: for a caller, or so that the group takes in the replica on its own box.
 
 import type { AgentId } from "../../core/id.ts";
+import { isMajority } from "../../core/majority.ts";
 import { proceed } from "./client_calls.ts";
 import { endInquiry, locate, stopLocating } from "./client_inquiries.ts";
 import { callsMax, type Client, type ClientContext, type InquiryCall } from "./client_state.ts";
@@ -79,7 +80,7 @@ export function renew(state: Client, own: GroupMessage<"group">, ctx: ClientCont
   // of a single box could leave no replica that reaches a majority.
   const isNew = others.length === members.length;
   const reached = others.filter(({ agent }) => state.reached.has(agent));
-  if (isNew && 2 * reached.length <= others.length) return;
+  if (isNew && !isMajority(reached.length, others.length)) return;
   const replicas = [
     ...others.filter(({ agent }) => agent === primary),
     ...others.filter(({ agent }) => agent !== primary),

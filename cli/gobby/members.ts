@@ -24,7 +24,7 @@ export function showMembers({ epoch, primary, replicas }: GroupMembers): string 
 function hintFor(replicas: readonly GroupReplica[]): string[] {
   const members = replicas.filter(({ isMember }) => isMember);
   const lost = members.filter(({ state }) => state === "lost");
-  if (2 * lost.length < members.length) return [];
+  if (isMajority(members.length - lost.length, members.length)) return [];
   return [
     "Most replicas have lost their disks, so the group cannot add any. If it has never run, stop all",
     'boxes, and start them with --new. Otherwise read "A lost majority" in docs/recovery.md.',

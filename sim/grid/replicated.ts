@@ -14,6 +14,7 @@ import type { Groups } from "../faults/schedule.ts";
 import { differenceOf } from "../world/difference.ts";
 import type { World } from "../world/world.ts";
 import { digestOf } from "../../core/data/digest.ts";
+import { isMajority, majorityOf } from "../../core/majority.ts";
 
 // What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
 // survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.
@@ -168,7 +169,7 @@ export class GroupJudge<S extends JudgedState> {
       return member.agent !== agent && state?.durable.incarnation === member.incarnation &&
         configurationOf(state)?.epoch === latest.epoch && isWhole(state);
     });
-    return 2 * whole.length > latest.members.length;
+    return isMajority(whole.length, latest.members.length);
   }
 }
 
@@ -241,12 +242,12 @@ export function groupsIn(grid: Grid): Groups | undefined {
 function quorumOf({ boxes: homes }: Home): Quorum {
   const boxes = [...homes.values()];
   const hasGrown = [...homes.keys()].some((id) => replicaPartOf(id)?.founders !== boxes.length);
-  return hasGrown ? { boxes, size: boxes.length } : majorityOf(boxes);
+  return hasGrown ? { boxes, size: boxes.length } : mostOf(boxes);
 }
 
 /** Most of these boxes. */
-export function majorityOf(boxes: readonly string[]): Quorum {
-  return { boxes, size: Math.floor(boxes.length / 2) + 1 };
+export function mostOf(boxes: readonly string[]): Quorum {
+  return { boxes, size: majorityOf(boxes.length) };
 }
 
 /** The boxes whose disks have only data of replicas. */
@@ -327,7 +328,7 @@ export class Replicated {
       ...this.#homes.filter(({ agent }) => !isSpare(agent))
         .map(quorumOf),
       ...plainAgents(this.#world.grid, this.#homes).filter(({ id }) => !isSpare(id))
-        .map(({ box }) => majorityOf([box])),
+        .map(({ box }) => mostOf([box])),
     ];
     for (const box of boxes) {
       if (random() < 0.5) continue;

@@ -6,6 +6,7 @@ import type { Envelope } from "../../core/envelope.ts";
 import { agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";
+import { eventually } from "../eventually.ts";
 
 /** What a talker has heard. */
 export interface TalkerReport {
@@ -46,8 +47,8 @@ export class Asker {
   }
 
   /** Resolves once every box has greeted. */
-  linked(withinMs: number): Promise<void> {
-    return until("every box is linked", () => this.#up.every((up) => up), withinMs);
+  async linked(withinMs: number): Promise<void> {
+    await eventually("every box is linked", () => this.#up.every((up) => up), withinMs);
   }
 
   /** Has numbers stored until `signal` aborts; returns how many were acknowledged. */
@@ -73,7 +74,7 @@ export class Asker {
   async reports(): Promise<TalkerReport[]> {
     this.#reports.clear();
     const all = () => this.#reports.size === this.#links.length;
-    await until("every talker reports", () => {
+    await eventually("every talker reports", () => {
       for (const index of this.#links.keys()) {
         if (!this.#reports.has(index)) this.#tell(index, `talker${index}`, { type: "report" });
       }
@@ -85,7 +86,7 @@ export class Asker {
   /** How many numbers the keeper has. Asks until it answers, with a number that it will not store. */
   async found(): Promise<number> {
     const answers = this.#answers;
-    await until("the keeper answers", () => {
+    await eventually("the keeper answers", () => {
       this.#tell(0, "keeper", { type: "keep", number: Number.MAX_SAFE_INTEGER });
       return this.#answers > answers;
     }, 30_000);
@@ -105,15 +106,6 @@ export class Asker {
       const report = { heard: Number(heard), lost: Number(lost), disorder: Number(disorder) };
       this.#reports.set(index, report);
     }
-  }
-}
-
-/** Polls `condition`, and fails with `what` after `withinMs`. */
-async function until(what: string, condition: () => boolean, withinMs: number): Promise<void> {
-  const deadline = performance.now() + withinMs;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`Not within ${withinMs} ms: ${what}`);
-    await pause(20);
   }
 }
 

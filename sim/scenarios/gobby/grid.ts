@@ -19,7 +19,7 @@ import { gobbyAsker } from "./actor.ts";
 import { vrAsker } from "../group/asker.ts";
 import type { Quorum } from "../../faults/injector.ts";
 import type { Stage } from "../../runs/scenario.ts";
-import { majorityOf } from "../../grid/replicated.ts";
+import { mostOf } from "../../grid/replicated.ts";
 import { Group } from "../group/scenario.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { PaxosWatch } from "../paxos/judge.ts";
@@ -152,7 +152,7 @@ const membersMin = 2;
 
 /** The boxes of the founders, and how many of them a quorum has. */
 export function foundersOf({ wide }: Pick<GroupSizes, "wide">): Quorum {
-  return majorityOf(namesOf("s", 3 + 2 * wide).map(boxOf));
+  return mostOf(namesOf("s", 3 + 2 * wide).map(boxOf));
 }
 
 /** The group of a run, and its replicas and spares. Each is on the box of a server. */

@@ -5,7 +5,7 @@ import { vrClient } from "../../../agents/group/client.ts";
 import { counterModel, kvModel } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { defineScenario, type Scenario } from "../../runs/scenario.ts";
-import { majorityOf } from "../../grid/replicated.ts";
+import { mostOf } from "../../grid/replicated.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { callerOf, groupSizes, groupTimes } from "./scenario.ts";
 import { playOf } from "../../grid/workload.ts";
@@ -53,7 +53,7 @@ export function comparedScenario(name: string, definition: AgentDefinition): Sce
     definitions: [definition, vrClient, vrAsker],
     exposure({ replicas }) {
       const boxes = namesOf("r", replicas).map(boxOf);
-      return { victims: boxes, quorum: majorityOf(boxes) };
+      return { victims: boxes, quorum: mostOf(boxes) };
     },
     ...groupTimes,
     safetyMs: [2000, 4000],

@@ -15,7 +15,7 @@ import { lengthsOfSize, lineSizes, watchLines } from "./line_watch.ts";
 import { modelOf } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import type { Exposure, Play, Scenario, Sizes, Stage } from "../../runs/scenario.ts";
-import { type Judge, majorityOf } from "../../grid/replicated.ts";
+import { type Judge, mostOf } from "../../grid/replicated.ts";
 import { Caller, Typist } from "../../grid/typist.ts";
 import type { World } from "../../world/world.ts";
 import { playOf } from "../../grid/workload.ts";
@@ -96,7 +96,7 @@ function replicasOf(
 
 /** The boxes of the founders, and how many of them a quorum has. */
 function foundersOf(sizes: GroupSizes): Quorum {
-  return majorityOf(replicasOf(sizes).founders.map(boxOf));
+  return mostOf(replicasOf(sizes).founders.map(boxOf));
 }
 
 /** The protocol: the type of the replicas, and attrs that only they have. */
