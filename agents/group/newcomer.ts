@@ -22,6 +22,14 @@ export function onReview(step: Step): void {
   });
 }
 
+/** Whether the group, as far as `replica` knows it, names it with another incarnation, as after a lost disk. */
+export function waitsToBeTakenIn(
+  replica: AgentId,
+  { incarnation, members }: Pick<GroupMessage<"standing">, "incarnation" | "members">,
+): boolean {
+  return members.some((each) => each.agent === replica && each.incarnation !== incarnation);
+}
+
 /** Members follow their leader anyway, and only take note of who leads next. */
 export function onCatchUp(step: Step, message: GroupMessage<"catchUp">): void {
   const { state, consensus } = step;

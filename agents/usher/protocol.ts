@@ -74,7 +74,10 @@ export const parts = {
   protocol,
   timers: ["tick"],
   init: () => ({
+    /** When `waitMs` began. */
     startedAt: 0,
+    /** The replicas of this box that wait to be taken in. */
+    outsiders: new Set<AgentId>(),
     /** What the replicas of this box have said since the last tick. */
     standings: new Map<AgentId, Standing>(),
     /** Set while it is the chief. */

@@ -6,6 +6,7 @@
 
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { usherType } from "../../core/parts.ts";
+import { waitsToBeTakenIn } from "../group/newcomer.ts";
 import { callRoll, onPresent, onReply } from "./chief.ts";
 import { parts } from "./protocol.ts";
 
@@ -26,6 +27,10 @@ export const usher: AgentDefinition = defineAgent({
     standing(state, { type: _, ...standing }, ctx) {
       if (!ctx.attrs.replicas.includes(ctx.from)) return;
       state.standings.set(ctx.from, standing);
+      // Gobby's server sits out another lease then (../gobby/server/lost_disk.ts). So does one whose replica takes the
+      // name of an earlier member. If the next leg began meanwhile, there would be no master until that is over.
+      if (waitsToBeTakenIn(ctx.from, standing)) state.outsiders.add(ctx.from);
+      else if (state.outsiders.delete(ctx.from)) state.startedAt = ctx.now;
       if (standing.leads) callRoll(state, standing, ctx);
       else if (state.reign?.replica === ctx.from) state.reign = undefined;
     },

@@ -112,3 +112,25 @@ Deno.test("an usher counts only once it has waited", () => {
   chief.run(200, { 2: {}, 4: {} });
   assertEquals(chief.acts, ["ovid.done"]);
 });
+
+Deno.test("an usher waits anew once its replica no longer looks as if it had lost its disk", () => {
+  const after = [{ usher: "u1", member: "r1" }];
+  const attrs = { task: "go", leg: 5, steward: "steward", replicas: ["r1"], before: [], after };
+  const host = makeHost({ u1: { type: usherType, attrs: { ...attrs, waitMs: 1000 } } }, [usher], {
+    isGuest: (id) => id !== "u1",
+  });
+  host.boot(0);
+  const hasWaited = (now: number, members: typeof old) => {
+    const place = { epoch: 1, view: 0, position: 100 };
+    const standing = { ...place, members, incarnation: 8, leads: false, votes: false };
+    const { sends } = host.step(now, [
+      mail("r1", "u1", { type: "standing", ...standing }),
+      mail("u4", "u1", { type: "roll", leg: 5, leader: "r4", successor: "r1", ...place }),
+    ]);
+    return sends.find(({ message }) => message.type === "present")?.message.hasWaited;
+  };
+  // The chief may be the only one that can take the replica in, so it is not held up meanwhile.
+  assertEquals([500, 1000].map((now) => hasWaited(now, old)), [false, true]);
+  const others = membersOf("r4", "r5", "r6");
+  assertEquals([2000, 2999, 3000].map((now) => hasWaited(now, others)), [false, false, true]);
+});

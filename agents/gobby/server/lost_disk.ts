@@ -7,11 +7,13 @@
 // So the server abstains while its replica waits to be taken in again. Only the present group can end that wait, and
 // its boxes tell of the change. One more lease gives the server's box the time to follow them.
 
+import { waitsToBeTakenIn } from "../../group/newcomer.ts";
 import { startAcceptor } from "../../lease/acceptor.ts";
 import type { ServerMessage } from "../protocol.ts";
 import type { ServerContext, ServerStep } from "./state.ts";
 
-const reviewMs = 200;
+/** As often as an usher looks, which works out from the same standing when this server votes again. */
+const reviewMs = 50;
 
 export function askForStanding(ctx: ServerContext): void {
   if (ctx.attrs.replica !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "review" });
@@ -19,10 +21,10 @@ export function askForStanding(ctx: ServerContext): void {
 
 export function onStanding(
   { state, ctx, lease }: ServerStep,
-  { incarnation, members }: ServerMessage<"standing">,
+  standing: ServerMessage<"standing">,
 ): void {
   if (ctx.from !== ctx.attrs.replica) return;
-  const waits = members.some((each) => each.agent === ctx.from && each.incarnation !== incarnation);
+  const waits = waitsToBeTakenIn(ctx.from, standing);
   if (waits) ctx.setTimer("review", reviewMs);
   else if (state.isReplicaLost) startAcceptor(lease);
   state.isReplicaLost = waits;
