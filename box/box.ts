@@ -128,7 +128,8 @@ export class Box {
     this.#links = new LinksAwaited(box, grid, log);
     const deliver = (envelope: Envelope) => this.#takeInput({ kind: "mail", envelope });
     const dropped = (text: string) => this.#logger.often(text);
-    this.#guests = new Guests({ box, grid: whole, definitions, dropped, deliver });
+    const isUnsettled = () => options.stewardship?.isUnsettled === true;
+    this.#guests = new Guests({ box, grid: whole, definitions, dropped, deliver, isUnsettled });
     this.#membership = new Membership({ self: box, numeric: dialect === "numeric" });
     this.#garbage = new Garbage(options.collector, seededRandom(deriveSeed(seed, "garbage")));
     const network: Network = {

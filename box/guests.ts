@@ -22,6 +22,8 @@ export interface GuestsOptions {
   readonly definitions: ReadonlyMap<string, Pick<AgentDefinition, "fromClients">>;
   /** Says which mail was dropped, and why. */
   readonly dropped: (text: string) => void;
+  /** Whether the grid is changing. A client may then hear of an agent a moment before this box has it, and asks again. */
+  readonly isUnsettled?: () => boolean;
   /** Mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
 }
@@ -114,6 +116,7 @@ export class Guests {
     const why = this.#refusalOf(envelope);
     if (why === undefined) return this.#options.deliver(envelope);
     const { from, to } = envelope;
+    if (this.#options.isUnsettled?.() && this.#receiverNamed(to) === undefined) return;
     this.#options.dropped(`dropped mail of client ${from} for ${to}, which ${why}`);
   }
 

@@ -108,3 +108,21 @@ Deno.test("a client's message is not nested so deep that an agent could not pass
   send(dataDepthMax - 16);
   assertEquals(reached.length, 1);
 });
+
+Deno.test("mail for an agent that is not here is reported, except while the grid changes", () => {
+  const { grid } = parseGrid(JSON.stringify({ chat: { type: "chat", box: boxA } }), "g.json");
+  const reportsOf = (isUnsettled: boolean) => {
+    const reports: string[] = [];
+    new Guests({
+      box: boxA,
+      grid,
+      definitions: builtIns,
+      dropped: (text) => reports.push(text),
+      deliver() {},
+      isUnsettled: () => isUnsettled,
+    }).hear({ from: agentId("kim"), to: agentId("later"), message: { type: "text" } });
+    return reports;
+  };
+  assertEquals(reportsOf(false), ["dropped mail of client kim for later, which is not here"]);
+  assertEquals(reportsOf(true), []);
+});
