@@ -50,7 +50,7 @@ Deno.test("a family starts the boxes that a change needs on this machine, each o
   assertEquals(family.started, [a, `${b} --join`]);
 });
 
-Deno.test("if nobody waits for them, a family starts only the boxes that stood by when it stopped", async () => {
+Deno.test("unless ovid apply waits, a family starts only the boxes that stood by when it stopped", async () => {
   await using family = familyOf([c]);
   await family.needs([b, c], false);
   assertEquals(family.started, [a, `${c} --join`]);
