@@ -6,7 +6,7 @@ import { eventually } from "../eventually.ts";
 import { freePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
 
 Deno.test("the books of examples/shop agree after the loss of one box, and of all", async () => {
-  const { sold, paid, charged } = await surviveShopping({ kills: 1, customers: 4 });
+  const { sold, paid, charged } = await surviveShopping({ kills: 2, customers: 4 });
   assertEquals([sold, charged], [paid, paid]);
 });
 

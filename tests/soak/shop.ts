@@ -37,7 +37,7 @@ class Customers {
 
   constructor(readonly client: AgentClient<typeof order>, readonly gateway: string) {}
 
-  /** Every other order goes through the gateway, whose box is killed too. Its requests are repeated with their keys. */
+  /** The gateway's box is killed too. Requests by HTTP are repeated with their keys until it is back. */
   async #ask(question: Question, byHttp: boolean): Promise<{ status: string }> {
     if (!byHttp) return await this.client.ask(question);
     const { type, ...fields } = question;
@@ -54,13 +54,12 @@ class Customers {
   }
 
   /** Places one order after the other, and pays for nine in ten. */
-  async shop(): Promise<void> {
+  async shop(byHttp: boolean): Promise<void> {
     while (!this.isClosing) {
       const order = `order ${++this.#count}`;
       const units = randomInteger(this.#random, 1, 9);
       const item = items[this.#count % items.length] ?? "";
       const pays = this.#random() < 0.9;
-      const byHttp = this.#count % 2 === 0;
       const placed = await this.#ask({ type: "place", order, item, units }, byHttp);
       assertEquals(placed.status, "held", order);
       const { status } = pays ? await this.#ask({ type: "pay", order }, byHttp) : placed;
@@ -134,7 +133,10 @@ export async function shopDuring(count: number, disturb: (shop: OpenShop) => Pro
 
   const orders = stack.use(new AgentClient<typeof order>({ agent: "orders", boxes, deadlineMs }));
   const customers = new Customers(orders, `http://127.0.0.1:${grid.agents.web.attrs.port}`);
-  const shopping = Promise.all(Array.from({ length: count }, () => customers.shop()));
+  // Half of them go through the gateway. The others must go on while its box is down.
+  const shopping = Promise.all(
+    Array.from({ length: count }, (_, index) => customers.shop(index % 2 === 1)),
+  );
   const goesOn = async (when: string) => {
     const enough = customers.orders.size + 3 * count;
     const hasEnough = () => customers.orders.size >= enough;
