@@ -27,8 +27,8 @@ export const usher: AgentDefinition = defineAgent({
     standing(state, { type: _, ...standing }, ctx) {
       if (!ctx.attrs.replicas.includes(ctx.from)) return;
       state.standings.set(ctx.from, standing);
-      // Gobby's server sits out another lease then (../gobby/server/lost_disk.ts). So does one whose replica takes the
-      // name of an earlier member. If the next leg began meanwhile, there would be no master until that is over.
+      // A replica that takes the name of an earlier member first looks as if it had lost its disk. When that ends, Gobby's
+      // server sits out another lease (../gobby/server/lost_disk.ts), and the next leg could not elect a master.
       if (waitsToBeTakenIn(ctx.from, standing)) state.outsiders.add(ctx.from);
       else if (state.outsiders.delete(ctx.from)) state.startedAt = ctx.now;
       if (standing.leads) callRoll(state, standing, ctx);
