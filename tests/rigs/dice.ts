@@ -150,7 +150,10 @@ export function listening(tamper: Tamper = (mail) => mail): Workload<"rolls"> {
           events.push(told);
         } else {
           for (const key of told.topic === null ? keys : [told.topic]) {
-            heardOf(agent, told.topic, key).excused = published.get(key) ?? 0;
+            const own = heardOf(agent, told.topic, key);
+            // One shard may tell of a gap before another has answered. Nothing is promised until the topic has started.
+            const hasStarted = told.type === "started" || own.excused !== Infinity;
+            if (hasStarted) own.excused = published.get(key) ?? 0;
           }
         }
       });
