@@ -1,31 +1,27 @@
 import { assert, assertEquals } from "@std/assert";
-import { sideBySide } from "./case_support.ts";
 import { isShort } from "../rigs/short.ts";
 import { eventually } from "../eventually.ts";
 import { join } from "@std/path";
 import { ovid, Running, Workspace } from "./support.ts";
 
-/** Runs benchmarks one after the other. How fast the machine is today does not matter here. */
-async function bench(...names: readonly string[]): Promise<void> {
-  for (const name of names) {
-    const { code, stdout, stderr } = await ovid(["bench", name, "--rounds", "1", "--json"]);
-    assert(code === 0 || code === 1, stderr);
-    const { ovid: ours, ceiling, ratio, verdict } = JSON.parse(stdout);
-    for (const { median } of [ours, ceiling, ratio]) assert(median > 0, stdout);
-    assert(["met", "missed", "void"].includes(verdict), stdout);
-  }
+/** Runs a benchmark. How fast the machine is today does not matter here. */
+async function bench(name: string): Promise<void> {
+  const { code, stdout, stderr } = await ovid(["bench", name, "--rounds", "1", "--json"]);
+  assert((code === 0 || code === 1) && stdout !== "", stderr);
+  const { ovid: ours, ceiling, ratio, verdict } = JSON.parse(stdout);
+  for (const { median } of [ours, ceiling, ratio]) assert(median > 0, stdout);
+  assert(["met", "missed", "void"].includes(verdict), stdout);
 }
 
 Deno.test({
   name: "ovid bench NAME: both sides really run",
   ignore: isShort,
-  fn: (t) =>
-    sideBySide(t, {
-      // These mostly wait.
-      "idle": () => bench("idle"),
-      "memory": () => bench("memory"),
-      "all others": () => bench("text", "typed", "round-trip", "puts", "start"),
-    }),
+  async fn(t) {
+    // One at a time: until its boxes listen, the system may give the ports of one benchmark to another.
+    for (const name of ["idle", "memory", "text", "typed", "round-trip", "puts", "start"]) {
+      await t.step(name, () => bench(name));
+    }
+  },
 });
 
 Deno.test("ovid bench leaves no files after Ctrl-C", async () => {
