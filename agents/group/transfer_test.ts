@@ -7,6 +7,7 @@ import {
   fetchedCopy,
   fetchedState,
   isWhole,
+  lengthUnknown,
   newInquiry,
   nextToAsk,
   partsToAsk,
@@ -14,8 +15,6 @@ import {
 } from "./transfer.ts";
 
 const [first, second] = [agentId("r1"), agentId("r2")];
-/** As long as the text is still being encoded. */
-const unknown = Number.MAX_SAFE_INTEGER;
 
 /** A checkpoint at 5 whose text has 25 characters in parts of 10, of which `offsets` have arrived. */
 function fetchedOf(offsets: readonly number[], length = 25): Fetched | undefined {
@@ -46,8 +45,8 @@ Deno.test("takePart() takes the parts of one text from any replica, in any order
   const [same, useless] = ["same 1 2", "useless 0 2"];
   assertEquals(taken(begun, {}, { from: second }), same);
   assertEquals(taken(begun, { offset: 20, text: "uvwxy" }), same);
-  assertEquals(taken(begun, { length: unknown }), same);
-  assertEquals(taken(fetchedOf([0], unknown), {}), same);
+  assertEquals(taken(begun, { length: lengthUnknown }), same);
+  assertEquals(taken(fetchedOf([0], lengthUnknown), {}), same);
   assertEquals(taken(fetchedOf([0, 10]), {}), useless);
   for (
     const other of [{ offset: 5 }, { offset: 11 }, { length: 26 }, { text: "k" }, { offset: 20 }]
@@ -55,8 +54,8 @@ Deno.test("takePart() takes the parts of one text from any replica, in any order
     assertEquals(taken(begun, other), useless);
   }
   // Its sender is still encoding this part, and will be asked again for it alone.
-  assertEquals(taken(begun, { length: unknown, text: "" }), "same 0 1");
-  assertEquals(taken(begun, { op: 6, length: unknown, text: "" }), useless);
+  assertEquals(taken(begun, { length: lengthUnknown, text: "" }), "same 0 1");
+  assertEquals(taken(begun, { op: 6, length: lengthUnknown, text: "" }), useless);
 });
 
 Deno.test("takePart() changes to another checkpoint if its sender has a later one, or the sender is gone", () => {
@@ -82,7 +81,7 @@ Deno.test("addPart() decodes each part once those before it are here", () => {
   assertEquals(fetchedCopy(fetchedOf([0, 20])), undefined);
   const [state, copy] = [fetched && fetchedState(fetched), fetchedCopy(fetched)];
   assertEquals([state, copy, state === copy], [["abcdefghij", "klmnopqr"], state, false]);
-  const encoded = fetchedOf([0], unknown);
+  const encoded = fetchedOf([0], lengthUnknown);
   const last = { op: 5, offset: 20, length: 25, text: 'pqr"]' };
   assertEquals(encoded && addPart(encoded, last, second), {
     ...fetchedOf([0, 20]),

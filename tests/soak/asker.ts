@@ -6,6 +6,7 @@ import type { Envelope } from "../../core/envelope.ts";
 import { agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";
+import { pause } from "../../transport/pause.ts";
 import { eventually } from "../eventually.ts";
 
 /** What a talker has heard. */
@@ -107,8 +108,4 @@ export class Asker {
       this.#reports.set(index, report);
     }
   }
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
