@@ -38,7 +38,7 @@ Deno.test("simulate() throws the seed, a shorter story, and a command that repea
 });
 
 Deno.test("simulate() fails if its runs miss a mark that the grid wants reached", async () => {
-  using workspace = new Workspace().copy("examples", "guide", "03_counter");
+  using workspace = new Workspace().copyAsIs("examples", "guide", "03_counter");
   const file = workspace.file("repaired.json");
   const grid = JSON.parse(Deno.readTextFileSync(file));
   grid.simulation.sometimes = ["fault.kill"];

@@ -183,7 +183,7 @@ for (const chapter of chapters) {
 }
 
 Deno.test("docs/guide/04_small_world.md: the broken counter fails the test of the repaired one", async () => {
-  using workspace = new Workspace().copy("examples", "guide", "04_small_world");
+  using workspace = new Workspace().copyAsIs("examples", "guide", "04_small_world");
   const test = workspace.file("counter_test.ts");
   const text = await Deno.readTextFile(test);
   await Deno.writeTextFile(test, text.replace('"./repaired.ts"', '"./broken.ts"'));

@@ -7,7 +7,7 @@ const ofParts = /ovid\.[a-z]|\/at\/|\/r\dof\d|\/c\d|vr\./;
 
 /** Runs `ovid sim` on an example, with one piece of text of one file replaced. */
 function broken(example: string, file: string, right: string, wrong: string) {
-  const workspace = new Workspace().copy("examples", example);
+  const workspace = new Workspace().copyAsIs("examples", example);
   const text = Deno.readTextFileSync(workspace.file(file));
   assert(text.includes(right));
   Deno.writeTextFileSync(workspace.file(file), text.replace(right, wrong));

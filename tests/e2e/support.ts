@@ -1,6 +1,7 @@
 // Shared code of the tests of real processes: running the program, waiting for conditions, grids on free ports.
 
-import { fromFileUrl, join } from "@std/path";
+import { assert } from "@std/assert";
+import { dirname, fromFileUrl, join, resolve } from "@std/path";
 import { freePorts } from "../ports.ts";
 import { eventually } from "../eventually.ts";
 
@@ -43,6 +44,17 @@ export interface Outcome {
   readonly stderr: string;
 }
 
+/** The folders of the workspaces whose grids are on free ports. */
+const moved = new Set<string>();
+
+/** The addresses of boxes are part of what a seed draws, so a simulation on free ports is another one each time. */
+function assertSeeded(args: readonly string[], cwd: string): void {
+  if (args[0] !== "sim" && args[0] !== "explore") return;
+  const grids = args.filter((arg) => arg.endsWith(".json")).map((arg) => resolve(cwd, arg));
+  const grid = grids.find((path) => moved.has(dirname(path)));
+  assert(grid === undefined, `${grid} is on free ports; simulate one from copyAsIs()`);
+}
+
 /**
  * Runs the program to its end with `stdin` as its standard input. With `sources` it is never the bundled one, which cannot
  * load modules that import the project's own.
@@ -55,6 +67,7 @@ export async function ovid(
     sources?: boolean;
   } = {},
 ): Promise<Outcome> {
+  assertSeeded(args, cwd);
   const { command, args: all } = sources
     ? programCommand(join(root, "cli/main.ts"), args)
     : ovidCommand(args);
@@ -179,26 +192,30 @@ export function onFreePorts(grid: string): string {
   return grid.replaceAll(port, (found) => String(ports[used.indexOf(found)]));
 }
 
-/** A copy of a folder of the project in a temporary place, with its grids on free ports; removed when disposed. */
+/** A temporary folder for copies of the project's files; removed when disposed. */
 export class Workspace implements Disposable {
   readonly path: string = Deno.makeTempDirSync({ prefix: "ovid-test-" });
 
-  /** Copies the files of a folder of the project, not those of its subfolders. */
+  /** For real boxes: copies the files of a folder of the project, and puts its grids on free ports. */
   copy(...from: string[]): this {
-    const source = projectPath(...from);
-    for (const entry of Deno.readDirSync(source)) {
-      if (!entry.isFile) continue;
-      const target = join(this.path, entry.name);
-      if (entry.name.endsWith(".json")) {
-        Deno.writeTextFileSync(
-          target,
-          onFreePorts(Deno.readTextFileSync(join(source, entry.name))),
-        );
-      } else {
-        Deno.copyFileSync(join(source, entry.name), target);
-      }
+    moved.add(this.path);
+    for (const file of this.#copyFiles(from).filter((path) => path.endsWith(".json"))) {
+      Deno.writeTextFileSync(file, onFreePorts(Deno.readTextFileSync(file)));
     }
     return this;
+  }
+
+  /** For simulations: copies the files of a folder of the project unchanged. */
+  copyAsIs(...from: string[]): this {
+    this.#copyFiles(from);
+    return this;
+  }
+
+  /** Leaves out subfolders, and returns the paths of the copies. */
+  #copyFiles(from: readonly string[]): string[] {
+    const files = [...Deno.readDirSync(projectPath(...from))].filter(({ isFile }) => isFile);
+    for (const { name } of files) Deno.copyFileSync(projectPath(...from, name), this.file(name));
+    return files.map(({ name }) => this.file(name));
   }
 
   file(name: string): string {

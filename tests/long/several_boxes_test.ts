@@ -80,7 +80,7 @@ for (const path of [...gridsBelow(projectPath("examples"))].sort()) {
 
   /** Runs a command on a grid beside the files of the example. */
   const run = async (text: string, ...args: string[]) => {
-    using workspace = new Workspace().copy(...dirname(name).split("/"));
+    using workspace = new Workspace().copyAsIs(...dirname(name).split("/"));
     Deno.writeTextFileSync(workspace.file("three.json"), text);
     const [command = "", ...others] = args;
     return await ovid([command, workspace.file("three.json"), ...others]);

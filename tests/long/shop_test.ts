@@ -7,7 +7,7 @@ type Change = readonly [file: string, from: string, to: string];
 
 /** Simulates the shop with some texts of its files replaced. */
 async function simulate(runs: number, changes: readonly Change[] = []) {
-  using workspace = new Workspace().copy("examples", "shop");
+  using workspace = new Workspace().copyAsIs("examples", "shop");
   // The addresses decide what a seed does, so they must not be free ports.
   Deno.copyFileSync(projectPath("examples", "shop", "grid.json"), workspace.file("grid.json"));
   for (const [name, from, to] of changes) {

@@ -59,7 +59,7 @@ Deno.test("gradeAgents() says what is wrong with an agent that does not load, or
   assertEquals([early.verdict, early.points], ["error", 0], early.text);
   const long = await grade(tests, { "member.ts": 'console.log("x".repeat(2 ** 21)); for (;;);' });
   assertEquals([long.verdict, long.points], ["error", 0], long.text);
-  using lab = new Workspace().copy("examples/agent_lab", "tests");
+  using lab = new Workspace().copyAsIs("examples/agent_lab", "tests");
   await Deno.writeTextFile(lab.file("points.json"), '{ "causal": { "seconds": 1 } }');
   const endless = await grade(lab.path, { "member.ts": "for (;;);" });
   assertEquals([endless.verdict, endless.text], [
@@ -69,7 +69,7 @@ Deno.test("gradeAgents() says what is wrong with an agent that does not load, or
 });
 
 Deno.test("ovid sim: what an agent prints by console.log does not disturb a batch", async () => {
-  using workspace = new Workspace().copy("examples/agent_lab", "tests");
+  using workspace = new Workspace().copyAsIs("examples/agent_lab", "tests");
   const cwd = workspace.path;
   const talking = solution.replace("state.waiting.push(", 'console.log("got", text);\n$&');
   await Deno.writeTextFile(workspace.file("member.ts"), `console.log("loaded");\n${talking}`);
@@ -83,7 +83,7 @@ Deno.test("ovid sim: what an agent prints by console.log does not disturb a batc
 });
 
 Deno.test("gradeAgents() fails agents that never do what the lab asks for", async () => {
-  using lab = new Workspace().copy("examples/agent_lab", "tests");
+  using lab = new Workspace().copyAsIs("examples/agent_lab", "tests");
   const grid = JSON.parse(await Deno.readTextFile(lab.file("causal.json")));
   grid.simulation.sometimes = ["note.waited"];
   await Deno.writeTextFile(lab.file("causal.json"), JSON.stringify(grid));
