@@ -40,6 +40,16 @@ export async function listenWhenFree(
   }
 }
 
+/** @throws {Error} if another program listens at `address`. */
+export async function requireVacant(transport: Transport, address: string): Promise<void> {
+  try {
+    (await transport.listen(address)).close();
+  } catch (error) {
+    const { signal } = new AbortController();
+    if (isInUse(error) && await isServed(transport, address, signal)) throw error;
+  }
+}
+
 /**
  * The connections that arrive, until the listener is closed or `signal` aborts. The system may lack file descriptors: then
  * those that wait arrive once others have been closed.

@@ -25,6 +25,8 @@ export type GridErrorCode =
   | "keys.failed"
   /** The folder that was to be written is there already. */
   | "folder.exists"
+  /** A change has left the data in the folder of an earlier grid file, and that folder is gone. */
+  | "folder.missing"
   /** The folder cannot be made. */
   | "folder.unwritable"
   /** A running grid cannot be changed in that way. The message says how to do it all the same. */

@@ -3,6 +3,7 @@
 import { basename, dirname, join, resolve } from "@std/path";
 import type { BoxId } from "../../core/id.ts";
 import { ifThere, isFolder } from "../if_there.ts";
+import { gridError } from "./error.ts";
 
 const namedAfter = (gridFile: string): string =>
   join(dirname(resolve(gridFile)), ".ovid", basename(gridFile).replace(/\.json$/, ""));
@@ -19,6 +20,21 @@ export function gridFolder(gridFile: string): string {
     folder = target;
   }
   return folder;
+}
+
+/**
+ * A user who tidies up after a change may take the first file's folder for an old one.
+ *
+ * @throws {OvidError} `folder.missing` if the folder of a grid file is a link to one that is gone.
+ */
+export function requireLinkedFolder(gridFile: string): void {
+  const [link, folder] = [namedAfter(gridFile), gridFolder(gridFile)];
+  if (link === folder || isFolder(folder)) return;
+  throw gridError(
+    "folder.missing",
+    `Cannot find the data of ${basename(gridFile)}: ${link} is a link to ${folder}, which is ` +
+      "gone. Put that folder back, or delete the link to start without its data",
+  );
 }
 
 const isLink = (path: string) => ifThere(() => Deno.lstatSync(path).isSymlink) ?? false;

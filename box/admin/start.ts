@@ -14,7 +14,7 @@ import { waysOf } from "../ways.ts";
 import { addressesOf, boxOf, findBox, type ReachOptions } from "./addresses.ts";
 import { deploy } from "./deploy.ts";
 import { firstDeployment } from "./first_deployment.ts";
-import { dataFolder, gridFolder } from "./folders.ts";
+import { dataFolder, gridFolder, requireLinkedFolder } from "./folders.ts";
 import { type LoadedGrid, loadGrid } from "./load.ts";
 import { groupNews } from "./news.ts";
 import { followSecret } from "./secret.ts";
@@ -154,6 +154,7 @@ export async function prepareBox(
   const { log = silent, useSecret = !loaded.insecure, addressOfNew = (id) => id } = options;
   const addresses = addressesOf(loaded, options);
   const addressOf = (id: BoxId) => addresses.get(id) ?? addressOfNew(id);
+  if (options.dataFolder === undefined) requireLinkedFolder(path);
   const folder = options.dataFolder ?? dataFolder(path, box);
   const note = (text: string) => log.info(text);
   const activities = { ...loaded.activities, ...options.activities };

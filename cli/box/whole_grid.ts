@@ -3,12 +3,17 @@
 
 import { blue, cyan, green, magenta, yellow } from "@std/fmt/colors";
 import { requireBegun } from "../../box/admin/first_start.ts";
+import { gridFolder, requireLinkedFolder } from "../../box/admin/folders.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
 import { boxesStandingBy, versionEntered } from "../../box/admin/change/running_version.ts";
 import { makeSecret } from "../../box/admin/secret.ts";
+import { isFolder } from "../../box/if_there.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
+import { requireVacant } from "../../transport/listen.ts";
+import { tcp } from "../../transport/tcp.ts";
+import { readAddresses } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { usesSecret } from "../grid/secret.ts";
 import { type Call, exitCodes, UsageError } from "../shell/command.ts";
@@ -33,6 +38,8 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     }
   }
   readBoxFlags(call);
+  requireLinkedFolder(path);
+  if (!isFolder(gridFolder(path))) await requireAddresses(loaded, call);
   const { loaded: { grid, definitions }, boxes, isChanged } = await versionEntered(loaded);
   if (!call.has("new") && !isChanged) await requireBegun(loaded);
   if (usesSecret(call)) makeSecret(grid);
@@ -82,6 +89,17 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   const code = await ending.promise;
   await family.stop();
   return code;
+}
+
+/** Before a first start: the boxes that can listen would leave data of a grid that has never run. */
+async function requireAddresses({ path, grid }: LoadedGrid, call: Call): Promise<void> {
+  for (const address of readAddresses(call, grid).values()) {
+    await requireVacant(tcp, address).catch((cause) => {
+      const apply = `ovid apply GRID ${shellWord(path)}`;
+      const advice = `Stop what listens there, or, if that is a grid to be changed, run ${apply}`;
+      throw new Error(`${messageOf(cause)}. ${advice}`, { cause });
+    });
+  }
 }
 
 /** The flags that every box gets, at each of its starts. */

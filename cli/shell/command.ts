@@ -134,6 +134,7 @@ const exitCodesOfGrids: Readonly<Record<string, number>> = {
   "backup.damaged": exitCodes.usage,
   "backup.failed": exitCodes.failure,
   "folder.exists": exitCodes.usage,
+  "folder.missing": exitCodes.failure,
   "folder.unwritable": exitCodes.usage,
   "grid.invalid": exitCodes.badGrid,
   "grid.unreadable": exitCodes.badGrid,

@@ -7,6 +7,7 @@ import {
   assertRejects,
   assertStringIncludes,
 } from "@std/assert";
+import { exists } from "../../box/if_there.ts";
 import { applyGrid, type ApplyStep, loadGrid, startBox, writeKeys } from "../../box/mod.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { OvidError } from "../../core/error.ts";
@@ -313,6 +314,35 @@ siteTest(
     assertEquals(await answer.json(), { names: ["red"] });
   },
 );
+
+siteTest("the new grid, started by mistake, leaves no data behind", 3, async (site, a, b, c) => {
+  const from = site.write("from", { counter: { type, box: a } });
+  const to = site.write("to", { counter: { type, boxes: [b, c, a] } });
+  await site.run("box", from).up();
+  const mistake = await site.ovid("box", to, "--new");
+  assertOutcome(mistake, 1, `Cannot listen on ${a}: the address is in use`, "ovid apply GRID");
+  assertEquals(exists(site.workspace.file(".ovid/to")), false);
+  assertOutcome(await site.ovid("apply", from, to, "--yes"), 0, "as version 1");
+});
+
+siteTest("no box starts empty because the first file's folder is gone", 1, async (site, a) => {
+  const [from = "", to = ""] = ["from", "to"]
+    .map((label) => site.write(label, { counter: { type, box: a, attrs: { label } } }));
+  const add = () => site.ovid("send", to, "counter", '{"type":"add","key":"k"}');
+  await site.start(from, [a]);
+  assertOutcome(await site.ovid("apply", from, to, "--yes"), 0);
+  assertOutcome(await add(), 0, '"total":1');
+  await site.kill(a);
+  const [home, away] = [site.workspace.file(".ovid/from"), site.workspace.file("away")];
+  Deno.renameSync(home, away);
+  for (const box of [[], [a]]) {
+    assertOutcome(await site.ovid("box", to, ...box), 1, `a link to ${home}, which is gone`);
+  }
+  await assertRefused(startBox(to, a), "folder.missing", "Put that folder back");
+  Deno.renameSync(away, home);
+  await site.start(to, [a]);
+  assertOutcome(await add(), 0, '"total":2');
+});
 
 siteTest("a rehearsal that fails stops the change, and shows its story", 1, async (site, a) => {
   const message = { message: { type: "add", key: "{key}" }, answers: ["total"] };
