@@ -160,7 +160,8 @@ function lacksAt(answer: StatusAnswer): string[] {
 
 /** Everything that is not as it should be. */
 function troublesOf(answers: readonly StatusAnswer[]): string[] {
-  return [...answers.flatMap(troublesAt), ...unbornIn(answers)];
+  const down = new Set<string>(answers.filter((answer) => "fault" in answer).map(({ box }) => box));
+  return [...answers.flatMap((answer) => troublesAt(answer, down)), ...unbornIn(answers)];
 }
 
 /** Names the groups whose replicas all wait to be taken in. */
@@ -179,15 +180,16 @@ function unbornIn(answers: readonly StatusAnswer[]): string[] {
     .map(([name]) => `no replica of ${name} belongs to its group: if that agent is new, ${advice}`);
 }
 
-function troublesAt(answer: StatusAnswer): string[] {
+/** @param down The boxes that do not answer. It is no news that others have no link to them. */
+function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): string[] {
   if ("fault" in answer) return [describeAnswer(answer)];
   const { box, status: { awaits, links, statuses, objections = [] } } = answer;
-  const down = links.filter(({ up }) => !up).map(({ peer }) => peer);
+  const unlinked = links.filter(({ up, peer }) => !up && !down?.has(peer)).map(({ peer }) => peer);
   // Boxes of earlier releases do not say what their replicas need.
   const alone = statuses.filter(({ says, needs }) => says["leader"] === null && !needs);
   return [
     ...awaits.length === 0 ? [] : [describeAnswer(answer)],
-    ...down.length === 0 ? [] : [`${box} has no link to ${down.join(", ")}`],
+    ...unlinked.length === 0 ? [] : [`${box} has no link to ${unlinked.join(", ")}`],
     ...lacksAt(answer),
     ...objections.map((objection) => `${box} ${objection}`),
     ...alone.map(({ agent }) => `${agent} hears no leader`),

@@ -63,6 +63,16 @@ Deno.test("ovid status calls replicas that differ a trouble, and an upgrade none
   );
 });
 
+Deno.test("ovid status warns once of a box that is down, and of each other missing link", () => {
+  const cutOff = answer("a", {});
+  cutOff.status.links = cutOff.status.links.map((link) => ({ ...link, up: false }));
+  const text = asText([cutOff, { box: "10.0.0.3:5000" as BoxId, fault: "refused" }]);
+  assertEquals(text.match(/^!.*/gm), [
+    "! 10.0.0.1:5000 has no link to 10.0.0.2:5000",
+    "! 10.0.0.3:5000 is down: refused",
+  ]);
+});
+
 Deno.test("ovid status has no empty row", () => {
   const rows = (says: AgentStatus) => asText([answer("a", says)]).split("\n")[4]?.split(/\s{2,}/);
   assertEquals(rows({ ready: false }), ["a", "10.0.0.1:5000", "not ready"]);
