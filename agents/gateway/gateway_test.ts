@@ -226,6 +226,7 @@ Deno.test("gateway refuses a wrong request, certainly, and names the field", () 
   for (const [request, status, field] of cases) {
     const [found, body] = post(...request);
     assertEquals([found, body.certain, body.field], [status, true, field], body.error);
+    assertEquals(body.code, status === 400 ? "invalid" : undefined, body.error);
   }
   for (const path of ["/counter/ad", "/counter"]) {
     assertMatch(post(path, good)[1].error ?? "", /one of \/counter\/add, .*\/counter\/events$/);

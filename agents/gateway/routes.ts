@@ -87,12 +87,12 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
     return notFound(request.path, pathsOf(agent, definition));
   }
   if (request.method !== "POST") return wrongMethod(request.method, "POST");
-  const body = request.body === "" ? { fields: {} } : readBody(request);
+  const body = request.body === "" ? { fields: {} } : readBody(request, { code: "invalid" });
   if (body.refusal !== undefined) return body.refusal;
   const fields = { type, ...body.fields } as AnyMessage;
   const key = exposed.kind === "request" ? keyOf(request) : undefined;
   const keyProblem = key === undefined ? undefined : validateIdempotencyKey(key);
-  if (keyProblem !== undefined) return errorAnswer(400, keyProblem, true);
+  if (keyProblem !== undefined) return errorAnswer(400, keyProblem, true, { code: "invalid" });
   return refuseForm(fields, type) ?? refuseContent(fields, definition) ??
     { agent, exposed, fields, key };
 }
@@ -113,8 +113,9 @@ function refuseForm(fields: AnyMessage, type: string): GatewayAnswer | undefined
   }
   const problem = validateSize(fields, lengths.part);
   if (problem !== undefined) {
-    const status = jsonLength(fields) > lengths.part ? 413 : 400;
-    return errorAnswer(status, `The body is too large: ${problem}`, true);
+    const error = `The body is too large: ${problem}`;
+    if (jsonLength(fields) > lengths.part) return errorAnswer(413, error, true);
+    return errorAnswer(400, error, true, { code: "invalid" });
   }
   try {
     copyJson(fields);

@@ -10,7 +10,8 @@ export type Body =
   | { readonly fields: Record<string, unknown>; readonly refusal?: undefined }
   | { readonly refusal: GatewayAnswer };
 
-export function readBody({ headers, body }: HttpRequest): Body {
+/** @param invalid Further fields for the answer to a body that is no JSON object. */
+export function readBody({ headers, body }: HttpRequest, invalid?: object): Body {
   // HTML forms cannot send this type, so a page cannot get past this check without a preflight request.
   const type = headers["content-type"] ?? "";
   if (!/^application\/json *(;|$)/i.test(type)) {
@@ -21,18 +22,22 @@ export function readBody({ headers, body }: HttpRequest): Body {
     value = readJson(body);
   } catch {
     // The parser's own words differ between runtimes, and a simulated run must not.
-    return refuse(400, 'The body is not valid JSON, expected an object such as {"name":"value"}');
+    return refuse(
+      400,
+      'The body is not valid JSON, expected an object such as {"name":"value"}',
+      invalid,
+    );
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     const found = value === null ? "null" : Array.isArray(value) ? "an array" : `a ${typeof value}`;
-    return refuse(400, `The body is ${found}, expected a JSON object`);
+    return refuse(400, `The body is ${found}, expected a JSON object`, invalid);
   }
   if (!isWithinDepth(value, messageDepthMax)) {
-    return refuse(400, `The body is nested deeper than ${messageDepthMax} levels`);
+    return refuse(400, `The body is nested deeper than ${messageDepthMax} levels`, invalid);
   }
   return { fields: value as Record<string, unknown> };
 }
 
-function refuse(status: number, error: string): Body {
-  return { refusal: errorAnswer(status, error, true) };
+function refuse(status: number, error: string, more?: object): Body {
+  return { refusal: errorAnswer(status, error, true, more) };
 }
