@@ -9,7 +9,7 @@ import type { Cut } from "./network.ts";
 /** For each kind of fault, its mean duration, which is also the mean time until the next; undefined for no such fault. */
 export interface NemesisOptions {
   readonly random: Random;
-  /** How long clients ask, and faults occur. */
+  /** How long clients ask, and faults occur, unless the first fault takes longer. */
   readonly timeLimitMs: number;
   readonly partitionMs: number | undefined;
   readonly killMs?: number | undefined;
@@ -26,30 +26,53 @@ export interface FaultCounts {
 /** Causes a fault, and returns what ends it. */
 type Fault = () => Promise<() => unknown> | (() => unknown);
 
+/** The run whose nodes the nemesis strikes. */
+interface Target {
+  /** The request that a restarted node gets after `init`. */
+  readonly setup: Body | undefined;
+  /** Resolves once each client that has begun has finished its first operation. */
+  readonly firstOperations: () => Promise<unknown>;
+  /** The nemesis aborts it when the time is up, and stops early if another does. */
+  readonly timeUp: AbortController;
+}
+
 /**
- * Causes faults until the time limit or `signal`, and resolves once the last has ended.
+ * Causes faults until the time is up, and resolves once the last has ended.
  *
- * @param options.setup The request that a restarted node gets after `init`.
+ * However short the run is, its clients see the nodes before, during and after one fault of each kind. For nodes that
+ * are slow to answer or to start again, the run goes on beyond its time limit.
  */
 export async function runNemesis(
   cluster: Cluster,
-  options: NemesisOptions & { readonly setup: Body | undefined; readonly signal: AbortSignal },
+  { setup, firstOperations, timeUp }: Target,
+  options: NemesisOptions,
 ): Promise<FaultCounts> {
-  const { random, timeLimitMs, setup } = options;
+  const { random, timeLimitMs } = options;
   const { ids, network } = cluster;
-  const timeUp = new AbortController();
-  const signal = AbortSignal.any([options.signal, timeUp.signal]);
+  const signal = AbortSignal.any([cluster.signal, timeUp.signal]);
+  const wait = (meanMs: number) => pause(meanMs * (0.5 + random()), signal);
+  const strike = async (fault: Fault, meanMs: number): Promise<number> => {
+    if (signal.aborted) return 0;
+    const end = await fault();
+    await wait(meanMs);
+    await end();
+    return 1;
+  };
+  /** What the run must last for. */
+  const awaited: Promise<unknown>[] = [pause(timeLimitMs, signal)];
   const repeat = async (meanMs: number | undefined, fault: Fault): Promise<number> => {
     if (meanMs === undefined) return 0;
-    const wait = (ms: number) => pause(ms * (0.5 + random()), signal);
-    for (let count = 0;; count++) {
-      // However short the run is, its clients see the nodes before, during and after one fault.
-      await wait(count === 0 ? Math.min(meanMs, timeLimitMs / 6) : meanMs);
-      if (signal.aborted) return count;
-      const end = await fault();
-      await wait(count === 0 ? Math.min(meanMs, timeLimitMs / 3) : meanMs);
-      await end();
+    // With the longest waits, the first fault is over after three quarters of the time.
+    const first = wait(Math.min(meanMs, timeLimitMs / 6))
+      .then(firstOperations)
+      .then(() => strike(fault, Math.min(meanMs, timeLimitMs / 3)));
+    awaited.push(first.then(() => pause(Math.min(meanMs, timeLimitMs / 4), signal)));
+    let count = await first;
+    while (!signal.aborted) {
+      await wait(meanMs);
+      count += await strike(fault, meanMs);
     }
+    return count;
   };
   const [partitions, kills, pauses] = await Promise.all([
     repeat(options.partitionMs, () => {
@@ -66,7 +89,7 @@ export async function runNemesis(
       for (const id of victims) cluster.suspend(id, "paused");
       return () => victims.forEach((id) => cluster.suspend(id, "resumed"));
     }),
-    pause(timeLimitMs, options.signal).then(() => timeUp.abort()),
+    Promise.all(awaited).then(() => timeUp.abort()),
   ]);
   return { partitions, kills, pauses };
 }

@@ -117,6 +117,9 @@ class Run {
   #operations = 0;
   /** When the next operation is due. The first client that is free takes it. */
   #dueMs = 0;
+  /** The time limit of the clients, and later that of the last reads. */
+  #endMs = 0;
+  readonly #firstOperations: Promise<unknown>[] = [];
 
   constructor(cluster: Cluster, trial: Trial, options: RunOptions) {
     this.#cluster = cluster;
@@ -135,15 +138,16 @@ class Run {
     }
     const { timeLimitMs, clientCount, rate } = this.#options;
     this.#dueMs = performance.now();
-    const endMs = this.#dueMs + timeLimitMs;
-    const isFull = new AbortController();
+    this.#endMs = this.#dueMs + timeLimitMs;
+    const timeUp = new AbortController();
+    const signal = AbortSignal.any([this.#signal, timeUp.signal]);
     const workers = Array.from({ length: rate === 0 ? 0 : clientCount }, async (_, index) => {
-      await this.#work(ids[index % ids.length] ?? "", endMs);
-      if (this.#history.size > this.#callsMax) isFull.abort();
+      await this.#work(ids[index % ids.length] ?? "", signal);
+      timeUp.abort(); // The history may be full.
     });
-    const signal = AbortSignal.any([this.#signal, isFull.signal]);
+    const firstOperations = () => Promise.all(this.#firstOperations);
     const [faults] = await Promise.all([
-      runNemesis(this.#cluster, { ...this.#options, setup, signal }),
+      runNemesis(this.#cluster, { setup, firstOperations, timeUp }, this.#options),
       ...workers,
     ]);
     const calls = this.#history.calls();
@@ -160,28 +164,30 @@ class Run {
     };
   }
 
-  /** Asks one node whenever it is this client's turn. */
-  async #work(node: string, endMs: number): Promise<void> {
+  /** Asks one node whenever it is this client's turn, until `signal` aborts or the history is full. */
+  async #work(node: string, signal: AbortSignal): Promise<void> {
     const { random, rate } = this.#options;
     const caller = new Caller(() => this.#cluster.join(), () => this.#trial.client());
-    while (!this.#signal.aborted && this.#history.size <= this.#callsMax) {
+    for (let isFirst = true; this.#history.size <= this.#callsMax; isFirst = false) {
       const dueMs = Math.max(this.#dueMs, performance.now() - backlogMsMax);
-      if (dueMs > endMs) return;
       this.#dueMs = dueMs + 2000 * random() / rate;
       const waitMs = dueMs - performance.now();
-      if (waitMs >= 1) await pause(waitMs, this.#signal);
-      await this.#operate(caller, node, endMs);
+      if (waitMs >= 1) await pause(waitMs, signal);
+      if (signal.aborted) return;
+      const operation = this.#operate(caller, node);
+      if (isFirst) this.#firstOperations.push(operation);
+      await operation;
     }
   }
 
   /** Lets a client carry out its next operation, and returns the calls that this took. */
-  async #operate(caller: Caller, node: string, endMs: number): Promise<Call[]> {
+  async #operate(caller: Caller, node: string): Promise<Call[]> {
     this.#operations++;
     const calls: Call[] = [];
     for (;;) {
       const call = await this.#call(caller, node);
       calls.push(call);
-      const isLate = performance.now() > endMs + overtimeMsMax ||
+      const isLate = performance.now() > this.#endMs + overtimeMsMax ||
         this.#history.size > this.#callsMax;
       if (isLate || this.#trial.continues?.(call) !== true) return calls;
     }
@@ -250,7 +256,7 @@ class Run {
   /** Asks all nodes until there is nothing wrong any more, or time is up. */
   async #recover(calls: readonly Call[], final: () => Client): Promise<Finding | undefined> {
     const { recoveryMs } = this.#options;
-    const endMs = performance.now() + recoveryMs;
+    this.#endMs = performance.now() + recoveryMs;
     if (this.#cluster.network.sent > 0 && this.#options.waitsForQuiet) {
       await pause(Math.max(0, Math.min(quietMsMax, recoveryMs - lastReadsMs)), this.#signal);
     }
@@ -260,7 +266,7 @@ class Run {
     }));
     const finals: Call[] = [];
     for (;;) {
-      const round = callers.map(({ caller, node }) => this.#operate(caller, node, endMs));
+      const round = callers.map(({ caller, node }) => this.#operate(caller, node));
       for (const call of (await Promise.all(round)).flat()) finals.push(call);
       finals.sort((a, b) => a.invokeUs - b.invokeUs);
       const silent = lastCalls(finals).find((call) => fateOf(call) !== "done");
@@ -271,7 +277,7 @@ class Run {
           `No ${asked(silent, "type")} has succeeded at ${nodeOf(silent)} since the last fault`,
           [silent],
         );
-      const isOver = performance.now() > endMs || this.#signal.aborted;
+      const isOver = performance.now() > this.#endMs || this.#signal.aborted;
       if (found?.kind !== "liveness" || isOver) return found;
       await pause(roundMs, this.#signal);
     }

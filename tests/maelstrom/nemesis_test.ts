@@ -17,6 +17,24 @@ Deno.test("--nemesis kill: what is only in memory is lost, what is in a service 
   assert(logs.pauses > 0);
 });
 
+for (const slow of ["init", "generate"]) {
+  Deno.test(`--nemesis kill: clients see a node before and after it, even if its first ${slow} outlasts the run`, async () => {
+    const program = `
+      let made = 0;
+      require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
+        const { src, dest, body: { type, msg_id: in_reply_to } } = JSON.parse(line);
+        const body = { type: type + "_ok", id: type === "init" ? 0 : ++made, in_reply_to };
+        const answer = () => console.log(JSON.stringify({ src: dest, dest: src, body }));
+        setTimeout(answer, type === "${slow}" && made <= 1 ? 800 : 0);
+      });`;
+    const { finding, kills } = await runNodes("unique-ids", {
+      ...{ args: ["-e", program], nodeCount: 1, clientCount: 1 },
+      ...{ partitionMs: undefined, killMs: 1e6, timeLimitMs: 600 },
+    });
+    assertEquals([finding?.lines[0], kills], ["The id 1 was given out twice", 1]);
+  });
+}
+
 Deno.test("a paused node answers once it is resumed, and a restarted one gets its topology again", async () => {
   await using cluster = await Cluster.start({
     ...{ command: "node", args: [nodeFile, "broadcast"], nodeCount: 2, ids: ["a", "b"] },
