@@ -26,6 +26,9 @@ import { askRepeatedly } from "./send_repeated.ts";
 
 const timeoutMsDefault = 5000;
 
+/** A box that is not running refuses a connection sooner than this. One that takes longer may only be busy. */
+const slowMs = 900;
+
 export const command: Command = {
   name: "send",
   synopsis: "GRID AGENT MESSAGE",
@@ -84,14 +87,18 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const learn = (box: BoxId, address: string) =>
       places.set(box, places.get(box) ?? addresses.get(box) ?? address);
     let endsAt = 0;
-    const askAt = (box: BoxId, address: string) => {
-      endsAt = performance.now() + timeoutMs;
-      return ask({ ...question, box, address, learn });
-    };
-    const outcome = await askAny(places, path, askAt, async () => {
+    const lookAround = async () => {
       const rest = [...addresses].filter(([box]) => !places.has(box));
       await Promise.all(rest.map(([, address]) => askWhere({ ...question, address, learn })));
-    });
+    };
+    const outcome = await repeatWhileSlow(
+      timeoutMs,
+      (limitMs) =>
+        askAny(places, path, (box, address) => {
+          endsAt = performance.now() + limitMs;
+          return ask({ ...question, box, address, learn }, limitMs);
+        }, lookAround),
+    );
     const answer = typeof outcome !== "string" ? outcome : await askRepeatedly({
       ...question,
       kind: outcome,
@@ -161,6 +168,23 @@ class NotSentError extends Error {}
 /** The answer to a message; or, if that must be repeated and so was not sent, what it is. */
 type Outcome = AnyMessage | "request" | "query";
 
+/** Tries again while boxes are slow to greet and there is time for another round. `round` gets the time that is left. */
+async function repeatWhileSlow(
+  timeoutMs: number,
+  round: (limitMs: number) => Promise<Outcome>,
+): Promise<Outcome> {
+  for (let leftMs = timeoutMs;;) {
+    const startMs = performance.now();
+    try {
+      return await round(leftMs);
+    } catch (error) {
+      const tookMs = performance.now() - startMs;
+      leftMs -= tookMs;
+      if (!(error instanceof NotSentError) || tookMs < slowMs || leftMs < 2 * tookMs) throw error;
+    }
+  }
+}
+
 /**
  * Asks the first box that can be reached, and has the agent. `places` grows when a box tells that the agent has moved.
  *
@@ -185,7 +209,7 @@ async function askAny(
     hasLooked = true;
     await lookAround();
   }
-  throw new Error([...reasons, `To start the grid: ovid box ${grid}`].join("\n"));
+  throw new NotSentError([...reasons, `To start the grid: ovid box ${grid}`].join("\n"));
 }
 
 interface Question {
@@ -224,6 +248,7 @@ async function askWhere({ id, client, transport, address, learn }: Omit<Question
 /** Sends the message once, since the agent may not expect duplicates from a person. */
 async function ask(
   { id, client, box, transport, address, message, timeoutMs, key, learn }: Question,
+  limitMs: number,
 ): Promise<Outcome> {
   const perhapsDone =
     `The message may have had an effect; to repeat it as the same client, use --as ${client}`;
@@ -267,7 +292,7 @@ async function ask(
       ? `${perhapsDone}. If the agent dropped it, the log of its box says why`
       : "The message was not sent";
     answer.reject(new Error(`No answer from agent ${id} within ${timeoutMs} ms. ${effect}`));
-  }, timeoutMs);
+  }, limitMs);
   try {
     return await answer.promise;
   } finally {

@@ -1,5 +1,7 @@
 // `ovid send` with a real box.
 
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { eventually } from "../eventually.ts";
@@ -92,6 +94,36 @@ Deno.test("ovid send: names every box of an agent if none can be reached", async
   const { code, stderr } = await ovid(["send", grid, "kim", '{"type":"add","amount":2}']);
   assertEquals(code, 1);
   for (const box of boxes) assertStringIncludes(stderr, `Cannot reach box ${box} of agent kim`);
+});
+
+Deno.test("ovid send: tries again within --timeout if a box is too busy to greet", async () => {
+  using workspace = new Workspace();
+  const [port = 0] = freePorts(1);
+  const [grid, box] = [workspace.file("grid.json"), `127.0.0.1:${port}`];
+  Deno.writeTextFileSync(grid, JSON.stringify({ kim: { type: "./counter.ts", box } }));
+  Deno.writeTextFileSync(workspace.file("counter.ts"), agent);
+  await using running = new Running(["box", grid]);
+  await eventually("the box is up", () => running.stderr.includes("info up"), waitMs);
+
+  // The first connection gets no answer. The later ones lead to the box.
+  let connections = 0;
+  const way = createServer((socket) => {
+    socket.on("error", () => {});
+    if (connections++ === 0) socket.resume();
+    else socket.pipe(connect(port, "127.0.0.1").on("error", () => socket.destroy())).pipe(socket);
+  });
+  await once(way.listen(0, "127.0.0.1"), "listening");
+  const at = `--at=${box}=127.0.0.1:${Object(way.address()).port}`;
+  const sent = await ovid([
+    "send",
+    grid,
+    "kim",
+    '{"type":"add","amount":2}',
+    at,
+    "--timeout=60000",
+  ]);
+  await once(way.close(), "close");
+  assertEquals([sent.code, sent.stdout, sent.stderr], [0, 'total {"total":2}\n', ""]);
 });
 
 const till = `import { defineAgent } from "ovid";
