@@ -43,6 +43,8 @@ Deno.test("a gateway logs its URL, serves a sandboxed agent, and keys outlive a 
     const announced = () =>
       /web listens at (https:\S+);/.exec(running.stdout + running.stderr)?.[1];
     const url = await eventually("the gateway listens", () => announced() ?? false, 60_000);
+    // While the box starts its sandbox, a handshake may run out of time.
+    assertEquals((await ovid(["status", grid, "--wait", "60000"])).code, 0);
     const post = async (path: string, body: object, more = {}) => {
       const headers = { "content-type": "application/json", ...more };
       const request = { method: "POST", headers, body: JSON.stringify(body), client };

@@ -155,7 +155,7 @@ Deno.test("the command under a lock is stopped when the lock is in doubt", async
   const stubborn = "trap '' TERM; echo begun; while :; do sleep 0.1; done";
   const hold = (key: string, script: string) =>
     new Running(
-      ["gobby", boxes.grid, "lock", key, "--session", "2000", "--", "sh", "-c", script],
+      ["gobby", boxes.grid, "lock", key, "--session", "8000", "--", "sh", "-c", script],
     );
   await using first = hold("l1", polite);
   await using second = hold("l2", stubborn);

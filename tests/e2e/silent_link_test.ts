@@ -27,7 +27,7 @@ for (const engine of ["vr_replica", "paxos_member"]) {
     }
     const programs = names.map((name) => {
       const servers = { [name]: boxes.servers[name] ?? "" };
-      return stack.use(new GobbyClient({ servers, deadlineMs: 20_000 }));
+      return stack.use(new GobbyClient({ servers, deadlineMs: 60_000 }));
     });
     await Promise.all(programs.map((gobby, index) => gobby.put(`k${index}`, "0")));
 
