@@ -117,8 +117,6 @@ class Run {
   #operations = 0;
   /** When the next operation is due. The first client that is free takes it. */
   #dueMs = 0;
-  /** The time limit of the clients, and later that of the last reads. */
-  #endMs = 0;
   readonly #firstOperations: Promise<unknown>[] = [];
 
   constructor(cluster: Cluster, trial: Trial, options: RunOptions) {
@@ -138,11 +136,11 @@ class Run {
     }
     const { timeLimitMs, clientCount, rate } = this.#options;
     this.#dueMs = performance.now();
-    this.#endMs = this.#dueMs + timeLimitMs;
+    const endMs = this.#dueMs + timeLimitMs;
     const timeUp = new AbortController();
     const signal = AbortSignal.any([this.#signal, timeUp.signal]);
     const workers = Array.from({ length: rate === 0 ? 0 : clientCount }, async (_, index) => {
-      await this.#work(ids[index % ids.length] ?? "", signal);
+      await this.#work(ids[index % ids.length] ?? "", endMs, signal);
       timeUp.abort(); // The history may be full.
     });
     const firstOperations = () => Promise.all(this.#firstOperations);
@@ -165,7 +163,7 @@ class Run {
   }
 
   /** Asks one node whenever it is this client's turn, until `signal` aborts or the history is full. */
-  async #work(node: string, signal: AbortSignal): Promise<void> {
+  async #work(node: string, endMs: number, signal: AbortSignal): Promise<void> {
     const { random, rate } = this.#options;
     const caller = new Caller(() => this.#cluster.join(), () => this.#trial.client());
     for (let isFirst = true; this.#history.size <= this.#callsMax; isFirst = false) {
@@ -174,20 +172,20 @@ class Run {
       const waitMs = dueMs - performance.now();
       if (waitMs >= 1) await pause(waitMs, signal);
       if (signal.aborted) return;
-      const operation = this.#operate(caller, node);
+      const operation = this.#operate(caller, node, endMs);
       if (isFirst) this.#firstOperations.push(operation);
       await operation;
     }
   }
 
   /** Lets a client carry out its next operation, and returns the calls that this took. */
-  async #operate(caller: Caller, node: string): Promise<Call[]> {
+  async #operate(caller: Caller, node: string, endMs: number): Promise<Call[]> {
     this.#operations++;
     const calls: Call[] = [];
     for (;;) {
       const call = await this.#call(caller, node);
       calls.push(call);
-      const isLate = performance.now() > this.#endMs + overtimeMsMax ||
+      const isLate = performance.now() > endMs + overtimeMsMax ||
         this.#history.size > this.#callsMax;
       if (isLate || this.#trial.continues?.(call) !== true) return calls;
     }
@@ -256,7 +254,7 @@ class Run {
   /** Asks all nodes until there is nothing wrong any more, or time is up. */
   async #recover(calls: readonly Call[], final: () => Client): Promise<Finding | undefined> {
     const { recoveryMs } = this.#options;
-    this.#endMs = performance.now() + recoveryMs;
+    const endMs = performance.now() + recoveryMs;
     if (this.#cluster.network.sent > 0 && this.#options.waitsForQuiet) {
       await pause(Math.max(0, Math.min(quietMsMax, recoveryMs - lastReadsMs)), this.#signal);
     }
@@ -266,7 +264,7 @@ class Run {
     }));
     const finals: Call[] = [];
     for (;;) {
-      const round = callers.map(({ caller, node }) => this.#operate(caller, node));
+      const round = callers.map(({ caller, node }) => this.#operate(caller, node, endMs));
       for (const call of (await Promise.all(round)).flat()) finals.push(call);
       finals.sort((a, b) => a.invokeUs - b.invokeUs);
       const silent = lastCalls(finals).find((call) => fateOf(call) !== "done");
@@ -277,7 +275,7 @@ class Run {
           `No ${asked(silent, "type")} has succeeded at ${nodeOf(silent)} since the last fault`,
           [silent],
         );
-      const isOver = performance.now() > this.#endMs || this.#signal.aborted;
+      const isOver = performance.now() > endMs || this.#signal.aborted;
       if (found?.kind !== "liveness" || isOver) return found;
       await pause(roundMs, this.#signal);
     }
