@@ -1,10 +1,9 @@
 // `ovid send` with a real box.
 
-import { once } from "node:events";
-import { connect, createServer } from "node:net";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { eventually } from "../eventually.ts";
+import { Proxy } from "../rigs/proxy.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const waitMs = 120_000;
@@ -105,24 +104,13 @@ Deno.test("ovid send: tries again within --timeout if a box is too busy to greet
   await using running = new Running(["box", grid]);
   await eventually("the box is up", () => running.stderr.includes("info up"), waitMs);
 
-  // The first connection gets no answer. The later ones lead to the box.
-  let connections = 0;
-  const way = createServer((socket) => {
-    socket.on("error", () => {});
-    if (connections++ === 0) socket.resume();
-    else socket.pipe(connect(port, "127.0.0.1").on("error", () => socket.destroy())).pipe(socket);
+  // Both directions of the first connection are silent.
+  let directions = 0;
+  await using way = new Proxy(port, {
+    intercept: (pass) => directions++ < 2 ? () => Promise.resolve() : pass,
   });
-  await once(way.listen(0, "127.0.0.1"), "listening");
-  const at = `--at=${box}=127.0.0.1:${Object(way.address()).port}`;
-  const sent = await ovid([
-    "send",
-    grid,
-    "kim",
-    '{"type":"add","amount":2}',
-    at,
-    "--timeout=60000",
-  ]);
-  await once(way.close(), "close");
+  const flags = [`--at=${box}=127.0.0.1:${way.port}`, "--timeout=60000"];
+  const sent = await ovid(["send", grid, "kim", '{"type":"add","amount":2}', ...flags]);
   assertEquals([sent.code, sent.stdout, sent.stderr], [0, 'total {"total":2}\n', ""]);
 });
 
