@@ -40,13 +40,17 @@ export async function listenWhenFree(
   }
 }
 
-/** @throws {Error} if another program listens at `address`. */
+/**
+ * Dials before it tries to listen: a program that waits for the port to open would take the try for the box.
+ *
+ * @throws {Error} if another program listens at `address`.
+ */
 export async function requireVacant(transport: Transport, address: string): Promise<void> {
+  if (!await isServed(transport, address, new AbortController().signal)) return;
   try {
     (await transport.listen(address)).close();
   } catch (error) {
-    const { signal } = new AbortController();
-    if (isInUse(error) && await isServed(transport, address, signal)) throw error;
+    if (isInUse(error)) throw error;
   }
 }
 

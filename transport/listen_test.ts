@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { addressError } from "./address.ts";
-import { listenWhenFree } from "./listen.ts";
+import { listenWhenFree, requireVacant } from "./listen.ts";
 import { MemoryNetwork } from "./memory.ts";
 import type { Transport } from "./transport.ts";
 
@@ -63,4 +63,35 @@ Deno.test("listenWhenFree() does not wait for a program that accepts nothing", a
     throw new Error("it waits");
   };
   await assertRejects(() => listenWhenFree(stuck, address, signal, fail), Error, "is in use");
+});
+
+Deno.test("requireVacant() does not open a vacant port, which a script that waits for it would notice", async () => {
+  const network = new MemoryNetwork();
+  const opened = [];
+  const watched = {
+    listen: (at) => (opened.push(at), network.listen(at).catch(() => Promise.reject(inUse()))),
+    dial: (at, signal) => network.dial(at, signal),
+  };
+  await requireVacant(watched, address);
+  assertEquals(opened, []);
+
+  const served = await network.listen(address);
+  await assertRejects(() => requireVacant(watched, address), Error, "is in use");
+  served.close();
+});
+
+Deno.test("requireVacant() leaves an address of another machine to the box that cannot listen there", async () => {
+  const network = new MemoryNetwork();
+  const served = await network.listen(address);
+  let listens = 0;
+  const elsewhere = {
+    listen() {
+      listens++;
+      return Promise.reject(addressError("listen on", address, new Deno.errors.AddrNotAvailable()));
+    },
+    dial: (at, signal) => network.dial(at, signal),
+  };
+  await requireVacant(elsewhere, address);
+  assertEquals(listens, 1);
+  served.close();
 });

@@ -93,13 +93,13 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
 
 /** Before a first start: the boxes that can listen would leave data of a grid that has never run. */
 async function requireAddresses({ path, grid }: LoadedGrid, call: Call): Promise<void> {
-  for (const address of readAddresses(call, grid).values()) {
-    await requireVacant(tcp, address).catch((cause) => {
-      const apply = `ovid apply GRID ${shellWord(path)}`;
-      const advice = `Stop what listens there, or, if that is a grid to be changed, run ${apply}`;
-      throw new Error(`${messageOf(cause)}. ${advice}`, { cause });
-    });
-  }
+  const addresses = [...readAddresses(call, grid).values()];
+  const checks = await Promise.allSettled(addresses.map((address) => requireVacant(tcp, address)));
+  const taken = checks.find((check) => check.status === "rejected");
+  if (taken === undefined) return;
+  const apply = `ovid apply GRID ${shellWord(path)}`;
+  const advice = `Stop what listens there, or, if that is a grid to be changed, run ${apply}`;
+  throw new Error(`${messageOf(taken.reason)}. ${advice}`, { cause: taken.reason });
 }
 
 /** The flags that every box gets, at each of its starts. */

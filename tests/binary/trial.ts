@@ -25,6 +25,7 @@ Deno.test("the build's trial says what an executable cannot do", async () => {
     ["sim", "kill -9 $$", "ovid sim ended with exit code 137"],
     ["test", "exit 0", 'ovid test did not print "| 0 failed"'],
     ["box", fail, `ovid box ${failed}`],
+    ["status", fail, `ovid status ${failed}`],
     ["send", `echo 'total {"total":0}'; exit 0`, 'ovid send did not print "\\"total\\":2"'],
   ];
   for (const [command, act] of mocks) {

@@ -12,7 +12,6 @@ import { conclude } from "../files.ts";
 const commandMsMax = 60_000;
 /** How long a box has to stop before it is killed. */
 const stopMsMax = 5_000;
-const pollMs = 50;
 
 const grid = "counter.json";
 
@@ -27,15 +26,13 @@ export async function tryExecutable(path: string): Promise<string | undefined> {
     await ovid(["sim", grid, "1", "--runs", "4"], "fine 4,");
     await ovid(["test"], "| 0 failed");
     const text = await Deno.readTextFile(join(cwd, grid));
-    const port = getAvailablePort();
-    await Deno.writeTextFile(
-      join(cwd, grid),
-      text.replace(/127\.0\.0\.1:\d+/, `127.0.0.1:${port}`),
-    );
+    const box = `127.0.0.1:${getAvailablePort()}`;
+    await Deno.writeTextFile(join(cwd, grid), text.replace(/127\.0\.0\.1:\d+/, box));
+    const status = ["status", grid, box, "--ready", `--wait=${commandMsMax * 0.75}`];
     const add = JSON.stringify({ type: "add", amount: 2 });
     const send = ["send", grid, "counter", add, `--timeout=${commandMsMax / 2}`];
     await besideBox(path, cwd, async (cancel) => {
-      await untilListening(port, cancel);
+      await run(path, status, `${box} is ready`, cwd, cancel);
       await run(path, send, '"total":2', cwd, cancel);
     });
     return undefined;
@@ -97,16 +94,6 @@ async function besideBox(
     await output;
     clearTimeout(timer);
   }
-}
-
-async function untilListening(port: number, cancel: AbortSignal): Promise<void> {
-  const deadline = performance.now() + commandMsMax;
-  while (!cancel.aborted && performance.now() < deadline) {
-    const connection = await Deno.connect({ hostname: "127.0.0.1", port }).catch(() => undefined);
-    if (connection !== undefined) return connection.close();
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  }
-  throw new Error(`ovid box did not listen within ${commandMsMax / 1000} s`);
 }
 
 /** How a command ended, with the line of its output that is most likely to say why. */
