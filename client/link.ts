@@ -25,6 +25,12 @@ const pingMs = 350;
 const pingsMax = 4;
 
 /**
+ * Each greeting in a row that does not come doubles the wait for the next, at most this often. With a fixed wait, a busy
+ * box would greet only connections that have been given up.
+ */
+const doublingsMax = 2;
+
+/**
  * How long a client waits at most after a box has refused it. Hundreds of clients for which a box has no room would
  * otherwise keep it so busy that the others lose their links.
  */
@@ -43,6 +49,8 @@ export interface ClientLinkOptions {
   readonly client: AgentId;
   /** Further contents of its hello. */
   readonly hello?: { readonly [key: string]: Json };
+  /** How many greetings of the box earlier links have waited for in vain. Default: 0. */
+  readonly missedGreetings?: number;
   readonly random: Random;
   readonly receive: (envelope: Envelope) => void;
   /** The link is up, and the box has greeted with this name and this hello. */
@@ -64,9 +72,11 @@ export class ClientLink {
   #link: Link | undefined;
   /** Whether the box answers pings. One that does not may stay silent when it has nothing to send. */
   #answersPings = false;
+  #missedGreetings: number;
 
   constructor(options: ClientLinkOptions) {
     this.#options = options;
+    this.#missedGreetings = options.missedGreetings ?? 0;
     const { transport, address, boxes = [], random, down } = options;
     // A box may be known by another name of this machine.
     const ports = Array.from(boxes, (box) => box.slice(box.lastIndexOf(":")));
@@ -111,9 +121,11 @@ export class ClientLink {
     let unanswered = 0;
     let timer: Timer | undefined;
     const watch = () => {
+      const most = pingsMax * 2 ** Math.min(this.#missedGreetings, doublingsMax);
       // Counts pings, not time: a program that was held up reads what has arrived before the next check.
-      if (unanswered++ >= pingsMax && (this.#answersPings || !wasGreeted)) {
-        return link.close(`it has been silent for ${pingsMax * pingMs} ms`);
+      if (unanswered++ >= most && (this.#answersPings || !wasGreeted)) {
+        if (!wasGreeted) this.#missedGreetings++;
+        return link.close(`it has been silent for ${most * pingMs} ms`);
       }
       link.beat(ping);
       timer = startTimer(pingMs, watch);
@@ -128,6 +140,7 @@ export class ClientLink {
             isRefused = typeof refused === "string";
             if (typeof refused === "string") return link.close(refused);
             wasGreeted = true;
+            this.#missedGreetings = 0;
             up(frame.hello["box"], frame.hello);
           } else if (frame.kind === "ping") this.#answersPings = true;
           else if (frame.kind === "mail") receive(frame.envelope);

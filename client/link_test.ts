@@ -90,6 +90,20 @@ Deno.test("ClientLink: a connection that is never greeted is dialled anew", asyn
   await eventually("it is dialled anew", () => box.connections === 2);
 });
 
+Deno.test("ClientLink: it waits longer for a greeting after one has not come, until one comes", async () => {
+  // This box greets at the sixth ping, which a first connection never sends.
+  let pings = 0;
+  await using box = await Box.start((line) => {
+    pings = line.startsWith("hello") ? 0 : pings + 1;
+    return pings < 6 ? undefined : pings === 6 ? greet("hello") : answerPings(line);
+  });
+  await eventually("it is up, and has an answer to a ping", () => box.ups === 1 && pings > 7);
+  assertEquals([box.connections, box.downs], [2, ["it has been silent for 1400 ms"]]);
+  box.isSilent = true;
+  await eventually("it is down again", () => box.downs.length === 2);
+  assertEquals(box.downs[1], "it has been silent for 1400 ms");
+});
+
 Deno.test("ClientLink: a box that does not answer pings may be silent", async () => {
   await using box = await Box.start(greet);
   await eventually("it is pinged again and again", () => box.lines.length >= 8);

@@ -93,10 +93,10 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     };
     const outcome = await repeatWhileSlow(
       timeoutMs,
-      (limitMs) =>
+      (limitMs, missedGreetings) =>
         askAny(places, path, (box, address) => {
           endsAt = performance.now() + limitMs;
-          return ask({ ...question, box, address, learn }, limitMs);
+          return ask({ ...question, box, address, learn }, limitMs, missedGreetings);
         }, lookAround),
     );
     const answer = typeof outcome !== "string" ? outcome : await askRepeatedly({
@@ -168,15 +168,19 @@ class NotSentError extends Error {}
 /** The answer to a message; or, if that must be repeated and so was not sent, what it is. */
 type Outcome = AnyMessage | "request" | "query";
 
-/** Tries again while boxes are slow to greet and there is time for another round. `round` gets the time that is left. */
+/**
+ * Tries again while boxes are slow to greet and there is time for another round.
+ *
+ * @param round Gets the time that is left, and the number of rounds before it.
+ */
 async function repeatWhileSlow(
   timeoutMs: number,
-  round: (limitMs: number) => Promise<Outcome>,
+  round: (limitMs: number, earlier: number) => Promise<Outcome>,
 ): Promise<Outcome> {
-  for (let leftMs = timeoutMs;;) {
+  for (let leftMs = timeoutMs, earlier = 0;; earlier++) {
     const startMs = performance.now();
     try {
-      return await round(leftMs);
+      return await round(leftMs, earlier);
     } catch (error) {
       const tookMs = performance.now() - startMs;
       leftMs -= tookMs;
@@ -249,6 +253,7 @@ async function askWhere({ id, client, transport, address, learn }: Omit<Question
 async function ask(
   { id, client, box, transport, address, message, timeoutMs, key, learn }: Question,
   limitMs: number,
+  missedGreetings: number,
 ): Promise<Outcome> {
   const perhapsDone =
     `The message may have had an effect; to repeat it as the same client, use --as ${client}`;
@@ -259,6 +264,7 @@ async function ask(
     address,
     client,
     hello: { follows: id },
+    missedGreetings,
     random: Math.random,
     receive: (envelope) => {
       if (envelope.to !== client) return;

@@ -104,10 +104,21 @@ Deno.test("ovid send: tries again within --timeout if a box is too busy to greet
   await using running = new Running(["box", grid]);
   await eventually("the box is up", () => running.stderr.includes("info up"), waitMs);
 
-  // Both directions of the first connection are silent.
+  // What the box says is held back until it has answered six pings. A first connection ends after five.
+  const holdBack = (pass) => {
+    let held = "";
+    return (bytes) => {
+      if (held === undefined) return pass(bytes);
+      held += new TextDecoder().decode(bytes);
+      if (held.split("\nping ").length <= 6) return Promise.resolve();
+      const all = new TextEncoder().encode(held);
+      held = undefined;
+      return pass(all);
+    };
+  };
   let directions = 0;
   await using way = new Proxy(port, {
-    intercept: (pass) => directions++ < 2 ? () => Promise.resolve() : pass,
+    intercept: (pass) => directions++ % 2 === 0 ? pass : holdBack(pass),
   });
   const flags = [`--at=${box}=127.0.0.1:${way.port}`, "--timeout=60000"];
   const sent = await ovid(["send", grid, "kim", '{"type":"add","amount":2}', ...flags]);
