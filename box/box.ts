@@ -313,7 +313,7 @@ export class Box {
     stewardship?.start(this);
     await this.#mesh.start();
     await this.#masterPort?.start();
-    this.#links.start();
+    this.#links.start(this.#options.isTogether);
     this.#options.telemetry?.started({ host: this.host, driver: this.#driver, mesh: this.#mesh });
     this.#tick();
     // Boot the sandboxed agents first, so that the others' first mail finds them.

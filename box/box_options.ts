@@ -107,6 +107,12 @@ export interface BoxOptions {
    * @internal
    */
   readonly presentSecret?: () => string | undefined;
+  /**
+   * Whether all boxes of the grid are being started at the same time, so that this one waits longer for its links.
+   *
+   * @internal
+   */
+  readonly isTogether?: boolean;
 }
 
 /** The new version of an agent type. */

@@ -6,7 +6,10 @@ import { startTimer, stopTimer, type Timer } from "../transport/timer.ts";
 import type { BoxLog } from "./box_options.ts";
 
 /** How long a terminal waits for links to all other boxes before its first line; the same as in GoOvid. */
-export const linksAwaitedMs = 1000;
+const awaitedMs = 1000;
+
+/** The same if the others are known to be starting. It has a limit because one may be killed before it links. */
+const togetherMs = 30_000;
 
 /** After how long a box logs which boxes it is still waiting for. */
 const toldMs = 2000;
@@ -18,8 +21,9 @@ export class LinksAwaited {
   readonly #all = Promise.withResolvers<void>();
   /** Resolves when all boxes are linked or the wait is over. */
   readonly all: Promise<void> = this.#all.promise;
+  /** Whether the box may count as ready: all boxes are linked, or it has waited a second for them. */
   isOver = false;
-  #timer: Timer | undefined;
+  #timers: readonly Timer[] = [];
 
   /** @param log Gets a line on the boxes that are still missing after two seconds. */
   constructor(self: BoxId, grid: Grid, log: BoxLog) {
@@ -28,15 +32,17 @@ export class LinksAwaited {
     this.#log = log;
   }
 
-  start(): void {
+  /** @param isTogether Whether all boxes of the grid are being started at the same time. */
+  start(isTogether = false): void {
     if (this.#missing.size === 0) return this.#end();
-    this.#timer = startTimer(linksAwaitedMs, () => {
-      this.#end();
-      this.#timer = startTimer(toldMs - linksAwaitedMs, () => {
+    this.#timers = [
+      startTimer(awaitedMs, () => this.isOver = true),
+      startTimer(isTogether ? togetherMs : awaitedMs, () => this.#end()),
+      startTimer(toldMs, () => {
         if (this.#missing.size === 0) return;
         this.#log.info(`waiting for ${describeBoxes(this.#grid, [...this.#missing])}`);
-      });
-    });
+      }),
+    ];
   }
 
   up(peer: BoxId): void {
@@ -55,7 +61,7 @@ export class LinksAwaited {
   }
 
   close(): void {
-    stopTimer(this.#timer);
+    for (const timer of this.#timers) stopTimer(timer);
     this.#end();
   }
 

@@ -49,6 +49,8 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--sandboxed MB": "",
     // Takes terminal lines as control lines, and ends with standard input.
     "--supervised": "",
+    // Its parent starts all boxes, so terminal lines wait for them.
+    "--together": "",
     // Shows prompts.
     "--prompt": "",
   },

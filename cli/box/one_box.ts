@@ -109,7 +109,8 @@ export async function runOneBox(
   const watched = types.values().some(({ plugin }) => plugin !== undefined)
     ? { acting: watchAgents(agentsOf(options.grid, box).map(({ id }) => id)) }
     : {};
-  return await runBox({ ...options, ...watched, activities, log }, {
+  const isTogether = call.has("together");
+  return await runBox({ ...options, ...watched, activities, log, isTogether }, {
     supervised,
     attached,
     about: `data in ${folder}`,

@@ -54,6 +54,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     else if (call.has("new")) flags.push("--new");
     const hasTerminal = box === home && !joins;
     if (hasTerminal) flags.push(`--attach=${attached}`);
+    if (hasTerminal && grid.boxes.every((each) => boxes.includes(each))) flags.push("--together");
     if (hasTerminal && Deno.stdin.isTerminal() && Deno.stdout.isTerminal()) flags.push("--prompt");
     const colour = wantsColour(Deno.stderr) ? paint[count++ % paint.length] : undefined;
     // JSON lines already contain the box's name.

@@ -23,6 +23,25 @@ linuxTest("ovid box answers piped lines in order, exits 0, and keeps its data", 
   assertEquals(processesWith(workspace.path), []);
 });
 
+Deno.test("ovid box keeps piped lines until a box that is slow to start has linked", async () => {
+  using workspace = new Workspace().copy("examples", "guide", "01_echo");
+  const [grid, gate] = [workspace.file("alone.json"), workspace.file("gate")];
+  const { box } = JSON.parse(Deno.readTextFileSync(grid)).agents.echo;
+  // The echo's box does not get past loading its plugin until the gate is open.
+  const hold = `while (Deno.args.includes("${box}")) {
+    if (await Deno.stat(${JSON.stringify(gate)}).catch(() => false)) break;
+    await new Promise((wake) => setTimeout(wake, 10));
+  }`;
+  Deno.writeTextFileSync(workspace.file("broken.ts"), hold, { append: true });
+  await using running = new Running(["box", grid]);
+  await running.type("hello\n");
+  await running.endInput();
+  await eventually("word of the wait", () => running.stderr.includes(`waiting for box ${box}`));
+  Deno.writeTextFileSync(gate, "");
+  await eventually("the answer", () => running.stdout === "hello\n");
+  assertEquals((await running.end()).code, 0);
+});
+
 Deno.test("ovid box shows each box's log behind its name, on standard error alone", async () => {
   using workspace = new Workspace().copy("examples", "kvs");
   const { stdout, stderr } = await ovid(["box", workspace.file("grid.json")], { stdin: "" });

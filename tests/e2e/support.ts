@@ -55,6 +55,9 @@ function assertSeeded(args: readonly string[], cwd: string): void {
   assert(grid === undefined, `${grid} is on free ports; simulate one from copyAsIs()`);
 }
 
+/** After this time a run counts as hung. It is ended, so that its test fails and shows what it has printed. */
+const runMsMax = 15 * 60_000;
+
 /**
  * Runs the program to its end with `stdin` as its standard input. With `sources` it is never the bundled one, which cannot
  * load modules that import the project's own.
@@ -84,7 +87,9 @@ export async function ovid(
   const feeding = writer.write(new TextEncoder().encode(stdin)).then(() => writer.close()).catch(
     () => {},
   );
+  const limit = setTimeout(() => process.kill("SIGKILL"), runMsMax);
   const { code, stdout, stderr } = await process.output();
+  clearTimeout(limit);
   await feeding;
   const decoder = new TextDecoder();
   return { code, stdout: decoder.decode(stdout), stderr: decoder.decode(stderr) };
