@@ -8,7 +8,7 @@ import type { BoxLog } from "./box_options.ts";
 /** How long a terminal waits for links to all other boxes before its first line; the same as in GoOvid. */
 const awaitedMs = 1000;
 
-/** The same if the others are known to be starting. It has a limit because one may be killed before it links. */
+/** How long it waits if all boxes start together. There is a limit because a box may be killed before it links. */
 const togetherMs = 30_000;
 
 /** After how long a box logs which boxes it is still waiting for. */

@@ -21,12 +21,12 @@ const limits = { lineBytesMax, queueCharactersMax: 16 << 20 };
 /** How often a ping is sent. */
 const pingMs = 350;
 
-/** The link is closed after this many pings in a row without an answer. */
+/** A link that is up is closed after this many pings in a row without an answer. */
 const pingsMax = 4;
 
 /**
- * Each greeting in a row that does not come doubles the wait for the next, at most this often. With a fixed wait, a busy
- * box would greet only connections that have been given up.
+ * The timeout for a greeting doubles each time it expires, at most this many times. With a fixed timeout, a client would
+ * never reach a box that always takes longer.
  */
 const doublingsMax = 2;
 
@@ -49,7 +49,7 @@ export interface ClientLinkOptions {
   readonly client: AgentId;
   /** Further contents of its hello. */
   readonly hello?: { readonly [key: string]: Json };
-  /** How many greetings of the box earlier links have waited for in vain. Default: 0. */
+  /** How many earlier attempts timed out before the box greeted. They lengthen the first wait. Default: 0. */
   readonly missedGreetings?: number;
   readonly random: Random;
   readonly receive: (envelope: Envelope) => void;

@@ -41,7 +41,7 @@ export async function listenWhenFree(
 }
 
 /**
- * Dials before it tries to listen: a program that waits for the port to open would take the try for the box.
+ * Dials first, and so never opens a vacant port. A script that polls the port would think that the box is up.
  *
  * @throws {Error} if another program listens at `address`.
  */

@@ -171,16 +171,16 @@ type Outcome = AnyMessage | "request" | "query";
 /**
  * Tries again while boxes are slow to greet and there is time for another round.
  *
- * @param round Gets the time that is left, and the number of rounds before it.
+ * @param round Gets the time that is left, and how many rounds have timed out so far.
  */
 async function repeatWhileSlow(
   timeoutMs: number,
-  round: (limitMs: number, earlier: number) => Promise<Outcome>,
+  round: (limitMs: number, missedGreetings: number) => Promise<Outcome>,
 ): Promise<Outcome> {
-  for (let leftMs = timeoutMs, earlier = 0;; earlier++) {
+  for (let leftMs = timeoutMs, missedGreetings = 0;; missedGreetings++) {
     const startMs = performance.now();
     try {
-      return await round(leftMs, earlier);
+      return await round(leftMs, missedGreetings);
     } catch (error) {
       const tookMs = performance.now() - startMs;
       leftMs -= tookMs;
