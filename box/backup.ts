@@ -9,6 +9,7 @@ import { z } from "zod";
 import { fieldsOf } from "../core/data/record.ts";
 import { messageOf } from "../core/error.ts";
 import type { AgentId } from "../core/id.ts";
+import type { StoreReader } from "../core/store.ts";
 import type { Infer } from "../core/schema.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { validateRight } from "../transport/identity.ts";
@@ -18,6 +19,7 @@ import { fileName as recordName } from "./journal/grid_record.ts";
 import type { OpenedJournal, SyncedFile } from "./journal/journal.ts";
 import { fileName as manifestName } from "./journal/manifest.ts";
 import type { Stewardship } from "./box_options.ts";
+import { linesOf } from "./store/copy.ts";
 import { validateReader } from "./tracing.ts";
 
 /** How long a box waits for the others before it writes again. */
@@ -34,10 +36,10 @@ export function makeBackupSchema() {
   return z.discriminatedUnion("type", [
     /** The box writes nothing to its disk until the client asks for the first part. */
     z.object({ type: z.literal("backup_held") }),
-    /** The next part of a file. */
+    /** The next part of a file. The text of a store is its rows: see store/copy.ts. */
     z.object({
       type: z.literal("backup_part"),
-      file: z.string().regex(/^(agents\.json|grid|(journal|snapshot)-\d+)$/),
+      file: z.string().regex(/^(agents\.json|grid|(journal|snapshot)-\d+|store-[\w-]+\.sqlite)$/),
       text: z.string(),
     }),
     z.object({ type: z.literal("backup_end") }),
@@ -53,9 +55,13 @@ interface Schemas {
 /** What a box sends during a backup. */
 export type BackupMessage = Infer<Schemas["message"]>;
 
+type Copied = Pick<OpenedJournal, "folder" | "freeze" | "stores">;
+
 /** A client that copies the journal. */
 interface Reader {
   readonly id: AgentId;
+  /** No release does. */
+  readonly takesStores: boolean;
   /** Called with true when it asks for the next part, and with false when it has left. */
   hear: (isHere: boolean) => void;
   isHere: boolean;
@@ -69,14 +75,14 @@ export interface BackupsOptions {
 
 /** Serves the clients that copy a box's journal, one at a time. */
 export class Backups {
-  readonly #journal: Pick<OpenedJournal, "folder" | "freeze"> | undefined;
+  readonly #journal: Copied | undefined;
   readonly #send: (client: AgentId, message: BackupMessage) => void;
   readonly #stewardship: Pick<Stewardship, "isChanging" | "standsBy"> | undefined;
   readonly #clock: Clock;
   #reader: Reader | undefined;
 
   constructor(
-    journal: Pick<OpenedJournal, "folder" | "freeze"> | undefined,
+    journal: Copied | undefined,
     send: (client: AgentId, message: BackupMessage) => void,
     { stewardship, clock = systemClock }: BackupsOptions = {},
   ) {
@@ -95,9 +101,10 @@ export class Backups {
     if (this.#reader !== undefined) return "another backup is under way";
     const objection = this.#objection();
     if (objection !== undefined) return objection;
-    const reader = this.#reader = { id, hear() {}, isHere: true };
+    const { withGrid, withStores } = fieldsOf(caller.hello);
+    const reader = this.#reader = { id, takesStores: withStores === true, hear() {}, isHere: true };
     // The command of a release takes no other files than it knows.
-    const names = [manifestName, ...fieldsOf(caller.hello).withGrid === true ? [recordName] : []];
+    const names = [manifestName, ...withGrid === true ? [recordName] : []];
     void this.#serve(reader, this.#journal, names).catch((error) => {
       this.#send(id, { type: "backup_failed", why: messageOf(error) });
     }).finally(() => this.#reader = undefined);
@@ -131,12 +138,13 @@ export class Backups {
 
   async #serve(
     reader: Reader,
-    { folder = "", freeze }: Pick<OpenedJournal, "folder" | "freeze">,
+    { folder = "", freeze, stores }: Copied,
     smallFiles: readonly string[],
   ): Promise<void> {
     const tell = (message: BackupMessage) => this.#send(reader.id, message);
     using open = new DisposableStack();
     let files: readonly OpenFile[] = [];
+    const views = new Map<string, StoreReader>();
     await nextOf(reader, readMsMax, this.#clock);
     await freeze?.(async (synced) => {
       const objection = this.#objection();
@@ -149,12 +157,23 @@ export class Backups {
           return { name: basename(path), bytes, file };
         },
       );
+      // A store has only what is synced, so the journal goes on from each of these.
+      for (const name of stores?.named ?? []) {
+        if (!reader.takesStores) {
+          throw new Error("its entities are in a store, which needs a newer ovid backup");
+        }
+        if (stores) views.set(name, open.adopt(stores.view(name), (view) => view.close()));
+      }
       tell({ type: "backup_held" });
       await nextOf(reader, holdMsMax, this.#clock);
     });
-    for (const file of files) {
-      for await (const text of textsOf(file)) {
-        tell({ type: "backup_part", file: file.name, text });
+    const all = [
+      ...files.map((file) => [file.name, textsOf(file)] as const),
+      ...Array.from(views, ([name, view]) => [name, partsOf(linesOf(view))] as const),
+    ];
+    for (const [file, texts] of all) {
+      for await (const text of texts) {
+        tell({ type: "backup_part", file, text });
         await nextOf(reader, readMsMax, this.#clock);
       }
     }
@@ -195,4 +214,17 @@ async function* textsOf({ name, bytes, file }: OpenFile): AsyncGenerator<string>
     left -= count;
     yield decoder.decode(buffer.subarray(0, count), { stream: left > 0 });
   }
+}
+
+/** A character has up to three bytes in UTF-8. */
+const partLength = partBytes / 2;
+
+function* partsOf(lines: Iterable<string>): Generator<string, void> {
+  let rest = "";
+  for (const line of lines) {
+    for (rest += line; rest.length >= partLength; rest = rest.slice(partLength)) {
+      yield rest.slice(0, partLength);
+    }
+  }
+  yield rest;
 }

@@ -16,7 +16,6 @@ import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts"
 import { Mesh } from "../transport/mesh.ts";
 import { tcp } from "../transport/tcp.ts";
 import { pause } from "../transport/pause.ts";
-import type { Transport } from "../transport/transport.ts";
 import { type Dialect, wireVersion } from "../transport/wire.ts";
 import { activitiesOf, requireActivities } from "./activity_code.ts";
 import type { BoxEnd, BoxLog, BoxOptions, Guest, Regrid, Replacement } from "./box_options.ts";
@@ -38,20 +37,12 @@ import { enrol } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, statusOf } from "./status.ts";
-import { waysOf } from "./ways.ts";
+import { type Network, waysOf } from "./ways.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
 const lastOutputMs = 1000;
 
 const endOfInput: DeviceEvent = { device: "terminal", event: { type: "eof" } };
-
-/** What the mesh, the devices and the master port share. */
-interface Network {
-  readonly transport: Transport;
-  readonly backlog: Backlog;
-  readonly clock: Clock;
-  readonly note: (event: string, detail: string) => void;
-}
 
 /**
  * A running box.
@@ -118,7 +109,7 @@ export class Box {
   private constructor(options: BoxOptions, makeSandboxes: typeof Sandboxes | undefined) {
     const { box, grid, dialect = "grid", masterPort, log = silent, clock = systemClock } = options;
     const { seed = crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n } = options;
-    const { journal, images } = options.journal ?? memoryJournal();
+    const { journal, images, stores } = options.journal ?? memoryJournal();
     this.ended = this.#end.promise;
     this.seed = seed;
     this.#options = options;
@@ -153,6 +144,7 @@ export class Box {
       isGuest: (agent) => this.#guests.has(agent),
       wallNow: () => clock.wallNow(),
       acting: options.acting,
+      storage: stores && { stores },
     });
     const parts = { host: this.host, mesh: this.#mesh, guests: this.#guests, clock, deliver };
     this.#clients = new Clients({
@@ -163,7 +155,7 @@ export class Box {
     const { failed } = this.#driverEvents();
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
     this.#devices = this.#createDevices(network);
-    this.#driver = this.#createDriver();
+    this.#driver = this.#createDriver(stores);
     if (masterPort !== undefined) {
       const command = (line: string) => this.command(line);
       this.#masterPort = new MasterPort({ ...network, port: masterPort, command });
@@ -261,12 +253,13 @@ export class Box {
     });
   }
 
-  #createDriver(): Driver {
+  #createDriver(stores: OpenedJournal["stores"]): Driver {
     const { box, telemetry } = this.#options;
     return new Driver({
       ...this.#driverEvents(),
       host: this.host,
       journal: this.#journal,
+      stores,
       send: (outgoing) => this.#post.send(outgoing),
       output: ({ agent, output }) => {
         // It has waited for the disk while its agent left the box.
@@ -408,6 +401,7 @@ export class Box {
     const make = next.sandboxes && (await import("./sandbox/sandboxes.ts")).Sandboxes;
     const paused = await this.#sandboxes?.endFor(next.grid) ?? [];
     const { kept } = this.#driver;
+    await this.#driver.storesAtRest();
     const images = await readForStart(this.#journal, [...kept, ...paused], box, next.grid);
     await this.#driver.between((at) => {
       const grid = hostGridOf(box, next);

@@ -13,7 +13,7 @@ import { isSteward } from "../core/change.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Batch, DurableImage, Input } from "../core/envelope.ts";
-import { messageOf } from "../core/error.ts";
+import { messageOf, OvidError } from "../core/error.ts";
 import { discarding } from "../core/host/discard.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
@@ -22,7 +22,8 @@ import type { Clock, ClockTimer } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { earlyMsMax } from "../transport/timer.ts";
 import type { Journal } from "./journal/journal.ts";
-import { isDiskFull } from "./journal/recovery.ts";
+import type { JournalStores } from "./journal/contract.ts";
+import { isDiskFull } from "./journal/files.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
 
 /** The host that a driver runs, and where its effects go. */
@@ -32,6 +33,8 @@ export interface DriverOptions
     Pick<CommitDuties, "note" | "fault" | "send" | "output" | "ended"> {
   readonly host: Host;
   readonly journal: Journal;
+  /** Those of the journal, if the host has them too. */
+  readonly stores?: JournalStores | undefined;
   readonly clock: Clock;
   /** An agent that threw is running again. */
   readonly revived: (agent: AgentId) => void;
@@ -55,6 +58,18 @@ export interface Elsewhere {
 
 /** How long after data were discarded a snapshot frees their room. */
 const reclaimMs = { least: 500, most: 3000 } as const;
+
+/** How often a box says that it still reads the data of an agent. */
+const progressMs = 5000;
+
+/** The note by which it does. Its detail is the seconds so far. */
+export const readingEvent = "agent.reading";
+
+/** Why a store has refused a transaction that may be tried again. Other errors are thrown again. */
+function refusalIn(error: unknown): string {
+  if (error instanceof OvidError && error.code === "store.refused") return error.message;
+  throw error;
+}
 
 /** Until its first change, a grid stores nothing of stewards. */
 function isIdleSteward(host: Host, agent: AgentId): boolean {
@@ -82,12 +97,27 @@ export class Driver {
   readonly #kept = new Set<AgentId>();
   #syncMs: number | undefined;
   #reclaim: ClockTimer | undefined;
+  readonly #flushTimers = new Set<ClockTimer>();
+  /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
+  #reached: PromiseWithResolvers<boolean> | undefined;
 
   constructor(options: DriverOptions) {
     this.#options = options;
-    const { journal, clock } = options;
+    const { journal, stores, host, clock } = options;
     this.#commit = new CommitPath({
       ...options,
+      ...stores && {
+        flushing: {
+          stored: () => host.stored,
+          write: (store, changes, done) =>
+            void this.#guard(
+              () => stores.write(store, changes).catch(refusalIn),
+              (why) => this.#closed || done(why ?? undefined),
+            ),
+          after: (ms, act) => this.#after(ms, act),
+          resume: () => host.queued > 0 && this.#stepInputs(),
+        },
+      },
       now: () => clock.now(),
       reaches: (ms) => ms,
       setWakeUp: (at) => this.#setWakeUp(at),
@@ -111,10 +141,28 @@ export class Driver {
     const { host, clock } = this.#options;
     await this.#guard(async () => {
       for (const agent of host.agents) {
-        await inTurns(host.rebuild(agent, images.get(agent)), clock);
+        await inTurns(this.#withProgress(agent, host.rebuild(agent, images.get(agent))), clock);
         images.delete(agent);
       }
     });
+  }
+
+  *#withProgress(agent: AgentId, work: Generator<void, void>): Generator<void, void> {
+    const { clock, note } = this.#options;
+    const begunAt = clock.now();
+    let dueAt = begunAt + progressMs;
+    for (const _ of work) {
+      if (clock.now() >= dueAt) {
+        dueAt += progressMs;
+        note({ agent, event: readingEvent, detail: Math.round((clock.now() - begunAt) / 1000) });
+      }
+      yield;
+    }
+  }
+
+  /** Resolves once no store of an agent that has ended can change any more. */
+  async storesAtRest(): Promise<void> {
+    while (!this.#closed && this.#commit.hasOrphans) await pause(1);
   }
 
   boot(images: ReadonlyMap<AgentId, DurableImage>): void {
@@ -231,6 +279,25 @@ export class Driver {
     this.#closed = true;
     this.#timer?.stop();
     this.#reclaim?.stop();
+    for (const timer of this.#flushTimers) timer.stop();
+    this.#reached?.resolve(false);
+  }
+
+  #after(ms: number, act: () => void): void {
+    const guarded = () => {
+      try {
+        if (!this.#closed) act();
+      } catch (error) {
+        this.#fail(error);
+      }
+    };
+    if (this.#closed) return;
+    if (ms === 0) return void turn().then(guarded);
+    const timer = this.#options.clock.startTimer(ms, () => {
+      this.#flushTimers.delete(timer);
+      guarded();
+    });
+    this.#flushTimers.add(timer);
   }
 
   /** Runs a disk operation, then its continuation. Any failure ends the box. */
@@ -269,9 +336,10 @@ export class Driver {
   }
 
   async #rebuild(agent: AgentId): Promise<void> {
-    const { host, journal, clock, revived } = this.#options;
-    const image = await journal.read(host.instanceOf(agent)?.diskName ?? agent);
-    await inTurns(host.rebuild(agent, image), clock);
+    const { host, journal, stores, clock, revived } = this.#options;
+    const name = host.instanceOf(agent)?.diskName ?? agent;
+    const rebuild = (image: DurableImage) => inTurns(host.rebuild(agent, image), clock);
+    await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));
     this.#commit.rebuilt(agent);
     if (this.#closed) return;
     this.#step(() => host.revive(clock.now(), agent));
@@ -280,7 +348,7 @@ export class Driver {
 
   /** Replaces the journal by a snapshot. Returns whether that was possible. */
   async #compact(): Promise<boolean> {
-    const { host, journal, elsewhere } = this.#options;
+    const { host, journal, stores, elsewhere } = this.#options;
     if (this.#kept.size > 0) return false;
     const holding = elsewhere?.hold();
     const others = holding && await holding;
@@ -296,9 +364,14 @@ export class Driver {
       const parts = [...captured, ...others?.parts ?? []].filter(([id]) =>
         !isIdleSteward(host, id)
       );
-      const compacted = journal.compact(new Map(parts));
+      const reached = this.#reached = Promise.withResolvers<boolean>();
+      const checkpoints = { names: this.#commit.storesNamed, reached: reached.promise };
+      const compacted = stores?.compact(new Map(parts), checkpoints) ??
+        journal.compact(new Map(parts));
       others?.release();
-      await compacted;
+      this.#commit.flushAll(() => reached.resolve(true));
+      if (await compacted === false) return false;
+      await stores?.prune(() => this.#commit.storesInUse);
       return true;
     } catch (error) {
       const isFull = isDiskFull(error);

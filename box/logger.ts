@@ -12,8 +12,10 @@ import type { AgentId } from "../core/id.ts";
 import type { AgentEntry } from "../core/grid.ts";
 import { groupOf, usherType } from "../core/parts.ts";
 import { formatAddress } from "../transport/address.ts";
+import { type Clock, systemClock } from "../transport/clock.ts";
 import { NoteThrottle } from "../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
+import { readingEvent } from "./driver.ts";
 import type { PluginSource } from "./plugins/source.ts";
 
 /** A log that discards everything. */
@@ -25,6 +27,18 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   [
     "grid.forked",
     "the two boxes have taken different changes under one number; stop the one whose data are foreign",
+  ],
+  [
+    "store.refused",
+    "the journal has these changes, and the box tries again. Its agent takes mail only while they fit in memory",
+  ],
+  [
+    "entity.unwritable",
+    "the store keeps its records instead, and applies them each time that it is read",
+  ],
+  [
+    "entity.outdated",
+    "it stays as it is, and each request for it fails until upgrade() can convert it",
   ],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
@@ -44,6 +58,10 @@ const quiet: ReadonlySet<string> = new Set(["agent.faulted", "agent.stopped"]);
 /** The shortest time between two warnings of the same mistake. */
 const everyMs = 10_000;
 
+/** How many faults of an agent's entities are logged in full in that time, and how much of a key. */
+const stacksMax = 10;
+const keyLengthMax = 200;
+
 /** Logs the notes of agents, and their faults and mistakes with positions in the author's files. */
 export class BoxLogger {
   readonly #log: BoxLog;
@@ -51,6 +69,8 @@ export class BoxLogger {
   readonly #sources: Map<string, PluginSource>;
   readonly #wasClient: (agent: string) => boolean;
   readonly #throttle: NoteThrottle;
+  readonly #clock: Clock;
+  readonly #faultsAt = new Map<AgentId, number[]>();
 
   /** @param wasClient Whether a client of that name is or was connected: an answer to it is not a mistake. */
   constructor(
@@ -65,6 +85,7 @@ export class BoxLogger {
     this.#options = options;
     this.#sources = new Map(options.sources);
     this.#wasClient = wasClient;
+    this.#clock = options.clock ?? systemClock;
     this.#throttle = new NoteThrottle(everyMs, (text, detail) => {
       const { leftOut } = fieldsOf(detail);
       log.warn(leftOut === undefined ? text : `${text} (${leftOut} more since the last warning)`);
@@ -101,6 +122,12 @@ export class BoxLogger {
     const { debug, news, warnings } = this.#options;
     const change = news?.get(event);
     if (change !== undefined) this.#log.info(`agent ${agent} ${change}`);
+    if (event === readingEvent) {
+      return this.#log.info(`agent ${agent} has been reading its data for ${detail} s`);
+    }
+    if (event === "entities.upgraded") {
+      return this.#log.info(`agent ${agent} has upgraded all of its entities`);
+    }
     if (event === listeningEvent) return this.#sayUrl(note);
     const meaning = warnings?.has(event) && !this.#hasUsher(agent)
       ? warnings.get(event)
@@ -109,7 +136,9 @@ export class BoxLogger {
     const about = detail === undefined ? "" : ` ${JSON.stringify(detail)}`;
     const said = `${agent ?? "box"} ${event}${about}`;
     if (meaning === undefined) this.#log.debug(said);
-    else this.#log.warn(`${said}: ${meaning}`);
+    else if (event === "entity.unwritable") {
+      this.#throttle.note(`${agent} ${event}`, `${said}: ${meaning}`, {});
+    } else this.#log.warn(`${said}: ${meaning}`);
   }
 
   /** A replica is meant to wait while a change takes its group to other boxes. */
@@ -130,12 +159,27 @@ export class BoxLogger {
     this.#throttle.note(text, `${text}: ${JSON.stringify(error)}`, {});
   }
 
-  fault({ agent, error, then }: Fault): void {
+  fault({ agent, error, then, entity }: Fault): void {
+    if (entity !== undefined && !this.#hasRoomFor(agent)) {
+      const text = `the handlers of further entities of agent ${agent} have thrown`;
+      return this.#throttle.note(text, `${text}: ${JSON.stringify(messageOf(error))}`, {});
+    }
     // An agent that gives up says why, and the stack of a built-in one would tell its user nothing.
     const plain = error instanceof AgentFailure ? messageOf(error) : stackOf(error);
     const text = this.#sourceOf(agent)?.describe(error) ?? plain;
     const what = then === "stopped" ? "was stopped" : "starts again from its durable state";
-    this.#log.error(`agent ${agent} ${what}: ${text}`);
+    const who = entity === undefined
+      ? "agent"
+      : `entity ${JSON.stringify(entity.slice(0, keyLengthMax))} of agent`;
+    this.#log.error(`${who} ${agent} ${what}: ${text}`);
+  }
+
+  /** Thousands of entities may throw at once. Only the first few in a while get their stacks into the log. */
+  #hasRoomFor(agent: AgentId): boolean {
+    const now = this.#clock.now();
+    const recent = (this.#faultsAt.get(agent) ?? []).filter((at) => at > now - everyMs);
+    this.#faultsAt.set(agent, recent);
+    return recent.length < stacksMax && recent.push(now) > 0;
   }
 
   /** A gateway does not know whether its port has certificates. */

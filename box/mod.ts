@@ -18,5 +18,6 @@ export type { GridErrorCode } from "./admin/error.ts";
 export type { LoadGridOptions } from "./admin/grid_file.ts";
 export { revokeKeys, writeKeys, type WriteKeysOptions, type WrittenKeys } from "./admin/keys.ts";
 export { type CheckedGrid, type LoadedGrid, loadGrid, type RunnableGrid } from "./admin/load.ts";
+export type { OnProgress } from "./admin/progress.ts";
 export { type RestoredGrid, restoreGrid, type RestoreGridOptions } from "./admin/restore.ts";
 export { type RunningBox, startBox, type StartBoxOptions } from "./admin/start.ts";

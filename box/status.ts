@@ -12,6 +12,7 @@ import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
 import type { Driver } from "./driver.ts";
 import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
+import { storeFaultField } from "../core/host/status.ts";
 import type { Journal } from "./journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
 
@@ -105,6 +106,11 @@ export function statusOf(
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   const objections = [...parts.objections, ...options.stewardship?.objections ?? []];
   const conditions = host.statuses(now).map((each): AgentCondition => {
+    const { [storeFaultField]: storeFault, ...said } = each.says;
+    if (storeFault !== undefined) {
+      objections.push(`has trouble with the store of agent ${each.agent}. ${storeFault}`);
+      each = { ...each, says: said };
+    }
     if (definitions.get(grid.agents.get(each.agent)?.type ?? "")?.replica !== undefined) {
       const { members = [], ...says } = each.says;
       // The members of the first epoch come from the grid file, which may have had more of them.

@@ -9,7 +9,7 @@ import { isLoopback, readBox } from "../core/config/address.ts";
 import { crc32c } from "../core/data/crc.ts";
 import type { Grid } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
-import { ownViewOf } from "../core/host/own_view.ts";
+import { ownViewOf, stateToShow } from "../core/host/own_view.ts";
 import { WholeAgents } from "../core/host/whole_agents.ts";
 import type { AgentId } from "../core/id.ts";
 import { outline } from "../core/data/outline.ts";
@@ -96,7 +96,7 @@ export interface TracingOptions {
   readonly queued: (tracer: AgentId) => number;
   readonly send: (tracer: AgentId, message: TraceMessage) => void;
   readonly date: () => number;
-  readonly host: Pick<Host, "agents" | "inspect">;
+  readonly host: Pick<Host, "agents" | "instanceOf">;
   /** The grid, which says what is a part; default: nothing is. */
   readonly grid?: Pick<Grid, "agents">;
   /** Called for each delivered message, even without tracers. */
@@ -188,7 +188,8 @@ export class Tracing {
   }
 
   #tellState(agent: AgentId, curious: readonly [AgentId, Tracer][]): void {
-    const { status, state: whole } = this.#options.host.inspect(agent) ?? {};
+    const instance = this.#options.host.instanceOf(agent);
+    const [status, whole] = [instance?.status, instance && stateToShow(instance)];
     const shown = status === "running" ? outline(whole, { ...outlineRoom }) : null;
     const state = JSON.stringify(shown);
     const view = shown === null ? undefined : ownViewOf(whole);

@@ -1,6 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { AnyMessage } from "../core/agent.ts";
-import { defineAgent } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import type { Proof } from "../transport/identity.ts";
@@ -23,10 +22,7 @@ function rig() {
       get agents() {
         return [...states.keys()];
       },
-      inspect: (agent) => ({
-        ...{ status: "running", state: states.get(agent) ?? {}, tainted: false },
-        definition: defineAgent({ type: "any", protocol: {}, on: {} }),
-      }),
+      instanceOf: (agent) => ({ status: "running", state: states.get(agent) ?? {} }) as never,
     },
     watch: (watcher) => saw = watcher,
   });

@@ -1,5 +1,7 @@
 // Chooses the transports and addresses of a box's mesh from the options of the box.
 
+import type { Backlog } from "../transport/backlog.ts";
+import type { Clock } from "../transport/clock.ts";
 import type { MeshOptions } from "../transport/mesh_options.ts";
 import { withSecret } from "../transport/secret.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -24,4 +26,12 @@ export function waysOf(
     beat: links.beat && (() => links.beat?.()),
     entrance: { transport: withSecret(transport, secret), address: addressOf(box) },
   };
+}
+
+/** What the mesh, the devices and the master port share. */
+export interface Network {
+  readonly transport: Transport;
+  readonly backlog: Backlog;
+  readonly clock: Clock;
+  readonly note: (event: string, detail: string) => void;
 }

@@ -184,6 +184,14 @@ function close(open: Questions["open"], id: number, ctx: AskingContext): void {
   ctx.disarmTimer(timeout, String(id));
 }
 
+/** Ends the open questions of an entity, and tells no handler. */
+export function forgetQuestions(state: object, key: string, ctx: AskingContext): void {
+  const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
+  for (const { id, scope } of open?.values() ?? []) {
+    if (open && scope?.key === key) close(open, id, ctx);
+  }
+}
+
 /** Restores the context in which the agent asked: `from` is again the sender that it served then. */
 function goOn({ from, asked, scope }: Question, ctx: AskingContext): void {
   ctx.open(from);

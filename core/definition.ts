@@ -92,6 +92,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    */
   readonly "~isIdle"?: true;
   /**
+   * Set for an heir: the definition of the agent whose data it takes.
+   *
+   * @internal
+   */
+  readonly "~heirOf"?: AgentDefinition;
+  /**
    * Set if the definition was made for one grid. When that changes, the new definition takes the place of the old one
    * without a restart, and this runs.
    *

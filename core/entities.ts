@@ -21,6 +21,8 @@ interface EntityContext {
   readonly checks: boolean;
   /** Lets the handler act for an entity, and returns the state of that one. */
   enterEntity(key: string): object;
+  /** The handler of an entity has returned this. Throws if that, or the entity's state, makes it a fault. */
+  leaveEntity(result: Done): void;
   /** Lets it act for the entity that has set a timer or an alarm. Returns its state, and its own key of the timer. */
   enterTimer(timer: string, key: string): readonly [state: object, key: string | undefined];
 }
@@ -69,6 +71,7 @@ function entityHandlers(definition: AgentDefinition, keyedBy: string): Partial<A
   const { on, onAnswer, onTimeout, onFailure, onResult, onTimer = {}, check } = definition;
   const checked = (result: Done, entity: object, ctx: EntityContext): Done => {
     if (ctx.checks) check?.(entity);
+    ctx.leaveEntity(result);
     return result;
   };
   const byKey =

@@ -4,6 +4,7 @@ import type { AnyMessage } from "./agent.ts";
 import type { Data, Json } from "./data/data.ts";
 import type { DeviceEvent, DeviceOutput } from "./devices.ts";
 import type { AgentId, BoxId } from "./id.ts";
+import type { Stores } from "./store.ts";
 
 /** A message on its way from one agent to another. */
 export interface Envelope {
@@ -55,7 +56,7 @@ export interface Note {
   readonly event: string;
   /** What else there is to say. */
   readonly detail?: Json;
-  /** A fault of an agent that another agent hosts, and starts again by itself. A driver only reports it. */
+  /** A fault after which no agent has to be rebuilt, or one that another agent hosts. A driver only reports it. */
   readonly fault?: Fault;
 }
 
@@ -72,6 +73,8 @@ export interface Fault {
   readonly then: "rebuild" | "stopped";
   /** Set if it threw while it served a client or another agent. That one is told, and the fault does not count. */
   readonly isOfSender?: true;
+  /** Set if only this entity starts again. Such a fault comes in a note, and its agent goes on. */
+  readonly entity?: string;
   /**
    * That sender, if it is a client and the host makes checks, as in a simulation.
    *
@@ -142,4 +145,20 @@ export interface DurableImage {
   readonly copy?: { readonly version: number; readonly durable: Data } | undefined;
   /** The records since the snapshot, oldest first, as JSON. */
   readonly records: readonly string[];
+  /**
+   * Reads the same texts from their files, one by one. See host/image.ts.
+   *
+   * @internal
+   */
+  readonly stream?: {
+    readonly count: number;
+    pieces(): Iterable<string>;
+    records(): IteratorObject<string>;
+  };
+  /**
+   * Has the store that the snapshot names, if it names one.
+   *
+   * @internal
+   */
+  readonly stores?: Pick<Stores, "view">;
 }

@@ -27,6 +27,8 @@ export interface AgentEntry {
   readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
   /** The module with the code of its activities, as written: a path below the folder of the grid file. */
   readonly activities?: string;
+  /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default 32. */
+  readonly cacheMb?: number;
   /** Whether the plugin with its type runs in a sandbox; default false. */
   readonly sandbox?: boolean;
   /**

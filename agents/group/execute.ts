@@ -5,7 +5,7 @@ import { copyData, decodeData, type DeepReadonly, type Json } from "../../core/d
 import { copyInSlices } from "../../core/data/copy.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
-import { validateShape } from "../../core/host/replay.ts";
+import { validateShape } from "../../core/host/stored_state.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { open } from "../machine/sessions.ts";
 import { checkpointLength, type Command, type Entry, type Outcome } from "./protocol.ts";

@@ -41,7 +41,9 @@ export function formerDataOf(inner: AgentDefinition): AgentDefinition {
     on: { "ovid.old": supply },
   } as never);
   // It stores nothing, not even its attrs: a record under its own name would hide the data under the agent's.
-  return Object.freeze({ ...former, "~readsAttrs": false });
+  // Its entities stay in their store.
+  const { "~entity": entity } = inner;
+  return Object.freeze({ ...former, "~readsAttrs": false, ...entity && { "~entity": entity } });
 }
 
 function textOf(state: Former, ctx: FormerContext): string {

@@ -4,6 +4,8 @@
 import { basename, dirname, join, resolve } from "@std/path";
 import { ClientLink } from "../../client/link.ts";
 import { OvidError } from "../../core/error.ts";
+import { checkpointOf } from "../../core/host/image.ts";
+import { requireInStep } from "../../core/host/store/open.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { makeBackupSchema } from "../backup.ts";
@@ -12,6 +14,8 @@ import { realFiles, syncNames } from "../journal/files.ts";
 import { markerOf } from "../journal/markers.ts";
 import { readData } from "../journal/recovery.ts";
 import { replaceFile } from "../journal/replace_file.ts";
+import { StoreCopy } from "../store/copy.ts";
+import { storePattern, viewStore } from "../store/folder.ts";
 import { addressesOf, type ReachOptions } from "./addresses.ts";
 import { markerName, writeSums } from "./checksums.ts";
 import { inDraft } from "./draft.ts";
@@ -19,6 +23,7 @@ import { gridError } from "./error.ts";
 import { describeFileError } from "./files.ts";
 import { fileNameOf } from "./folders.ts";
 import { type CheckedGrid, checkGridFile } from "./load.ts";
+import { megabytes, type OnProgress, sometimes } from "./progress.ts";
 import { withGridSecret } from "./secret.ts";
 import { openAsClient } from "./security.ts";
 
@@ -31,6 +36,8 @@ export interface BackupGridOptions extends ReachOptions {
   readonly identity?: string | undefined;
   /** Ends the backup, and removes what it has written. */
   readonly signal?: AbortSignal | undefined;
+  /** Is told every few seconds how much has been copied. */
+  readonly onProgress?: OnProgress | undefined;
 }
 
 /**
@@ -54,7 +61,7 @@ export async function backupGrid(
   options: BackupGridOptions = {},
 ): Promise<void> {
   const checked = typeof grid === "string" ? await checkGridFile("back up", grid) : grid;
-  const { identity, signal, useSecret = !checked.insecure } = options;
+  const { identity, signal, onProgress, useSecret = !checked.insecure } = options;
   const target = resolve(folder);
   if (exists(target)) {
     const cannot = `Cannot write ${JSON.stringify(folder)}`;
@@ -65,7 +72,7 @@ export async function backupGrid(
   const transport = useSecret ? withGridSecret(plain, checked.grid) : plain;
   const place = { dir: dirname(target), prefix: `${basename(target)}-`, signal };
   await inDraft(place, async (draft) => {
-    await copyGrid(transport, addresses, draft, signal).catch(async (error) => {
+    await copyGrid(transport, addresses, draft, signal, onProgress).catch(async (error) => {
       if (!(error instanceof OtherBoxes)) throw error;
       const addressOf = (box: BoxId) => addresses.get(box) ?? options.addressOfNew?.(box) ?? box;
       for (const box of addresses.keys()) {
@@ -76,6 +83,7 @@ export async function backupGrid(
         new Map(error.boxes.map((box) => [box, addressOf(box)])),
         draft,
         signal,
+        onProgress,
       );
     });
     signal?.throwIfAborted();
@@ -99,12 +107,18 @@ export async function copyGrid(
   addresses: ReadonlyMap<BoxId, string>,
   folder: string,
   signal?: AbortSignal,
+  onProgress?: OnProgress,
 ): Promise<void> {
   const journals = new Map(
     Array.from(addresses.keys(), (box) => [box, join(folder, fileNameOf(box), "journal")]),
   );
   for (const journal of journals.values()) await Deno.mkdir(journal, { recursive: true });
-  await receiveAll(transport, addresses, journals, signal);
+  const tell = sometimes(onProgress);
+  let length = 0;
+  await receiveAll(transport, addresses, journals, signal, (more) => {
+    length += more;
+    tell(() => `copied ${megabytes(length)}`);
+  });
   replaceFile(join(folder, markerName), `${markerOf("backup")}\n`);
   const files = [markerName];
   for (const [box, journal] of journals) {
@@ -121,12 +135,13 @@ async function receiveAll(
   addresses: ReadonlyMap<BoxId, string>,
   journals: ReadonlyMap<BoxId, string>,
   signal: AbortSignal | undefined,
+  received: (length: number) => void,
 ): Promise<void> {
   signal?.throwIfAborted();
   await using links = new AsyncDisposableStack();
   const copies = Array.from(
     journals,
-    ([box, into]) => links.use(new Copy(transport, box, addresses, into)),
+    ([box, into]) => links.use(new Copy(transport, box, addresses, into, received)),
   );
   const giveUp = () => copies.forEach((copy) => copy.fail());
   signal?.addEventListener("abort", giveUp);
@@ -153,6 +168,8 @@ class Copy implements AsyncDisposable {
   changes = 0;
   readonly #box: BoxId;
   readonly #into: string;
+  readonly #received: (length: number) => void;
+  readonly #stores = new Map<string, StoreCopy>();
   readonly #client: AgentId = agentId(`backup-${crypto.randomUUID()}`);
   readonly #schema = makeBackupSchema();
   readonly #link: ClientLink;
@@ -166,14 +183,16 @@ class Copy implements AsyncDisposable {
     box: BoxId,
     addresses: ReadonlyMap<BoxId, string>,
     into: string,
+    received: (length: number) => void,
   ) {
+    this.#received = received;
     this.#box = box;
     this.#into = into;
     this.#link = new ClientLink({
       transport,
       address: addresses.get(box) ?? box,
       client: this.#client,
-      hello: { backup: true, withGrid: true },
+      hello: { backup: true, withGrid: true, withStores: true },
       random: Math.random,
       receive: ({ message }) => this.#receive(message),
       up: (_name, { boxes, changes = 0 }) => {
@@ -215,6 +234,7 @@ class Copy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#link.close();
+    for (const copy of this.#stores.values()) copy.close();
   }
 
   #askForMore(): void {
@@ -224,12 +244,22 @@ class Copy implements AsyncDisposable {
 
   #receive(message: unknown): void {
     const { data } = this.#schema.safeParse(message);
-    if (data === undefined) return;
+    if (data === undefined || this.#failure !== undefined) return;
     if (data.type === "backup_failed") return this.fail(data.why);
-    if (data.type !== "backup_part") return this.#done.resolve();
     try {
-      Deno.writeTextFileSync(join(this.#into, data.file), data.text, { append: true });
+      if (data.type !== "backup_part") {
+        for (const copy of this.#stores.values()) copy.finish();
+        return this.#done.resolve();
+      }
+      const { file, text } = data;
+      // The box reads on meanwhile.
       this.#askForMore();
+      this.#received(text.length);
+      if (!storePattern.test(file)) {
+        Deno.writeTextFileSync(join(this.#into, file), text, { append: true });
+      } else {this.#stores.getOrInsertComputed(file, () => new StoreCopy(this.#into, file)).write(
+          text,
+        );}
     } catch (error) {
       this.fail(describeFileError(error));
     }
@@ -238,7 +268,15 @@ class Copy implements AsyncDisposable {
 
 /** Reads a copy as a box would, and makes it durable. */
 async function verifyCopy(journal: string): Promise<void> {
-  await readData(realFiles, journal);
+  for (const image of (await readData(realFiles, journal)).values()) {
+    const name = checkpointOf(image)?.name;
+    const view = name === undefined ? undefined : viewStore(journal, name);
+    try {
+      if (view !== undefined) requireInStep(image, view);
+    } finally {
+      view?.close();
+    }
+  }
   for (const name of await realFiles.list(journal)) {
     const file = await realFiles.open(join(journal, name), "existing");
     await file.sync().finally(() => file.close());

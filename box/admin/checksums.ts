@@ -69,7 +69,7 @@ function filesOfBackup(folder: string): string[] {
     ifThere(() => Array.from(Deno.readDirSync(path), ({ name }) => name)) ?? [];
   const copied = namesIn(folder).flatMap((box) =>
     namesIn(join(folder, box, "journal"))
-      .filter((file) => /^(agents\.json|(journal|snapshot)-\d+)$/.test(file))
+      .filter((file) => /^(agents\.json|(journal|snapshot)-\d+|store-[\w-]+\.sqlite)$/.test(file))
       .map((file) => `${box}/journal/${file}`)
   );
   return exists(join(folder, markerName)) ? [markerName, ...copied] : copied;

@@ -34,6 +34,7 @@ import { describeFileError } from "./files.ts";
 import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
 import { journalsIn, recordsIn } from "./journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
+import type { OnProgress } from "./progress.ts";
 import { fitGroups, groupName, groupsOf } from "./restore_groups.ts";
 import { readSecret } from "./secret.ts";
 import { drawSeed } from "./seed.ts";
@@ -53,6 +54,8 @@ export interface RestoreGridOptions {
   readonly fromSurvivor?: boolean | undefined;
   /** Ends the restore, and removes what it has written. */
   readonly signal?: AbortSignal | undefined;
+  /** Is told every few seconds how much has been copied. */
+  readonly onProgress?: OnProgress | undefined;
 }
 
 /** What {@linkcode restoreGrid} has done. */
@@ -84,7 +87,7 @@ export interface RestoredGrid {
 export async function restoreGrid(
   grid: LoadedGrid | string,
   backup: string,
-  { fromSurvivor = false, signal }: RestoreGridOptions = {},
+  { fromSurvivor = false, signal, onProgress }: RestoreGridOptions = {},
 ): Promise<RestoredGrid> {
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
   requireNoData(loaded.path, loaded.grid);
@@ -94,7 +97,7 @@ export async function restoreGrid(
     groupsOf(loaded),
     (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
   );
-  await writeBoxes(loaded, all, { begun, record: recordAfter(backup, loaded), signal });
+  await writeBoxes(loaded, all, { begun, record: recordAfter(backup, loaded), signal, onProgress });
   return { agents: [...all.keys()], newGroups: unborn.map(groupName), warnings };
 }
 
@@ -110,10 +113,11 @@ function recordAfter(backup: string, loaded: LoadedGrid): GridRecord | undefined
 async function writeBoxes(
   { path, grid, definitions }: LoadedGrid,
   all: ReadonlyMap<AgentId, DurableImage>,
-  { begun, record, signal }: {
+  { begun, record, signal, onProgress }: {
     readonly begun: readonly AgentEntry[][];
     readonly record: GridRecord | undefined;
     readonly signal: AbortSignal | undefined;
+    readonly onProgress: OnProgress | undefined;
   },
 ): Promise<void> {
   const boxes = grid.boxes.map((box) => {
@@ -130,7 +134,7 @@ async function writeBoxes(
   await inDraft({ dir: home, prefix: ".restored-", signal }, async (draft) => {
     for (const options of boxes) {
       const journal = join(draft, fileNameOf(options.box), "journal");
-      await writeImages(journal, options.images);
+      await writeImages(journal, options.images, { signal, onProgress });
       await enrol(journal, options);
       markRestored(journal, name);
       markBegun(journal, options.box, begun);

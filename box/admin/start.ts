@@ -246,7 +246,7 @@ export async function prepareBox(
 
 /** Opens the journal in a data folder, and warns of what was wrong with it. */
 async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
-  const journal = await openJournal(join(folder, "journal"));
+  const journal = await openJournal(join(folder, "journal"), { streams: true });
   if (journal.repaired !== undefined) {
     log.warn(`cut a torn tail off the journal: ${JSON.stringify(journal.repaired)}`);
   }

@@ -2,6 +2,7 @@
 // data.
 
 import { dirname } from "@std/path";
+import { messageOf, OvidError } from "../../core/error.ts";
 import { pause } from "../../transport/pause.ts";
 import { type DataLock, lockData } from "./data_lock.ts";
 
@@ -20,6 +21,18 @@ export interface JournalFile {
   close(): void;
 }
 
+/**
+ * A file that is open for reading. The journal does not cut it meanwhile, even if it removes it.
+ *
+ * @internal
+ */
+export interface ReadableFile {
+  readonly size: number;
+  /** Fewer bytes only at its end. It blocks, since a replay has no promises. */
+  read(offset: number, length: number): Uint8Array<ArrayBuffer>;
+  close(): void;
+}
+
 /** The file operations of a journal. Names in a folder survive a loss of power only after `syncFolder`. */
 export interface JournalFiles {
   /**
@@ -35,6 +48,12 @@ export interface JournalFiles {
   list(folder: string): Promise<readonly string[]>;
   /** The whole content of a file. */
   read(path: string): Promise<Uint8Array>;
+  /**
+   * Default: every file is read as a whole.
+   *
+   * @internal
+   */
+  readonly openToRead?: (path: string) => ReadableFile;
   /** Opens a file for writing: an existing one, or a new, empty one that replaces any old file. */
   open(path: string, how: "new" | "existing"): Promise<JournalFile>;
   /** Replaces `to`, atomically. */
@@ -80,6 +99,21 @@ export const realFiles: JournalFiles = {
       length += count;
     }
     return bytes.subarray(0, length);
+  },
+  openToRead(path) {
+    const file = Deno.openSync(path);
+    file.tryLockSync(false);
+    const { size } = file.statSync();
+    const read = (offset: number, length: number) => {
+      const bytes = new Uint8Array(Math.max(0, Math.min(length, size - offset)));
+      file.seekSync(offset, Deno.SeekMode.Start);
+      let done = 0;
+      for (let count; done < bytes.length && (count = file.readSync(bytes.subarray(done)));) {
+        done += count;
+      }
+      return bytes.subarray(0, done);
+    };
+    return { size, read, close: () => file.close() };
   },
   async open(path, how) {
     const made = how === "new";
@@ -201,4 +235,24 @@ function fileOf(file: Deno.FsFile): JournalFile {
     },
     close: () => file.close(),
   };
+}
+
+/** Whether an error of {@linkcode attempt} says that the disk is full. */
+export function isDiskFull(error: unknown): boolean {
+  return error instanceof OvidError && error.code === "journal.full";
+}
+
+/** Runs one file operation; its error names the operation and the file. */
+export async function attempt<T>(step: string, path: string, act: () => Promise<T>): Promise<T> {
+  try {
+    return await act();
+  } catch (error) {
+    const describe = (reason: string) => `Cannot ${step} "${path}": ${reason}`;
+    const isFull = error instanceof Error && "code" in error && error.code === "ENOSPC";
+    throw isFull
+      ? new OvidError("journal.full", describe(`the disk is full (${messageOf(error)})`), {
+        cause: error,
+      })
+      : new Error(describe(messageOf(error)), { cause: error });
+  }
 }

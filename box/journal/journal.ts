@@ -2,9 +2,9 @@
 // share one write and one sync. Compaction starts a new generation, `journal-<g>`, and then writes `snapshot-<g>`, the
 // state at its start. Until the snapshot has that name, recovery reads both journals in order.
 
+import { join } from "@std/path";
 import type { Append, DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { sinceDiscard } from "../../core/host/discard.ts";
 import { isLedgerRecord } from "../../core/host/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -12,26 +12,33 @@ import {
   encodeRecords,
   encodeSynced,
   type Snapshot,
+  type SnapshotParts,
   writeSnapshot,
 } from "../../core/host/journal_format.ts";
 import type { DataLock } from "./data_lock.ts";
-import { type JournalFile, type JournalFiles, realFiles } from "./files.ts";
+import { StoreFolder, storeOfFile } from "../store/folder.ts";
+import { attempt, isDiskFull, type JournalFile, type JournalFiles, realFiles } from "./files.ts";
+import type {
+  Checkpoints,
+  Journal,
+  JournalStats,
+  JournalStores,
+  OpenedJournal,
+  SyncedFile,
+} from "./contract.ts";
+import { FolderReader, journalPath, snapshotPath } from "./reading.ts";
 import {
-  attempt,
   createJournal,
   giveName,
-  isDiskFull,
   type JournalPart,
-  journalPath,
-  readSnapshot,
   readSynced,
   recover,
   type Recovered,
-  type Repair,
-  snapshotPath,
   writeAll,
 } from "./recovery.ts";
 import { inStretches } from "../turns.ts";
+
+export type { Journal, JournalStats, OpenedJournal, SyncedFile };
 
 const waitingLengthDefault = 64 * 1024 * 1024;
 
@@ -49,87 +56,18 @@ const shortRecordsMax = 4;
 /** How much of a snapshot is written between two syncs: one sync for all of it would delay those of records. */
 const snapshotStretchBytes = 4 * 1024 * 1024;
 
-/** A journal's counters since it was opened. */
-export interface JournalStats {
-  /** The number of records written. */
-  readonly records: number;
-  /** The number of syncs of records. */
-  readonly groups: number;
-  /** The bytes written, snapshots not included. */
-  readonly bytes: number;
-  /** How often a snapshot has replaced the journal. */
-  readonly compactions: number;
-}
-
-/** Where a box keeps what its agents append. */
-export interface Journal {
-  /**
-   * Queues records for the next commit. After a failure it does nothing: the next commit reports the failure.
-   *
-   * @throws {TypeError} if a record is not one line of text; none of `records` is appended then.
-   */
-  append(records: readonly Append[]): void;
-  /**
-   * Resolves once everything appended before the call is on disk. After any disk operation has failed, every call
-   * rejects with that first error.
-   */
-  commit(): Promise<void>;
-  /** Reads an agent's data: everything appended before the call, and perhaps later appends. */
-  read(agent: AgentId): Promise<DurableImage>;
-  /**
-   * Replaces everything appended before the call by `snapshot`, which must hold the resulting state; agents that are
-   * missing in it are forgotten. Later records are kept. The snapshot is read and written in short stretches, so that
-   * commits continue meanwhile. One compaction at a time.
-   *
-   * @throws {TypeError} if a durable state is not one line of text. Nothing is replaced then.
-   * @throws {OvidError} `journal.full` if the disk has no room for the snapshot. Nothing is replaced then.
-   */
-  compact(snapshot: Snapshot): Promise<void>;
-  /** How much a restart would have to read: when this is large, compaction is due. */
-  readonly bytesSinceSnapshot: number;
-  /** The size of the last snapshot; 0 before the first one. */
-  readonly snapshotBytes: number;
-  /** What it has done since it was opened. */
-  readonly stats: JournalStats;
-  /** Commits and releases the folder. After a failure it still releases the folder, and rejects with that failure. */
-  close(): Promise<void>;
-}
-
-/** A file of a journal, and how much of it is on disk for certain. */
-export interface SyncedFile {
-  /** Where it is. */
-  readonly path: string;
-  /** What follows may be incomplete. */
-  readonly bytes: number;
-}
-
-/** What {@linkcode openJournal} found. */
-export interface OpenedJournal {
-  /** The open journal. The caller must close it, unless it passes the journal to a box, which then closes it. */
-  readonly journal: Journal;
-  /** The data of each agent that has any. A box that starts with them clears the map, to free the memory. */
-  readonly images: Map<AgentId, DurableImage>;
-  /** The folder, unless the journal is in memory. */
-  readonly folder?: string;
-  /**
-   * Runs `act`, and writes no records meanwhile. The files that `act` gets have everything that is on disk. They may be
-   * removed afterwards, so it must open and lock those that it wants to read later. Absent if the journal is in memory.
-   */
-  readonly freeze?: (act: (files: readonly SyncedFile[]) => Promise<void>) => Promise<void>;
-  /** Where single-bit errors were corrected: the disk may be failing. */
-  readonly mended?: readonly string[];
-  /** False if the file system cannot sync folders: a loss of power may undo the latest change of a file's name. */
-  readonly syncsFolder?: boolean;
-  /** Present if a crash had left a torn tail, which was cut. */
-  readonly repaired?: Repair | undefined;
-}
-
 /** The options of {@linkcode openJournal}. */
 export interface JournalOptions {
   /** Replaces the system's file operations, for tests. */
   readonly files?: JournalFiles;
   /** How many characters of records may wait for the disk, 64 Mi by default. Beyond that the journal fails. */
   readonly waitingLengthMax?: number;
+  /**
+   * Whether long images are read only when they are needed, which must be before the first compaction; default false.
+   *
+   * @internal
+   */
+  readonly streams?: boolean;
 }
 
 /**
@@ -159,8 +97,9 @@ export async function openJournal(
   await attempt("create", folder, () => files.makeFolder(folder));
   const lock = await files.lock(folder);
   try {
-    const recovered = await recover(files, folder);
-    const journal = new FileJournal({ files, folder, lock, recovered, waitingLengthMax });
+    const stores = new StoreFolder(folder);
+    const recovered = await recover(files, folder, stores, options.streams ?? false);
+    const journal = new FileJournal({ files, folder, lock, recovered, stores, waitingLengthMax });
     const { images, repaired, mended, syncsFolder } = recovered;
     return {
       journal,
@@ -170,6 +109,7 @@ export async function openJournal(
       mended,
       syncsFolder,
       freeze: (act) => journal.freeze(act),
+      stores: journal.stores,
     };
   } catch (error) {
     lock.release();
@@ -206,6 +146,7 @@ interface FileJournalParts {
   readonly folder: string;
   readonly lock: DataLock;
   readonly recovered: Recovered;
+  readonly stores: StoreFolder;
   readonly waitingLengthMax: number;
 }
 
@@ -214,6 +155,9 @@ class FileJournal implements Journal {
   readonly #folder: string;
   readonly #lock: DataLock;
   readonly #waitingLengthMax: number;
+  readonly #stores: StoreFolder;
+  /** The stores that the snapshot names. */
+  #named: ReadonlySet<string>;
   /** The journals since the snapshot, ascending; the last one is being written. */
   readonly #chain: JournalPart[];
   readonly #stats = { records: 0, groups: 0, bytes: 0, compactions: 0 };
@@ -236,13 +180,15 @@ class FileJournal implements Journal {
   #compactingTo: number | undefined;
   /** Settles when no snapshot is being written that could still be given up. */
   #drafting: Promise<unknown> = Promise.resolve();
-  #compaction: Promise<void> = Promise.resolve();
+  #compaction: Promise<unknown> = Promise.resolve();
   /** Settles when no other task reads or replaces files. */
   #exclusive: Promise<unknown> = Promise.resolve();
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor({ files, folder, lock, recovered, waitingLengthMax }: FileJournalParts) {
+  constructor({ files, folder, lock, recovered, stores, waitingLengthMax }: FileJournalParts) {
+    this.#stores = stores;
+    this.#named = recovered.named;
     this.#files = files;
     this.#folder = folder;
     this.#lock = lock;
@@ -300,25 +246,46 @@ class FileJournal implements Journal {
     return this.#newest;
   }
 
-  async read(agent: AgentId): Promise<DurableImage> {
+  get stores(): JournalStores {
+    const [stores, named] = [this.#stores, () => this.#named];
+    return {
+      get named() {
+        return named();
+      },
+      create: (agent) => stores.create(agent),
+      open: (name) => stores.open(name),
+      view: (name) => stores.view(name),
+      write: (store, changes) => stores.write(store, changes),
+      compact: (snapshot, checkpoints) => this.#compact(snapshot, checkpoints),
+      prune: (inUse) => this.#exclusively(() => this.#prune(inUse())),
+      stream: async (agent, use) => {
+        using open = new DisposableStack();
+        await use(await this.#read(agent, open));
+      },
+    };
+  }
+
+  read(agent: AgentId): Promise<DurableImage> {
+    return this.#read(agent, undefined);
+  }
+
+  /** @param open With it, the image may keep files open. */
+  async #read(agent: AgentId, open: DisposableStack | undefined): Promise<DurableImage> {
     await this.commit();
     return await this.#exclusively(async () => {
-      const base = this.#base;
+      const reader = new FolderReader(this.#files, this.#folder, { agent, open });
       // Copy the lengths: groups written from now on are not read, since they may be incomplete.
-      const chain = this.#chain.map((part) => ({ ...part }));
-      const snapshot = base === undefined
-        ? undefined
-        : (await readSnapshot(this.#files, this.#folder, base, agent)).agents.get(agent);
-      const records: string[] = [];
-      for (const part of chain) {
-        const appends = await readSynced(this.#files, this.#folder, part, agent);
-        for (const { record } of appends) records.push(record);
-      }
-      return sinceDiscard({ snapshot, records });
+      await readSynced(reader, this.#base, this.#chain.map((part) => ({ ...part })));
+      const image = reader.images(this.#stores, open !== undefined).get(agent) ?? { records: [] };
+      return Object.assign(image, { snapshot: image.snapshot });
     });
   }
 
   async compact(snapshot: Snapshot): Promise<void> {
+    await this.#compact(snapshot, undefined);
+  }
+
+  async #compact(snapshot: SnapshotParts, checkpoints: Checkpoints | undefined): Promise<boolean> {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#closing !== undefined) throw this.#closedError("compact");
     if (this.#compactingTo !== undefined) {
@@ -328,9 +295,19 @@ class FileJournal implements Journal {
     }
     const generation = this.#current().generation + 1;
     this.#compactingTo = generation;
-    const compaction = this.#compactTo(generation, snapshot);
+    const compaction = this.#compactTo(generation, snapshot, checkpoints);
     this.#compaction = compaction.catch(() => {});
-    await compaction;
+    return await compaction;
+  }
+
+  async #prune(inUse: ReadonlySet<string>): Promise<void> {
+    if (this.#closing !== undefined) return;
+    const kept = await this.#stores.closeAllBut(new Set([...this.#named, ...inUse]));
+    for (const name of await attempt("list", this.#folder, () => this.#files.list(this.#folder))) {
+      const [store, path] = [storeOfFile(name), join(this.#folder, name)];
+      if (store === undefined || kept(store)) continue;
+      await attempt("remove", path, () => this.#files.remove(path));
+    }
   }
 
   /** See {@linkcode OpenedJournal}. */
@@ -354,7 +331,11 @@ class FileJournal implements Journal {
     if (acted.status === "rejected") throw acted.reason;
   }
 
-  async #compactTo(generation: number, snapshot: Snapshot): Promise<void> {
+  async #compactTo(
+    generation: number,
+    snapshot: SnapshotParts,
+    checkpoints: Checkpoints | undefined,
+  ): Promise<boolean> {
     // The callers of commit() get its error there; this call notices a failure by the cut.
     this.commit().catch(() => {});
     const cut: Cut = { last: this.#filling, switched: Promise.withResolvers() };
@@ -366,8 +347,17 @@ class FileJournal implements Journal {
       const draft = this.#writeSnapshot(generation, snapshot);
       this.#drafting = draft.catch(() => {});
       const { file, bytes } = await draft;
-      await this.#exclusively(() => this.#putSnapshot(generation, file, bytes));
+      if (checkpoints !== undefined && !await checkpoints.reached) {
+        // The next start removes it.
+        file.close();
+        return false;
+      }
+      await this.#exclusively(async () => {
+        await this.#putSnapshot(generation, file, bytes);
+        if (checkpoints !== undefined) this.#named = checkpoints.names;
+      });
       this.#stats.compactions += 1;
+      return true;
     } finally {
       this.#compactingTo = undefined;
     }
@@ -376,7 +366,7 @@ class FileJournal implements Journal {
   /** Writes a snapshot under a temporary name, which recovery ignores. */
   async #writeSnapshot(
     generation: number,
-    snapshot: Snapshot,
+    snapshot: SnapshotParts,
   ): Promise<{ readonly file: JournalFile; readonly bytes: number }> {
     const path = `${snapshotPath(this.#folder, generation)}.tmp`;
     const file = await attempt("create", path, () => this.#files.open(path, "new"))
@@ -422,6 +412,7 @@ class FileJournal implements Journal {
       await this.#cutRoom(markBytes).catch((error) => this.#fail(error));
     }
     this.#file.close();
+    await this.#stores.close();
     this.#lock.release();
     if (this.#failure !== undefined) throw this.#failure;
   }

@@ -12,8 +12,17 @@ import {
   imagesOf,
   type Snapshot,
   type SnapshotContent,
+  type SnapshotParts,
 } from "../../core/host/journal_format.ts";
-import type { Journal, JournalStats, OpenedJournal } from "./journal.ts";
+import { withStores } from "../../core/host/image.ts";
+import { MapStores } from "../../core/host/store/map_store.ts";
+import type {
+  Checkpoints,
+  Journal,
+  JournalStats,
+  JournalStores,
+  OpenedJournal,
+} from "./contract.ts";
 
 /** The data that in-memory journals pass on to the next one. */
 export class MemoryStore {
@@ -25,6 +34,15 @@ export class MemoryStore {
   length = 0;
   /** The size of `agents` as a file, in bytes. */
   snapshotBytes = 0;
+  /**
+   * The stores of its agents with `keyedBy`, and those of them that the snapshot names.
+   *
+   * @internal
+   */
+  readonly entities: { readonly stores: MapStores; named: ReadonlySet<string> } = {
+    stores: new MapStores(),
+    named: new Set(),
+  };
   /** The journal opened last. Opening the store again acts as a crash of that journal. */
   owner: Journal | undefined;
 }
@@ -41,7 +59,9 @@ export class MemoryStore {
 export function memoryJournal(store: MemoryStore = new MemoryStore()): OpenedJournal {
   const journal = new InMemory(store);
   store.owner = journal;
-  return { journal, images: imagesOf(store.agents, store.records) };
+  const { stores, named } = store.entities;
+  stores.keepOnly(named);
+  return { journal, images: imagesOf(store.agents, store.records, stores), stores: journal.stores };
 }
 
 class InMemory implements Journal {
@@ -103,10 +123,39 @@ class InMemory implements Journal {
     await this.commit();
     const { agents, records } = this.#store;
     const own = records.filter((append) => append.agent === agent);
-    return sinceDiscard({ snapshot: agents.get(agent), records: own.map(({ record }) => record) });
+    const image = sinceDiscard({
+      snapshot: agents.get(agent),
+      records: own.map(({ record }) => record),
+    });
+    return withStores(image, this.#store.entities.stores);
+  }
+
+  get stores(): JournalStores {
+    const { entities } = this.#store;
+    const { stores } = entities;
+    return {
+      get named() {
+        return entities.named;
+      },
+      create: (agent) => stores.create(agent),
+      open: (name) => stores.open(name),
+      view: (name) => stores.view(name),
+      write: (store, changes) =>
+        Promise.resolve().then(() => (this.#checkOwner(), store.commit(changes))),
+      compact: (snapshot, checkpoints) => this.#compact(snapshot, checkpoints),
+      prune: (inUse) =>
+        Promise.resolve().then(
+          () => (this.#checkOwner(), stores.keepOnly(entities.named.union(inUse()))),
+        ),
+      stream: async (agent, use) => await use(await this.read(agent)),
+    };
   }
 
   async compact(snapshot: Snapshot): Promise<void> {
+    await this.#compact(snapshot, undefined);
+  }
+
+  async #compact(snapshot: SnapshotParts, checkpoints: Checkpoints | undefined): Promise<boolean> {
     if (this.#closing !== undefined) throw closedError("compact");
     if (this.#compacting) {
       throw new Error(
@@ -119,14 +168,25 @@ class InMemory implements Journal {
     const content = decodeSnapshot(bytes);
     assert(content.corrupt === undefined, "a snapshot can be read again");
     this.#keep();
-    this.#store.agents = content.agents;
-    this.#store.records = [];
-    this.#store.length = 0;
-    this.#store.snapshotBytes = bytes.length;
+    const store = this.#store;
+    const { length, records: { length: count } } = store;
     this.#compacting = true;
-    await Promise.resolve();
-    this.#compacting = false;
+    try {
+      if (checkpoints !== undefined && checkpoints.names.size > 0 && !await checkpoints.reached) {
+        return false;
+      }
+      this.#checkOwner();
+      store.agents = content.agents;
+      store.records = store.records.slice(count);
+      store.length -= length;
+      store.snapshotBytes = bytes.length;
+      if (checkpoints !== undefined) store.entities.named = checkpoints.names;
+      await Promise.resolve();
+    } finally {
+      this.#compacting = false;
+    }
     this.#stats.compactions += 1;
+    return true;
   }
 
   close(): Promise<void> {

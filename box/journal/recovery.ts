@@ -1,24 +1,15 @@
-// Reads a journal's folder when a box starts, refuses damage that no crash can cause, and cuts a torn tail. It also
-// holds the file operations that a running journal shares with recovery.
+// Reads a journal's folder when a box starts, cuts a torn tail, and removes what a crash has left. It also holds the file
+// operations that a running journal shares with recovery.
 
 import { join } from "@std/path";
-import type { Append, DurableImage } from "../../core/envelope.ts";
-import { messageOf, OvidError } from "../../core/error.ts";
-import { claimedVersion } from "../../core/host/journal_version.ts";
+import type { DurableImage } from "../../core/envelope.ts";
+import { OvidError } from "../../core/error.ts";
+import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
-import {
-  type Damage,
-  decodingJournal,
-  decodingSnapshot,
-  encodeJournalHeader,
-  imagesOf,
-  type JournalContent,
-  type JournalHeader,
-  type SnapshotContent,
-} from "../../core/host/journal_format.ts";
-import { type JournalFile, type JournalFiles, syncNames } from "./files.ts";
-import { newerAdvice } from "./markers.ts";
-import { inTurns } from "../turns.ts";
+import type { Stores } from "../../core/store.ts";
+import { storeOfFile, viewStore } from "../store/folder.ts";
+import { attempt, type JournalFile, type JournalFiles, syncNames } from "./files.ts";
+import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
 
 /** A torn tail that was cut: the partly written records that a crash left. */
 export interface Repair {
@@ -46,6 +37,8 @@ export interface Recovered {
   /** Whether the file system can sync the folder. */
   readonly syncsFolder: boolean;
   readonly images: Map<AgentId, DurableImage>;
+  /** The stores that the snapshot names. */
+  readonly named: ReadonlySet<string>;
   readonly repaired: Repair | undefined;
   /** The last journal of `chain`, open for writing. */
   readonly file: JournalFile;
@@ -59,34 +52,6 @@ export interface Recovered {
 }
 
 const namePattern = /^(journal|snapshot)-([1-9][0-9]{0,14})(\.tmp)?$/;
-
-export function journalPath(folder: string, generation: number): string {
-  return join(folder, `journal-${generation}`);
-}
-
-export function snapshotPath(folder: string, generation: number): string {
-  return join(folder, `snapshot-${generation}`);
-}
-
-/** Whether an error of {@linkcode attempt} says that the disk is full. */
-export function isDiskFull(error: unknown): boolean {
-  return error instanceof OvidError && error.code === "journal.full";
-}
-
-/** Runs one file operation; its error names the operation and the file. */
-export async function attempt<T>(step: string, path: string, act: () => Promise<T>): Promise<T> {
-  try {
-    return await act();
-  } catch (error) {
-    const describe = (reason: string) => `Cannot ${step} "${path}": ${reason}`;
-    const isFull = error instanceof Error && "code" in error && error.code === "ENOSPC";
-    throw isFull
-      ? new OvidError("journal.full", describe(`the disk is full (${messageOf(error)})`), {
-        cause: error,
-      })
-      : new Error(describe(messageOf(error)), { cause: error });
-  }
-}
 
 /** Writes all of `bytes` at `offset`, in as many writes as the system needs. */
 export async function writeAll(
@@ -138,84 +103,19 @@ export async function createJournal(
   }
 }
 
-/** @param bytes The file, if its first line may be the damage. */
-function corrupt(path: string, { offset, reason }: Damage, bytes?: Uint8Array): OvidError {
-  const advice = bytes !== undefined && claimedVersion(bytes) !== "1" ? `. ${newerAdvice}` : "";
-  const message = `Cannot read "${path}": at byte ${offset} ${reason}${advice}`;
-  return new OvidError("journal.corrupt", message);
-}
-
-/** The snapshot of a generation, or of one agent in it, and its size. */
-export async function readSnapshot(
-  files: JournalFiles,
-  folder: string,
-  generation: number,
-  agent?: AgentId,
-): Promise<Pick<SnapshotContent, "agents" | "isMended"> & { readonly bytes: number }> {
-  const path = snapshotPath(folder, generation);
-  const bytes = await attempt("read", path, () => files.read(path));
-  const content = await inTurns(decodingSnapshot(bytes, agent));
-  if (content.corrupt !== undefined) throw corrupt(path, content.corrupt, bytes);
-  if (content.generation !== generation) {
-    const reason = `found generation ${content.generation}, expected ${generation}`;
-    throw corrupt(path, { offset: 0, reason });
-  }
-  return { agents: content.agents, isMended: content.isMended, bytes: bytes.length };
-}
-
-/** A journal as it was read. */
-interface Reading extends JournalContent {
-  readonly header: JournalHeader;
-  /** The last group in the file; empty if the file has no groups. */
-  readonly lastBytes: Uint8Array<ArrayBuffer>;
-  readonly fileBytes: number;
-}
-
-/** A journal without the zeroes that follow its data while it is in use. */
-function withoutRoom(bytes: Uint8Array, roomBytes = 1): Uint8Array {
-  if (bytes.length % roomBytes !== 0) return bytes;
-  return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
-}
-
-/** Reads the journal of a generation, up to `bytesMax` bytes. It may have a torn tail. */
-async function readJournal(
-  files: JournalFiles,
-  folder: string,
-  generation: number,
-  bytesMax?: number,
-  agent?: AgentId,
-): Promise<Reading> {
-  const path = journalPath(folder, generation);
-  const read = await attempt("read", path, () => files.read(path));
-  const bytes = withoutRoom(read, files.roomBytes).subarray(0, bytesMax);
-  const content = await inTurns(decodingJournal(bytes, agent));
-  if (content.corrupt !== undefined) throw corrupt(path, content.corrupt, bytes);
-  const { header, torn } = content;
-  // A journal gets its name only after its first line is synced, so no crash can tear that line.
-  if (header === undefined) {
-    throw corrupt(path, torn ?? { offset: 0, reason: "found nothing" }, bytes);
-  }
-  if (header.generation !== generation) {
-    const reason = `found generation ${header.generation}, expected ${generation}`;
-    throw corrupt(path, { offset: 0, reason });
-  }
-  const lastBytes = bytes.slice(content.lastGroup, content.validBytes);
-  return { ...content, header, lastBytes, fileBytes: bytes.length };
-}
-
-/** An agent's records in a journal that is in use. Only the synced part is read, and it must be whole. */
+/** What a journal that is in use has of an agent. Only the synced parts are read, and they must be whole. */
 export async function readSynced(
-  files: JournalFiles,
-  folder: string,
-  { generation, bytes }: JournalPart,
-  agent: AgentId,
-): Promise<readonly Append[]> {
-  const { records, torn, validBytes } = await readJournal(files, folder, generation, bytes, agent);
-  if (validBytes !== bytes) {
+  reader: FolderReader,
+  base: number | undefined,
+  chain: readonly JournalPart[],
+): Promise<void> {
+  if (base !== undefined) await reader.readSnapshot(base);
+  for (const { generation, path, bytes } of chain) {
+    const { torn, validBytes } = await reader.readJournal(generation, bytes);
+    if (validBytes === bytes) continue;
     const reason = torn?.reason ?? `found the end, expected ${bytes} bytes`;
-    throw corrupt(journalPath(folder, generation), { offset: validBytes, reason });
+    throw corrupt(path, { offset: validBytes, reason });
   }
-  return records;
 }
 
 /** The generations and names of the journal files in a folder; other files are ignored. */
@@ -223,24 +123,32 @@ interface Listing {
   readonly journals: readonly number[];
   readonly snapshots: readonly number[];
   readonly temporary: readonly string[];
+  /** The files of stores. */
+  readonly stores: readonly string[];
 }
 
 async function list(files: JournalFiles, folder: string): Promise<Listing> {
   const journals: number[] = [];
   const snapshots: number[] = [];
   const temporary: string[] = [];
-  for (const name of await attempt("list", folder, () => files.list(folder))) {
+  const names = await attempt("list", folder, () => files.list(folder));
+  for (const name of names) {
     const [, kind, generation, suffix] = namePattern.exec(name) ?? [];
     if (kind === undefined) continue;
     if (suffix !== undefined) temporary.push(name);
     else (kind === "journal" ? journals : snapshots).push(Number(generation));
   }
   const ascending = (a: number, b: number) => a - b;
-  return { journals: journals.sort(ascending), snapshots: snapshots.sort(ascending), temporary };
+  return {
+    journals: journals.sort(ascending),
+    snapshots: snapshots.sort(ascending),
+    temporary,
+    stores: names.filter(storeOfFile),
+  };
 }
 
 /** The journals since the newest snapshot, or since the first journal. None may be missing. */
-function chainOf(folder: string, { journals, snapshots }: Listing): readonly number[] {
+function chainOf(folder: string, { journals, snapshots, stores }: Listing): readonly number[] {
   const first = snapshots.at(-1) ?? 1;
   const chain = journals.filter((generation) => generation >= first);
   const missing = chain.findIndex((generation, i) => generation !== first + i);
@@ -248,6 +156,7 @@ function chainOf(folder: string, { journals, snapshots }: Listing): readonly num
     const names = [
       ...journals.map((generation) => `journal-${generation}`),
       ...snapshots.map((generation) => `snapshot-${generation}`),
+      ...stores,
     ];
     throw new OvidError(
       "journal.corrupt",
@@ -260,14 +169,14 @@ function chainOf(folder: string, { journals, snapshots }: Listing): readonly num
 
 /** The journals of a chain. All but the last must be whole, and each must continue where the previous one ends. */
 async function readChain(
-  files: JournalFiles,
+  reader: FolderReader,
   folder: string,
   generations: readonly number[],
 ): Promise<{ readonly earlier: readonly Reading[]; readonly last: Reading }> {
   const earlier: Reading[] = [];
   let last: Reading | undefined;
   for (const generation of generations) {
-    const journal = await readJournal(files, folder, generation);
+    const journal = await reader.readJournal(generation);
     // The next journal starts only when this one is whole and synced. Unsynced bytes may follow its last group.
     if (last !== undefined && journal.header.sequence !== last.nextSequence) {
       if (last.torn !== undefined) {
@@ -311,31 +220,34 @@ async function repair(
 }
 
 /** A folder's files and their contents. */
-async function readAll(files: JournalFiles, folder: string, found: Listing) {
+async function readAll(reader: FolderReader, folder: string, found: Listing) {
   const generations = chainOf(folder, found);
   const base = found.snapshots.at(-1);
   const snapshot = base === undefined
-    ? { agents: new Map(), isMended: false, bytes: 0 }
-    : await readSnapshot(files, folder, base);
-  const { earlier, last } = await readChain(files, folder, generations);
-  const records: Append[] = [...earlier, last].flatMap((journal) => journal.records);
+    ? { isMended: false, bytes: 0 }
+    : await reader.readSnapshot(base);
+  const { earlier, last } = await readChain(reader, folder, generations);
   const mended = [...earlier, last].flatMap(({ header, mended }) =>
     mended.map((offset) => `${journalPath(folder, header.generation)} at byte ${offset}`)
   );
   if (snapshot.isMended) mended.unshift(snapshotPath(folder, base ?? 0));
-  return { base, snapshot, earlier, last, mended, images: imagesOf(snapshot.agents, records) };
+  return { base, snapshot, earlier, last, mended };
 }
 
 /**
  * What a folder holds for each agent. Changes nothing and takes no lock.
  *
+ * @param open Long images are read when they are needed. With this, that works also if their box goes on meanwhile.
  * @throws {OvidError} `journal.corrupt`
  */
 export async function readData(
   files: JournalFiles,
   folder: string,
+  open?: DisposableStack,
 ): Promise<ReadonlyMap<AgentId, DurableImage>> {
-  return (await readAll(files, folder, await list(files, folder))).images;
+  const reader = new FolderReader(files, folder, { open });
+  await readAll(reader, folder, await list(files, folder));
+  return reader.images({ view: (name) => viewStore(folder, name) }, true);
 }
 
 /**
@@ -343,14 +255,22 @@ export async function readData(
  *
  * @throws {OvidError} `journal.corrupt`
  */
-export async function recover(files: JournalFiles, folder: string): Promise<Recovered> {
+export async function recover(
+  files: JournalFiles,
+  folder: string,
+  stores: Stores,
+  streams: boolean,
+): Promise<Recovered> {
   let found = await list(files, folder);
-  if (found.journals.length === 0 && found.snapshots.length === 0) {
+  if (found.journals.length + found.snapshots.length + found.stores.length === 0) {
     const { file } = await createJournal(files, folder, { generation: 1, sequence: 1 });
     file.close();
     found = await list(files, folder);
   }
-  const { base, snapshot, earlier, last, mended, images } = await readAll(files, folder, found);
+  const reader = new FolderReader(files, folder);
+  const { base, snapshot, earlier, last, mended } = await readAll(reader, folder, found);
+  const { named } = reader;
+  const images = reader.images(stores, streams);
 
   const path = journalPath(folder, last.header.generation);
   const { file, repaired } = await repair(files, path, last);
@@ -358,7 +278,7 @@ export async function recover(files: JournalFiles, folder: string): Promise<Reco
   try {
     // Before anything is removed, the names of the files that replace it must be durable.
     syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
-    for (const path of useless(folder, found, base)) {
+    for (const path of useless(folder, found, base, named)) {
       await attempt("remove", path, () => files.remove(path));
     }
   } catch (error) {
@@ -367,6 +287,7 @@ export async function recover(files: JournalFiles, folder: string): Promise<Reco
   }
   return {
     images,
+    named,
     mended,
     syncsFolder,
     repaired,
@@ -382,11 +303,19 @@ export async function recover(files: JournalFiles, folder: string): Promise<Reco
   };
 }
 
-/** What a crash left of a compaction: temporary files, and generations older than the snapshot. */
-function useless(folder: string, found: Listing, base: number | undefined): readonly string[] {
+/** What a crash left of a compaction: temporary files, generations older than the snapshot, and stores that it does not name. */
+function useless(
+  folder: string,
+  found: Listing,
+  base: number | undefined,
+  named: ReadonlySet<string>,
+): readonly string[] {
   const old = (generation: number) => generation < (base ?? 1);
   return [
     ...found.temporary.map((name) => join(folder, name)),
+    ...found.stores.filter((name) => !named.has(storeOfFile(name) ?? "")).map((name) =>
+      join(folder, name)
+    ),
     ...found.journals.filter(old).map((generation) => journalPath(folder, generation)),
     ...found.snapshots.filter(old).map((generation) => snapshotPath(folder, generation)),
   ];

@@ -7,6 +7,7 @@ import type { DurableImage, Fault, Input, Note } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
+import { withoutStore } from "../../core/host/store/export.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Sandbox } from "./sandbox.ts";
@@ -258,7 +259,7 @@ export class SandboxAgent {
   ): Promise<SandboxAnswer> {
     const { entry: { id, attrs, routes }, limits, clock, surroundings } = this.#options;
     const agent = { id, attrs, routes: [...routes] };
-    const about = { code: bundle.code, agent, image, now: clock.now() };
+    const about = { code: bundle.code, agent, image: textsOf(image), now: clock.now() };
     return await sandbox.ask({ do: "start", ...surroundings(), ...about }, limits.loadMs);
   }
 
@@ -343,6 +344,12 @@ export class SandboxAgent {
     note({ agent, event: stopped ? "agent.stopped" : "agent.faulted", detail: { why } });
     return stopped;
   }
+}
+
+/** An image as plain data. A sandbox can read no file, and so has no store. */
+function textsOf(image: DurableImage | undefined): DurableImage | undefined {
+  const whole = withoutStore(image);
+  return whole && { snapshot: whole.snapshot && { ...whole.snapshot }, records: whole.records };
 }
 
 /** Keeps from a carried-out batch what is still needed. */

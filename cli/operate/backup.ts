@@ -6,7 +6,7 @@ import { clientFlags, readReach } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { untilStopped } from "../shell/files.ts";
-import { print } from "../shell/output.ts";
+import { print, printError } from "../shell/output.ts";
 
 export const command: Command = {
   name: "backup",
@@ -29,7 +29,9 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     const [path = "", name = ""] = call.operands;
     const checked = await checkGridFile("back up", path, readGridOptions(call));
     const options = { ...readReach(call, checked.grid), identity: call.value("identity") };
-    await untilStopped((signal) => backupGrid(checked, name, { ...options, signal }));
+    await untilStopped((signal) =>
+      backupGrid(checked, name, { ...options, signal, onProgress: printError })
+    );
     print(`copied the data of all boxes to ${name}`);
     return exitCodes.fine;
   },

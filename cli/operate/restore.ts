@@ -35,7 +35,7 @@ lock tokens go on above all earlier ones. FOLDER must have the data of a majorit
     const loaded = await requireGrid(path, call);
     const fromSurvivor = call.has("from-survivor");
     const { agents, newGroups, warnings } = await untilStopped((signal) =>
-      restoreGrid(loaded, backup, { fromSurvivor, signal })
+      restoreGrid(loaded, backup, { fromSurvivor, signal, onProgress: printError })
     );
     const restored = `restored the data of ${count(agents.length, "agent")}`;
     const how = newGroups.length === 0

@@ -128,7 +128,7 @@ function formatGrid({ agents, plugins }: Grid): string {
 async function readData(grid: Grid, file: GridFile, folder: string | undefined) {
   if (folder === undefined) return [];
   const { checkData } = await import("./check_data.ts");
-  return await checkData(folder, { grid, definitions: definitionsOf(file.loaded) });
+  return await checkData(folder, { grid, definitions: definitionsOf(file.loaded) }, printError);
 }
 
 async function judgeSimulation(

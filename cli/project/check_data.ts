@@ -16,11 +16,15 @@ import { messageOf } from "../../core/error.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/parts.ts";
-import { misread } from "../../core/host/replay.ts";
+import { misread } from "../../core/host/stored_state.ts";
 import { requireWhole } from "../../box/admin/checksums.ts";
 import { readOwner } from "../../box/admin/data_owner.ts";
 import { readSecret } from "../../box/admin/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
+import { countRecords, piecesOf, recordsOf } from "../../core/host/image.ts";
+import type { OnProgress } from "../../box/admin/progress.ts";
+import { isLocked } from "../../box/journal/data_lock.ts";
+import { checkRows, storageToCheck } from "./check_store.ts";
 import { UsageError } from "../shell/command.ts";
 import { describeFileError } from "../shell/files.ts";
 import type { RunnableGrid } from "../../box/admin/load.ts";
@@ -45,6 +49,7 @@ export interface DataVerdict {
 export async function checkData(
   folder: string,
   { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
+  onProgress?: OnProgress,
 ): Promise<DataVerdict[]> {
   const found = new Set(await namesIn(folder));
   await requireWhole(folder);
@@ -54,11 +59,12 @@ export async function checkData(
     const name = folderNames(box).find((name) => found.has(name));
     if (name === undefined) continue;
     const journal = join(folder, name, "journal");
+    using open = new DisposableStack();
     try {
       readOwner(join(folder, name));
       verifySmallFiles(journal);
       const agents = agentsOf(grid, box);
-      const images = byPresentNames(await readData(realFiles, journal), grid);
+      const images = byPresentNames(await readData(realFiles, journal, open), grid);
       requireVersion(grid, readSteward(box, images.get(stewardOn(box))).progress);
       requireUndivided(journal, { grid, box }, images.keys());
       await requireOwn(journal, { grid, box, definitions, images });
@@ -67,10 +73,12 @@ export async function checkData(
         const image = images.get(entry.id);
         if (definition === undefined || image === undefined) continue;
         if (definition.durable === undefined && !hasLedger(image)) continue;
-        const verdict = { box, agent: entry.id, records: image.records.length };
+        const verdict = { box, agent: entry.id, records: countRecords(image) };
         try {
-          const instance = new AgentInstance(entry, definition, () => 0);
-          finish(instance.rebuild(image));
+          const read = storageToCheck(journal, image, { isRunning: isLocked(journal), open });
+          const instance = new AgentInstance(entry, definition, () => 0, read.storage);
+          finish(instance.rebuild(read.image));
+          checkRows(instance, onProgress);
           const { fieldWithNaN } = instance;
           if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${verdict.records} records`);
           checkLog(instance, definitions);
@@ -98,9 +106,9 @@ function requireVersion(grid: Grid, progress: Progress | undefined): void {
 }
 
 /** Whether an agent without durable state has stored answers or pending work. */
-function hasLedger({ snapshot, records }: DurableImage): boolean {
-  return records.some(isLedgerRecord) ||
-    (snapshot?.durable.join("").includes(`"${ledgerField}"`) ?? false);
+function hasLedger(image: DurableImage): boolean {
+  return recordsOf(image).some(isLedgerRecord) ||
+    [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
 }
 
 /** Runs the code of a replica's machine, or of its agent, over the whole log. */

@@ -72,6 +72,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     if (attrs !== undefined) readBy(shape.attrs, attrs, shape.type, [...path, "attrs"], report);
     checkRoutes(entry, path, shape, checking);
     checkReplicated(entry, path, shape, checking);
+    checkCache(entry, path, shape, checking);
     checkSharding(entry, path, shape, checking);
     checkActivities(entry, path, checking);
     checkTerminal(entry, path, shape, terminals, checking);
@@ -186,6 +187,23 @@ function checkReplicated(
     ? '"box", or no sandbox'
     : '"box", or another agent for the device that writes to this one';
   report([...path, "boxes"], { found, wanted }, "key");
+}
+
+/** Only an agent with a store has a cache. */
+function checkCache(
+  { cacheMb, boxes, sandbox }: DraftEntry,
+  path: Path,
+  { type, keyedBy }: AgentShape,
+  { report }: Checking,
+): void {
+  if (cacheMb === undefined || (keyedBy !== undefined && boxes === undefined && !sandbox)) return;
+  const beside = keyedBy === undefined
+    ? `${type}, which has no keyedBy`
+    : sandbox
+    ? "a sandbox"
+    : '"boxes"';
+  const wanted = "none, since all of its state is in memory";
+  report([...path, "cacheMb"], { found: `cannot be used with ${beside}`, wanted }, "key");
 }
 
 /** Every message must say which shard it is for. */

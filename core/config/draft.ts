@@ -33,6 +33,8 @@ export interface DraftEntry {
   readonly activities?: string;
   /** Whether its code is run in a sandbox. */
   readonly sandbox?: boolean;
+  /** How many megabytes of its entities are kept in memory. */
+  readonly cacheMb?: number;
   /** The entry of the service that it belongs to; undefined if it is in the file itself. */
   readonly owner?: AgentId;
 }

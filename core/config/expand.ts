@@ -163,7 +163,7 @@ export function gridOf(draft: Draft, file: string): Grid | undefined {
   const agents = new Map<AgentId, AgentEntry>();
   const boxes = new Set<BoxId>();
   for (const entry of expandAgents(draft).values()) {
-    const { id, type, box, attrs, routes, activities, sandbox } = entry;
+    const { id, type, box, attrs, routes, activities, sandbox, cacheMb } = entry;
     if (type === undefined || box === undefined || attrs === undefined) return undefined;
     agents.set(id, {
       id,
@@ -173,6 +173,7 @@ export function gridOf(draft: Draft, file: string): Grid | undefined {
       routes,
       ...activities && { activities },
       ...sandbox && { sandbox },
+      ...cacheMb !== undefined && { cacheMb },
     });
     boxes.add(box);
   }

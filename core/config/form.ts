@@ -18,6 +18,7 @@ export const agentKeys = [
   "routes",
   "activities",
   "sandbox",
+  "cacheMb",
 ] as const;
 
 /** The keys that only an agent with `boxes` can have. */
@@ -52,6 +53,7 @@ export const gridLimits = {
   /** The boxes of one entry. */
   boxesMax: 99,
   shardsMax,
+  cacheMbMax: 1_000_000,
   /** Characters of a type or of a plugin's path. */
   nameLengthMax: 1024,
   /** Problems reported one by one; further ones are only counted. */

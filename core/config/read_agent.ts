@@ -57,6 +57,10 @@ const readers: {
   routes: readRoutes,
   activities: (path, node, reading) => readText(path, node, "the path of a module", reading),
   sandbox: readSwitch,
+  cacheMb: (path, node, reading) =>
+    isInteger(node, 0, gridLimits.cacheMbMax)
+      ? node.value
+      : refuse(path, node, `a whole number of megabytes, 0 to ${gridLimits.cacheMbMax}`, reading),
 };
 
 function readFields(path: Path, agent: JsonObject, reading: Reading): Omit<DraftEntry, "id"> {

@@ -200,6 +200,13 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
           "Runs the plugin in a sandbox: no files, no network, and it cannot block the box.",
         type: "boolean",
       },
+      cacheMb: {
+        description:
+          "For an agent with keyedBy on one box: how many megabytes of its entities, as text, are kept in memory. Default: 32.",
+        type: "integer",
+        minimum: 0,
+        maximum: gridLimits.cacheMbMax,
+      },
     }),
     anyOf: [{ required: ["box"] }, { required: ["boxes"] }],
     dependentRequired: Object.fromEntries(severalKeys.map((key) => [key, ["boxes"]])),

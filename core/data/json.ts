@@ -2,6 +2,8 @@
 // one with a backslash, which some earlier object had in the same place (nodejs/node#63785). The result then depends on
 // what the process has parsed before, so replicas would differ, and so would an agent before and after a restart.
 
+import { assert } from "../error.ts";
+
 /**
  * The value of a text of JSON.
  *
@@ -58,4 +60,11 @@ export function stringEnd(text: string, start: number): number {
     if (backslashes % 2 === 0) return at;
   }
   return text.length;
+}
+
+/** The string with which the text of a JSON array begins. The rest may be long, and is not read. */
+export function firstStringOf(text: string): string {
+  assert(text.startsWith('["'), "the array begins with a string");
+  const literal = text.slice(1, stringEnd(text, 1) + 1);
+  return literal.includes("\\") ? JSON.parse(literal) as string : literal.slice(1, -1);
 }

@@ -45,17 +45,38 @@ const startPattern = /^(?:\[|\{(?:"\$(?:map|set|bytes)":\[|"\$object":\{|(?="[^$
 /**
  * Decodes the pieces of a text. Pauses between them, so that a caller can do other work.
  *
+ * @param take After each piece, gets each Map that is not whole yet and lies only within objects, with their keys on the
+ * way to it. It may remove the entries so far, unless the text has references.
  * @throws {SyntaxError} if together they are not what `encodeData` writes.
  */
-export function* readPieces(pieces: readonly string[]): Generator<void, Data> {
+export function* readPieces(
+  pieces: Iterable<string>,
+  take?: (path: string, entries: Map<Data, Data>) => void,
+): Generator<void, Data> {
   const reader = newDataReader(1);
-  for (const [index, piece] of pieces.entries()) {
-    if (index > 0) yield;
-    readPiece(reader, piece, index === pieces.length - 1);
+  let last: string | undefined;
+  for (const piece of pieces) {
+    if (last !== undefined) {
+      readPiece(reader, last, false);
+      if (take !== undefined) offerEntries(reader, take);
+      yield;
+    }
+    last = piece;
   }
+  if (last !== undefined) readPiece(reader, last, true);
   const list = copiesOf(reader);
   if (reader.hasReferences) yield* link(list);
   return list[0];
+}
+
+function offerEntries(
+  { open }: DataReader,
+  take: (path: string, entries: Map<Data, Data>) => void,
+): void {
+  const depth = open.findIndex(({ start }, index) => index > 0 && start !== "{");
+  const [entries] = open[depth]?.copies ?? [];
+  if (!(entries instanceof Map)) return;
+  take(open.slice(2, depth + 1).map(({ key }) => key).join(" "), entries);
 }
 
 /** Begins to read into this many copies. */

@@ -68,7 +68,8 @@ export function runActivity(step: Step, name: string, given: unknown): string {
   const owner = digestOf([step.self, step.shard ?? null]);
   const id = [owner, number, Math.floor(step.random() * 2 ** 50)].map((part) => part.toString(36))
     .join("-");
-  queueAttempt(step, id, beginWork(step, id, { kind: "activity", name, input }, { number }));
+  const work = beginWork(step, id, { kind: "activity", name, input }, { number });
+  if (step.instance.agenda === undefined) queueAttempt(step, id, work);
   return id;
 }
 
@@ -79,6 +80,25 @@ export function queueAttempt(step: Step, id: string, { name }: Activity): void {
   startAttempts(step, name, lane);
 }
 
+/** How many further attempts of a name could start now. Those that wait are started first. */
+export function attemptsWanted(step: Step, name: string): number {
+  const lane = laneOf(step, name);
+  startAttempts(step, name, lane);
+  return optionOf(step, name, "concurrency") - lane.running.size;
+}
+
+/** Like {@linkcode queueAttempt}, for several. */
+export function startQueued(step: Step, name: string, ids: readonly string[]): void {
+  const lane = laneOf(step, name);
+  lane.waiting.push(...ids);
+  startAttempts(step, name, lane);
+}
+
+/** An attempt has made room. With an agenda, the next one starts when the handler has returned. */
+function startNext(step: Step, name: string): void {
+  if (step.instance.agenda === undefined) startAttempts(step, name, laneOf(step, name));
+}
+
 function startAttempts(step: Step, name: string, lane: Lane): void {
   const { running, waiting } = lane;
   const concurrency = optionOf(step, name, "concurrency");
@@ -87,6 +107,11 @@ function startAttempts(step: Step, name: string, lane: Lane): void {
     const work = findWork(step, id);
     // An attempt that was given up may have succeeded meanwhile.
     if (work?.kind !== "activity" || running.has(id)) continue;
+    // An agenda may find it twice, and finds it again when it is due.
+    if (step.instance.agenda !== undefined && work.at > step.wallNow) {
+      step.instance.agenda.wait(step, id, work);
+      continue;
+    }
     const run = Math.floor(step.random() * 2 ** 50);
     const { input, failures = 0, origin: { entity: key } } = work;
     running.set(id, run);
@@ -159,7 +184,7 @@ function failAttempt(
   const at = Math.ceil(step.wallNow + waitMs);
   step.appendToLedger(["delayed", id, "failures", at, error]);
   scheduleWork(step, id, at);
-  startAttempts(step, name, laneOf(step, name));
+  startNext(step, name);
 }
 
 function deliverResult(
@@ -171,7 +196,7 @@ function deliverResult(
   const { name, input } = work;
   const { definition, state } = step.instance;
   completeWork(step, id, work);
-  startAttempts(step, name, laneOf(step, name));
+  startNext(step, name);
   const handler = definition.onResult?.[name];
   if (handler === undefined) {
     throw new TypeError(`Cannot end activity ${name}: onResult does not have it`);

@@ -56,6 +56,8 @@ export type Slot = readonly [table: "sessions" | "peers" | "keys", name: string,
 export type AnswerRecord =
   /** A request has taken effect. Its stamp may be 0 if it moves no horizon, and its session {@linkcode sameSession}. */
   | readonly [kind: "served", ...slot: Slot, at: number, acked: number, answer: KeptAnswer]
+  /** An idempotency key of the older generation has come from another place. */
+  | readonly [kind: "older", name: string, ...answer: KeyedAnswer]
   /** One that was served in an earlier step has its answer. */
   | readonly [kind: "answered", ...slot: Slot, answer: AnyMessage]
   | readonly [kind: "rotate", table: "sessions" | "keys", now: number]
@@ -92,13 +94,6 @@ export function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | unde
   return keys.recent.get(name) ?? keys.older.get(name);
 }
 
-/** What is remembered of a request; undefined if nothing is. */
-export function findAnswer(table: AnswerTable, slot: Slot): KeptAnswer | undefined {
-  if (slot[0] !== "keys") return findSession(table, slot)?.answers.get(slot[2]);
-  const found = findKey(table, slot[1]);
-  return found?.[0] === slot[2] ? found[1] : undefined;
-}
-
 export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
   switch (record[0]) {
     case "served": {
@@ -121,6 +116,8 @@ export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
       if (at > sessions.latest[0]) sessions.latest[0] = at;
       return;
     }
+    case "older":
+      return void table.keys.older.set(record[1], [record[2], record[3]]);
     case "answered": {
       const [, kind, name, number, answer] = record;
       const keyed = kind === "keys" ? findKey(table, name) : undefined;

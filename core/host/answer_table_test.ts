@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { findAnswer, sameSession } from "./answer_table.ts";
+import { findSession, sameSession } from "./answer_table.ts";
 import { applyToLedger, formatLedgerRecord, newLedger, parseLedgerRecord } from "./ledger.ts";
 
 const ok = (number) => ({ type: "ok", number });
@@ -12,7 +12,8 @@ const served = (
 function tableOf(records) {
   const ledger = newLedger();
   for (const each of records) applyToLedger(ledger, parseLedgerRecord(formatLedgerRecord(each)));
-  return (name, number) => findAnswer(ledger.answers, ["sessions", name, number]);
+  return (name, number) =>
+    findSession(ledger.answers, ["sessions", name, number])?.answers.get(number);
 }
 
 Deno.test("a short record belongs to the session that was served last, also after a rotation", () => {

@@ -19,7 +19,10 @@ import type { DurableImage } from "../envelope.ts";
 import type { QuickChecks } from "../quick_check.ts";
 import { validate } from "../schema.ts";
 import { type Division, joinShares } from "./division.ts";
-import { applyStored, upgraded } from "./replay.ts";
+import { firstOf, piecesOf, recordsOf } from "./image.ts";
+import { applyStored } from "./replay.ts";
+import { partlyArrived } from "./row_records.ts";
+import { upgraded } from "./stored_state.ts";
 
 /** A piece of the text of one source. */
 export type Piece = {
@@ -130,24 +133,24 @@ export function* afterArrival(
   definition: AgentDefinition,
   quick: QuickChecks,
 ): Generator<void, DurableImage | undefined> {
-  const { snapshot, copy, records = [] } = image ?? {};
-  const texts = snapshot && [snapshot.durable].flat();
+  const { snapshot, copy } = image ?? {};
   const isArrival = copy !== undefined
     ? arrivalField in fieldsOf(copy.durable)
-    : isOfArrival(texts === undefined ? records[0] : texts.find((text) => text !== ""));
+    : isOfArrival(firstOf(snapshot === undefined ? recordsOf(image) : piecesOf(image)));
   if (!isArrival) return image;
-  const base = texts === undefined ? copy?.durable : yield* readPieces(texts);
+  const base = snapshot === undefined ? copy?.durable : yield* readPieces(piecesOf(image));
   const arrival = (fieldsOf(base)[arrivalField] ?? []) as Arrival;
   let count = 0;
-  for (const record of records) {
+  for (const record of recordsOf(image)) {
     if (!isOfArrival(record)) break;
     takePiece(arrival, fieldsOf(readJson(record))[arrivalField] as Piece, definition, quick);
     count++;
     yield;
   }
-  if (!hasArrived(arrival)) throw new Error("only a part of its data has arrived from its old box");
+  if (!hasArrived(arrival)) throw partlyArrived();
   const durable = storedAfter(arrival, definition);
-  return { copy: { version: definition.version, durable }, records: records.slice(count) };
+  const records = [...recordsOf(image).drop(count)];
+  return { copy: { version: definition.version, durable }, records };
 }
 
 /** Records are applied with the attrs that they were written with, since new entities begin by them. */

@@ -8,6 +8,7 @@
 
 import type { Append, Batch, Fault, Note, Outgoing, Output } from "../envelope.ts";
 import type { AgentId } from "../id.ts";
+import { flushDefaults, type FlushDuties, Flushes, type FlushOptions } from "./store/flushes.ts";
 import { WakeUp, type WakeUpClock } from "./wake_up.ts";
 
 /** The effects of an agent that another host runs. That host keeps the agent's timers. */
@@ -23,6 +24,8 @@ interface Held extends Leaving {
 
 /** What a commit path asks of its box. */
 export interface CommitDuties extends WakeUpClock {
+  /** Default: no agent has a store. */
+  readonly flushing?: Omit<FlushDuties, "note">;
   /** Logs an event. */
   note(note: Note): void;
   /** An agent has thrown. */
@@ -39,7 +42,10 @@ export interface CommitDuties extends WakeUpClock {
   sync(): void;
   /** Rebuilds a faulted agent from the disk, which has all its records now. Then {@linkcode CommitPath.rebuilt}. */
   rebuild(agent: AgentId): void;
-  /** Begins to replace the journal so far by a snapshot. Then {@linkcode CommitPath.compacted}. */
+  /**
+   * Begins to replace the journal so far by a snapshot, which gets its name only after {@linkcode CommitPath.flushAll}.
+   * Then {@linkcode CommitPath.compacted}.
+   */
   compact(): void;
   /** How long the journal and its last snapshot are. */
   readonly journal: { readonly bytesSinceSnapshot: number; readonly snapshotBytes: number };
@@ -59,13 +65,19 @@ export interface CommitOptions {
    * notice.
    */
   readonly mayLeave?: (writes: number, synced: number) => boolean;
+  readonly flushes?: Partial<FlushOptions>;
 }
 
 /** The usual `compactBytes` of a real box. */
 export const compactBytesDefault = 64 * 1024 * 1024;
 
+/** It is at most this while an agent has a store. Its checkpoint is short, and a start has to read the whole journal. */
+export const compactBytesWithStores = 16 * 1024 * 1024;
+
 /** How many batches, or parts of one, may wait for the disk. */
 export const heldMax = 100_000;
+
+const none: readonly never[] = [];
 
 const afterItsWrites = (writes: number, synced: number) => writes <= synced;
 
@@ -75,6 +87,7 @@ export class CommitPath {
   readonly #duties: CommitDuties;
   readonly #options: CommitOptions;
   readonly #mayLeave: (writes: number, synced: number) => boolean;
+  readonly #flushes: Flushes | undefined;
   #written = 0;
   /** How many writes the running sync covers; `#synced` if no sync is running. */
   #syncing = 0;
@@ -94,6 +107,37 @@ export class CommitPath {
     this.#duties = duties;
     this.#options = options;
     this.#mayLeave = options.mayLeave ?? afterItsWrites;
+    const { flushing } = duties;
+    this.#flushes = flushing && new Flushes(
+      { ...flushing, note: (note) => duties.note(note) },
+      { ...flushDefaults, ...options.flushes },
+      { written: () => this.#written, synced: () => this.#synced, ended: () => this.#goOn() },
+    );
+  }
+
+  /** Calls `done` once the stores have all changes so far, which may be at once. */
+  flushAll(done: () => void): void {
+    if (this.#flushes === undefined) done();
+    else this.#flushes.flushAll(done);
+  }
+
+  /** The stores that a capture of the host names, if it was made just now. */
+  get storesNamed(): Set<string> {
+    const named = [...this.#duties.flushing?.stored().keys() ?? []].filter(({ isNamed }) =>
+      isNamed
+    );
+    return new Set(named.map(({ store }) => store.name));
+  }
+
+  /** The names of the stores that are in use. */
+  get storesInUse(): Set<string> {
+    const all = [...this.#duties.flushing?.stored().keys() ?? [], ...this.#flushes?.busy ?? []];
+    return new Set(all.map(({ store }) => store.name));
+  }
+
+  /** Whether the store of an agent that has ended may still change. No other agent may open it then. */
+  get hasOrphans(): boolean {
+    return !this.#closed && (this.#flushes?.hasOrphans ?? false);
   }
 
   /** Takes the batch of a step. The arrays of the batch may be reused afterwards. */
@@ -139,7 +183,7 @@ export class CommitPath {
   /** A snapshot has replaced the journal before it, or has failed. */
   compacted(isDone: boolean): void {
     this.#compacting = false;
-    this.#retryBytes = isDone ? 0 : 2 * this.#duties.journal.bytesSinceSnapshot;
+    this.#retryBytes = isDone ? 0 : Math.max(1, 2 * this.#duties.journal.bytesSinceSnapshot);
     this.#goOn();
   }
 
@@ -156,7 +200,8 @@ export class CommitPath {
 
   /** Whether records wait for the disk, or agents wait to be rebuilt. */
   get isBusy(): boolean {
-    return !this.#closed && (this.#written > this.#synced || this.#faulted.size > 0);
+    const isRebuilding = this.#faulted.size > 0 && !this.hasOrphans;
+    return !this.#closed && (this.#written > this.#synced || isRebuilding);
   }
 
   get isCompacting(): boolean {
@@ -212,7 +257,7 @@ export class CommitPath {
     this.#held.push(isFull ? { ...held, sends: [] } : held);
   }
 
-  /** Starts the sync, the rebuilds and the snapshot that are due. */
+  /** Starts the sync, the rebuilds, the flushes and the snapshot that are due. */
   #goOn(): void {
     if (this.#written > this.#syncing && this.#syncing === this.#synced) {
       this.#syncing = this.#written;
@@ -220,10 +265,11 @@ export class CommitPath {
     }
     // An agent restarts from what the disk holds, which must be all that it appended.
     for (const [agent, writes] of this.#faulted) {
-      if (writes > this.#synced) continue;
+      if (writes > this.#synced || this.hasOrphans) continue;
       this.#faulted.set(agent, Infinity);
       this.#duties.rebuild(agent);
     }
+    if (!this.#closed) this.#flushes?.goOn();
     if (this.#isSnapshotDue()) {
       this.#compacting = true;
       this.#mustCompact = false;
@@ -240,8 +286,17 @@ export class CommitPath {
     if (this.#closed || this.#compacting || this.#faulted.size > 0) return false;
     // A journal ends with the running sync; later records belong to the next journal.
     if (this.#written > this.#syncing) return false;
-    const { compactBytes, patience = 1 } = this.#options;
-    const { bytesSinceSnapshot, snapshotBytes } = this.#duties.journal;
+    const { patience = 1 } = this.#options;
+    let { compactBytes } = this.#options;
+    let { bytesSinceSnapshot, snapshotBytes } = this.#duties.journal;
+    const stored = this.#duties.flushing?.stored();
+    for (const data of stored === undefined || stored.size === 0 ? none : stored.keys()) {
+      compactBytes = Math.min(compactBytes, compactBytesWithStores);
+      if (data.isNamed || data.isBlank) continue;
+      // Until a snapshot names its store, each start makes that anew.
+      snapshotBytes = 0;
+      if (data.isImported && this.#retryBytes === 0) return true;
+    }
     const bytes = Math.max(this.#retryBytes, patience * Math.max(compactBytes, snapshotBytes));
     return this.#mustCompact || bytesSinceSnapshot >= bytes;
   }

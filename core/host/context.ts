@@ -2,10 +2,11 @@
 
 import type { ActivityOutput } from "../activity.ts";
 import { type AnyMessage, type AskOptions, timerMsMax } from "../agent.ts";
-import { ask, withId } from "../ask.ts";
+import { ask, forgetQuestions, withId } from "../ask.ts";
 import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../data/data.ts";
+import { checkingBudget } from "../data/storable.ts";
 import type { AgentDefinition } from "../definition.ts";
 import { type DeviceName, requireOutput } from "../devices.ts";
 import type { Fault, Note } from "../envelope.ts";
@@ -16,6 +17,7 @@ import { clearAlarm, setAlarm } from "./alarms.ts";
 import { type Audience, type Published, publishedOf, sendEvent } from "./audience.ts";
 import { askDurably, takeDurableAnswer, takeDurableFailure } from "./durable_questions.ts";
 import {
+  dropVolatile,
   enterEntity,
   entityRecordOf,
   forgetEntity,
@@ -43,6 +45,10 @@ export interface HostingContext {
   sendAfterSync(agent: AgentId, message: AnyMessage): void;
   /** Another agent of this box, to read its data. What the handler sends then waits until they are on the disk. */
   neighbour(agent: AgentId): AgentInstance | undefined;
+  /** Whether this host keeps the data of agents with `keyedBy` in stores. */
+  readonly hasStores: boolean;
+  /** For an heir: stores a record of row_records.ts. The first one of an arrival replaces all that it had. */
+  appendArrived(record: string): void;
   /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
   relay(from: AgentId, to: AgentId, message: AnyMessage): void;
   /** Passes on a note of that host, under the name that it has there. */
@@ -250,6 +256,7 @@ export class RecordingContext implements HostingContext, Step {
     this.#effects.append(
       this.instance,
       key === undefined ? record : entityRecordOf(this, key, record),
+      this.scope?.entity?.durable,
     );
   }
 
@@ -309,6 +316,15 @@ export class RecordingContext implements HostingContext, Step {
     const other = this.#effects.instanceOf(agent);
     this.instance.writes = Math.max(this.instance.writes, other?.writes ?? 0);
     return other;
+  }
+
+  get hasStores(): boolean {
+    return this.instance.storage !== undefined;
+  }
+
+  appendArrived(record: string): void {
+    this.#requireOpen();
+    this.#effects.appendArrived(this.instance, record);
   }
 
   sendAfterSync(agent: AgentId, message: AnyMessage): void {
@@ -402,6 +418,21 @@ export class RecordingContext implements HostingContext, Step {
     return enterEntity(this, key);
   }
 
+  leaveEntity(result: unknown): void {
+    const { instance } = this;
+    // The request that it serves is recorded next, and that cannot be taken back.
+    if (instance.data === undefined) return;
+    if (result !== undefined) refusePromise(result);
+    if (!instance.hasApplied || !this.checks) return;
+    instance.requireStorable(checkingBudget, new Map([[this.key, this.scope?.entity?.durable]]));
+  }
+
+  /** The entity of a handler that has thrown starts again, as a whole agent would: without what is volatile. */
+  restartEntity(key: string): void {
+    for (const [, name, own] of dropVolatile(this, key)) this.disarmTimer(name, own);
+    forgetQuestions(this.instance.state, key, this);
+  }
+
   enterTimer(timer: string, key: string): readonly [object, string | undefined] {
     const [entity, own] = parseTimerKey(key);
     if (this.scope?.work === undefined) trackTimer(this, ["timer", timer, key], false);
@@ -442,4 +473,13 @@ export class RecordingContext implements HostingContext, Step {
       );
     }
   }
+}
+
+/** @throws {TypeError} if a handler has returned a promise. */
+export function refusePromise(result: unknown): void {
+  if (!(result instanceof Promise)) return;
+  result.catch(() => {});
+  throw new TypeError(
+    "A handler returned a promise, expected it to finish at once, without async and await",
+  );
 }

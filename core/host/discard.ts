@@ -3,6 +3,7 @@
 
 import type { Append, DurableImage } from "../envelope.ts";
 import type { AgentId } from "../id.ts";
+import { withStores } from "./image.ts";
 import { ledgerField } from "./ledger.ts";
 
 /** All that its agent has stored before it no longer counts. No agent can append a record that begins so. */
@@ -21,6 +22,7 @@ export function sinceDiscard(image: DurableImage): DurableImage {
 export function imagesOf(
   agents: ReadonlyMap<AgentId, NonNullable<DurableImage["snapshot"]>>,
   records: Iterable<Append>,
+  stores?: DurableImage["stores"],
 ): Map<AgentId, DurableImage> {
   const images = new Map<AgentId, { snapshot?: DurableImage["snapshot"]; records: string[] }>();
   for (const [agent, snapshot] of agents) images.set(agent, { snapshot, records: [] });
@@ -30,5 +32,6 @@ export function imagesOf(
     else if (image === undefined) images.set(agent, { records: [record] });
     else image.records.push(record);
   }
+  for (const image of images.values()) withStores(image, stores);
   return images;
 }

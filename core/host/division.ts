@@ -7,7 +7,7 @@
 // The replicas of a shard join its shares each for itself, and again when they read their logs. So a change to how shares
 // are joined is a change of the stored format.
 
-import { readJson } from "../data/json.ts";
+import { firstStringOf } from "../data/json.ts";
 import { keepShared } from "../data/sharing.ts";
 import type { AgentDefinition } from "../definition.ts";
 import type { Entities } from "../entities.ts";
@@ -173,13 +173,6 @@ function entityOfWork({ origin: { entity } }: Work): string {
 
 /** The name of an idempotency key is `[ENTITY,KEY]`. */
 const entityOfKey = firstStringOf;
-
-/** The string with which a JSON array begins. The rest may be long, and is not read. */
-function firstStringOf(text: string): string {
-  const [, literal] = /^\[("[^"\\]*(?:\\.[^"\\]*)*")/.exec(text) ?? [];
-  assert(literal !== undefined, "records and idempotency keys begin with their entity");
-  return literal.includes("\\") ? readJson(literal) as string : literal.slice(1, -1);
-}
 
 function* filtered<V>(
   map: ReadonlyMap<string, V>,

@@ -71,7 +71,7 @@ export function askDurably(
 
 /** Counts a question as open. All of them must be, before any is sent: each acknowledges those below the lowest. */
 export function resumeQuestion(step: Step, { to, number }: DurableQuestion): void {
-  openTo(step, to).set(number, 0);
+  if (step.instance.agenda === undefined) openTo(step, to).set(number, 0);
 }
 
 function bodyOf({ message, addedId }: DurableQuestion): AnyMessage {
@@ -119,12 +119,13 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
 
 function sendQuestion(step: Step, question: DurableQuestion): void {
   const { to, number, message, addedId, retryMs, since, endsAt = Infinity } = question;
-  const { shard } = step;
-  const open = openTo(step, to);
+  const { shard, instance: { agenda } } = step;
+  const open = agenda?.tries ?? openTo(step, to);
   const tries = open.get(number) ?? 0;
-  open.set(number, tries + 1);
+  const isTimed = agenda?.isTimed(number) ?? true;
+  if (isTimed) open.set(number, tries + 1);
   if (tries === 0 || retryMs !== null) {
-    const [lowest = number] = open.keys();
+    const [lowest = number] = agenda === undefined ? open.keys() : [agenda.lowestTo(to)];
     const session = question.session ?? step.instance.ledger?.session;
     const more = {
       durable: true as const,
@@ -139,7 +140,7 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
   }
   const growth = Math.min(2 ** tries, waitsGrowBy);
   const waitMs = retryMs === null ? Infinity : retryMs * growth * (1 + step.random() / 2);
-  if (waitMs === Infinity && endsAt === Infinity) return;
+  if (!isTimed || (waitMs === Infinity && endsAt === Infinity)) return;
   const leftMs = Math.max(0, Math.ceil(endsAt - step.wallNow));
   step.armTimer(
     workTimer,
@@ -149,7 +150,7 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
 }
 
 function closeQuestion(step: Step, question: DurableQuestion): void {
-  openTo(step, question.to).delete(question.number);
+  if (step.instance.agenda === undefined) openTo(step, question.to).delete(question.number);
   completeWork(step, idOf(question.number), question);
 }
 

@@ -31,6 +31,8 @@ import {
   parseLedgerRecord,
 } from "./ledger.ts";
 import { formatAttrsRecord } from "./recorded_attrs.ts";
+import { discardRecord } from "./discard.ts";
+import { isArriving } from "./row_records.ts";
 import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
 
@@ -150,9 +152,11 @@ export class Effects {
     const first = this.#marked.appends;
     if (this.#appends.length > first) {
       instance.writes = this.writes + 1;
-      const { tap } = instance;
-      if (tap !== undefined) {
-        for (const { record } of this.#appends.slice(first)) tap.add(record);
+      const { tap, data } = instance;
+      if (tap !== undefined || (data !== undefined && data.followers.size > 0)) {
+        for (const follower of [tap, ...data?.followers ?? []]) {
+          for (const { record } of this.#appends.slice(first)) follower?.add(record);
+        }
       }
       const append = first > 0 && this.#options.marksHandlers ? this.#appends[first] : undefined;
       if (append !== undefined) this.#appends[first] = { ...append, begins: true };
@@ -364,7 +368,8 @@ export class Effects {
     this.note(from, "mail.unrouted", { route });
   }
 
-  append(instance: AgentInstance, record: unknown): void {
+  /** @param initial The state that the handler has got for its entity. */
+  append(instance: AgentInstance, record: unknown, initial?: unknown): void {
     if (instance.definition.record === undefined) {
       throw new TypeError(
         `Cannot append: agent type ${instance.definition.type} declares no record`,
@@ -382,7 +387,7 @@ export class Effects {
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }
-    instance.apply(read);
+    instance.apply(read, text, initial);
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#appends.push({ agent: instance.diskName, record: text });
   }
@@ -392,19 +397,28 @@ export class Effects {
     // As it is read again, except for the usual one: a live ledger must share no objects that a replayed one does not.
     // That of an agent which has thrown is not read before it is rebuilt.
     if (!instance.tainted) {
-      instance.applyToLedger(record[0] === "served" ? record : parseLedgerRecord(text));
+      instance.applyToLedger(record[0] === "served" ? record : parseLedgerRecord(text), text);
     }
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#appends.push({ agent: instance.diskName, record: text });
   }
 
   /** Stores the attrs with which the next records are applied, if a replay needs them. */
-  appendAttrs({ recordedAttrs, entry, definition, diskName }: AgentInstance): void {
+  appendAttrs({ recordedAttrs, entry, definition, diskName, data }: AgentInstance): void {
     const due = recordedAttrs.take(entry.attrs);
     if (!definition["~readsAttrs"] || !this.#options.recordsAttrs) return;
     for (const record of new Set(due.map(formatAttrsRecord))) {
+      data?.recordAttrs(record);
       this.#appends.push({ agent: diskName, record });
     }
+  }
+
+  /** See `HostingContext.appendArrived`. */
+  appendArrived(instance: AgentInstance, record: string): void {
+    const agent = instance.diskName;
+    if (isArriving(record)) this.#appends.push({ agent, record: discardRecord });
+    instance.takeArrived(record);
+    this.#appends.push({ agent, record });
   }
 
   output(agent: AgentId, device: DeviceOutput["device"], output: Json): void {

@@ -1,5 +1,6 @@
 // The entity that a handler acts for: its state, its records, its timers, and its end. See ../entities.ts.
 
+import { encodeData } from "../data/data.ts";
 import { readJson } from "../data/json.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { Entities, EntityRecord } from "../entities.ts";
@@ -14,7 +15,7 @@ function entitiesOf({ instance }: Step): Entities {
 }
 
 /** The volatile states of entities, if the definition has `init`. */
-function volatileStatesOf(step: Step): Map<string, object> {
+function volatileStatesOf(step: Pick<Step, "instance">): Map<string, object> {
   return volatilePart(step, "ovid.entities", () => new Map());
 }
 
@@ -25,12 +26,13 @@ function keyedOf(step: Step): Map<string, Set<string>> {
 
 /** Lets the handler act for an entity. One that has no record yet gets an initial state, which is not kept. */
 export function enterEntity(step: Step, key: string): object {
-  const { definition, attrs } = step.instance;
+  const { definition, attrs, data } = step.instance;
   const parts = definition["~entity"];
   assert(parts !== undefined, "only an agent with keyedBy has entities");
-  const durable = entitiesOf(step).get(key) ?? parts.durable(attrs);
   const scope = step.scope ??= {};
   scope.key = key;
+  const stored = data === undefined ? entitiesOf(step).get(key) : data.enter(key);
+  const durable = stored ?? parts.durable(attrs);
   if (parts.init === undefined) return scope.entity = { durable };
   const states = volatileStatesOf(step);
   const volatile = states.get(key) ?? parts.init(attrs, step.self);
@@ -40,8 +42,8 @@ export function enterEntity(step: Step, key: string): object {
 
 /** A record of the entity in hand, as its agent stores it. The state that the handler has becomes the stored one. */
 export function entityRecordOf(step: Step, key: string, record: unknown): EntityRecord {
-  const entities = entitiesOf(step);
-  if (!entities.has(key)) entities.set(key, step.scope?.entity?.durable);
+  const entities = step.instance.data === undefined ? entitiesOf(step) : undefined;
+  if (entities?.has(key) === false) entities.set(key, step.scope?.entity?.durable);
   return [key, record];
 }
 
@@ -62,6 +64,8 @@ export function trackTimer(
   isSet: boolean,
 ): void {
   if (key === undefined || step.instance.definition.keyedBy === undefined) return;
+  // A store finds the alarms of an entity by their ids.
+  if (kind === "alarm" && step.instance.data !== undefined) return;
   const [entity, own] = parseTimerKey(key);
   if (own === undefined) return;
   const all = keyedOf(step);
@@ -71,19 +75,69 @@ export function trackTimer(
   if (tracked?.delete(text) && tracked.size === 0) all.delete(entity);
 }
 
+/** Drops the volatile state of an entity. Returns its timers that may be set, and such alarms unless they are in a store. */
+export function dropVolatile(step: Step, key: string): Keyed[] {
+  const { definition: { timers = [], "~entity": parts }, data } = step.instance;
+  const plain = JSON.stringify([key]);
+  const kinds = data === undefined ? ["timer", "alarm"] as const : ["timer"] as const;
+  const keyed = timers.flatMap((name) => kinds.map((kind): Keyed => [kind, name, plain]));
+  for (const text of keyedOf(step).get(key) ?? []) keyed.push(readJson(text) as Keyed);
+  keyedOf(step).delete(key);
+  if (parts?.init !== undefined) volatileStatesOf(step).delete(key);
+  return keyed;
+}
+
 /**
  * Forgets the entity in hand, and gives its handler an initial state.
  *
  * @returns Its timers and alarms that may be set, and whether it was stored.
  */
 export function forgetEntity(step: Step, key: string): { keyed: Keyed[]; isStored: boolean } {
-  const { definition: { timers = [], "~entity": parts }, attrs } = step.instance;
-  const plain = JSON.stringify([key]);
-  const keyed = timers.flatMap((name): Keyed[] => [["timer", name, plain], ["alarm", name, plain]]);
-  for (const text of keyedOf(step).get(key) ?? []) keyed.push(readJson(text) as Keyed);
-  keyedOf(step).delete(key);
-  if (parts?.init !== undefined) volatileStatesOf(step).delete(key);
+  const { definition: { timers = [], "~entity": parts }, attrs, data } = step.instance;
+  const keyed = dropVolatile(step, key);
+  for (const name of timers) {
+    const start = `alarm ${name} `;
+    for (const id of data?.ledger.workIds(`${start}[${JSON.stringify(key)}`) ?? []) {
+      keyed.push(["alarm", name, id.slice(start.length)]);
+    }
+  }
   const entity = step.scope?.entity;
   if (entity !== undefined) entity.durable = parts?.durable(attrs);
-  return { keyed, isStored: entitiesOf(step).has(key) };
+  return { keyed, isStored: (data?.entities ?? entitiesOf(step)).has(key) };
+}
+
+/**
+ * An entity is about to leave the cache. No handler may notice that: its volatile state goes only if it is as a new one.
+ * Returns whether that state has objects of the durable one, which must stay then.
+ */
+export function releaseVolatile(
+  step: Pick<Step, "instance" | "self">,
+  key: string,
+  durable: unknown,
+): boolean {
+  const { definition, attrs } = step.instance;
+  const states = volatileStatesOf(step);
+  const volatile = states.get(key);
+  if (volatile === undefined) return false;
+  Reflect.deleteProperty(volatile, "durable");
+  if (!objectsIn(volatile).isDisjointFrom(objectsIn(durable))) return true;
+  try {
+    const fresh = definition["~entity"]?.init?.(attrs, step.self);
+    if (encodeData(volatile) === encodeData(fresh)) states.delete(key);
+  } catch {
+    // It is not plain data, so nothing says that it is as a new one.
+  }
+  return false;
+}
+
+function objectsIn(root: unknown): Set<unknown> {
+  const objects = new Set<unknown>();
+  const add = (value: unknown) => typeof value === "object" && value !== null && objects.add(value);
+  add(root);
+  for (const object of objects) {
+    if (object instanceof Map) object.forEach((value, key) => (add(key), add(value)));
+    else if (object instanceof Set) object.forEach(add);
+    else if (!ArrayBuffer.isView(object)) Object.values(object as object).forEach(add);
+  }
+  return objects;
 }

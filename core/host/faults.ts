@@ -1,5 +1,8 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
+import type { Fault } from "../envelope.ts";
+import { messageOf } from "../error.ts";
+import { isStoreError } from "../store.ts";
 import { roleOf } from "../parts.ts";
 import type { RecordingContext } from "./context.ts";
 import { ownFailure } from "./durable_questions.ts";
@@ -26,7 +29,15 @@ export function takeFault(
   { isGuest, grid, checks }: HostOptions,
 ): void {
   const { instance, from, asked, scope } = context;
-  instance.tainted = true;
+  const { data, definition } = instance;
+  data?.rollBack();
+  if (data !== undefined && isStoreError(error)) data.damage = messageOf(error);
+  // With a store, all that the handler has changed is taken back, and the other entities go on.
+  const goesOn = data !== undefined && definition["~heirOf"] === undefined;
+  if (!goesOn) instance.taint();
+  else instance.recordedAttrs.isCurrent = false;
+  const entity = goesOn ? scope?.key : undefined;
+  if (entity !== undefined) context.restartEntity(entity);
   const agent = instance.entry.id;
   const { now } = effects;
   const isOfClient = scope?.work === undefined &&
@@ -40,7 +51,9 @@ export function takeFault(
   const isOfSender = isOfClient || (delay ?? scope?.caller?.number) !== undefined ||
     (from !== agent && !isPart);
   if (!isOfSender) {
-    instance.faultsAt = [...instance.faultsAt.filter((at) => at >= now - faultWindowMs), now];
+    if (!goesOn) {
+      instance.faultsAt = [...instance.faultsAt.filter((at) => at >= now - faultWindowMs), now];
+    }
   } else if (delay !== undefined) {
     context.appendToLedger(delay);
     effects.settle(instance);
@@ -51,16 +64,21 @@ export function takeFault(
     const failure = failureTo(caller, error, isLater ? { code: "later" } : undefined);
     effects.mail(agent, from, failure, undefined);
   }
-  effects.timers.clearAll(agent);
-  instance.faultedAt = now;
-  const stopped = error instanceof AgentFailure || instance.faultsAt.length >= faultsMax;
-  instance.status = stopped ? "failed" : "faulted";
-  const then = stopped ? "stopped" : "rebuild";
-  effects.fault({
+  // What throws for no entity and no sender is the host's own work, which has not been done then.
+  const stopped = error instanceof AgentFailure || instance.faultsAt.length >= faultsMax ||
+    (goesOn && !isOfSender && entity === undefined);
+  const fault: Fault = {
     agent,
     error,
-    then,
+    then: stopped ? "stopped" : "rebuild",
     ...isOfSender && { isOfSender },
     ...isOfClient && checks && { client: from },
-  });
+    ...!stopped && entity !== undefined && { entity },
+  };
+  if (goesOn) effects.noteFault(fault, { fault });
+  else effects.fault(fault);
+  if (goesOn && !stopped) return;
+  effects.timers.clearAll(agent);
+  instance.faultedAt = now;
+  instance.status = stopped ? "failed" : "faulted";
 }

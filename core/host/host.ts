@@ -3,24 +3,21 @@
 
 import type { AgentStatus } from "../agent.ts";
 import { type Capture, finish, type Slicing } from "../data/capture.ts";
-import { AgentInstance, type Intake } from "./instance.ts";
-import { RecordingContext } from "./context.ts";
-import type { Json } from "../data/data.ts";
+import { AgentInstance } from "./instance.ts";
+import { RecordingContext, refusePromise } from "./context.ts";
 import type { AgentDefinition } from "../define.ts";
 import { Effects, type HostCounters } from "./effects.ts";
 import { takeFault } from "./faults.ts";
 import type { ActivityEvent } from "../activity.ts";
-import { optionsOf, receiptType, requestTagOf } from "../tags.ts";
 import { onAttemptEnd } from "./activities.ts";
 import { resumeWork, workTimers } from "./pending.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, succession } from "./regrid.ts";
-import { failureTo } from "./requests.ts";
+import { Refusals } from "./refusals.ts";
 import { Router } from "./router.ts";
 import { statusOf } from "./status.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../envelope.ts";
 import { assert } from "../error.ts";
-import { failureType } from "../failure.ts";
 import { agentsOf, type Grid, typeOf } from "../grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { doorOn } from "../parts.ts";
@@ -28,13 +25,16 @@ import type { SnapshotContent } from "./journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { Acting, HostOptions } from "./options.ts";
+import type { KeyedData } from "./store/keyed_data.ts";
+import { cacheMbDefault } from "./store/rules.ts";
 import { type Timer, Timers } from "./timers.ts";
+import { WaitingMail } from "./waiting_mail.ts";
 
 export type { Acting, HostOptions };
 export { faultsMax, faultWindowMs } from "./faults.ts";
 
-/** How many dropped messages share a note. */
-const overflowsPerNote = 1000;
+/** After so many reads of stores a step ends. They block, and each may have to wait for the disk. */
+const readsPerStep = 128;
 
 /** A handler of any kind. It takes the state and two more arguments that depend on the kind. */
 type Handler = (state: object, second: unknown, third: unknown) => unknown;
@@ -71,7 +71,12 @@ export class Host {
   #lastContext: RecordingContext | undefined;
   readonly #timers = new Timers();
   readonly #effects: Effects;
+  readonly #refusals: Refusals;
   readonly #queue = new Queue<Item>();
+  readonly #waiting = new WaitingMail();
+  /** See {@linkcode stored}; undefined if it is out of date. */
+  #stored: Map<KeyedData, AgentId> | undefined;
+  #reads = 0;
   /** The agent whose handler runs, or ran last. */
   #actor: AgentInstance | undefined;
 
@@ -112,11 +117,19 @@ export class Host {
       deliver: (envelope) => this.#enqueue({ kind: "mail", envelope, sender: this.#actor }),
       next: () => this.#queue.first,
     });
+    this.#refusals = new Refusals(this.#effects, this.counters);
     for (const entry of agentsOf(options.grid, options.box)) {
       const definition = definitionFor(entry, options.definitions);
-      const instance = new AgentInstance(entry, definition, this.#randomOf(entry.id));
-      this.#contexts.set(entry.id, new RecordingContext(instance, this.#effects));
+      this.#add(new AgentInstance(entry, definition, this.#randomOf(entry.id), options.storage));
     }
+  }
+
+  #add(instance: AgentInstance): RecordingContext {
+    const context = new RecordingContext(instance, this.#effects);
+    this.#contexts.set(instance.entry.id, context);
+    instance.onData = () => this.#stored = undefined;
+    this.#last = this.#stored = undefined;
+    return context;
   }
 
   /**
@@ -143,7 +156,7 @@ export class Host {
   /** Like a step with only this message, which skips the queue if nothing is ahead of it. */
   deliver(now: number, mail: MailInput): Batch {
     const dueAt = this.#timers.nextAt();
-    if (this.#queue.size > 0 || (dueAt !== undefined && dueAt <= now)) {
+    if (this.#queue.size > 0 || this.#waiting.isReady || (dueAt !== undefined && dueAt <= now)) {
       return this.step(now, [mail]);
     }
     this.#begin(now);
@@ -162,17 +175,20 @@ export class Host {
 
   #work(now: number, itemsMax: number): Batch {
     const { sequence } = this.#timers;
-    for (let budget = itemsMax; budget > 0; budget--) {
+    this.#reads = 0;
+    for (let budget = itemsMax; budget > 0 && this.#reads < readsPerStep; budget--) {
       const timer = this.#timers.popDue(now, sequence);
       if (timer !== undefined) {
         this.#fire(timer.agent, timer.name, timer.key);
         continue;
       }
-      const item = this.#queue.shift();
-      if (item === undefined) break;
-      this.#take(item);
+      const waited = this.#waiting.next();
+      const item = waited === undefined ? this.#queue.shift() : undefined;
+      if (waited !== undefined) this.#deliver(waited.envelope, waited.sender, true);
+      else if (item !== undefined) this.#take(item);
+      else break;
     }
-    return this.#effects.finish(this.#queue.size > 0);
+    return this.#effects.finish(this.#queue.size > 0 || this.#waiting.isReady);
   }
 
   /**
@@ -223,13 +239,9 @@ export class Host {
     });
     this.#effects.now = now;
     for (const instance of successors) {
-      const agent = instance.entry.id;
-      const context = new RecordingContext(instance, this.#effects);
-      this.#timers.clearAll(agent);
-      this.#contexts.set(agent, context);
-      this.#last = undefined;
+      this.#timers.clearAll(instance.entry.id);
       // At once, so that queued mail finds it running.
-      this.#start(context);
+      this.#start(this.#add(instance));
     }
     return this.step(now, []);
   }
@@ -255,7 +267,7 @@ export class Host {
   ): { readonly ended: readonly AgentId[]; readonly batch: Batch } {
     const before = new Map(this.#contexts);
     const running = new Map(Array.from(before, ([id, { instance }]) => [id, instance]));
-    const next = { grid, box: this.box, definitions };
+    const next = { ...this.#options, grid, definitions };
     const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id), images);
     this.#begin(now);
     this.reroute(grid, definitions);
@@ -265,9 +277,11 @@ export class Host {
       this.#contexts.delete(agent);
       this.#effects.audiences.delete(agent);
     }
-    this.#last = undefined;
-    const contexts = begun.map((instance) => new RecordingContext(instance, this.#effects));
-    for (const context of contexts) this.#contexts.set(context.self, context);
+    this.#last = this.#stored = undefined;
+    const contexts = begun.map((instance) => this.#add(instance));
+    for (const [data, id] of this.stored) {
+      data.cacheMb = grid.agents.get(id)?.cacheMb ?? cacheMbDefault;
+    }
     for (const [agent, binding] of rebound) {
       before.get(agent)?.rebind(binding);
       this.#runHook(before.get(agent), "~regrid");
@@ -301,13 +315,8 @@ export class Host {
    * {@linkcode revive}, since its state holds changes that were never written.
    */
   snapshot(): SnapshotContent["agents"] | undefined {
-    if ([...this.#contexts.values()].some(({ instance }) => instance.tainted)) return undefined;
-    const snapshot = new Map<AgentId, NonNullable<DurableImage["snapshot"]>>();
-    for (const { instance } of this.#contexts.values()) {
-      const part = instance.snapshot();
-      if (part !== undefined) snapshot.set(instance.diskName, part);
-    }
-    return snapshot;
+    if (this.#instances.some(({ tainted }) => tainted)) return undefined;
+    return this.#partsOf((instance) => instance.snapshot());
   }
 
   /**
@@ -315,13 +324,32 @@ export class Host {
    * {@linkcode rebuild}.
    */
   capture(slicing?: Slicing): Map<AgentId, { version: number; durable: Capture }> {
-    const captured = new Map<AgentId, { version: number; durable: Capture }>();
-    for (const [id, { instance }] of this.#contexts) {
-      assert(!instance.tainted, `the state of agent ${id} is what was written`);
-      const part = instance.capture(slicing);
-      if (part !== undefined) captured.set(instance.diskName, part);
-    }
-    return captured;
+    assert(!this.#instances.some(({ tainted }) => tainted), "each state is what was written");
+    return this.#partsOf((instance) => instance.capture(slicing));
+  }
+
+  get #instances(): AgentInstance[] {
+    return Array.from(this.#contexts.values(), ({ instance }) => instance);
+  }
+
+  #partsOf<T>(partOf: (instance: AgentInstance) => T | undefined): Map<AgentId, T> {
+    return new Map(this.#instances.flatMap((instance) => {
+      const part = partOf(instance);
+      return part === undefined ? [] : [[instance.diskName, part] as const];
+    }));
+  }
+
+  /**
+   * The data of the agents that have a store.
+   *
+   * @internal
+   */
+  get stored(): ReadonlyMap<KeyedData, AgentId> {
+    return this.#stored ??= new Map(
+      this.#instances.flatMap(({ data, entry }) =>
+        data === undefined ? [] : [[data, entry.id] as const]
+      ),
+    );
   }
 
   /** Counts the appends of an agent that another host runs: see `Release.writes`. */
@@ -336,7 +364,7 @@ export class Host {
 
   /** How many inputs and messages wait for a step. */
   get queued(): number {
-    return this.#queue.size;
+    return this.#queue.size + this.#waiting.size;
   }
 
   /** The agents of this box, in the grid's order. */
@@ -430,6 +458,7 @@ export class Host {
     const { instance } = context;
     const { definition, startReason } = instance;
     instance.status = "running";
+    instance.start((event, detail) => this.#effects.note(instance.entry.id, event, detail));
     if (instance.fieldWithNaN !== undefined) {
       this.#effects.note(
         instance.entry.id,
@@ -453,14 +482,25 @@ export class Host {
     this.#run(context, agent, fire, context, undefined);
   }
 
-  #deliver(envelope: Envelope, sender?: AgentInstance): void {
-    const trace = this.observer?.(envelope);
+  #deliver(envelope: Envelope, sender?: AgentInstance, hasWaited = false): void {
     const { from, to, message } = envelope;
     const context = this.#running(to);
-    if (context === undefined) return this.#undeliverable(from, to, message.type);
+    if (
+      context?.instance.data !== undefined && !hasWaited && this.#waiting.mustWait(context.instance)
+    ) {
+      return this.#waiting.add(context.instance, { envelope, sender })
+        ? undefined
+        : this.#refusals.overflow(to);
+    }
+    const trace = this.observer?.(envelope);
+    if (context === undefined) {
+      return this.#refusals.undeliverable(envelope, this.#contexts.has(to));
+    }
     const intake = context.instance.intake(message.type);
-    if (intake === undefined) return this.#refuseType(context, from, message.type);
-    if (!intake.quick(message) && !this.#isValid(context, intake, envelope)) return;
+    if (intake === undefined) return this.#refusals.wrongType(context.instance, envelope);
+    if (!intake.quick(message) && this.#refusals.refuses(context.instance, intake, envelope)) {
+      return;
+    }
     this.counters.delivered++;
     if (sender !== undefined) {
       context.instance.writes = Math.max(context.instance.writes, sender.writes);
@@ -469,41 +509,6 @@ export class Host {
     if (typeof trace === "string") this.#effects.trace = trace;
     this.#run(context, from, intake.handler, message, context);
     this.#effects.trace = undefined;
-  }
-
-  /** The full check, for a message that the quick check did not accept. */
-  #isValid(
-    { instance }: RecordingContext,
-    intake: Intake,
-    { from, to, message }: Envelope,
-  ): boolean {
-    const why = instance.validateMessage(intake, message);
-    if (why === undefined) return true;
-    this.#refuse(to, "mail.invalid", { from, type: message.type, why });
-    const tag = requestTagOf(message);
-    if (tag === undefined) return false;
-    const failure = failureTo({ number: tag[0], shard: optionsOf(tag)?.shard }, why, {
-      code: "invalid",
-    });
-    this.#effects.mail(instance.entry.id, from, failure, undefined);
-    return false;
-  }
-
-  #refuseType({ instance }: RecordingContext, from: AgentId, type: string): void {
-    if (type === failureType || type === receiptType) return;
-    const want = Object.keys(instance.definition.on);
-    this.#refuse(instance.entry.id, "mail.refused", { from, type, want });
-  }
-
-  #undeliverable(from: AgentId, to: AgentId, type: string): void {
-    if (this.#contexts.has(to)) return this.#refuse(to, "mail.undeliverable", { from, type });
-    this.counters.unknown++;
-    this.#effects.note(undefined, "mail.unknown", { from, to, type });
-  }
-
-  #refuse(to: AgentId, event: string, detail: Json): void {
-    this.counters.refused++;
-    this.#effects.note(to, event, detail);
   }
 
   // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are
@@ -517,6 +522,8 @@ export class Host {
   ): void {
     const { instance } = context;
     const { acting } = this.#options;
+    const { data } = instance;
+    const reads = data?.begin() ?? 0;
     acting?.begin(instance.entry.id);
     this.#effects.mark();
     const queued = this.#queue.size;
@@ -538,6 +545,7 @@ export class Host {
         this.#effects.ending(instance.entry.id);
       }
       this.#effects.settle(instance);
+      data?.end();
     } catch (error) {
       this.#effects.rollBack();
       this.#queue.truncate(queued);
@@ -545,6 +553,11 @@ export class Host {
     } finally {
       context.close();
       acting?.end();
+    }
+    if (data === undefined) return;
+    this.#reads += data.rows.reads - reads;
+    if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
+      this.#run(context, context.self, settleWork as Handler, context, undefined);
     }
   }
 
@@ -570,9 +583,7 @@ export class Host {
     if (isKept || this.#queue.size < (this.#options.queueMax ?? 100_000)) {
       return this.#queue.push(item);
     }
-    if (this.counters.overflowed++ % overflowsPerNote === 0) {
-      this.#effects.note(undefined, "mail.overflow");
-    }
+    this.#refusals.overflow(undefined);
   }
 }
 
@@ -580,10 +591,6 @@ function takeAttemptEnd(_state: object, event: ActivityEvent, context: Recording
   return onAttemptEnd(context, event);
 }
 
-function refusePromise(result: unknown): void {
-  if (!(result instanceof Promise)) return;
-  result.catch(() => {});
-  throw new TypeError(
-    "A handler returned a promise, expected it to finish at once, without async and await",
-  );
+function settleWork(_state: object, context: RecordingContext): void {
+  context.instance.agenda?.settle(context);
 }

@@ -2,12 +2,12 @@
 
 import type { AnyMessage, StartReason } from "../agent.ts";
 import { Capture, finish, type Slicing } from "../data/capture.ts";
-import { copyJson, type Data, encodeData } from "../data/data.ts";
+import { copyJson, type Data, encodeData, type Json } from "../data/data.ts";
 import type { AgentDefinition } from "../define.ts";
 import type { DurableImage } from "../envelope.ts";
 import { fieldsOf } from "../data/record.ts";
 import { validateEntityKey } from "../entities.ts";
-import { messageOf } from "../error.ts";
+import { assert, messageOf } from "../error.ts";
 import { eventProtocol, subscribeType } from "../events.ts";
 import { failureSchema, failureType } from "../failure.ts";
 import { type AgentEntry, diskNameOf } from "../grid.ts";
@@ -29,7 +29,20 @@ import {
 import { deepFreeze, RecordedAttrs } from "./recorded_attrs.ts";
 import { guarded } from "./requests.ts";
 import { requestField, requestTagOf, withoutTags } from "../tags.ts";
-import { findNaN, readRecord, replay } from "./replay.ts";
+import { replay } from "./replay.ts";
+import { Agenda } from "./agenda.ts";
+import { discardRecord } from "./discard.ts";
+import { releaseVolatile } from "./entities.ts";
+import type { EntityRecord } from "../entities.ts";
+import { checkpointOfData, countRecords, isEmpty } from "./image.ts";
+import { isArriving, partlyArrived } from "./row_records.ts";
+import { withoutStore } from "./store/export.ts";
+import { KeyedData } from "./store/keyed_data.ts";
+import { openData, replayInto, requireFit } from "./store/open.ts";
+import { cacheMbDefault } from "./store/rules.ts";
+import { codeOf, openOptionsOf, rowsArrived, type Storage } from "./store/storage.ts";
+import { WholeView } from "./store/view.ts";
+import { findNaN, readRecord } from "./stored_state.ts";
 import {
   anything,
   describeIssues,
@@ -60,6 +73,9 @@ export interface Intake {
 }
 
 const isAnything = () => true;
+
+/** How many entities new code must be able to read before it replaces that of a running agent. */
+const triedMax = 1000;
 
 /** What ties an agent to a grid. */
 export type Binding = Pick<AgentInstance, "entry" | "definition" | "attrs">;
@@ -104,12 +120,19 @@ export class AgentInstance {
   state: object = {};
   /** Whether a record was applied since {@linkcode requireStorable}. */
   hasApplied = false;
-  /** See ledger.ts. Its state has it too, for tools that copy or compare states. */
-  ledger: Ledger | undefined;
+  readonly storage: Storage | undefined;
+  /** Set if its data are in a store. Its state has them too, as one value, but only for those who look at it. */
+  data: KeyedData | undefined;
+  /** Set while such an agent takes up its pending work. */
+  agenda: Agenda | undefined;
+  /** Is told when {@linkcode data} has changed. */
+  onData: () => void = () => {};
   /** Gets its records while it is handed over. */
   tap: Tap | undefined;
   recordedAttrs: RecordedAttrs = new RecordedAttrs();
   #durable: unknown;
+  #ledger: Ledger | undefined;
+  #view: WholeView | undefined;
   /** By types of questions: whether their schemas want a number `id`. */
   readonly #numbered = new Map<string, boolean>();
   readonly #ownIds = new Map<string, boolean>();
@@ -121,7 +144,8 @@ export class AgentInstance {
   #lastIntake: Intake | undefined;
 
   /** @throws {TypeError} if the grid's attrs do not satisfy the definition. */
-  constructor(entry: AgentEntry, definition: AgentDefinition, random: Random) {
+  constructor(entry: AgentEntry, definition: AgentDefinition, random: Random, storage?: Storage) {
+    this.storage = storage;
     this.entry = entry;
     this.diskName = diskNameOf(entry);
     this.definition = definition;
@@ -130,36 +154,108 @@ export class AgentInstance {
     this.#quick = definition["~quick"] ?? new QuickChecks();
   }
 
+  /** See ledger.ts. Its state has it too, for tools that copy or compare states. */
+  get ledger(): Ledger | undefined {
+    return this.data === undefined ? this.#ledger : this.data.ledger.ledger;
+  }
+
+  /** A handler has thrown, and the state may have changes that no journal has. */
+  taint(): void {
+    this.tainted = true;
+    this.#setData(undefined);
+  }
+
   /** Builds the state from what the disk holds, with fresh volatile state. Pauses, since that can take long. */
-  *rebuild(image: DurableImage | undefined): Generator<void, void> {
-    const { definition, entry } = this;
-    // Only an heir writes under another name, and the arrival is its own state.
-    if (this.diskName === entry.id) {
-      image = yield* this.#named(afterArrival(image, definition, this.#quick));
-    }
-    const empty = image === undefined ||
-      ((image.snapshot ?? image.copy) === undefined && image.records.length === 0);
-    const stored = yield* this.#named(
-      replay(definition, this.#quick, image, this.attrs, entry.attrs),
-    );
+  *rebuild(found: DurableImage | undefined): Generator<void, void> {
+    const { definition, entry, storage } = this;
+    // The old state and the new one may not fit in memory together.
+    [this.state, this.#durable, this.#ledger] = [{}, undefined, undefined];
+    const { image, stored, data } = yield* this.#named(this.#read(found));
+    const empty = isEmpty(image);
     this.recordedAttrs = empty
       ? RecordedAttrs.ofBlank(entry.attrs)
-      : RecordedAttrs.ofRecords(image?.records ?? []);
-    this.#durable = ownOf(stored);
-    const isReplayed = definition.replica === undefined && (image?.records.length ?? 0) > 0;
-    this.fieldWithNaN = isReplayed ? yield* findNaN(this.#durable) : undefined;
-    this.hasApplied = false;
-    this.#storable = undefined;
+      : RecordedAttrs.ofImage(definition, image);
+    const isReplayed = definition.replica === undefined && countRecords(image) > 0;
+    const replayed = data?.entities.changedStates ?? ownOf(stored);
+    this.fieldWithNaN = isReplayed ? yield* findNaN(replayed) : undefined;
     this.startReason = empty ? "new" : "recovered";
-    const volatile = definition.init(this.attrs, entry.id);
-    this.state = Object.defineProperty(volatile, "durable", {
-      value: this.#durable,
-      enumerable: true,
-      configurable: true,
-    });
-    this.#setLedger(ledgerOf(stored));
+    this.#begin(stored, storage && data);
     if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
     this.tainted = false;
+  }
+
+  /** What the disk holds: in a store, or as one value. */
+  *#read(image: DurableImage | undefined) {
+    const { definition, entry, storage, attrs } = this;
+    const quick = this.#quick;
+    const isHeir = this.diskName !== entry.id;
+    // Only an heir writes under another name, and the arrival is its own state.
+    if (!isHeir) image = yield* afterArrival(image, definition, quick);
+    const rows = isHeir && storage ? rowsArrived(image, storage.stores) : "none";
+    // Its source begins again.
+    if (rows === "some") image = undefined;
+    if (storage !== undefined && (rows === "all" || definition["~entity"] !== undefined)) {
+      const data = yield* openData(image, openOptionsOf(this, quick, storage));
+      if (data.isArriving) throw partlyArrived();
+      return { image, data, stored: isHeir ? definition.durable?.(attrs) : undefined };
+    }
+    const stored = yield* replay(definition, quick, withoutStore(image), attrs, entry.attrs);
+    return { image, stored };
+  }
+
+  /** Makes fresh volatile state. */
+  #begin(stored: unknown, data: KeyedData | undefined): void {
+    const { definition, attrs, entry } = this;
+    this.#durable = ownOf(stored);
+    this.hasApplied = false;
+    this.#storable = undefined;
+    this.#setData(data);
+    const view = definition["~entity"] === undefined ? undefined : this.#view;
+    const shown = { enumerable: true, configurable: true };
+    const durable = view === undefined ? { value: this.#durable } : { get: () => view.entities };
+    this.state = Object.defineProperty(definition.init(attrs, entry.id), "durable", {
+      ...durable,
+      ...shown,
+    });
+    if (view === undefined) this.#setLedger(ledgerOf(stored));
+    else Object.defineProperty(this.state, ledgerField, { get: () => view.ledger, ...shown });
+  }
+
+  #setData(data: KeyedData | undefined): void {
+    this.data = data;
+    this.agenda = undefined;
+    this.#view = data && new WholeView(data);
+    this.onData();
+  }
+
+  /** The agent starts. Data that it has got from an earlier instance are its own from now on. */
+  start(note: (event: string, detail: Json) => void): void {
+    const { data, definition, entry } = this;
+    if (data === undefined || definition["~entity"] === undefined) return;
+    if (data.entities.code.definition !== definition || data.entities.code.attrs !== this.attrs) {
+      data.recode(codeOf(this, this.#quick));
+    }
+    data.cacheMb = entry.cacheMb ?? cacheMbDefault;
+    const { observer } = data.entities;
+    const owner = { instance: this, self: entry.id };
+    if (definition["~entity"].init === undefined) delete observer.mustKeep;
+    else observer.mustKeep = (key, state) => releaseVolatile(owner, key, state);
+    observer.unwritable = (key, why) => note("entity.unwritable", { key, why });
+    data.ledger.touched = undefined;
+    if (!definition["~isIdle"]) this.agenda = new Agenda(data);
+  }
+
+  /** See `HostingContext.appendArrived`. */
+  takeArrived(record: string): void {
+    assert(this.storage !== undefined, "rows go only to a host with stores");
+    if (record === discardRecord) return this.#setData(undefined);
+    const options = openOptionsOf(this, this.#quick, this.storage);
+    if (isArriving(record)) {
+      const store = options.stores.create(this.diskName);
+      this.#setData(new KeyedData(store, undefined, options.code, options));
+    }
+    assert(this.data !== undefined, "an arrival begins with its state");
+    replayInto(this.data, record, options);
   }
 
   /** How messages of `type` are taken; undefined for a type that the agent does not take. */
@@ -279,13 +375,15 @@ export class AgentInstance {
    * @throws {Error} if the definition cannot take the attrs or the durable state.
    */
   successor(definition: AgentDefinition, random: Random, entry = this.entry): AgentInstance {
-    const instance = new AgentInstance(entry, definition, random);
+    const instance = new AgentInstance(entry, definition, random, this.storage);
     const { isBlank } = this.recordedAttrs;
     if (isBlank && entry !== this.entry && definition["~readsAttrs"]) {
       finish(instance.rebuild(undefined));
     } else {
-      const snapshot = this.#encoded();
-      finish(instance.rebuild(snapshot && { snapshot, records: [] }));
+      if (!instance.#share(this.data, definition !== this.definition)) {
+        const snapshot = this.#encoded();
+        finish(instance.rebuild(snapshot && { snapshot, records: [] }));
+      }
       instance.recordedAttrs = this.recordedAttrs.inherited();
     }
     instance.writes = this.writes;
@@ -297,18 +395,35 @@ export class AgentInstance {
    * same, so the state need not be copied: this instance must not run again.
    */
   renamed(definition: AgentDefinition, random: Random, entry: AgentEntry): AgentInstance {
-    const instance = new AgentInstance(entry, definition, random);
-    const stored = this.#stored;
-    const copy = stored && { version: this.definition.version, durable: stored.data as Data };
-    finish(instance.rebuild(copy && { copy, records: [] }));
+    const instance = new AgentInstance(entry, definition, random, this.storage);
+    if (!instance.#share(this.data, false)) {
+      const stored = this.#stored;
+      const copy = stored && { version: this.definition.version, durable: stored.data as Data };
+      finish(instance.rebuild(copy && { copy, records: [] }));
+    }
     instance.recordedAttrs = this.recordedAttrs.inherited();
     return Object.assign(instance, { writes: this.writes, tap: this.tap });
   }
 
-  /** Begins to tap the agent anew. */
-  beginTap(): Tap {
+  /** Goes on with the store of another instance, from {@linkcode start} on. Returns whether it can have one. */
+  #share(data: KeyedData | undefined, isOtherCode: boolean): boolean {
+    if (data === undefined || this.definition["~entity"] === undefined) return false;
+    try {
+      if (data.isArriving) throw partlyArrived();
+      if (isOtherCode) requireFit(data, codeOf(this, this.#quick), "each", triedMax);
+    } catch (error) {
+      throw this.#startError(error);
+    }
+    this.#begin(undefined, data);
+    this.startReason = "recovered";
+    this.tainted = false;
+    return true;
+  }
+
+  /** Begins to tap the agent anew. For one with a store, the caller has made the state. */
+  beginTap(stored: unknown = this.#stored?.data ?? null): Tap {
     this.tap?.state.release();
-    return this.tap = new Tap(this.#stored?.data ?? null);
+    return this.tap = new Tap(stored);
   }
 
   /** Goes on in another grid, under a definition of the same code. */
@@ -321,36 +436,39 @@ export class AgentInstance {
     this.#lastType = undefined;
   }
 
-  /** Changes the durable state by one record. */
-  apply(record: unknown): void {
-    this.definition.apply?.(this.#durable, record, this.attrs);
+  /** Changes the durable state by one record. See `EntityCache.apply` for `initial`. */
+  apply(record: unknown, text = "", initial?: unknown): void {
+    if (this.data === undefined) this.definition.apply?.(this.#durable, record, this.attrs);
+    else this.data.apply(record as EntityRecord, text, initial);
     this.hasApplied = true;
   }
 
   /** Changes the ledger by one record, which the first record makes. */
-  applyToLedger(record: LedgerRecord): void {
-    const ledger = this.ledger ?? newLedger();
-    if (this.ledger === undefined) this.#setLedger(ledger);
+  applyToLedger(record: LedgerRecord, text: string): void {
+    if (this.data !== undefined) return this.data.applyToLedger(record, text);
+    const ledger = this.#ledger ?? newLedger();
+    if (this.#ledger === undefined) this.#setLedger(ledger);
     applyToLedger(ledger, record);
   }
 
   #setLedger(ledger: Ledger | undefined): void {
-    this.ledger = ledger;
+    this.#ledger = ledger;
     if (ledger !== undefined) Object.assign(this.state, { [ledgerField]: ledger });
   }
 
   /** What a snapshot has of the agent; undefined if that is nothing. */
   get #stored(): { readonly data: unknown } | undefined {
+    if (this.#view !== undefined) return { data: storedOf(this.#view.entities, this.#view.ledger) };
     if (this.definition.durable === undefined && this.ledger === undefined) return undefined;
     return { data: storedOf(this.#durable, this.ledger) };
   }
 
   /** @throws {TypeError} if the durable state has what no snapshot can hold, and the budget allows a search. */
-  requireStorable(budget: SearchBudget): void {
+  requireStorable(budget: SearchBudget, durable = this.#durable): void {
     this.hasApplied = false;
     // The state of a replica is large, and mostly its log.
     if (this.definition.replica !== undefined) return;
-    (this.#storable ??= new StorableCheck(budget)).afterStep(this.#durable);
+    (this.#storable ??= new StorableCheck(budget)).afterStep(durable);
   }
 
   /** The durable state as a snapshot holds it; undefined for an agent without one. */
@@ -364,12 +482,19 @@ export class AgentInstance {
     return stored && { version: this.definition.version, durable: [encodeData(stored.data)] };
   }
 
-  /** The durable state as it is now, to be written while the agent goes on. */
+  /**
+   * The durable state as it is now, to be written while the agent goes on. For one with a store that is a checkpoint, which
+   * counts once the store has all changes so far.
+   */
   capture(slicing?: Slicing): { version: number; durable: Capture } | undefined {
     this.recordedAttrs.captured();
+    const { data, definition: { version } } = this;
+    if (data !== undefined && !data.isBlank) {
+      data.isNamed = true;
+      return { version, durable: new Capture(checkpointOfData(data)) };
+    }
     const stored = this.#stored;
-    return stored &&
-      { version: this.definition.version, durable: new Capture(stored.data, slicing) };
+    return stored && { version, durable: new Capture(stored.data, slicing) };
   }
 
   /** Does a part of the start, and names the agent in its errors. */
@@ -377,7 +502,11 @@ export class AgentInstance {
     try {
       return yield* work;
     } catch (error) {
-      throw new Error(`Cannot start agent ${this.entry.id}: ${messageOf(error)}`, { cause: error });
+      throw this.#startError(error);
     }
+  }
+
+  #startError(error: unknown): Error {
+    return new Error(`Cannot start agent ${this.entry.id}: ${messageOf(error)}`, { cause: error });
   }
 }

@@ -14,7 +14,15 @@ import type { Append, DurableImage } from "../envelope.ts";
 import { messageOf } from "../error.ts";
 import { type AgentId, isToken } from "../id.ts";
 import { decodeUtf8 } from "../text.ts";
-import { claimedVersion, firstLineBytesMax } from "./journal_version.ts";
+import {
+  checksumDigits,
+  findByte,
+  hex,
+  latin1,
+  putAscii,
+  quote,
+  readFirstLine,
+} from "./first_line.ts";
 
 /** The contents of a journal's first line. */
 export interface JournalHeader {
@@ -58,6 +66,12 @@ export type Snapshot = ReadonlyMap<
   { readonly version: number; readonly durable: readonly string[] | Capture }
 >;
 
+/** The same with pieces from anywhere. */
+export type SnapshotParts = ReadonlyMap<
+  AgentId,
+  { readonly version: number; readonly durable: Iterable<string> }
+>;
+
 /** What {@linkcode decodeSnapshot} read. */
 export interface SnapshotContent {
   /** Counts the snapshots of a journal. */
@@ -75,23 +89,11 @@ const groupMagic = encoder.encode("group ");
 const groupPattern = /^group ([0-9a-f]{8}) ([0-9]{15}) ([0-9]{10})\n$/;
 const syncedPattern = /^synced ([0-9]{15})\n$/;
 const syncedBytes = "synced 012345678901234\n".length;
-const groupHeaderBytes = "group 01234567 012345678901234 0123456789\n".length;
+export const groupHeaderBytes = "group 01234567 012345678901234 0123456789\n".length;
 const groupChecksumAt = groupMagic.length;
-const checksumDigits = 8;
-const journalPattern =
-  /^ovid journal 1 ([0-9a-f]{8}) generation ([1-9][0-9]{0,14}) sequence ([1-9][0-9]{0,14})\n$/;
-const snapshotPattern =
-  /^ovid snapshot 1 ([0-9a-f]{8}) generation ([1-9][0-9]{0,14}) agents ([0-9]{1,15})\n$/;
 const versionPattern = /^[0-9]{1,15}$/;
 /** How many bytes of a malformed line an error shows. */
 const shownBytesMax = 80;
-
-const hex = (checksum: number) => checksum.toString(16).padStart(checksumDigits, "0");
-
-/** Overwrites bytes with a short text in ASCII, which is faster than a call of the encoder. */
-function putAscii(bytes: Uint8Array, at: number, text: string): void {
-  for (let index = 0; index < text.length; index++) bytes[at + index] = text.charCodeAt(index);
-}
 
 /** Puts the checksum of all that follows it at `checksumAt`. */
 function seal(bytes: Uint8Array<ArrayBuffer>, checksumAt: number): Uint8Array<ArrayBuffer> {
@@ -179,18 +181,14 @@ interface Group {
   readonly end: number;
 }
 
-/** Up to `length` bytes as text with one character per byte, for patterns and messages. */
-function latin1(bytes: Uint8Array, offset: number, length: number): string {
-  // A spread would iterate over the bytes, which is slower.
-  return Reflect.apply(String.fromCharCode, undefined, bytes.subarray(offset, offset + length));
-}
-
-function quote(bytes: Uint8Array, offset: number, length = groupHeaderBytes): string {
-  return JSON.stringify(latin1(bytes, offset, length));
+/** The bytes of the group that begins with this header, by what that says; undefined for other bytes. */
+export function lengthOfGroup(header: Uint8Array): number | undefined {
+  const length = groupPattern.exec(latin1(header, 0, groupHeaderBytes))?.[3];
+  return length === undefined ? undefined : groupHeaderBytes + Number(length);
 }
 
 /** The valid group at `offset`, or what is wrong with it. */
-function readGroup(bytes: Uint8Array, offset: number): Group | string {
+export function readGroup(bytes: Uint8Array, offset: number): Group | string {
   const head = groupPattern.exec(latin1(bytes, offset, groupHeaderBytes));
   if (head === null) return `found ${quote(bytes, offset)}, expected the header of a group`;
   const [, checksum, number, length] = head;
@@ -289,96 +287,6 @@ function readLines(
   return undefined;
 }
 
-interface FirstLine {
-  readonly generation: number;
-  readonly second: number;
-  readonly end: number;
-  readonly isMended: boolean;
-}
-
-/** How many bytes are checksummed or searched between two pauses. */
-const stretchBytes = 256 * 1024;
-
-/** Like `bytes.indexOf(byte, from)`, with pauses. */
-function* findByte(bytes: Uint8Array, byte: number, from: number): Generator<void, number> {
-  for (let at = from; at < bytes.length; at += stretchBytes) {
-    const found = bytes.subarray(at, at + stretchBytes).indexOf(byte);
-    if (found >= 0) return at + found;
-    yield;
-  }
-  return -1;
-}
-
-/** The checksum of many bytes, with pauses. */
-function* checksumOf(bytes: Uint8Array): Generator<void, number> {
-  let checksum = 0;
-  for (let at = 0; at < bytes.length; at += stretchBytes) {
-    checksum = crc32c(bytes.subarray(at, at + stretchBytes), checksum);
-    yield;
-  }
-  return checksum;
-}
-
-/** The first line of a file, or what is wrong with it. That of a snapshot has a checksum of the whole file. */
-function* readFirstLine(
-  bytes: Uint8Array,
-  kind: "journal" | "snapshot",
-  mayMend = true,
-): Generator<void, FirstLine | string> {
-  const pattern = kind === "journal" ? journalPattern : snapshotPattern;
-  const match = () => pattern.exec(latin1(bytes, 0, firstLineEnd(bytes)));
-  const matched = match();
-  if (matched === null) {
-    // Another version is no damage, although one bit may make the difference.
-    const version = claimedVersion(bytes);
-    if (version !== "1") return `found version ${version}, expected 1`;
-    const start = bytes.subarray(0, firstLineBytesMax);
-    for (let bit = 0; mayMend && bit < 8 * start.length; bit++) {
-      flipBit(start, bit);
-      if (match() !== null) {
-        const mended = yield* readFirstLine(bytes, kind, false);
-        if (typeof mended !== "string") return { ...mended, isMended: true };
-      }
-      flipBit(start, bit);
-    }
-    return `found ${quote(bytes, 0)}, expected "ovid ${kind} 1" and the rest of a first line`;
-  }
-  const end = firstLineEnd(bytes);
-  const checksumAt = `ovid ${kind} 1 `.length;
-  const checkedTo = kind === "journal" ? end : bytes.length;
-  const checked = bytes.subarray(checksumAt + checksumDigits + 1, checkedTo);
-  const found = yield* checksumOf(checked);
-  const [, checksum = "", generation, second] = matched;
-  const line = { generation: Number(generation), second: Number(second), end, isMended: false };
-  if (hex(found) === checksum) return line;
-  if (mayMend) {
-    if (wrongBits(hex(found), checksum) === 1) {
-      putAscii(bytes, checksumAt, hex(found));
-      return { ...line, isMended: true };
-    }
-    const bit = yield* findFlippedBit(checked, found ^ Number.parseInt(checksum, 16));
-    if (bit !== undefined) {
-      flipBit(checked, bit);
-      const mended = yield* readFirstLine(bytes, kind, false);
-      return typeof mended === "string" ? mended : { ...mended, isMended: true };
-    }
-  }
-  return `found checksum ${hex(found)}, expected ${checksum}`;
-}
-
-function firstLineEnd(bytes: Uint8Array): number {
-  return bytes.subarray(0, firstLineBytesMax).indexOf(0x0a) + 1;
-}
-
-/** How many bits of two texts of the same length differ. */
-function wrongBits(one: string, other: string): number {
-  let count = 0;
-  for (let at = 0; at < one.length; at++) {
-    for (let bits = one.charCodeAt(at) ^ other.charCodeAt(at); bits > 0; bits &= bits - 1) count++;
-  }
-  return count;
-}
-
 /** Decides whether a bad group or first line at `offset`, where group `sequence` should be, is torn or corrupt. */
 function judge(
   bytes: Uint8Array,
@@ -461,7 +369,7 @@ export function* decodingJournal(
  */
 export function* writeSnapshot(
   generation: number,
-  agents: Snapshot,
+  agents: SnapshotParts,
   fill: (firstLine: Uint8Array<ArrayBuffer>) => void,
   chunkLength = slicingDefault.length,
 ): Generator<Uint8Array<ArrayBuffer>, void> {
@@ -510,7 +418,7 @@ function* piecesOf(agent: AgentId, durable: Iterable<string>): Generator<string,
 }
 
 /** All bytes of a snapshot at once; throws the same errors as {@linkcode writeSnapshot}. */
-export function encodeSnapshot(generation: number, agents: Snapshot): Uint8Array<ArrayBuffer> {
+export function encodeSnapshot(generation: number, agents: SnapshotParts): Uint8Array<ArrayBuffer> {
   let firstLine = new Uint8Array();
   const chunks = [...writeSnapshot(generation, agents, (filled) => firstLine = filled)];
   const bytes = concat(chunks);

@@ -98,7 +98,9 @@ export type LedgerRecord =
 /** The field that has the ledger: in a stored state, in a running one, and as the only field of its records. */
 export const ledgerField = "ovid.ledger";
 
-const ownField = "ovid.own";
+/** The field that has the agent's own state, in a stored state with a ledger. */
+export const ownField = "ovid.own";
+
 const recordStart = `{"${ledgerField}":`;
 
 /** The most frequent record, another request of the same session, lacks its first three elements. */
@@ -156,6 +158,7 @@ export function newLedger(): Ledger {
 export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
   switch (record[0]) {
     case "served":
+    case "older":
     case "answered":
     case "rotate":
     case "trim":
@@ -165,9 +168,8 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
       ledger.last = Math.max(ledger.last, record[3] ?? 0);
       return;
     case "delayed": {
-      const [, id, why, at, error] = record;
-      const work = ledger.work.get(id);
-      if (work !== undefined) Object.assign(work, { [why]: (work[why] ?? 0) + 1, at, error });
+      const work = ledger.work.get(record[1]);
+      if (work !== undefined) Object.assign(work, delayed(work, record));
       return;
     }
     case "ended":
@@ -175,4 +177,12 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
     default:
       throw new TypeError(`a later Ovid has written it: there is no ${JSON.stringify(record[0])}`);
   }
+}
+
+/** The fields of some work that change when it has failed. */
+export function delayed(
+  work: Work,
+  [, , why, at, error]: Extract<LedgerRecord, { readonly 0: "delayed" }>,
+): Pick<Work, "at" | "error" | "failures" | "throws"> {
+  return { [why]: (work[why] ?? 0) + 1, at, error };
 }

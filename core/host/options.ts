@@ -6,6 +6,7 @@ import type { Grid } from "../grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import type { Random } from "../random.ts";
 import type { Audience, Published } from "./audience.ts";
+import type { Storage } from "./store/storage.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -46,6 +47,12 @@ export interface HostOptions {
    * @internal
    */
   readonly recordsAttrs?: boolean;
+  /**
+   * Where agents with `keyedBy` keep their data; default: in memory, as one value each.
+   *
+   * @internal
+   */
+  readonly storage?: Storage | undefined;
   /** The number of the shard that its one agent is, for the addresses of answers; default: there are no shards. */
   readonly shard?: number | undefined;
   /**

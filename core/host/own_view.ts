@@ -1,6 +1,8 @@
 // What a page shows of an agent whose state is not simply its own: one with a ledger, or one that an actor runs.
 
 import { Host } from "./host.ts";
+import type { AgentInstance } from "./instance.ts";
+import { sampleOf } from "./store/view.ts";
 import { agentIn, ownState } from "./whole_agents.ts";
 import { type Ledger, ledgerField, type Work } from "./ledger.ts";
 
@@ -35,6 +37,16 @@ export function ownViewOf(whole: object = {}): OwnView | undefined {
     state: own,
     pending: more > 0 ? [...pending, { text: `${more} more` }] : pending,
   };
+}
+
+/** How many entities of a store a page gets. */
+const sampleSize = 50;
+
+/** The state of an agent on a real box. Of a store it has only the first entities and the first pending work. */
+export function stateToShow({ state, data, ledger, definition }: AgentInstance): object {
+  if (data === undefined || definition["~entity"] === undefined) return state;
+  const { entities, work } = sampleOf(data, sampleSize);
+  return { durable: entities, ...ledger && { [ledgerField]: { ...ledger, work } } };
 }
 
 function describePending(work: Work): Pending {

@@ -2,27 +2,30 @@
 
 import type { Json } from "../data/data.ts";
 import { attemptTimer, onAttemptTimeout, queueAttempt } from "./activities.ts";
+import { Agenda, firstIn, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm, resumeAlarm } from "./alarms.ts";
 import { repeatQuestion, resumeQuestion } from "./durable_questions.ts";
 import { type Work, workIn } from "./ledger.ts";
 import type { Step } from "./step.ts";
+import type { KeyedData } from "./store/keyed_data.ts";
+import { alarmQueues, parseQueue } from "./store/queues.ts";
 import { dueTimer, findWork, releaseDue, scheduleWork, workTimer } from "./work.ts";
 
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
 
-/** Takes up the work in the ledger of an agent that starts. */
+/** Takes up the work in the ledger of an agent that starts. An agenda takes up that of a store. */
 export function resumeWork(step: Step): void {
   const { definition, ledger } = step.instance;
   if (ledger === undefined || definition["~isIdle"]) return;
+  // Rows may have come in another order than that of their numbers.
+  const questions = [...workIn(ledger)].filter((work) => work.kind === "question");
+  for (const work of questions.sort((a, b) => a.number - b.number)) resumeQuestion(step, work);
   // By its keys, since a snapshot may be under way: see data/capture_guard.ts.
   for (const id of ledger.work.keys()) {
     const work = findWork(step, id);
     if (work?.kind === "alarm") resumeAlarm(step, id, work);
-    else if (work !== undefined) {
-      if (work.kind === "question") resumeQuestion(step, work);
-      scheduleWork(step, id, work.at);
-    }
+    else if (work !== undefined) scheduleWork(step, id, work.at);
   }
 }
 
@@ -31,16 +34,32 @@ export const workTimers: ReadonlyMap<
   string,
   (state: object, ctx: unknown, key?: string) => unknown
 > = new Map([
-  [dueTimer, (_state: object, step: unknown) => releaseDue(step as Step)],
+  [dueTimer, (_state: object, step: unknown) => onDue(step as Step)],
+  [roundTimer, (_state: object, step: unknown) => agendaOf(step)?.continueRound(step as Step)],
+  [sweepTimer, (_state: object, step: unknown) => agendaOf(step)?.sweepOn(step as Step)],
   [workTimer, (_state: object, step: unknown, id = "") => continueWork(step as Step, id)],
   [attemptTimer, (_state: object, step: unknown, id = "") => onAttemptTimeout(step as Step, id)],
 ]);
+
+function agendaOf(step: unknown): Agenda | undefined {
+  const { agenda } = (step as Step).instance;
+  return agenda instanceof Agenda ? agenda : undefined;
+}
+
+function onDue(step: Step): void {
+  const agenda = agendaOf(step);
+  if (agenda === undefined) releaseDue(step);
+  else agenda.releaseDue(step);
+}
 
 function continueWork(step: Step, id: string): unknown {
   const work = findWork(step, id);
   if (work === undefined) return;
   // It was moved since its timer was set, or the clock was set back.
-  if (work.at > step.wallNow) return scheduleWork(step, id, work.at);
+  if (work.at > step.wallNow) {
+    const { agenda } = step.instance;
+    return agenda === undefined ? scheduleWork(step, id, work.at) : agenda.wait(step, id, work);
+  }
   switch (work.kind) {
     case "alarm":
       return fireAlarm(step, id, work);
@@ -66,8 +85,10 @@ export type PendingStatus = {
 export function pendingStatusOf(
   step: Pick<Step, "instance" | "wallNow">,
 ): PendingStatus | undefined {
-  const { definition, ledger } = step.instance;
-  if (definition["~isIdle"] || ledger === undefined || ledger.work.size === 0) return undefined;
+  const { definition, ledger, data } = step.instance;
+  if (definition["~isIdle"]) return undefined;
+  if (data !== undefined) return statusOfQueues(step, data);
+  if (ledger === undefined || ledger.work.size === 0) return undefined;
   const counts = { alarm: 0, activity: 0, question: 0 };
   const oldest: Json[] = [];
   let nextAlarmAt = Infinity;
@@ -79,6 +100,29 @@ export function pendingStatusOf(
   }
   const { alarm: alarms, activity: activities, question: questions } = counts;
   return { alarms, activities, questions, ...alarms > 0 && { nextAlarmAt }, oldest };
+}
+
+/** The same without a look at all of the work. */
+function statusOfQueues(
+  step: Pick<Step, "instance" | "wallNow">,
+  data: KeyedData,
+): PendingStatus | undefined {
+  const { queues } = data.ledger;
+  if (queues.size === 0) return undefined;
+  const counts = { alarm: 0, activity: 0, question: 0 };
+  for (const [queue, size] of queues) counts[parseQueue(queue).kind] += size;
+  const oldest = [...queues.keys()].filter((queue) => queue !== alarmQueues[0])
+    .flatMap((queue) => firstIn(data, queue, listedMax)).sort((a, b) => a.since - b.since)
+    .slice(0, listedMax).map((work) => statusOfWork(step, work));
+  const next = alarmQueues.flatMap((queue) => firstIn(data, queue, 1)).map(({ at }) => at);
+  const { alarm: alarms, activity: activities, question: questions } = counts;
+  return {
+    alarms,
+    activities,
+    questions,
+    ...alarms > 0 && { nextAlarmAt: Math.min(...next) },
+    oldest,
+  };
 }
 
 function statusOfWork(step: Pick<Step, "instance" | "wallNow">, work: Work): Json {

@@ -8,7 +8,9 @@ import type { Json } from "../data/data.ts";
 import { readJson } from "../data/json.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { AgentDefinition } from "../define.ts";
+import type { DurableImage } from "../envelope.ts";
 import { validate } from "../schema.ts";
+import { checkpointOf, countRecords, recordsOf } from "./image.ts";
 import { ledgerField } from "./ledger.ts";
 
 /** No agent can append a record that begins so. It makes no ledger. */
@@ -21,7 +23,7 @@ export const isAttrsRecord = (text: string): boolean => text.startsWith(recordSt
 export const formatAttrsRecord = (given: unknown): string =>
   `${recordStart}${JSON.stringify(given)}${recordEnd}`;
 
-export const parseAttrsRecord = (text: string): Json =>
+const parseAttrsRecord = (text: string): Json =>
   readJson(text.slice(recordStart.length, -recordEnd.length)) as Json;
 
 /**
@@ -40,6 +42,31 @@ export function readEarlierAttrs(
     if (verdict.ok) return verdict;
   }
   return undefined;
+}
+
+/**
+ * The attrs with which the records after this one were applied; the present ones if there is no such record.
+ *
+ * @param given The present attrs as the grid has them, and `present` as their schema has read them.
+ */
+export function attrsInRecord(
+  definition: AgentDefinition,
+  record: string | undefined,
+  given: unknown,
+  present: unknown,
+): unknown {
+  if (record === undefined || record === formatAttrsRecord(given)) return present;
+  const earlier = readEarlierAttrs(definition, parseAttrsRecord(record), given);
+  return earlier === undefined ? present : deepFreeze(earlier.value);
+}
+
+/** Undefined also for code that reads no attrs, so that its records need not be searched. */
+export function firstAttrsRecord(
+  definition: AgentDefinition,
+  records: Iterable<string>,
+): string | undefined {
+  if (definition["~readsAttrs"] === false) return undefined;
+  for (const record of records) if (isAttrsRecord(record)) return record;
 }
 
 export function deepFreeze(value: unknown): unknown {
@@ -69,10 +96,11 @@ export class RecordedAttrs {
     return recorded;
   }
 
-  /** The agent was built from data with these records. */
-  static ofRecords(records: readonly string[]): RecordedAttrs {
+  /** The agent was built from these data. */
+  static ofImage(definition: AgentDefinition, image: DurableImage | undefined): RecordedAttrs {
     const recorded = new RecordedAttrs();
-    recorded.isMissing = records.length > 0 && !records.some(isAttrsRecord);
+    recorded.isMissing = countRecords(image) > 0 && checkpointOf(image) === undefined &&
+      firstAttrsRecord(definition, recordsOf(image)) === undefined;
     return recorded;
   }
 

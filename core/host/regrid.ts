@@ -46,7 +46,10 @@ function settingsOf({ type, attrs }: AgentEntry, live: readonly string[]): numbe
 /** Makes the agents that the next grid needs. It changes none of those that run. */
 export function succession(
   running: ReadonlyMap<AgentId, AgentInstance>,
-  { grid, box, definitions }: Pick<HostOptions, "grid" | "box" | "definitions">,
+  { grid, box, definitions, storage }: Pick<
+    HostOptions,
+    "grid" | "box" | "definitions" | "storage"
+  >,
   randomOf: (agent: AgentId) => Random,
   images?: ReadonlyMap<AgentId, DurableImage>,
 ): Succession {
@@ -62,7 +65,7 @@ export function succession(
     const before = running.get(id) ?? (heir?.diskName === id ? heir : predecessors.get(id));
     assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
     if (before === undefined) {
-      const instance = new AgentInstance(entry, definition, randomOf(id));
+      const instance = new AgentInstance(entry, definition, randomOf(id), storage);
       finish(instance.rebuild(images?.get(id)));
       begun.push(instance);
     } else if (before.entry.id !== id) {

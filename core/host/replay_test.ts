@@ -7,7 +7,8 @@ import { encodeData } from "../data/data.ts";
 import { defineAgent } from "../define.ts";
 import type { DurableImage } from "../envelope.ts";
 import { QuickChecks } from "../quick_check.ts";
-import { findNaN, replay } from "./replay.ts";
+import { replay } from "./replay.ts";
+import { findNaN } from "./stored_state.ts";
 
 interface Till {
   total: number;

@@ -26,9 +26,10 @@ import {
 } from "../tags.ts";
 import {
   type AnswerTable,
-  findAnswer,
   findKey,
   findSession,
+  type KeptAnswer,
+  type KeyedAnswer,
   sameSession,
   type Slot,
 } from "./answer_table.ts";
@@ -39,7 +40,7 @@ import { type Scope, type Step, volatilePart } from "./step.ts";
 export const requestLimits = {
   /** For how long a generation takes new entries. So an idempotency key lasts at least this long. */
   keepMs: 24 * 3_600_000,
-  /** With this many idempotency keys, further ones are refused. */
+  /** With this many idempotency keys, further ones are refused, unless they are in a store. */
   keys: 1_000_000,
   /** With this many answers, of which a session counts as ten, a generation of sessions ends early. */
   weight: 200_000,
@@ -140,10 +141,22 @@ function durableSlotOf(step: Step, name: string, number: number): Slot {
   return step.isClient(step.from) && !table?.peers.has(name) ? ofClient : ofPeer;
 }
 
+function findKeyed({ instance: { ledger, data } }: Step, name: string): KeyedAnswer | undefined {
+  return data === undefined ? ledger && findKey(ledger.answers, name) : data.ledger.findKey(name);
+}
+
+/** What is remembered of a request; undefined if nothing is. */
+function findAnswer(step: Step, slot: Slot): KeptAnswer | undefined {
+  const { ledger } = step.instance;
+  if (slot[0] !== "keys") return ledger && findSession(ledger.answers, slot)?.answers.get(slot[2]);
+  const found = findKeyed(step, slot[1]);
+  return found?.[0] === slot[2] ? found[1] : undefined;
+}
+
 /** Whether the handler must run. Otherwise the caller gets the earlier answer, or a refusal, or has to wait. */
 function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
   const table = step.instance.ledger?.answers;
-  const kept = table && findAnswer(table, slot);
+  const kept = findAnswer(step, slot);
   if (kept !== undefined) {
     step.note("request.repeated");
     if (kept !== null) sendAnswer(step, caller, kept);
@@ -181,17 +194,18 @@ function isAhead(table: AnswerTable, slot: Slot): boolean {
 
 /** Why a request that is not in the table must not run; undefined if it may. */
 function refusalOf(
-  { wallNow }: Step,
+  step: Step,
   table: AnswerTable | undefined,
   slot: Slot,
   [number, at]: RequestTag,
 ): readonly [code: string, why: string] | undefined {
+  const { wallNow } = step;
   const { keepMs, keys, aheadMs } = requestLimits;
   const tooOld = ["tooOld", "the request is too old to tell whether it has taken effect"] as const;
   if (slot[0] === "keys") {
     if (at <= wallNow - keepMs) return tooOld;
     if (table === undefined) return undefined;
-    if (findKey(table, slot[1]) !== undefined) {
+    if (findKeyed(step, slot[1]) !== undefined) {
       return ["keyReused", "the idempotency key was used for a different request"];
     }
     const isFull = table.keys.recent.size >= keys && !isOver(table.keys.since, wallNow);
@@ -248,13 +262,13 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
     throw new TypeError(`Cannot answer by ${message.type}, expected ${caller.answer}`);
   }
   const { slot } = caller;
-  const { scope, instance: { ledger } } = step;
+  const { scope } = step;
   if (slot === undefined) {
     if (scope?.caller === caller) scope.isAnswered = true;
     return sendAnswer(step, caller, message);
   }
   const isInHand = scope?.answer !== undefined && isSameSlot(scope.caller?.slot, slot);
-  const kept = isInHand ? scope.answer : ledger && findAnswer(ledger.answers, slot);
+  const kept = isInHand ? scope.answer : findAnswer(step, slot);
   if (kept) return step.note("request.answered_before");
   const answer = copyJson(message);
   if (isInHand) scope.answer = answer;

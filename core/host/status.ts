@@ -5,29 +5,42 @@ import { copyJson } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { Entities } from "../entities.ts";
 import { messageOf } from "../error.ts";
+import { Agenda } from "./agenda.ts";
 import { countSubscribers, type EventStep } from "./audience.ts";
 import { pendingStatusOf } from "./pending.ts";
 
 /** The field of a status with what the agent has pending: see `PendingStatus`. */
 export const pendingField = "ovid.pending";
 
+/** The field of a status that says why the agent's store cannot be read, or written. */
+export const storeFaultField = "ovid.store";
+
 /** The status of an agent. Its context need not be open. */
 export function statusOf(step: EventStep): AgentStatus {
   const { definition, state } = step.instance;
-  const pending = pendingStatusOf(step);
-  const entities = definition.keyedBy === undefined
-    ? undefined
-    : fieldsOf(state).durable as Entities;
-  const subscribers = countSubscribers(step);
-  const added = {
-    ...entities && { entities: entities.size },
-    ...subscribers > 0 && { subscribers },
-    ...pending && { [pendingField]: pending },
-  };
+  let added = {};
   try {
+    added = addedBy(step);
     return copyJson({ ...definition.status?.(state, step), ...added });
   } catch (error) {
     // The status is asked for between steps, where an error would end the box.
     return { fault: messageOf(error), ...added };
   }
+}
+
+function addedBy(step: EventStep): AgentStatus {
+  const { definition, state, data, agenda } = step.instance;
+  const pending = pendingStatusOf(step);
+  const entities = definition.keyedBy && (data?.entities ?? fieldsOf(state).durable as Entities);
+  const subscribers = countSubscribers(step);
+  const sweep = agenda instanceof Agenda ? agenda.sweep : undefined;
+  const fault = data?.damage ?? data?.refusal;
+  return {
+    ...entities && { entities: entities.size },
+    ...sweep?.isUpgrading && { upgraded: sweep.count },
+    ...sweep !== undefined && sweep.failures > 0 && { outdated: sweep.failures },
+    ...fault !== undefined && { [storeFaultField]: fault },
+    ...subscribers > 0 && { subscribers },
+    ...pending && { [pendingField]: pending },
+  };
 }

@@ -6,6 +6,7 @@ import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../definition.ts";
 import type { AgentId } from "../id.ts";
 import type { Caller, Ledger, LedgerRecord, Origin, Work } from "./ledger.ts";
+import type { KeyedData } from "./store/keyed_data.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
 export interface Scope {
@@ -22,6 +23,18 @@ export interface Scope {
   work?: readonly [id: string, work: Work];
 }
 
+/** What takes up the pending work in a store: see agenda.ts. */
+export interface WorkAgenda {
+  /** By their numbers, the open questions that have timers, each with its tries since the agent has started. */
+  readonly tries: Map<number, number>;
+  /** Whether an open question has a timer, or can get one. */
+  isTimed(number: number): boolean;
+  /** The lowest number of the open questions to an agent. */
+  lowestTo(agent: AgentId): number | undefined;
+  /** Lets the timer of some work go off at its time of day. */
+  wait(step: Step, id: string, work: Work): void;
+}
+
 /** The open context of an agent, as its host sees it. */
 export interface Step {
   readonly self: AgentId;
@@ -32,6 +45,9 @@ export interface Step {
     readonly attrs: unknown;
     readonly state: object;
     readonly ledger: Ledger | undefined;
+    /** Set if its entities, idempotency keys and pending work are in a store. The ledger lacks those then. */
+    readonly data?: KeyedData | undefined;
+    readonly agenda?: WorkAgenda | undefined;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;
   };

@@ -14,14 +14,14 @@ export const dueTimer = "ovid.due";
 /** The timer, with the id as its key, on which the next thing is done for some work. */
 export const workTimer = "ovid.work";
 
-/** How much work an agent or a shard may have pending. */
+/** How much work an agent or a shard may have pending, unless it is in a store. */
 export const pendingMax = 1_000_000;
 
 /** The time of day can be set, and goes on while a machine is suspended. So it is looked at this often. */
-const lookMs = 60_000;
+export const lookMs = 60_000;
 
 /** How much work becomes due in one step. Other mail has its turn in between. */
-const dueAtOnce = 32;
+export const dueAtOnce = 32;
 
 /** How long work waits after its handler has thrown, at first and at most. */
 const throwMs = { first: 1000, most: 600_000 };
@@ -39,7 +39,8 @@ function heapOf(step: Step): Due[] {
 }
 
 export function findWork({ instance }: Pick<Step, "instance">, id: string): Work | undefined {
-  return instance.ledger?.work.get(id);
+  const { data, ledger } = instance;
+  return data === undefined ? ledger?.work.get(id) : data.ledger.findWork(id);
 }
 
 /**
@@ -83,12 +84,13 @@ export function completeWork(step: Step, id: string, work: Work): void {
 
 export function endWork(step: Step, id: string): void {
   step.appendToLedger(["ended", id]);
-  step.disarmTimer(workTimer, id);
+  // An agenda does that once the handler has returned.
+  if (step.instance.agenda === undefined) step.disarmTimer(workTimer, id);
 }
 
 /**
  * The record for work whose handler has thrown. It stays pending, and waits longer each time. Otherwise one entity could
- * keep its whole agent starting again.
+ * keep its whole agent busy.
  */
 export function postponement(
   id: string,
@@ -105,8 +107,9 @@ export function waitAfterThrowMs(before: number): number {
   return Math.min(throwMs.first * 2 ** before, throwMs.most);
 }
 
-/** Lets the timer of some work go off at its time of day. */
+/** Lets the timer of some work go off at its time of day. An agenda finds that in the ledger. */
 export function scheduleWork(step: Step, id: string, at: number): void {
+  if (step.instance.agenda !== undefined) return;
   const heap = heapOf(step);
   const entry: Due = [at, id];
   pushHeap(heap, entry, isBefore);

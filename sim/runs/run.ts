@@ -226,7 +226,7 @@ class Run {
       ...scenario.standIns && { standIns: scenario.standIns },
       seed,
       network,
-      disk,
+      disk: scenario.storeRules === undefined ? disk : { ...disk, storeRules: scenario.storeRules },
       sendBeforeSync: scenario.sendBeforeSync ?? false,
       ...scenario.stackOf === undefined ? {} : { stackOf: scenario.stackOf },
       transcriptLines: eventsOfLine * storyLines,

@@ -16,6 +16,7 @@ import type { Chase, Climate, Groups, Isolation, WrongFile } from "../faults/sch
 import type { WorldEvent } from "../world/event.ts";
 import type { Course } from "../world/staging.ts";
 import type { StandIns } from "../world/stand_in.ts";
+import type { DiskOptions } from "../world/disk.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { OldCode } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
@@ -196,6 +197,12 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly writesByItself?: boolean;
   /** Lets boxes send before they sync, which is wrong: for tests that must detect it. */
   readonly sendBeforeSync?: boolean;
+  /**
+   * See `DiskOptions.storeRules`.
+   *
+   * @internal
+   */
+  readonly storeRules?: DiskOptions["storeRules"];
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
   /**

@@ -2,6 +2,9 @@
 // other agents, the devices and the clock. What the agent appends is durable at once.
 
 import type { AnyMessage } from "../../core/agent.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { keepShared } from "../../core/data/sharing.ts";
+import type { Entities } from "../../core/entities.ts";
 import { finish } from "../../core/data/capture.ts";
 import { encodeData, type Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
@@ -21,7 +24,8 @@ import {
   type ActivityStart,
   isNonRetryable,
 } from "../../core/activity.ts";
-import { isLedgerRecord, ledgerOf } from "../../core/host/ledger.ts";
+import { isLedgerRecord, ledgerOf, ownOf } from "../../core/host/ledger.ts";
+import { MapStores } from "../../core/host/store/map_store.ts";
 import { dueTimer } from "../../core/host/work.ts";
 import {
   answerField,
@@ -106,6 +110,7 @@ export interface Effects {
   published?: Published[];
 }
 
+const unlimited = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
 const stepsMax = 100_000;
 const strideMs = 1000;
 const ownBox = "rig";
@@ -213,6 +218,8 @@ export class Rig {
         definitions: new Map([[definition.type, definition]]),
         seed: deriveSeed(seed, String(life)),
         checks: true,
+        // Nothing is flushed, so each entity stays in memory.
+        storage: { stores: new MapStores(), limits: unlimited },
         takesTyped: (box) => !textBoxes.has(box),
         wallNow: () => this.wallNow,
         published: (each) => void (this.#effects.published ??= []).push(each),
@@ -472,10 +479,12 @@ export class Rig {
       }
       this.#collect(batch);
       this.#wakeAt = batch.wakeAt;
-      const fault = batch.faults[0];
-      if (fault !== undefined) {
-        if (!faulted) error = fault.error;
-        faulted = true;
+      const fault = batch.faults[0] ??
+        batch.notes.find(({ agent, fault }) =>
+          fault && agent === this.#id && this.#definition.keyedBy
+        )?.fault;
+      if (fault !== undefined && !faulted) [error, faulted] = [fault.error, true];
+      if (batch.faults.length > 0) {
         finish(this.#host.rebuild(this.#id, { records: this.#records }));
         batch = inHandlers(() => this.#host.revive(this.#nowMs, this.#id));
       } else if (batch.busy) batch = inHandlers(() => this.#host.step(this.#nowMs, []));
@@ -541,11 +550,20 @@ export class Rig {
   }
 
   #requireReplay(): void {
-    const live = this.#host.snapshot()?.get(this.#id)?.durable.join("");
-    if (live === undefined) return;
+    const { state, definition } = this.#host.inspect(this.#id) ?? {};
+    if (state === undefined || (definition?.durable ?? ledgerOf(state)) === undefined) return;
     const image = { records: this.#records };
-    const durable = finish(replay(this.#definition, new QuickChecks(), image, this.#attrs));
-    const replayed = encodeData(durable);
+    const stored = finish(replay(this.#definition, new QuickChecks(), image, this.#attrs));
+    // Entities have no order.
+    const textOf = (own: unknown) =>
+      encodeData(
+        keepShared(
+          definition?.keyedBy === undefined
+            ? own
+            : new Map([...own as Entities].sort(([a], [b]) => a < b ? -1 : 1)),
+        ),
+      );
+    const [live, replayed] = [fieldsOf(state).durable, ownOf(stored)].map(textOf);
     if (live === replayed) return;
     throw new Error(
       `Cannot trust apply() of ${this.id}: its records give ${replayed}, while it runs on ${live}`,

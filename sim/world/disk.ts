@@ -15,11 +15,17 @@ import {
   type Snapshot,
   writeSnapshot,
 } from "../../core/host/journal_format.ts";
+import { MapStores } from "../../core/host/store/map_store.ts";
+import type { StoreRules } from "../../core/host/store/rules.ts";
+import type { Change, Store } from "../../core/store.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { type Delay, drawDelay, requireDelay } from "./chance.ts";
 
 /** See {@linkcode DiskOptions.compactBytes}. */
 export const compactBytesDefault = 16 * 1024;
+
+/** The shares of the transactions of stores that are refused, and that take `lateBy` times as long. */
+const transactions = { refused: 0.1, late: 0.1, lateBy: 20 };
 
 /** How a simulated disk behaves. */
 export interface DiskOptions {
@@ -42,6 +48,12 @@ export interface DiskOptions {
    * such a disk tests nothing.
    */
   readonly syncs?: boolean;
+  /**
+   * Breaks a rule of the stores, to see which checks notice.
+   *
+   * @internal
+   */
+  readonly storeRules?: Partial<StoreRules>;
 }
 
 /** What a disk has done. */
@@ -71,6 +83,15 @@ export class Disk {
   #bytesMax = Infinity;
   /** How many times longer than normal each sync takes. */
   slowness = 1;
+  /** Those of its agents with `keyedBy`. */
+  stores = new MapStores();
+  /** The stores that the snapshot names, and those that the one being written does. */
+  #named: ReadonlySet<string> = new Set();
+  #naming: ReadonlySet<string> = new Set();
+  /** Whether the stores have reached the checkpoints of that one. */
+  #isReached = false;
+  /** The transactions that are being written. A crash keeps each, or loses it. */
+  readonly #transactions = new Set<() => void>();
   readonly #options: Required<DiskOptions>;
   readonly #random: Random;
   #generation = 1;
@@ -102,6 +123,7 @@ export class Disk {
       compactBytes: compactBytesDefault,
       bytesPerMs: 200_000,
       syncs: true,
+      storeRules: {},
       ...options,
     };
     requireDelay(this.#options.sync, "disk.sync");
@@ -155,7 +177,8 @@ export class Disk {
   }
 
   /** Begins to replace the current journal by a snapshot, in chunks of about `length` characters. */
-  startSnapshot(agents: Snapshot, length: number): void {
+  startSnapshot(agents: Snapshot, length: number, named: ReadonlySet<string> = new Set()): void {
+    [this.#naming, this.#isReached] = [named, named.size === 0];
     assert(this.#waiting.length === 0, "all that was appended is in the journal");
     if (this.#syncing) this.#cut = true;
     else this.#startNext();
@@ -172,10 +195,36 @@ export class Disk {
     const { done, value } = this.#chunksLeft?.next() ?? {};
     if (value !== undefined) this.#written.push(value);
     // The previous journal may not be complete yet.
-    if (done !== true || this.#cut) return false;
+    if (done !== true || this.#cut || !this.#isReached) return false;
     if (this.#isComplete) return this.#nameSnapshot();
     this.#isComplete = true;
     return false;
+  }
+
+  /** The stores have reached the checkpoints of the snapshot that is being written. */
+  reachCheckpoints(): void {
+    this.#isReached = true;
+  }
+
+  /** Deletes the stores that are neither named nor in use. */
+  prune(inUse: ReadonlySet<string>): void {
+    this.stores.keepOnly(this.#named.union(inUse));
+  }
+
+  /**
+   * Begins a transaction of a store. Some take long, and some are refused. Returns how long it takes, and what ends it and
+   * says whether it is written.
+   */
+  startTransaction(
+    store: Store,
+    changes: readonly Change[],
+  ): [durationUs: number, end: () => boolean] {
+    const chance = this.#random();
+    const durationUs = this.timeOf(0) * (chance < transactions.late ? transactions.lateBy : 1);
+    if (chance > 1 - transactions.refused) return [durationUs, () => false];
+    const commit = () => store.commit(changes);
+    this.#transactions.add(commit);
+    return [durationUs, () => (commit(), this.#transactions.delete(commit))];
   }
 
   get bytesMax(): number {
@@ -197,6 +246,8 @@ export class Disk {
     this.#syncing = false;
     // A snapshot gets its name in one step: before that is reported, or never.
     if (this.#isComplete && this.#options.tornTails && this.#random() < 0.5) this.#nameSnapshot();
+    for (const commit of this.#transactions) if (this.#random() < 0.5) commit();
+    this.#transactions.clear();
     this.#isComplete = this.#cut = false;
     this.#chunksLeft = undefined;
     const tail = concat(this.#chunks.splice(this.#durable));
@@ -212,6 +263,7 @@ export class Disk {
     this.#waiting = [];
     this.#syncing = false;
     this.#snapshot = undefined;
+    [this.stores, this.#named] = [new MapStores(), new Set()];
     this.#earlier = [];
     this.#generation = 1;
     this.#sequence = 1;
@@ -230,6 +282,7 @@ export class Disk {
     this.#durable = 1;
     this.#bytes = validBytes;
     this.#sequence = nextSequence;
+    this.prune(new Set());
     return { ...this.#read(), tornBytes };
   }
 
@@ -251,7 +304,10 @@ export class Disk {
     if (content?.corrupt !== undefined) {
       throw new Error(`Cannot read the simulated snapshot: ${content.corrupt.reason}`);
     }
-    return { images: imagesOf(content?.agents ?? new Map(), records), records: records.length };
+    return {
+      images: imagesOf(content?.agents ?? new Map(), records, this.stores),
+      records: records.length,
+    };
   }
 
   /** How long it takes to write and sync this many bytes. */
@@ -275,6 +331,7 @@ export class Disk {
 
   #nameSnapshot(): true {
     this.#snapshot = concat(this.#written);
+    this.#named = this.#naming;
     this.#isComplete = false;
     this.#chunksLeft = undefined;
     this.#earlier = [];

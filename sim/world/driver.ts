@@ -30,6 +30,9 @@ export interface DriverOptions
   full(): void;
 }
 
+/** The time between two slices of a flush, in which handlers may run. */
+const sliceUs = 10;
+
 /** Makes the commit path of one life of a simulated box. */
 export function drive(options: DriverOptions): CommitPath {
   const { host, clock, disk, time, at, tell } = options;
@@ -37,6 +40,17 @@ export function drive(options: DriverOptions): CommitPath {
   const commit: CommitPath = new CommitPath({
     ...options,
     journal: disk,
+    flushing: {
+      stored: () => host.stored,
+      write(store, changes, done) {
+        const [durationUs, end] = disk.startTransaction(store, changes);
+        after(durationUs, () => done(end() ? undefined : "the simulated disk has no room"));
+      },
+      after: (ms, act) => after(Math.max(sliceUs, 1000 * ms), act),
+      resume: () => host.queued > 0 && options.wake(),
+    },
+    // A refusal changes nothing that an agent could see.
+    note: (note) => note.event === "store.refused" || options.note(note),
     now: () => time.nowUs,
     reaches: (ms) => clock.reaches(ms),
     setWakeUp: (atUs) => at(atUs, () => commit.wakeUp.ring(atUs) && options.wake()),
@@ -56,7 +70,8 @@ export function drive(options: DriverOptions): CommitPath {
     compact() {
       // In a few chunks, even if the snapshot is small.
       const slicing = { entriesMin: 1, length: Math.max(64, disk.snapshotBytes >> 2) };
-      disk.startSnapshot(host.capture(slicing), slicing.length);
+      disk.startSnapshot(host.capture(slicing), slicing.length, commit.storesNamed);
+      commit.flushAll(() => disk.reachCheckpoints());
       writeSnapshot();
     },
   }, options);
@@ -70,6 +85,7 @@ export function drive(options: DriverOptions): CommitPath {
   function writeSnapshot(): void {
     if (!disk.writeOn()) return after(disk.timeOf(0), writeSnapshot);
     tell({ kind: "snapshot", bytes: disk.snapshotBytes });
+    disk.prune(commit.storesInUse);
     commit.compacted(true);
   }
 

@@ -4,6 +4,12 @@ import type { ActivityEvent, ActivityOutput } from "../../core/activity.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Note } from "../../core/envelope.ts";
 import { discardRecord } from "../../core/host/discard.ts";
+import {
+  arrivedRecord,
+  isArriving,
+  isEntityRow,
+  parseEntityRow,
+} from "../../core/host/row_records.ts";
 import { isAttrsRecord } from "../../core/host/recorded_attrs.ts";
 import { isLedgerRecord, parseLedgerRecord, type Work } from "../../core/host/ledger.ts";
 
@@ -52,6 +58,9 @@ export function describeWork(work: Work): string {
 export function describeRecord(text: string): string {
   if (text === discardRecord) return "(its data are deleted)";
   if (isAttrsRecord(text)) return "(its attrs are stored)";
+  if (isArriving(text)) return "(its data begin to arrive)";
+  if (isEntityRow(text)) return `(entity ${JSON.stringify(parseEntityRow(text)[0])} arrives)`;
+  if (text === arrivedRecord) return "(its data have arrived)";
   if (!isLedgerRecord(text)) return text;
   const record = parseLedgerRecord(text);
   switch (record[0]) {
@@ -63,6 +72,8 @@ export function describeRecord(text: string): string {
         : `${number} of ${name.split(" ")[0] || "the same caller"}`;
       return `(request ${request} is ${kind})`;
     }
+    case "older":
+      return `(request with key ${record[1]} is served)`;
     case "rotate":
     case "trim":
       return "(old answers may be forgotten)";

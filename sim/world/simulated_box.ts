@@ -7,6 +7,7 @@ import type { Batch, Envelope, Fault, Input, MailInput, Output } from "../../cor
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
 import { discarding } from "../../core/host/discard.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
+import { type StoreLimits, type StoreRules, storeRules } from "../../core/host/store/rules.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "./clock.ts";
@@ -71,6 +72,13 @@ const placesMax = 3;
 
 /** How soon a box tries again to enter a stage. */
 const busyUs = 500;
+
+/** Caches of one to four entities, and flushes after a few changes. */
+function drawStoreLimits(seed: bigint): StoreLimits {
+  const random = seededRandom(deriveSeed(seed, "stores"));
+  const [entities, rows] = [randomInteger(random, 1, 4), 2 ** randomInteger(random, 1, 4)];
+  return { entities, rows, recordsLength: 250 * rows };
+}
 
 /** How a box goes down. */
 export type CrashReason =
@@ -174,6 +182,11 @@ export class SimulatedBox {
       loss,
       seed: lifeSeed,
       reuseBatch: true,
+      storage: {
+        stores: this.disk.stores,
+        limits: drawStoreLimits(lifeSeed),
+        rules: this.#storeRules,
+      },
       ...staging && { isGuest: staging.isGuest },
       wallNow: () => this.#clock.wallNow(this.#time.nowUs),
     });
@@ -377,6 +390,10 @@ export class SimulatedBox {
     if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
   }
 
+  get #storeRules(): StoreRules {
+    return { ...storeRules, ...this.#options.disk.storeRules };
+  }
+
   get #now(): number {
     return this.#clock.now(this.#time.nowUs);
   }
@@ -396,6 +413,7 @@ export class SimulatedBox {
       disk: this.disk,
       time: this.#time,
       compactBytes,
+      flushes: { rules: this.#storeRules, sliceLength: 1, idleMs: Infinity, retryMs: 1 },
       ...sendBeforeSync ? { mayLeave: () => true } : {},
       at: (atUs, act) => this.#at(atUs, act),
       tell: (event) => this.#emitEvent(event),

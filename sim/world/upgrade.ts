@@ -10,7 +10,7 @@ import { agentsOf, type Grid } from "../../core/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
-import { findNaN, misread } from "../../core/host/replay.ts";
+import { findNaN, misread } from "../../core/host/stored_state.ts";
 import { differenceOf } from "./difference.ts";
 import type { StackOf } from "./thrown.ts";
 

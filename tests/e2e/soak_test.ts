@@ -1,13 +1,18 @@
-// A short run of the soak in tests/soak/, which is otherwise run by hand; and its canaries, which must fail.
+// Short runs of the soaks in tests/soak/, which are otherwise run by hand; and canaries, which must fail.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { projectPath } from "./support.ts";
 
-async function soak(...args: readonly string[]): Promise<{ code: number; text: string }> {
+const soak = (...args: readonly string[]) => run("soak.ts", ...args);
+
+async function run(
+  file: string,
+  ...args: readonly string[]
+): Promise<{ code: number; text: string }> {
   const config = ["--config", projectPath("deno.json")];
-  const run = ["run", "--allow-all", "--quiet", "--no-prompt", "--no-check", ...config];
+  const line = ["run", "--allow-all", "--quiet", "--no-prompt", "--no-check", ...config];
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: [...run, projectPath("tests", "soak", "soak.ts"), ...args],
+    args: [...line, projectPath("tests", "soak", file), ...args],
     env: { NO_COLOR: "1" },
   }).output();
   const decoder = new TextDecoder();
@@ -34,3 +39,9 @@ for (const [canary, violation] of Object.entries(canaries)) {
     assertStringIncludes(text, violation);
   });
 }
+
+Deno.test("kills of a box with a store lose and double nothing", async () => {
+  const { code, text } = await run("store.ts", "--kills=8");
+  assertEquals(code, 0, text);
+  assertStringIncludes(text, "All was well.");
+});

@@ -5,6 +5,8 @@ import type { AnyMessage } from "../../core/agent.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Batch, DurableImage, Input } from "../../core/envelope.ts";
 import { Host } from "../../core/host/host.ts";
+import type { KeyedData } from "../../core/host/store/keyed_data.ts";
+import type { Storage } from "../../core/host/store/storage.ts";
 import { agentId } from "../../core/id.ts";
 import { boxId, plainGrid } from "../../sim/world/plain_grid.ts";
 
@@ -23,7 +25,8 @@ export class Stepper {
   #wakeAt: number | undefined;
   #lives = 0n;
 
-  constructor(public definition: AgentDefinition, readonly attrs = {}) {
+  /** @param storage With it, an agent with `keyedBy` has a store, which gets its changes only from {@linkcode flush}. */
+  constructor(public definition: AgentDefinition, public attrs = {}, readonly storage?: Storage) {
     this.restart();
   }
 
@@ -46,7 +49,9 @@ export class Stepper {
 
   /** Starts anew from the journal. Its records must give the state that the agent has. */
   restart(definition = this.definition): void {
-    const before = definition === this.definition ? this.host?.snapshot()?.get(self) : undefined;
+    // The entities of a store have no order.
+    const isCompared = definition === this.definition && this.storage === undefined;
+    const before = isCompared ? this.host?.snapshot()?.get(self) : undefined;
     this.definition = definition;
     this.host = new Host({
       box: boxId("here"),
@@ -57,11 +62,12 @@ export class Stepper {
       definitions: new Map([["own", definition]]),
       seed: ++this.#lives,
       checks: true,
+      storage: this.storage,
       isGuest: (id) => id !== self && id !== "peer",
       wallNow: () => this.wallNow,
     });
     const batch = this.host.boot(this.#now, new Map([[self, this.image]]));
-    const [was, is] = [before, this.host.snapshot()?.get(self)].map((each) =>
+    const [was, is] = [before, before && this.host.snapshot()?.get(self)].map((each) =>
       each?.durable.join("")
     );
     if (was !== undefined && was !== is) throw new Error(`It had ${was}, and has ${is}`);
@@ -71,6 +77,35 @@ export class Stepper {
   /** Replaces the journal by a snapshot. */
   compact(): void {
     this.image = { snapshot: this.host.snapshot()?.get(self), records: [] };
+  }
+
+  get data(): KeyedData {
+    const [data] = this.host.stored.keys();
+    return data;
+  }
+
+  /** Begins a flush. The result ends it. */
+  beginFlush(): () => void {
+    const { data } = this;
+    const flush = data.beginFlush();
+    return () => {
+      let step = flush.next();
+      while (!step.done) step = flush.next();
+      data.store.commit(step.value);
+      data.endFlush();
+    };
+  }
+
+  flush(): void {
+    this.beginFlush()();
+  }
+
+  /** Replaces the journal by a snapshot that names the store. */
+  checkpoint(): void {
+    const { version = 0, durable = [] } = this.host.capture().get(self) ?? {};
+    this.flush();
+    const snapshot = { version, durable: [[...durable].join("")] };
+    this.image = { snapshot, records: [], ...this.storage && { stores: this.storage.stores } };
   }
 
   /** Delivers a message, and returns what was sent since the last call. */
@@ -115,7 +150,10 @@ export class Stepper {
     this.#wakeAt = wakeAt;
     for (const { record } of appends) this.image.records.push(record);
     for (const { to, message } of sends) this.sent.push({ to, ...message });
-    for (const { event } of notes) this.notes.push(event);
+    for (const { event, fault } of notes) {
+      this.notes.push(event);
+      if (fault !== undefined) this.errors.push(fault.error);
+    }
     for (const { output } of outputs) {
       if (output.device === "activity") this.commands.push(output.output);
     }

@@ -12,6 +12,7 @@ import {
   encodeSnapshot,
   encodeSynced,
 } from "../../core/host/journal_format.ts";
+import { storeVersion } from "../../core/host/store/keyed_data.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import { traceVersion } from "../../sim/viewer/trace.ts";
 import { wireVersion } from "../../transport/wire.ts";
@@ -33,6 +34,7 @@ export function formatBlocks(): Record<string, string> {
     versions: table(["format", "version", "stands in"], [
       ["journal", versionIn(journal), "its first line"],
       ["snapshot", versionIn(snapshot), "its first line"],
+      ["store", `${storeVersion}`, "the field `format` in its table `meta`"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
       ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
       ["`founders`", `${formatVersions.founders}`, "its first line, `ovid founders N`"],

@@ -40,10 +40,16 @@ export interface IntakeStep {
   readonly intake: Intake;
   readonly ctx: HandoverContext<"pull">;
   readonly handover: Handover;
+  /** Whether the target can store rows as they come. */
+  readonly takesRows?: boolean;
 }
 
 /** Begins to pull every text from its beginning. */
-export function beginIntake(handover: Handover, ctx: HandoverContext<"pull">): Intake {
+export function beginIntake(
+  handover: Handover,
+  ctx: HandoverContext<"pull">,
+  takesRows = false,
+): Intake {
   const { sources, targets, from, into } = handover;
   const shard = placeOf(targets, ctx.self) ?? 0;
   const intake = sourcesOf({ from, into, shard }).map((source): Inflow => ({
@@ -58,7 +64,7 @@ export function beginIntake(handover: Handover, ctx: HandoverContext<"pull">): I
     heardAt: ctx.now,
     then: "more",
   }));
-  pullNow({ intake, ctx, handover });
+  pullNow({ intake, ctx, handover, takesRows });
   return intake;
 }
 
@@ -70,7 +76,10 @@ export function pullNow(step: IntakeStep): void {
 }
 
 /** Asks a source for its next part, or repeats the question. */
-export function pull({ intake, ctx, handover: { isClosing } }: IntakeStep, source: number): void {
+export function pull(
+  { intake, ctx, handover: { isClosing }, takesRows }: IntakeStep,
+  source: number,
+): void {
   const inflow = intake[source];
   if (inflow?.status !== "resting" && inflow?.status !== "asking") return;
   const isRepeated = inflow.status === "asking";
@@ -79,7 +88,14 @@ export function pull({ intake, ctx, handover: { isClosing } }: IntakeStep, sourc
   const { id, supply, index, supplier, suppliers } = inflow;
   for (const agent of isRepeated || supplier === undefined ? suppliers : [supplier]) {
     // A source on the same box would otherwise hand over all its parts in one step, faster than the disk takes them.
-    internalsOf(ctx).sendAfterSync(agent, { type: "ovid.pull", id, supply, index, isClosing });
+    internalsOf(ctx).sendAfterSync(agent, {
+      type: "ovid.pull",
+      id,
+      supply,
+      index,
+      isClosing,
+      ...takesRows && { takesRows },
+    });
   }
   ctx.setTimer("pull", inflow.waitMs, String(source));
 }

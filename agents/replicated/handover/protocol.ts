@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { ContextOf } from "../../../core/agent.ts";
 import { stewardOn, taskDone } from "../../../core/change.ts";
+import { lengths } from "../../../core/data/lengths.ts";
 import type { Grid } from "../../../core/grid.ts";
 import { placeOf, taskOfTarget } from "../../../core/handover.ts";
 import { internalsOf } from "../../../core/host/context.ts";
@@ -11,9 +12,19 @@ import type { Infer } from "../../../core/schema.ts";
 
 const count = z.int().nonnegative();
 
+/** The length of a part. As JSON it is at most twice as long, since it is JSON itself, and so fits in an operation. */
+export const partLength = Math.floor(lengths.operation * 0.4);
+
 export const handoverProtocol = {
   /** Asks for a part of the text that has this name; for the first part of another one, if that text is gone. */
-  "ovid.pull": z.object({ id: count, supply: z.string(), index: count, isClosing: z.boolean() }),
+  "ovid.pull": z.object({
+    id: count,
+    supply: z.string(),
+    index: count,
+    isClosing: z.boolean(),
+    /** Set by a target with a store: see rows.ts. */
+    takesRows: z.boolean().optional(),
+  }),
   /** The answer. Its text is empty if there is nothing new, and then it does not count as a part. */
   "ovid.part": z.object({
     id: count,

@@ -10,8 +10,15 @@ import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { Grid } from "../../../core/grid.ts";
 import type { Handover } from "../../../core/handover.ts";
-import { type Arrival, arrivalField, hasArrived, takePiece } from "../../../core/host/arrival.ts";
+import {
+  type Arrival,
+  arrivalField,
+  hasArrived,
+  type Piece,
+  takePiece,
+} from "../../../core/host/arrival.ts";
 import { internalsOf } from "../../../core/host/context.ts";
+import { discardRecord } from "../../../core/host/discard.ts";
 import { formerOf, partType } from "../../../core/parts.ts";
 import { QuickChecks } from "../../../core/quick_check.ts";
 import {
@@ -25,6 +32,7 @@ import {
   takePart,
 } from "./intake.ts";
 import { handoverProtocol, pieceSchema, reportTask } from "./protocol.ts";
+import { hasRows, type RowIntake, type RowSupply, storeRows } from "./rows.ts";
 import { type HandoverRules, handoverRules } from "./rules.ts";
 import { answerPull, prepareMore, type Supply } from "./supply.ts";
 
@@ -45,7 +53,7 @@ export function courierFor(inner: AgentDefinition, grid: Grid): AgentDefinition 
     protocol: handoverProtocol,
     fromClients: [],
     timers: ["prepare"],
-    init: (): { supply?: Supply | undefined } => ({}),
+    init: (): { supply?: Supply | undefined; rows?: RowSupply | undefined } => ({}),
     on: {
       "ovid.pull"(state, message, ctx) {
         const handover = handoverIn(grid, ctx);
@@ -71,6 +79,8 @@ type HeirContext = ContextOf<typeof heirParts>;
 interface Heir {
   readonly durable: { readonly [arrivalField]: Readonly<Arrival> };
   intake: Intake;
+  /** Set while the text that it takes has rows. They are in a store then, and not in its own state. */
+  rows?: RowIntake | undefined;
   /** Whether it has reported the task of this stage. */
   hasReported: boolean;
 }
@@ -82,11 +92,25 @@ export function heirFor(
   rules: HandoverRules = handoverRules,
 ): AgentDefinition {
   const quick = new QuickChecks();
+  const takesRows = (ctx: HeirContext) => inner.keyedBy !== undefined && internalsOf(ctx).hasStores;
   const stepOf = ({ intake }: Heir, ctx: HeirContext): IntakeStep => (
-    { intake, ctx, handover: handoverIn(grid, ctx) }
+    { intake, ctx, handover: handoverIn(grid, ctx), takesRows: takesRows(ctx) }
   );
+  function hasAll(state: Heir, ctx: HeirContext): boolean {
+    const data = internalsOf(ctx).neighbour(ctx.self)?.data;
+    return data === undefined ? hasArrived(state.durable[arrivalField]) : !data.isArriving;
+  }
+  function store(state: Heir, piece: Piece, ctx: HeirContext): void {
+    if (piece.version !== undefined && piece.sources === 1 && takesRows(ctx)) {
+      state.rows = hasRows(piece.text) ? { rest: "" } : undefined;
+      // An earlier text may have had rows.
+      if (state.rows === undefined) internalsOf(ctx).appendArrived(discardRecord);
+    }
+    if (state.rows === undefined) ctx.append({ [arrivalField]: piece });
+    else storeRows(state.rows, piece, inner, internalsOf(ctx));
+  }
   function report(state: Heir, ctx: HeirContext): void {
-    state.hasReported = hasArrived(state.durable[arrivalField]) || hasCaughtUp(stepOf(state, ctx));
+    state.hasReported = hasAll(state, ctx) || hasCaughtUp(stepOf(state, ctx));
     if (!state.hasReported) return;
     reportTask(ctx, grid);
     ctx.setTimer("report", reportMs);
@@ -105,15 +129,15 @@ export function heirFor(
     init: (): Omit<Heir, "durable"> => ({ intake: [], hasReported: false }),
     start(state, ctx) {
       // Once it may have reported that it has everything, the sources may be gone.
-      if (hasArrived(state.durable[arrivalField] as Arrival)) report(state as Heir, ctx);
-      else state.intake = beginIntake(handoverIn(grid, ctx), ctx);
+      if (hasAll(state as Heir, ctx)) report(state as Heir, ctx);
+      else state.intake = beginIntake(handoverIn(grid, ctx), ctx, takesRows(ctx));
     },
     on: {
       "ovid.part"(state, part, ctx) {
         const step = stepOf(state as Heir, ctx);
         const piece = takePart(step, part, inner.version, rules);
         if (piece !== undefined) {
-          ctx.append({ [arrivalField]: piece });
+          store(state as Heir, piece, ctx);
           onStored(step, piece);
         }
         if (!state.hasReported) report(state as Heir, ctx);
@@ -124,6 +148,7 @@ export function heirFor(
       report: (state, ctx) => report(state as Heir, ctx),
     },
     ...{
+      "~heirOf": inner,
       "~regrid"(state: Heir, ctx: HeirContext) {
         pullNow(stepOf(state, ctx));
         report(state, ctx);

@@ -1,19 +1,22 @@
 // The side of a source in a handover: one text for each target, as core/host/arrival.ts reads it. The texts are only in
 // memory, and belong to one life of the agent. If that ends, the targets get new texts from their beginnings.
 
-import { lengths } from "../../../core/data/lengths.ts";
 import { readPieces } from "../../../core/data/reader.ts";
 import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
 import type { AgentDefinition } from "../../../core/define.ts";
+import { assert } from "../../../core/error.ts";
 import { type Handover, placeOf } from "../../../core/handover.ts";
 import { headOf } from "../../../core/host/arrival.ts";
 import { concerns, type IsMine, keysOf, shareOf, sourcesOf } from "../../../core/host/division.ts";
 import type { AgentInstance } from "../../../core/host/instance.ts";
 import type { Tap } from "../../../core/host/tap.ts";
-import type { HandoverContext, Part, Pull } from "./protocol.ts";
-
-/** The length of a part. As JSON it is at most twice as long, since it is JSON itself, and so fits in an operation. */
-const partLength = Math.floor(lengths.operation * 0.4);
+import { applyStored } from "../../../core/host/replay.ts";
+import { parseArriving } from "../../../core/host/row_records.ts";
+import { RowStream } from "../../../core/host/store/export.ts";
+import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
+import { keepShared } from "../../../core/data/sharing.ts";
+import { type HandoverContext, type Part, partLength, type Pull } from "./protocol.ts";
+import { RowSupply } from "./rows.ts";
 
 type SupplyContext = HandoverContext<"prepare">;
 
@@ -27,7 +30,7 @@ interface Outbox {
 
 export interface Supply {
   readonly name: string;
-  readonly tap: Tap;
+  tap: Tap;
   /** By the numbers of the targets that may have keys of this source. */
   readonly outboxes: ReadonlyMap<number, Outbox>;
   /** Writes the shares of the state, with pauses. */
@@ -46,7 +49,7 @@ export interface Source {
 
 /** Answers a target. */
 export function answerPull(
-  state: { supply?: Supply | undefined },
+  state: { supply?: Supply | undefined; rows?: RowSupply | undefined },
   source: Source,
   pull: Pull,
   ctx: SupplyContext,
@@ -54,6 +57,20 @@ export function answerPull(
   const { instance, definition, handover, isClosed } = source;
   const target = placeOf(handover.targets, ctx.from);
   if (target === undefined || instance.tainted) return;
+  const reply = (supply: string, index: number, text: string, hasMore: boolean) => {
+    // A target opens only in a stage in which doors lead to it.
+    const then: Part["then"] = hasMore ? "more" : isClosed && pull.isClosing ? "end" : "later";
+    const part = { supply, index, version: definition.version, text, then };
+    ctx.sendTo(ctx.from, { type: "ovid.part", id: pull.id, ...part });
+  };
+  if (pull.takesRows && instance.data !== undefined) {
+    if (!state.rows?.serves(instance.data, pull)) {
+      state.rows?.close();
+      state.rows = new RowSupply(drawName(ctx), instance.data, instance.entry.attrs, pull);
+    }
+    const part = state.rows.answer(pull);
+    return part && reply(state.rows.name, part.index, part.text, part.hasMore);
+  }
   if (state.supply === undefined || state.supply.tap !== instance.tap || instance.tap.room < 0) {
     state.supply = newSupply(source, ctx);
   }
@@ -68,10 +85,7 @@ export function answerPull(
     outbox.rest = "";
   }
   const hasMore = index + 1 < parts.length || outbox.rest !== "" || preparing !== undefined;
-  // A target opens only in a stage in which doors lead to it.
-  const then: Part["then"] = hasMore ? "more" : isClosed && pull.isClosing ? "end" : "later";
-  const part = { supply: name, index, version: definition.version, text: parts[index] ?? "", then };
-  ctx.sendTo(ctx.from, { type: "ovid.part", id: pull.id, ...part });
+  reply(name, index, parts[index] ?? "", hasMore);
 }
 
 /** Writes a little more of the state. The box does other work in between. */
@@ -98,11 +112,38 @@ function newSupply({ instance, definition, handover }: Source, ctx: SupplyContex
       isMine: targets.length > 1 ? keysOf(division) : undefined,
     });
   }
-  const tap = instance.beginTap();
+  const { data } = instance;
+  const tap = data === undefined ? instance.beginTap() : instance.beginTap(null);
   ctx.setTimer("prepare", 0);
-  // Boxes with a fixed seed draw the same numbers in each life.
-  const name = `${ctx.self} ${ctx.wallNow.toString(36)} ${ctx.random().toString(36).slice(2, 10)}`;
-  return { name, tap, outboxes, preparing: writeState(tap, [...outboxes.values()], definition) };
+  const supply: Supply = { name: drawName(ctx), tap, outboxes, preparing: undefined };
+  supply.preparing = (function* () {
+    if (data !== undefined) supply.tap = instance.beginTap(yield* readWhole(data));
+    yield* writeState(supply.tap, [...outboxes.values()], definition);
+  })();
+  return supply;
+}
+
+/** Boxes with a fixed seed draw the same numbers in each life. */
+function drawName(ctx: SupplyContext): string {
+  return `${ctx.self} ${ctx.wallNow.toString(36)} ${ctx.random().toString(36).slice(2, 10)}`;
+}
+
+/** The data of a store as one value, as they are when this ends, for a target that keeps them in memory. Pauses. */
+function* readWhole(data: KeyedData): Generator<void, unknown> {
+  const stream = new RowStream(data);
+  const [first = ""] = stream.read(0);
+  let stored: unknown = parseArriving(first);
+  while (true) {
+    const { definition, quick, attrs } = data.entities.code;
+    for (const record of stream.read(partLength)) {
+      stored = applyStored(definition, quick, stored, record, attrs);
+    }
+    if (stream.isUpToDate) break;
+    yield;
+  }
+  assert(!stream.isBroken, "it reads all records that wait in each step");
+  stream.close();
+  return keepShared(stored);
 }
 
 function* writeState(

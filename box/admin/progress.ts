@@ -1,0 +1,18 @@
+// Tells a person how far long work has come.
+
+/** Gets a line every few seconds. */
+export type OnProgress = (text: string) => void;
+
+const everyMs = 5000;
+
+/** The result is called as often as the work likes. It makes its text only when one is due. */
+export function sometimes(onProgress: OnProgress | undefined): (text: () => string) => void {
+  let dueAt = performance.now() + everyMs;
+  return (text) => {
+    if (onProgress === undefined || performance.now() < dueAt) return;
+    dueAt = performance.now() + everyMs;
+    onProgress(text());
+  };
+}
+
+export const megabytes = (length: number): string => `${Math.round(length / 1e6)} MB`;

@@ -1,0 +1,122 @@
+// What a box needs of a journal, on a disk or in memory.
+
+import type { Append, DurableImage } from "../../core/envelope.ts";
+import type { Snapshot, SnapshotParts } from "../../core/host/journal_format.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Change, Store, Stores } from "../../core/store.ts";
+import type { Repair } from "./recovery.ts";
+
+/** A journal's counters since it was opened. */
+export interface JournalStats {
+  /** The number of records written. */
+  readonly records: number;
+  /** The number of syncs of records. */
+  readonly groups: number;
+  /** The bytes written, snapshots not included. */
+  readonly bytes: number;
+  /** How often a snapshot has replaced the journal. */
+  readonly compactions: number;
+}
+
+/** Where a box keeps what its agents append. */
+export interface Journal {
+  /**
+   * Queues records for the next commit. After a failure it does nothing: the next commit reports the failure.
+   *
+   * @throws {TypeError} if a record is not one line of text; none of `records` is appended then.
+   */
+  append(records: readonly Append[]): void;
+  /**
+   * Resolves once everything appended before the call is on disk. After any disk operation has failed, every call
+   * rejects with that first error.
+   */
+  commit(): Promise<void>;
+  /** Reads an agent's data: everything appended before the call, and perhaps later appends. */
+  read(agent: AgentId): Promise<DurableImage>;
+  /**
+   * Replaces everything appended before the call by `snapshot`, which must hold the resulting state; agents that are
+   * missing in it are forgotten. Later records are kept. The snapshot is read and written in short stretches, so that
+   * commits continue meanwhile. One compaction at a time.
+   *
+   * @throws {TypeError} if a durable state is not one line of text. Nothing is replaced then.
+   * @throws {OvidError} `journal.full` if the disk has no room for the snapshot. Nothing is replaced then.
+   */
+  compact(snapshot: Snapshot): Promise<void>;
+  /** How much a restart would have to read: when this is large, compaction is due. */
+  readonly bytesSinceSnapshot: number;
+  /** The size of the last snapshot; 0 before the first one. */
+  readonly snapshotBytes: number;
+  /** What it has done since it was opened. */
+  readonly stats: JournalStats;
+  /** Commits and releases the folder. After a failure it still releases the folder, and rejects with that failure. */
+  close(): Promise<void>;
+}
+
+/** A file of a journal, and how much of it is on disk for certain. */
+export interface SyncedFile {
+  /** Where it is. */
+  readonly path: string;
+  /** What follows may be incomplete. */
+  readonly bytes: number;
+}
+
+/** What `openJournal` found. */
+export interface OpenedJournal {
+  /** The open journal. The caller must close it, unless it passes the journal to a box, which then closes it. */
+  readonly journal: Journal;
+  /** The data of each agent that has any. A box that starts with them clears the map, to free the memory. */
+  readonly images: Map<AgentId, DurableImage>;
+  /** The folder, unless the journal is in memory. */
+  readonly folder?: string;
+  /**
+   * Runs `act`, and writes no records meanwhile. The files that `act` gets have everything that is on disk. They may be
+   * removed afterwards, so it must open and lock those that it wants to read later. Absent if the journal is in memory.
+   */
+  readonly freeze?: (act: (files: readonly SyncedFile[]) => Promise<void>) => Promise<void>;
+  /**
+   * Default: agents with `keyedBy` keep their data in memory, and in snapshots.
+   *
+   * @internal
+   */
+  readonly stores?: JournalStores;
+  /** Where single-bit errors were corrected: the disk may be failing. */
+  readonly mended?: readonly string[];
+  /** False if the file system cannot sync folders: a loss of power may undo the latest change of a file's name. */
+  readonly syncsFolder?: boolean;
+  /** Present if a crash had left a torn tail, which was cut. */
+  readonly repaired?: Repair | undefined;
+}
+
+/**
+ * The checkpoints in a snapshot.
+ *
+ * @internal
+ */
+export interface Checkpoints {
+  /** The stores that they name. */
+  readonly names: ReadonlySet<string>;
+  /** Resolves to true once those have reached them, and to false if they never will. */
+  readonly reached: Promise<boolean>;
+}
+
+/**
+ * What a journal offers to a box whose agents keep their data in stores.
+ *
+ * @internal
+ */
+export interface JournalStores extends Stores {
+  /** The stores that the snapshot names. That does not change while the journal is frozen. */
+  readonly named: ReadonlySet<string>;
+  /**
+   * Writes a transaction, while the box goes on.
+   *
+   * @throws {OvidError} `store.refused` if it may be tried again, as on a full disk.
+   */
+  write(store: Store, changes: readonly Change[]): Promise<void>;
+  /** Like `Journal.compact`. The snapshot counts only once its checkpoints are reached. Returns whether it does. */
+  compact(snapshot: SnapshotParts, checkpoints: Checkpoints): Promise<boolean>;
+  /** Deletes the stores that are neither named nor in use. */
+  prune(inUse: () => ReadonlySet<string>): Promise<void>;
+  /** Like `Journal.read`, for an image that is needed only within `use`, and need not fit in memory. */
+  stream(agent: AgentId, use: (image: DurableImage) => Promise<void>): Promise<void>;
+}

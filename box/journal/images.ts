@@ -1,0 +1,92 @@
+// Puts together what a snapshot and the journals after it have of each agent. Long texts stay in their files.
+
+import type { Append, DurableImage } from "../../core/envelope.ts";
+import { discardRecord } from "../../core/host/discard.ts";
+import { streamedImage, withStores } from "../../core/host/image.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Stores } from "../../core/store.ts";
+
+/** Texts that can be read again and again. */
+export interface Texts {
+  read(): Iterable<string>;
+  /** How many bytes of a file that reads; 0 if they are in memory. */
+  readonly bytes: number;
+}
+
+/** An image with no more than this in files is read at once, as long as all such images have no more than `all`. */
+const readAtOnceBytes = { each: 1024 * 1024, all: 16 * 1024 * 1024 };
+
+interface Found {
+  snapshot?: { readonly version: number; readonly pieces: Texts };
+  readonly records: Texts[];
+  /** The last of `records`, if those are in memory. */
+  list: string[] | undefined;
+  count: number;
+}
+
+export class Images {
+  readonly #agents = new Map<AgentId, Found>();
+
+  addState(agent: AgentId, version: number, pieces: Texts): void {
+    this.#of(agent).snapshot = { version, pieces };
+  }
+
+  addRecords(agent: AgentId, records: Texts, count: number): void {
+    if (count === 0) return;
+    const found = this.#of(agent);
+    found.records.push(records);
+    found.list = undefined;
+    found.count += count;
+  }
+
+  addAppends(appends: readonly Append[]): void {
+    for (const { agent, record } of appends) {
+      if (record === discardRecord) {
+        this.discard(agent);
+        continue;
+      }
+      const found = this.#of(agent);
+      if (found.list === undefined) {
+        const list = found.list = [];
+        found.records.push({ read: () => list, bytes: 0 });
+      }
+      found.list.push(record);
+      found.count++;
+    }
+  }
+
+  discard(agent: AgentId): void {
+    this.#agents.delete(agent);
+  }
+
+  /** @param streams Whether an image may need its files later. */
+  finish(stores: Pick<Stores, "view">, streams: boolean): Map<AgentId, DurableImage> {
+    let room = readAtOnceBytes.all;
+    const images = new Map<AgentId, DurableImage>();
+    for (const [agent, { snapshot, records, count }] of this.#agents) {
+      const stream = {
+        count,
+        pieces: () => snapshot?.pieces.read() ?? [],
+        *records() {
+          for (const texts of records) yield* texts.read();
+        },
+      };
+      const bytes = records.reduce((sum, { bytes }) => sum + bytes, snapshot?.pieces.bytes ?? 0);
+      const isRead = !streams || bytes <= Math.min(readAtOnceBytes.each, room);
+      if (isRead) room = Math.max(0, room - bytes);
+      const image = !isRead ? streamedImage(snapshot?.version, stream) : {
+        ...snapshot && { snapshot: { version: snapshot.version, durable: [...stream.pieces()] } },
+        records: [...stream.records()],
+      };
+      images.set(agent, withStores(image, stores));
+    }
+    return images;
+  }
+
+  #of(agent: AgentId): Found {
+    return this.#agents.getOrInsertComputed(
+      agent,
+      () => ({ records: [], list: undefined, count: 0 }),
+    );
+  }
+}

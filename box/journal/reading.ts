@@ -1,0 +1,223 @@
+// Reads the snapshot and the journals of a folder, and refuses damage that no crash can cause. It changes no file.
+
+import { join } from "@std/path";
+import type { DurableImage } from "../../core/envelope.ts";
+import { OvidError } from "../../core/error.ts";
+import { checkpointOf } from "../../core/host/image.ts";
+import {
+  concat,
+  type Damage,
+  decodeJournal,
+  decodingJournal,
+  decodingSnapshot,
+  encodeJournalHeader,
+  type JournalContent,
+  type JournalHeader,
+} from "../../core/host/journal_format.ts";
+import { claimedVersion, firstLineBytesMax } from "../../core/host/journal_version.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Stores } from "../../core/store.ts";
+import { inTurns } from "../turns.ts";
+import { attempt, type JournalFiles, type ReadableFile } from "./files.ts";
+import { Images } from "./images.ts";
+import { newerAdvice } from "./markers.ts";
+import { piecesAt, recordsAt, scanGroups, scanSnapshot } from "./scan.ts";
+
+/** A file up to this length is read as a whole. */
+const wholeBytesMax = 2 * 1024 * 1024;
+
+export function journalPath(folder: string, generation: number): string {
+  return join(folder, `journal-${generation}`);
+}
+
+export function snapshotPath(folder: string, generation: number): string {
+  return join(folder, `snapshot-${generation}`);
+}
+
+/** @param bytes The file, if its first line may be the damage. */
+export function corrupt(path: string, { offset, reason }: Damage, bytes?: Uint8Array): OvidError {
+  const advice = bytes !== undefined && claimedVersion(bytes) !== "1" ? `. ${newerAdvice}` : "";
+  const message = `Cannot read "${path}": at byte ${offset} ${reason}${advice}`;
+  return new OvidError("journal.corrupt", message);
+}
+
+/** A journal as it was read. */
+export interface Reading extends Omit<JournalContent, "records"> {
+  readonly header: JournalHeader;
+  /** The last group in the file; empty if the file has no groups. */
+  readonly lastBytes: Uint8Array<ArrayBuffer>;
+  readonly fileBytes: number;
+}
+
+export interface ReadOptions {
+  /** Reads the data of this agent alone. */
+  readonly agent?: AgentId;
+  /** Closes the files that images read later. Default: they open them each time, so the files must stay. */
+  readonly open?: DisposableStack | undefined;
+}
+
+/** Reads a snapshot, and then the journals after it in order. */
+export class FolderReader {
+  /** The stores that the snapshot names. */
+  readonly named = new Set<string>();
+  readonly #files: JournalFiles;
+  readonly #folder: string;
+  readonly #options: ReadOptions;
+  readonly #images = new Images();
+
+  constructor(files: JournalFiles, folder: string, options: ReadOptions = {}) {
+    this.#files = files;
+    this.#folder = folder;
+    this.#options = options;
+  }
+
+  /** See {@linkcode Images.finish}. */
+  images(stores: Pick<Stores, "view">, streams: boolean): Map<AgentId, DurableImage> {
+    return this.#images.finish(stores, streams);
+  }
+
+  async readSnapshot(
+    generation: number,
+  ): Promise<{ readonly isMended: boolean; readonly bytes: number }> {
+    const path = snapshotPath(this.#folder, generation);
+    const scanned = await this.#scanning(path, async (file, later) => {
+      const places = await inTurns(scanSnapshot(file, generation));
+      for (const [agent, place] of places ?? []) {
+        const read = () => later((file) => piecesAt(file, place));
+        this.#addState(agent, place.version, read, place.to - place.from);
+      }
+      return places && { isMended: false, bytes: file.size };
+    });
+    if (scanned !== undefined) return scanned;
+    const bytes = await attempt("read", path, () => this.#files.read(path));
+    const content = await inTurns(decodingSnapshot(bytes, this.#options.agent));
+    if (content.corrupt !== undefined) throw corrupt(path, content.corrupt, bytes);
+    requireGeneration(path, content.generation, generation);
+    for (const [agent, { version, durable }] of content.agents) {
+      this.#addState(agent, version, () => durable, 0);
+    }
+    return { isMended: content.isMended, bytes: bytes.length };
+  }
+
+  /** Reads the journal of a generation, up to `bytesMax` bytes. It may have a torn tail. */
+  async readJournal(generation: number, bytesMax = Infinity): Promise<Reading> {
+    const path = journalPath(this.#folder, generation);
+    const scanned = await this.#scanning(
+      path,
+      (file, later) => this.#scanJournal(file, later, bytesMax),
+    );
+    const reading = scanned ?? await this.#decodeJournal(path, bytesMax);
+    requireGeneration(path, reading.header.generation, generation);
+    return reading;
+  }
+
+  async #decodeJournal(path: string, bytesMax: number): Promise<Reading> {
+    const read = await attempt("read", path, () => this.#files.read(path));
+    const bytes = this.#withoutRoom(read, read.length).subarray(0, bytesMax);
+    const content = await inTurns(decodingJournal(bytes, this.#options.agent));
+    if (content.corrupt !== undefined) throw corrupt(path, content.corrupt, bytes);
+    const { header, torn, records, ...rest } = content;
+    // A journal gets its name only after its first line is synced, so no crash can tear that line.
+    if (header === undefined) {
+      throw corrupt(path, torn ?? { offset: 0, reason: "found nothing" }, bytes);
+    }
+    this.#images.addAppends(records);
+    const lastBytes = bytes.slice(content.lastGroup, content.validBytes);
+    return { ...rest, torn, header, lastBytes, fileBytes: bytes.length };
+  }
+
+  /** Undefined if the journal is damaged. The decoder then says where. */
+  async #scanJournal(
+    file: ReadableFile,
+    later: Later,
+    bytesMax: number,
+  ): Promise<Reading | undefined> {
+    const start = file.read(0, firstLineBytesMax);
+    const first = decodeJournal(start.subarray(0, start.indexOf(0x0a) + 1));
+    if (first.corrupt !== undefined || first.header === undefined || first.mended.length > 0) {
+      return;
+    }
+    const { header, validBytes: from } = first;
+    const to = Math.min(file.size, bytesMax);
+    const groups = await inTurns(scanGroups(file, { from, to, sequence: header.sequence }));
+    // The rest is decoded as a journal of its own.
+    const line = encodeJournalHeader({ ...header, sequence: groups.nextSequence });
+    const bytes = concat([line, this.#withoutRoom(file.read(groups.end, to - groups.end), to)]);
+    const rest = await inTurns(decodingJournal(bytes, this.#options.agent));
+    if (rest.corrupt !== undefined) return;
+    for (const [agent, places] of groups.agents) {
+      if (!this.#wants(agent)) continue;
+      if (places.discards) this.#images.discard(agent);
+      const bytes = places.stretches.reduce(
+        (sum, at, index) => index % 2 === 0 ? sum - at : sum + at,
+        0,
+      );
+      const read = () => later((file) => recordsAt(file, agent, places));
+      this.#images.addRecords(agent, { read, bytes }, places.count);
+    }
+    this.#images.addAppends(rest.records);
+    const shift = groups.end - line.length;
+    const hasGroup = rest.lastGroup < rest.validBytes;
+    return {
+      header,
+      validBytes: rest.validBytes + shift,
+      lastGroup: hasGroup ? rest.lastGroup + shift : groups.lastGroup,
+      lastBytes: hasGroup
+        ? bytes.slice(rest.lastGroup, rest.validBytes)
+        : file.read(groups.lastGroup, groups.end - groups.lastGroup),
+      nextSequence: rest.nextSequence,
+      mended: rest.mended.map((offset) => offset + shift),
+      torn: rest.torn && { ...rest.torn, offset: rest.torn.offset + shift },
+      fileBytes: bytes.length + shift,
+    };
+  }
+
+  /** The end of a journal of this length, without the zeroes that follow its data while it is in use. */
+  #withoutRoom(bytes: Uint8Array, length: number): Uint8Array {
+    if (length % (this.#files.roomBytes ?? 1) !== 0) return bytes;
+    return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
+  }
+
+  #wants(agent: AgentId): boolean {
+    return (this.#options.agent ?? agent) === agent;
+  }
+
+  #addState(agent: AgentId, version: number, read: () => Iterable<string>, bytes: number): void {
+    if (!this.#wants(agent)) return;
+    this.#images.addState(agent, version, { read, bytes });
+    const [text = ""] = bytes > wholeBytesMax ? [] : read();
+    const name = checkpointOf({ snapshot: { version, durable: [text] }, records: [] })?.name;
+    if (name !== undefined) this.named.add(name);
+  }
+
+  /** Calls `scan` if the file is long, and can be read in parts. */
+  async #scanning<T>(
+    path: string,
+    scan: (file: ReadableFile, later: Later) => Promise<T | undefined>,
+  ): Promise<T | undefined> {
+    const { openToRead } = this.#files;
+    const { open } = this.#options;
+    if (openToRead === undefined) return undefined;
+    return await attempt("read", path, async () => {
+      using own = new DisposableStack();
+      const file = (open ?? own).adopt(openToRead(path), (file) => file.close());
+      if (file.size <= wholeBytesMax) return undefined;
+      return await scan(file, function* (read) {
+        const again = open === undefined ? openToRead(path) : undefined;
+        try {
+          yield* read(again ?? file);
+        } finally {
+          again?.close();
+        }
+      });
+    });
+  }
+}
+
+/** Reads from the same file when it is needed. */
+type Later = (read: (file: ReadableFile) => Iterable<string>) => Iterable<string>;
+
+function requireGeneration(path: string, found: number, expected: number): void {
+  if (found === expected) return;
+  throw corrupt(path, { offset: 0, reason: `found generation ${found}, expected ${expected}` });
+}

@@ -1,0 +1,118 @@
+import { assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { join } from "@std/path";
+import { OvidError } from "../../core/error.ts";
+import { agentId } from "../../core/id.ts";
+import { type Change, rowsIn } from "../../core/store.ts";
+import { testStores } from "../../tests/rigs/store_contract.ts";
+import { linesOf, StoreCopy } from "./copy.ts";
+import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
+
+const agent = agentId("orders");
+
+function open() {
+  const path = Deno.makeTempDirSync();
+  const stores = new StoreFolder(path);
+  const files = () => Array.from(Deno.readDirSync(path), ({ name }) => name);
+  return {
+    path,
+    stores,
+    files,
+    async [Symbol.asyncDispose]() {
+      await stores.close();
+      Deno.removeSync(path, { recursive: true });
+    },
+  };
+}
+
+testStores("StoreFolder", open);
+
+Deno.test("StoreFolder: another thread writes a transaction, which reads see from then on", async () => {
+  await using place = open();
+  const store = place.stores.create(agent);
+  assertEquals(place.files(), []);
+  for (const value of ["1", "2"]) {
+    await place.stores.write(store, [["entity", "a", value]]);
+    assertEquals(store.get("entity", "a"), value);
+  }
+  // A transaction that fails writes nothing, and the next one works.
+  const wrong = ["entity", "b", {}] as unknown as Change;
+  const error = await assertRejects(
+    () => place.stores.write(store, [["entity", "a", "3"], wrong]),
+    OvidError,
+  );
+  assertEquals([error.code, store.get("entity", "a")], ["store.refused", "2"]);
+  await place.stores.write(store, [["entity", "a", null]]);
+  assertEquals(store.keys("entity", "", 9), []);
+});
+
+Deno.test("StoreFolder: a store stays open while a view reads it", async () => {
+  await using place = open();
+  const [viewed, other] = [place.stores.create(agent), place.stores.create(agent)];
+  for (const store of [viewed, other]) store.commit([["entity", "a", "1"]]);
+  const view = place.stores.view(viewed.name);
+  const isKept = await place.stores.closeAllBut(new Set());
+  assertEquals([isKept(viewed.name), isKept(other.name)], [true, false]);
+  view.close();
+  assertEquals((await place.stores.closeAllBut(new Set()))(viewed.name), false);
+});
+
+Deno.test("a store that is closed is one file, and a view leaves it as it is", async () => {
+  await using place = open();
+  const store = place.stores.create(agent);
+  const rows: Change[] = [["entity", "a b", '"é😀"'], ["queue", "", ""]];
+  store.commit(rows);
+  const text = [...linesOf(store)].join("");
+  const copy = new StoreCopy(place.path, "store-copy.sqlite");
+  for (const unit of text.split("")) copy.write(unit);
+  copy.finish();
+  await place.stores.close();
+  const view = viewStore(place.path, "store-copy.sqlite");
+  view.verify();
+  assertEquals([...rowsIn(view)], rows);
+  view.close();
+  assertEquals(place.files().sort(), ["store-copy.sqlite", store.name]);
+});
+
+Deno.test("damage gives an error that names the file, and says where to read on", async () => {
+  await using place = open();
+  const store = place.stores.create(agent);
+  store.commit([["entity", "a", "a needle"], ["entity", "b", "whole"]]);
+  await place.stores.close();
+  const path = join(place.path, store.name);
+  const bytes = Deno.readFileSync(path);
+  bytes[new TextDecoder("latin1").decode(bytes).indexOf("needle")] ^= 1;
+  Deno.writeFileSync(path, bytes);
+  const view = viewStore(place.path, store.name);
+  assertEquals(view.get("entity", "b"), "whole");
+  assertThrows(
+    () => view.get("entity", "a"),
+    OvidError,
+    'the row "a" of table entity has a wrong checksum',
+  );
+  view.close();
+  for (const content of [bytes.subarray(0, 5000), bytes.fill(7, 0, 50), new Uint8Array()]) {
+    Deno.writeFileSync(path, content);
+    const { message } = assertThrows(() => viewStore(place.path, store.name), OvidError, path);
+    assertStringIncludes(message, '"A damaged store" in docs/recovery.md');
+  }
+  assertThrows(
+    () => viewStore(place.path, "../store-a.sqlite"),
+    OvidError,
+    "not the name of a store",
+  );
+});
+
+Deno.test("storeOfFile() knows the files that SQLite keeps beside a store", () => {
+  const names = [
+    "store-a-1.sqlite",
+    "store-a-1.sqlite-wal",
+    "store-a-1.sqlite-shm",
+    "journal-1",
+    "store-a.sqlite.bak",
+  ];
+  assertEquals(names.map(storeOfFile), [
+    ...new Array(3).fill("store-a-1.sqlite"),
+    undefined,
+    undefined,
+  ]);
+});

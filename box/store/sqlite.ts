@@ -1,0 +1,200 @@
+// A store in a file of SQLite. Each row has a checksum, since SQLite does not notice a wrong bit within a value.
+
+import { resolve, toFileUrl } from "@std/path";
+import { messageOf, OvidError } from "../../core/error.ts";
+import { type Change, storeError, type StoreView, type Table, tables } from "../../core/store.ts";
+import { exists } from "../if_there.ts";
+
+/** What is used of `node:sqlite`. */
+export interface Database {
+  exec(sql: string): void;
+  prepare(sql: string): Statement;
+  close(): void;
+}
+
+interface Statement {
+  get(...values: unknown[]): unknown;
+  all(...values: unknown[]): unknown[];
+  run(...values: unknown[]): unknown;
+}
+
+/** The modules that a store needs. They are loaded with the first one, since most boxes have none. */
+export interface Modules {
+  readonly DatabaseSync: new (path: string, options?: { readOnly: boolean }) => Database;
+  crc32(text: string, before?: number): number;
+}
+
+/** It runs in the writer's thread too, as text, and so uses nothing outside of itself. */
+export function loadModules(): Modules {
+  const load = (name: string) =>
+    Reflect.get(globalThis, "process").getBuiltinModule(name) as Modules;
+  return { DatabaseSync: load("node:sqlite").DatabaseSync, crc32: load("node:zlib").crc32 };
+}
+
+/** Opens a store to write to it, and creates it if it is missing. Like {@linkcode loadModules}, it stands alone. */
+export function openToWrite(modules: Modules, path: string, names: readonly string[]): Database {
+  const database = new modules.DatabaseSync(path);
+  try {
+    database.exec(`
+      pragma busy_timeout = 60000; pragma journal_mode = wal; pragma synchronous = full;
+      pragma cache_size = -16000; pragma wal_autocheckpoint = 0; pragma journal_size_limit = 67108864`);
+    // SQLite advises a table without row ids only for short rows.
+    const create = (name: string) =>
+      `create table if not exists ${name} (key text primary key, checksum integer, value text)` +
+      (name === "entity" ? "" : " without rowid");
+    database.exec(`begin; ${names.map(create).join(";")}; commit`);
+    return database;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/** Writes one transaction. Like {@linkcode loadModules}, it stands alone. */
+export function commitTo(modules: Modules, database: Database, changes: readonly Change[]): void {
+  const statements = new Map<string, Statement>();
+  database.exec("begin immediate");
+  try {
+    for (const [table, key, value] of changes) {
+      const sql = value === null ? `delete from ${table} where key = ?` : `insert into ${table} ` +
+        "values (?, ?, ?) on conflict (key) do update set checksum = excluded.checksum, value = excluded.value";
+      const statement = statements.get(sql) ?? database.prepare(sql);
+      statements.set(sql, statement);
+      if (value === null) statement.run(key);
+      else statement.run(key, modules.crc32(value, modules.crc32(key)), value);
+    }
+    database.exec("commit");
+  } catch (error) {
+    try {
+      database.exec("rollback");
+    } catch {
+      // After some errors SQLite has done that itself.
+    }
+    throw error;
+  }
+}
+
+/**
+ * Moves the write-ahead log of SQLite into the main file, so that the next transaction can begin it again. While a backup
+ * reads, that has to wait. Like {@linkcode loadModules}, it stands alone.
+ */
+export function restartLog(database: Database): void {
+  try {
+    // The box's own reads end within a step.
+    database.exec("pragma busy_timeout = 100; pragma wal_checkpoint(restart)");
+  } catch {
+    // The log keeps all of it, and the next transaction says what is wrong with the disk.
+  }
+  database.exec("pragma busy_timeout = 60000");
+}
+
+/** Whether an error of SQLite says that the file is damaged. `node:sqlite` of Deno gives only its text. */
+export const isDamage = (message: string): boolean =>
+  /malformed|not a database|no such (table|column)/.test(message);
+
+/** Reads a store through one connection. */
+export class SqliteReader implements StoreView {
+  readonly #path: string;
+  readonly #modules = loadModules();
+  readonly #database: Database;
+  readonly #gets = new Map<Table, Statement>();
+  readonly #scans = new Map<Table, Statement>();
+  readonly #isView: boolean;
+  #isReading = false;
+
+  /**
+   * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all see the same, and no file is changed.
+   * @throws {OvidError} `store.corrupt`
+   */
+  constructor(path: string, how: "live" | "view") {
+    this.#path = path;
+    this.#isView = how === "view";
+    if (!exists(path)) throw storeError(path, "it is missing");
+    // Without a write-ahead log no process has it open. SQLite would make one, and leave it behind.
+    const place = how === "view" && !exists(`${path}-wal`)
+      ? `${toFileUrl(resolve(path)).href}?immutable=1`
+      : path;
+    this.#database = this.#reading(() =>
+      new this.#modules.DatabaseSync(place, { readOnly: how === "view" })
+    );
+    try {
+      this.#reading(() => {
+        this.#database.exec("pragma busy_timeout = 5000; pragma cache_size = -4000");
+        // The first read fixes the moment of a view.
+        for (const table of tables) this.keys(table, "", 1);
+      });
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  get(table: Table, key: string): string | undefined {
+    const row = this.#reading(() => {
+      this.#begin();
+      const prepare = () =>
+        this.#database.prepare(`select checksum, value from ${table} where key = ?`);
+      return this.#gets.getOrInsertComputed(table, prepare).get(key);
+    }) as { readonly checksum: unknown; readonly value: unknown } | undefined;
+    if (row === undefined) return undefined;
+    const { checksum, value } = row;
+    const { crc32 } = this.#modules;
+    if (typeof value === "string" && crc32(value, crc32(key)) === checksum) return value;
+    throw storeError(
+      this.#path,
+      `the row ${JSON.stringify(key)} of table ${table} has a wrong checksum`,
+    );
+  }
+
+  keys(table: Table, from: string, limit: number): string[] {
+    const rows = this.#reading(() => {
+      this.#begin();
+      const sql = `select key from ${table} where key >= ? order by key limit ?`;
+      return this.#scans.getOrInsertComputed(table, () => this.#database.prepare(sql)).all(
+        from,
+        limit,
+      );
+    });
+    return rows.map((row) => String((row as { readonly key: unknown }).key));
+  }
+
+  /** Lets SQLite check the structure of the whole file. */
+  verify(): void {
+    const row = this.#reading(() => this.#database.prepare("pragma integrity_check(1)").get());
+    const [verdict] = Object.values(row ?? {});
+    if (verdict !== "ok") throw storeError(this.#path, String(verdict).replaceAll("\n", " "));
+  }
+
+  /** Later reads see the latest transaction. */
+  refresh(): void {
+    if (!this.#isReading) return;
+    this.#isReading = false;
+    try {
+      this.#database.exec("commit");
+    } catch {
+      // An error of a read has ended the transaction already.
+    }
+  }
+
+  close(): void {
+    this.#isReading = false;
+    this.#database.close();
+  }
+
+  /** The reads of one step share a transaction, which halves the time of each. */
+  #begin(): void {
+    if (this.#isReading) return;
+    this.#database.exec("begin");
+    this.#isReading = true;
+    if (!this.#isView) queueMicrotask(() => this.refresh());
+  }
+
+  #reading<T>(read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      if (error instanceof OvidError) throw error;
+      throw storeError(this.#path, messageOf(error), error);
+    }
+  }
+}

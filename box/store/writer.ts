@@ -1,0 +1,82 @@
+// The thread that writes to the stores of a box, so that neither SQLite nor its syncs hold up the agents.
+
+import { type Change, tables } from "../../core/store.ts";
+import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+
+/** Without changes, the store is closed. */
+interface Request {
+  readonly path: string;
+  readonly changes?: readonly Change[];
+}
+
+interface Parts {
+  readonly loadModules: typeof loadModules;
+  readonly openToWrite: typeof openToWrite;
+  readonly commitTo: typeof commitTo;
+  readonly restartLog: typeof restartLog;
+  readonly tables: readonly string[];
+}
+
+/** Runs in the thread, as text. It answers each request with the message of its error, or with null. */
+function serve(parts: Parts): void {
+  const modules = parts.loadModules();
+  const open = new Map<string, Database>();
+  addEventListener("message", (event) => {
+    const { path, changes } = (event as MessageEvent<Request>).data;
+    let answer: string | null = null;
+    try {
+      if (changes === undefined) {
+        const database = open.get(path);
+        open.delete(path);
+        database?.close();
+      } else {
+        const database = open.get(path) ?? parts.openToWrite(modules, path, parts.tables);
+        open.set(path, database);
+        parts.commitTo(modules, database, changes);
+      }
+    } catch (error) {
+      answer = error instanceof Error ? error.message : String(error);
+    }
+    Reflect.get(globalThis, "postMessage")(answer);
+    const database = open.get(path);
+    if (database === undefined) return;
+    parts.restartLog(database);
+    // Each has a cache of its own.
+    if (open.size > 2) database.exec("pragma shrink_memory");
+  });
+}
+
+export class Writer {
+  readonly #worker: Worker;
+  /** For the requests without an answer, oldest first. */
+  readonly #waiting: PromiseWithResolvers<string | null>[] = [];
+  #failure: Error | undefined;
+
+  constructor() {
+    const source = `(${serve})({ loadModules: ${loadModules}, openToWrite: ${openToWrite}, ` +
+      `commitTo: ${commitTo}, restartLog: ${restartLog}, tables: ${JSON.stringify(tables)} })`;
+    this.#worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
+      type: "module",
+    });
+    this.#worker.onmessage = ({ data }) => this.#waiting.shift()?.resolve(data);
+    this.#worker.onerror = (event) => {
+      event.preventDefault();
+      this.#failure = new Error(`Cannot write to a store: ${event.message}`);
+      for (const each of this.#waiting.splice(0)) each.reject(this.#failure);
+    };
+  }
+
+  /** Resolves to the message of SQLite's error, or to null. */
+  ask(request: Request): Promise<string | null> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const answer = Promise.withResolvers<string | null>();
+    this.#waiting.push(answer);
+    this.#worker.postMessage(request);
+    return answer.promise;
+  }
+
+  /** Ends the thread. Close its stores first. */
+  end(): void {
+    this.#worker.terminate();
+  }
+}

@@ -1,0 +1,84 @@
+// `ovid check --data` for an agent with `keyedBy`: it tries each entity, in bounded memory, and writes nothing.
+
+import type { DurableImage } from "../../core/envelope.ts";
+import { messageOf } from "../../core/error.ts";
+import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/image.ts";
+import type { AgentInstance } from "../../core/host/instance.ts";
+import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
+import { readMeta } from "../../core/host/store/keyed_data.ts";
+import { MapStore } from "../../core/host/store/map_store.ts";
+import type { Storage } from "../../core/host/store/storage.ts";
+import { keysIn, storeError, tables } from "../../core/store.ts";
+import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
+import { viewStore } from "../../box/store/folder.ts";
+
+/** Nothing is flushed. The records of a journal fit in memory, since a snapshot replaces them when they are many. */
+const limits = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
+
+/**
+ * What an agent needs to read its data in `journal`.
+ *
+ * @returns Also the image to build it from. If its box runs, the store may have got further than the journal was read.
+ */
+export function storageToCheck(
+  journal: string,
+  image: DurableImage,
+  { isRunning, open }: { readonly isRunning: boolean; readonly open: DisposableStack },
+): { readonly storage: Storage; readonly image: DurableImage } {
+  const checkpoint = checkpointOf(image);
+  const view = checkpoint &&
+    open.adopt(viewStore(journal, checkpoint.name), (view) => view.close());
+  view?.verify();
+  const refuse = (): never => {
+    throw new Error("Broken belief: a check writes to no store");
+  };
+  const stores = {
+    create: (agent: string) => new MapStore(agent),
+    open: (name: string) =>
+      view === undefined ? refuse() : Object.assign(view, { name, commit: refuse }),
+    view: refuse,
+  };
+  const storage = { stores, limits };
+  if (checkpoint === undefined || view === undefined || !isRunning) return { storage, image };
+  const { name, position } = readMeta(view, checkpoint.name);
+  if (position <= checkpoint.position + countRecords(image)) return { storage, image };
+  const durable = [JSON.stringify(checkpointOfData({ store: { name }, position }))];
+  return {
+    storage,
+    image: { snapshot: { version: image.snapshot?.version ?? 1, durable }, records: [] },
+  };
+}
+
+/** @throws {Error} if the code cannot read an entity, or the store is damaged. */
+export function checkRows(
+  { data, entry }: AgentInstance,
+  onProgress: OnProgress | undefined,
+): void {
+  if (data === undefined) return;
+  const { entities, rows, store } = data;
+  const tell = sometimes(onProgress);
+  let [count, failures, first] = [0, 0, ""];
+  for (const key of entityKeysIn(entities)) {
+    count++;
+    tell(() => `tried ${count} of ${entities.size} entities of ${entry.id}`);
+    try {
+      entities.peek(key);
+    } catch (error) {
+      if (failures++ === 0) first = messageOf(error);
+    }
+  }
+  if (failures > 0) {
+    throw new Error(
+      `Cannot read ${failures} of ${count} entities of agent ${entry.id}. The first: ${first}`,
+    );
+  }
+  if (count !== entities.size) {
+    throw storeError(store.name, `it has ${count} entities, expected ${entities.size}`);
+  }
+  for (const table of tables.filter((table) => table !== "entity")) {
+    for (const key of keysIn(rows, table)) {
+      rows.get(table, key);
+      tell(() => `checking the table ${table} of ${entry.id}`);
+    }
+  }
+}

@@ -1,0 +1,237 @@
+// Takes up the pending work of an agent whose data are in a store. There may be more of it than fits in memory, so it
+// reads each queue (store/queues.ts) only as far as that is due, and has room.
+//
+// It acts after a handler, by what the ledger has then. So a handler that throws leaves nothing here to take back.
+
+import { timerMsMax } from "../agent.ts";
+import { keyAfter, keysIn } from "../store.ts";
+import { attemptsWanted, startQueued } from "./activities.ts";
+import type { Work } from "./ledger.ts";
+import type { Step, WorkAgenda } from "./step.ts";
+import type { KeyedData } from "./store/keyed_data.ts";
+import {
+  activityQueues,
+  alarmQueues,
+  parseQueue,
+  parseQueueKey,
+  prefixOf,
+  questionQueue,
+  queueKeyOf,
+  queueOf,
+} from "./store/queues.ts";
+import { Sweep } from "./store/sweep.ts";
+import { dueAtOnce, dueTimer, lookMs, workTimer } from "./work.ts";
+
+/** The timers on which more open questions are looked at, and on which the store is swept. */
+export const roundTimer = "ovid.round";
+export const sweepTimer = "ovid.sweep";
+
+/** How many open questions have a timer each. The others are repeated in rounds. */
+export const timedQuestionsMax = 50_000;
+
+/** How many questions of a round are looked at together, the time until the next ones, and that between two rounds. */
+const round = { atOnce: 256, everyMs: 50, restMs: 2000 };
+
+/** The time between two steps of the sweep, which take a few milliseconds each: at least, and while the agent is busy. */
+const sweepMs = { least: 15, busy: 100 };
+
+/** The agent is busy if it has appended so many records between two of these steps. */
+const busyRecords = 100;
+
+/** How soon it looks again whether the store has caught up. */
+const behindMs = 10;
+
+/** How far a queue has been read. */
+interface Cursor {
+  /** The work with lower keys has been taken up. */
+  from: string;
+  /** No other work is due before this time of day; Infinity if the queue has no other. */
+  nextAt: number;
+}
+
+export class Agenda implements WorkAgenda {
+  readonly tries = new Map<number, number>();
+  readonly sweep: Sweep;
+  readonly #data: KeyedData;
+  readonly #touched: [id: string, work: Work][] = [];
+  readonly #cursors = new Map<string, Cursor>();
+  /** The names of the activities that may have work in their queues. */
+  readonly #activities = new Set<string>();
+  /** The ids of the open questions that are left in this round; undefined between two. */
+  #round: IteratorObject<string, void> | undefined;
+  #rounds = 0;
+  /** Whether an open question may have no timer. */
+  #needsRound = false;
+  #isRoundSet = false;
+  #isSweepSet = false;
+  /** The position of the data at the last step of the sweep. */
+  #sweptAt = Infinity;
+  #hasNews = true;
+
+  constructor(data: KeyedData) {
+    this.#data = data;
+    this.sweep = new Sweep(data);
+    data.ledger.touched = this.#touched;
+    for (const queue of data.ledger.queues.keys()) {
+      const { kind, name } = parseQueue(queue);
+      this.#cursors.set(queue, { from: prefixOf(queue), nextAt: 0 });
+      if (kind === "activity") this.#activities.add(name);
+      if (kind === "question") this.#needsRound = true;
+    }
+  }
+
+  /** Whether {@linkcode settle} has anything to do. */
+  get hasNews(): boolean {
+    return this.#hasNews || this.#touched.length > 0 || (!this.#isSweepSet && this.sweep.hasMore);
+  }
+
+  /** Follows the changes of the ledger, starts the attempts that have room, and sets the timers. */
+  settle(step: Step): void {
+    this.#hasNews = false;
+    for (const [id, last] of new Map(this.#touched.splice(0))) this.#follow(step, id, last);
+    if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
+    if (!this.#isSweepSet && this.sweep.hasMore) this.sweepOn(step);
+    if (this.#data.isBehind) return step.armTimer(dueTimer, behindMs);
+    let nextAt = Math.min(...alarmQueues.map((queue) => this.#nextAt(queue)));
+    for (const name of this.#activities) nextAt = Math.min(nextAt, this.#startAttempts(step, name));
+    if (nextAt === Infinity) return step.disarmTimer(dueTimer);
+    step.armTimer(dueTimer, waitMsUntil(step, nextAt));
+  }
+
+  /** Sets the timers of the alarms that are due. Each then has a handler of its own, and fails alone. */
+  releaseDue(step: Step): void {
+    this.#hasNews = true;
+    if (this.#data.isBehind) return;
+    for (const queue of alarmQueues) {
+      for (const id of this.#take(queue, step.wallNow, dueAtOnce)) step.armTimer(workTimer, 0, id);
+    }
+  }
+
+  wait(step: Step, id: string, work: Work): void {
+    if (work.kind === "question" && !this.isTimed(work.number)) return;
+    step.armTimer(workTimer, waitMsUntil(step, work.at), id);
+  }
+
+  isTimed(number: number): boolean {
+    const isTimed = this.tries.has(number) || this.tries.size < timedQuestionsMax;
+    if (isTimed) this.tries.getOrInsert(number, 0);
+    else this.#needsRound = this.#hasNews = true;
+    return isTimed;
+  }
+
+  lowestTo(agent: string): number | undefined {
+    const queue = questionQueue(agent);
+    const cursor = this.#cursors.get(queue);
+    const [key = ""] = this.#data.rows.keys("queue", cursor?.from ?? prefixOf(queue), 1);
+    if (!key.startsWith(prefixOf(queue))) return undefined;
+    this.#cursors.set(queue, { from: key, nextAt: Infinity });
+    return parseQueueKey(key).order;
+  }
+
+  /** Asks the next of the open questions that have no timer. */
+  continueRound(step: Step): void {
+    const { ledger } = this.#data;
+    if (this.#round === undefined) this.#needsRound = false;
+    const ids = this.#round ??= ledger.workIds("question ");
+    for (let count = 0; count < round.atOnce; count++) {
+      const { value: id } = ids.next();
+      if (id === undefined) return this.#endRound();
+      if (this.tries.has(Number(id.slice("question ".length)))) continue;
+      const work = ledger.findWork(id);
+      const isAsked = this.#rounds > 0 && work?.kind === "question" && work.retryMs === null &&
+        work.error === undefined && step.wallNow < (work.endsAt ?? Infinity);
+      if (isAsked) this.#needsRound = true;
+      else step.armTimer(workTimer, 0, id);
+    }
+    this.#setRound(step, round.everyMs);
+  }
+
+  /** Sweeps a little more of the store, unless that has enough to write. */
+  sweepOn(step: Step): void {
+    if (this.#data.load < 1) this.sweep.step((event, detail) => step.note(event, detail));
+    this.#isSweepSet = this.sweep.hasMore;
+    const isBusy = this.#data.position >= this.#sweptAt + busyRecords;
+    this.#sweptAt = this.#data.position;
+    if (this.#isSweepSet) step.armTimer(sweepTimer, isBusy ? sweepMs.busy : sweepMs.least);
+  }
+
+  #setRound(step: Step, ms: number): void {
+    this.#isRoundSet = true;
+    step.armTimer(roundTimer, ms);
+  }
+
+  #endRound(): void {
+    this.#round = undefined;
+    this.#rounds++;
+    this.#isRoundSet = false;
+    this.#hasNews = true;
+  }
+
+  /** @param last What the work was when it last changed. That may have been taken back. */
+  #follow(step: Step, id: string, last: Work): void {
+    const work = this.#data.ledger.findWork(id);
+    if (work?.kind !== "question") step.disarmTimer(workTimer, id);
+    if (work === undefined) {
+      return void (last.kind === "question" && this.tries.delete(last.number));
+    }
+    if (work.kind === "question" && work.error !== undefined) this.wait(step, id, work);
+    if (work.kind === "activity") this.#activities.add(work.name);
+    const key = queueKeyOf(id, work);
+    const cursor = this.#cursors.getOrInsert(queueOf(work), { from: key, nextAt: Infinity });
+    if (key < cursor.from) cursor.from = key;
+    cursor.nextAt = Math.min(cursor.nextAt, work.at);
+  }
+
+  /** Returns the time of day at which it has to look again, if no attempt ends before that. */
+  #startAttempts(step: Step, name: string): number {
+    const [fresh, failed] = activityQueues(name);
+    for (let room = attemptsWanted(step, name); room > 0; room = attemptsWanted(step, name)) {
+      // Neither queue starves the other.
+      const count = Math.min(Math.ceil(room / 2), dueAtOnce);
+      const ids = [
+        ...this.#take(failed, step.wallNow, count),
+        ...this.#take(fresh, Infinity, count),
+      ];
+      startQueued(step, name, ids);
+      if (ids.length > 0) continue;
+      if (this.#nextAt(failed) === Infinity) this.#activities.delete(name);
+      return this.#nextAt(failed);
+    }
+    return Infinity;
+  }
+
+  #nextAt(queue: string): number {
+    return this.#data.ledger.queues.has(queue) ? this.#cursors.get(queue)?.nextAt ?? 0 : Infinity;
+  }
+
+  /** The ids of the next work in a queue that is due. */
+  #take(queue: string, now: number, limit: number): string[] {
+    const cursor = this.#cursors.get(queue);
+    const nextAt = this.#nextAt(queue);
+    if (cursor === undefined || nextAt === Infinity || nextAt > now) return [];
+    const ids: string[] = [];
+    cursor.nextAt = Infinity;
+    for (const each of this.#data.rows.keys("queue", cursor.from, limit + 1)) {
+      if (!each.startsWith(prefixOf(queue))) break;
+      const { key, order, id } = parseQueueKey(each);
+      if (order > now || ids.length === limit) {
+        [cursor.from, cursor.nextAt] = [key, order];
+        break;
+      }
+      ids.push(id);
+      cursor.from = keyAfter(key);
+    }
+    return ids;
+  }
+}
+
+function waitMsUntil(step: Step, at: number): number {
+  const waitMs = Math.max(0, Math.ceil(at - step.wallNow));
+  return Math.min(waitMs, step.hasWallClock ? lookMs : timerMsMax);
+}
+
+/** The first work of a queue. */
+export function firstIn({ rows, ledger }: KeyedData, queue: string, limit: number): Work[] {
+  const keys = keysIn(rows, "queue", prefixOf(queue)).take(limit);
+  return [...keys].flatMap((key) => ledger.findWork(parseQueueKey(key).id) ?? []);
+}

@@ -1,0 +1,45 @@
+// Rows of a store as records, so that one sequence of records can bring all of an agent's data to another place:
+//
+//   ["arriving",STATE]             what is stored of the agent, without entities, idempotency keys and pending work
+//   ["entity",KEY,ROW]             an entity, as in entity_row.ts
+//   ["older",NAME,DIGEST,ANSWER]   an idempotency key of the older generation; the others are "served"
+//   ["arrived"]                    all rows have come
+//
+// Pending work is "begun". Like all records of a ledger, they stand within `{"ovid.ledger":...}`.
+
+import { type Data, decodeData, encodeData } from "../data/data.ts";
+import { readJson, stringEnd } from "../data/json.ts";
+import { ledgerField } from "./ledger.ts";
+
+const start = `{"${ledgerField}":[`;
+const arrivingStart = `${start}"arriving",`;
+const entityStart = `${start}"entity",`;
+const end = "]}";
+
+export const arrivedRecord = `${start}"arrived"${end}`;
+
+export const isArriving = (text = ""): boolean => text.startsWith(arrivingStart);
+
+export const formatArriving = (stored: unknown): string =>
+  `${arrivingStart}${encodeData(stored ?? null)}${end}`;
+
+/** The text of the stored state in such a record. */
+export const textOfArriving = (record: string): string =>
+  record.slice(arrivingStart.length, -end.length);
+
+export const parseArriving = (record: string): Data => decodeData(textOfArriving(record));
+
+export const isEntityRow = (text: string): boolean => text.startsWith(entityStart);
+
+export const formatEntityRow = (key: string, row: string): string =>
+  `${entityStart}${JSON.stringify(key)},${row}${end}`;
+
+export function parseEntityRow(text: string): readonly [key: string, row: string] {
+  const comma = stringEnd(text, entityStart.length) + 1;
+  const key = readJson(text.slice(entityStart.length, comma)) as string;
+  return [key, text.slice(comma + 1, -end.length)];
+}
+
+/** The error for data that end before {@linkcode arrivedRecord}, or before their last piece. */
+export const partlyArrived = (): Error =>
+  new Error("only a part of its data has arrived from its old box");

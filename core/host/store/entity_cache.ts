@@ -1,0 +1,369 @@
+// The decoded entities of an agent. An entity is its row and the records since, so its state can be dropped at any time:
+// after a handler has thrown, or to make room. It is encoded when a flush needs it, and not with each change.
+
+import type { Entities } from "../../entities.ts";
+import { messageOf } from "../../error.ts";
+import { isStoreError, keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { type EntityCode, formatRow, loadEntity, withRecords } from "../entity_row.ts";
+import { mergeKeys, type Rows } from "./rows.ts";
+import type { StoreRules } from "./rules.ts";
+import { SortedMap } from "./sorted_map.ts";
+
+/** What an entity takes in memory beside its text, in characters. */
+const overhead = 200;
+
+interface Entry {
+  readonly key: string;
+  readonly rowKey: string;
+  /** Undefined if the entity does not exist, or is not loaded. */
+  state: unknown;
+  exists: boolean;
+  /** Those since its row. */
+  records: string[];
+  /** About the characters of its row and its records. */
+  length: number;
+  /** Whether it was used since it came, or since its last second chance. */
+  isUsed: boolean;
+  /** Set if its state came whole, and no row has it yet. */
+  isImported: boolean;
+}
+
+export interface CacheOptions {
+  readonly rows: Rows;
+  /** How many entities it may have. */
+  readonly entitiesMax: number;
+  readonly rules: StoreRules;
+}
+
+/** Who hears of what becomes of entities. */
+export interface CacheObserver {
+  /** Whether the object of this state must stay the entity's, though there is no room for it. */
+  mustKeep?(key: string, state: unknown): boolean;
+  /** The entity may have another state, or the same in another object. */
+  changed?(key: string): void;
+  /** Its state could not be written, so its row has its records. */
+  unwritable?(key: string, why: string): void;
+}
+
+export class EntityCache {
+  /** How many entities exist. */
+  size = 0;
+  /** How many characters the cached entities may have. One always stays. */
+  lengthMax = 0;
+  /** About the characters of the changed entities, and of the largest of them. */
+  changedLength = 0;
+  largestLength = 0;
+  readonly observer: CacheObserver = {};
+  #code: EntityCode;
+  readonly #options: CacheOptions;
+  readonly #rows: Rows;
+  /** Oldest first; `#oldest` gives them in turn. One that was used again gets a second chance. */
+  readonly #cached = new Map<string, Entry>();
+  #oldest = this.#cached.values();
+  /** The one that came last. Its first step uses it several times. */
+  #latest: Entry | undefined;
+  #length = 0;
+  readonly #pinned = new Map<string, Entry>();
+  /** Those whose rows are out of date: for the next flush, and for the one that has begun. They may be evicted too. */
+  #changed = new SortedMap<Entry>();
+  #flushing = new SortedMap<Entry>();
+  #imported = 0;
+  /** What `apply` takes for all entities. */
+  readonly #one: Entities = new Map();
+
+  constructor(code: EntityCode, options: CacheOptions) {
+    this.#code = code;
+    this.#options = options;
+    this.#rows = options.rows;
+  }
+
+  get code(): EntityCode {
+    return this.#code;
+  }
+
+  /** How many entities have changed by records since the last flush began. */
+  get changes(): number {
+    return this.#changed.size - this.#imported;
+  }
+
+  /** The states of the changed entities that are loaded. */
+  get changedStates(): Entities {
+    return new Map(this.#changed.entries().map(([, { key, state }]) => [key, state]));
+  }
+
+  get isChanged(): boolean {
+    return this.#changed.size > 0;
+  }
+
+  /**
+   * The state of an entity, for a handler; undefined if it has none.
+   *
+   * @throws {Error} if its row is damaged, or the code cannot read it.
+   */
+  get(key: string): unknown {
+    return this.#loaded(this.#use(key));
+  }
+
+  has(key: string): boolean {
+    return this.#use(key).exists;
+  }
+
+  /** Like {@linkcode get}, for one who only looks. It changes nothing. */
+  peek(key: string): unknown {
+    const rowKey = rowKeyOf(key);
+    const entry = this.#find(key, rowKey);
+    if (entry !== undefined && !entry.exists) return undefined;
+    return entry?.state ?? loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
+  }
+
+  /** The row that an entity has with all of its changes so far; undefined if it does not exist. */
+  rowOf(key: string): string | undefined {
+    const rowKey = rowKeyOf(key);
+    const entry = this.#find(key, rowKey);
+    if (entry !== undefined) this.#write(entry);
+    return this.#rowOf(rowKey);
+  }
+
+  /** The first row keys of entities that are not below `from`. */
+  keys(from: string, limit: number): string[] {
+    const sources = [this.#changed, this.#flushing];
+    return mergeKeys(
+      [
+        (from, limit) => this.#rows.keys("entity", from, limit),
+        ...sources.map((entries) => entries.keys.bind(entries)),
+      ],
+      from,
+      limit,
+      (key) => (this.#changed.get(key) ?? this.#flushing.get(key))?.exists ?? true,
+    );
+  }
+
+  /**
+   * Changes an entity by a record.
+   *
+   * @param initial The state that a handler has got for it, if it did not exist.
+   */
+  apply(record: readonly [string, unknown?], text: string, initial?: unknown): void {
+    const [key] = record;
+    const entry = this.#use(key);
+    const one = this.#one;
+    const state = record.length === 1 ? undefined : this.#loaded(entry) ?? initial;
+    if (state !== undefined) one.set(key, state);
+    try {
+      this.#code.definition.apply?.(one, record, this.#code.attrs);
+      entry.state = one.get(key);
+    } finally {
+      one.delete(key);
+    }
+    this.#add(entry, text, entry.state !== undefined);
+  }
+
+  /** Keeps a record of an entity that cannot be loaded. */
+  keep(key: string, text: string): void {
+    this.#add(this.#use(key), text, true);
+  }
+
+  /** Returns what takes back all later changes of an entity. No flush may begin before that is called. */
+  undoing(key: string): () => void {
+    const entry = this.#use(key);
+    const { exists, records: { length } } = entry;
+    return () => {
+      entry.records.length = length;
+      this.size += Number(exists) - Number(entry.exists);
+      entry.exists = exists;
+      entry.state = undefined;
+      this.observer.changed?.(key);
+    };
+  }
+
+  /** Replaces an entity by a row of any version. It must not have a state here that the row lacks. */
+  put(key: string, row: string, isNew: boolean): void {
+    const rowKey = rowKeyOf(key);
+    const entry = this.#find(key, rowKey);
+    if (entry !== undefined) {
+      this.#write(entry);
+      entry.exists = true;
+      if (isNew) entry.state = undefined;
+    }
+    this.#rows.set("entity", rowKey, row);
+    if (isNew) this.size++;
+    this.observer.changed?.(key);
+  }
+
+  /** Takes over the state of a new entity, without the time that it takes to encode it. */
+  import(key: string, state: unknown): void {
+    const entry = { ...newEntry(key, rowKeyOf(key)), state, exists: true, isImported: true };
+    this.#changed.set(entry.rowKey, entry);
+    this.#imported++;
+    this.size++;
+  }
+
+  /** Goes on with other code, or other attrs. */
+  recode(code: EntityCode): void {
+    // Their records are to be applied by the code that has applied them so far.
+    const changed = [...this.#flushing.entries(), ...this.#changed.entries()];
+    for (const [, entry] of changed) this.#write(entry);
+    this.#code = code;
+    for (const key of [...this.#cached.keys(), ...this.#pinned.keys()]) {
+      this.observer.changed?.(key);
+    }
+    this.#cached.clear();
+    this.#pinned.clear();
+    this.#length = 0;
+  }
+
+  /** Evicts entities until there is room. No handler may run meanwhile. */
+  trim(): void {
+    const { entitiesMax, rules } = this.#options;
+    const cached = this.#cached;
+    this.#latest = undefined;
+    while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
+      const entry = this.#oldest.next().value ?? (this.#oldest = cached.values()).next().value;
+      if (entry === undefined) return;
+      cached.delete(entry.key);
+      if (entry.isUsed) {
+        entry.isUsed = false;
+        cached.set(entry.key, entry);
+        continue;
+      }
+      this.#length -= entry.length;
+      if (this.observer.mustKeep?.(entry.key, entry.state)) this.#pinned.set(entry.key, entry);
+      else if (rules.mayForget(this.#changed.get(entry.rowKey) !== undefined)) {
+        this.#changed.delete(entry.rowKey);
+      }
+      this.observer.changed?.(entry.key);
+    }
+  }
+
+  /** The changes so far belong to the flush that begins. */
+  beginFlush(): void {
+    this.#flushing = this.#changed;
+    this.#changed = new SortedMap();
+    this.changedLength = this.largestLength = this.#imported = 0;
+  }
+
+  /** Encodes the entities of that flush, and gives the length of each. One that a handler needs is encoded first. */
+  *encode(): Generator<number, void> {
+    for (const [, entry] of this.#flushing.entries()) {
+      this.#write(entry);
+      yield entry.length;
+    }
+  }
+
+  #find(key: string, rowKey: string): Entry | undefined {
+    return this.#cached.get(key) ?? this.#changed.get(rowKey) ?? this.#flushing.get(rowKey) ??
+      this.#pinned.get(key);
+  }
+
+  /** The entry of an entity, in the cache, and ready for changes. */
+  #use(key: string): Entry {
+    const entry = this.#cached.get(key) ?? (this.#latest = this.#admit(key));
+    if (entry !== this.#latest) entry.isUsed = true;
+    const isNeeded = this.#flushing.size > 0 && this.#flushing.get(entry.rowKey) !== undefined;
+    if (isNeeded || entry.isImported) this.#write(entry);
+    return entry;
+  }
+
+  #admit(key: string): Entry {
+    const rowKey = rowKeyOf(key);
+    const entry = this.#find(key, rowKey) ?? this.#read(key, rowKey);
+    this.#pinned.delete(key);
+    this.#cached.set(key, entry);
+    this.#length += entry.length;
+    return entry;
+  }
+
+  #read(key: string, rowKey: string): Entry {
+    const entry = newEntry(key, rowKey);
+    const row = this.#rowOf(rowKey);
+    if (row === undefined) return entry;
+    entry.exists = true;
+    entry.length += row.length;
+    try {
+      entry.state = loadEntity(this.#code, key, row);
+    } catch {
+      // It is loaded again when its state is needed. It can be deleted without that.
+    }
+    return entry;
+  }
+
+  #loaded(entry: Entry): unknown {
+    if (!entry.exists || entry.state !== undefined) return entry.state;
+    return entry.state = loadEntity(
+      this.#code,
+      entry.key,
+      this.#rowOf(entry.rowKey),
+      entry.records,
+    );
+  }
+
+  #rowOf(rowKey: string): string | undefined {
+    return this.#rows.get("entity", rowKey);
+  }
+
+  #add(entry: Entry, text: string, exists: boolean): void {
+    if (this.#changed.get(entry.rowKey) === undefined) {
+      this.#changed.set(entry.rowKey, entry);
+      this.changedLength += entry.length;
+    }
+    entry.records.push(text);
+    this.#resize(entry, entry.length + text.length);
+    this.changedLength += text.length;
+    if (entry.length > this.largestLength) this.largestLength = entry.length;
+    this.size += Number(exists) - Number(entry.exists);
+    entry.exists = exists;
+    this.observer.changed?.(entry.key);
+  }
+
+  #resize(entry: Entry, length: number): void {
+    if (this.#cached.get(entry.key) === entry) this.#length += length - entry.length;
+    entry.length = length;
+  }
+
+  /** Brings the row of an entity up to date. */
+  #write(entry: Entry): void {
+    const { rowKey } = entry;
+    const isFlushing = this.#flushing.get(rowKey) !== undefined;
+    if (!isFlushing && this.#changed.get(rowKey) === undefined) return;
+    const row = this.#encoded(entry);
+    if (isFlushing) this.#rows.setFlushing("entity", rowKey, row);
+    else this.#rows.set("entity", rowKey, row);
+    (isFlushing ? this.#flushing : this.#changed).delete(rowKey);
+    if (entry.isImported && !isFlushing) this.#imported--;
+    entry.isImported = false;
+    entry.records = [];
+    this.#resize(entry, overhead + entry.key.length + (row?.length ?? 0));
+  }
+
+  #encoded(entry: Entry): string | null {
+    if (!entry.exists) return null;
+    const { key, rowKey, records } = entry;
+    const { version } = this.#code.definition;
+    try {
+      return formatRow({ version, state: this.#loaded(entry) });
+    } catch (error) {
+      if (isStoreError(error) || entry.isImported) throw error;
+      this.observer.unwritable?.(key, messageOf(error));
+      return withRecords(key, this.#rowOf(rowKey), records, version);
+    }
+  }
+}
+
+function newEntry(key: string, rowKey: string): Entry {
+  return {
+    key,
+    rowKey,
+    state: undefined,
+    exists: false,
+    records: [],
+    length: overhead + key.length,
+    isUsed: false,
+    isImported: false,
+  };
+}
+
+/** The keys of all entities, in the order of their rows. Entities may change meanwhile. */
+export function* entityKeysIn(cache: EntityCache): Generator<string, void> {
+  const reader = { keys: (_: unknown, from: string, limit: number) => cache.keys(from, limit) };
+  for (const rowKey of keysIn(reader, "entity")) yield textOfRowKey(rowKey);
+}

@@ -1,0 +1,195 @@
+// Decides when changes go to the stores of a box. It is part of the commit path, so real and simulated boxes share it:
+//
+//   begin -> encode, in slices -> wait for the journal's sync -> write one transaction -> end
+//
+// A flush has to wait for the sync:
+//
+//   1. A store gets the changes of records 1 to 10, of which the journal has synced 8. The power fails.
+//   2. Other agents of the box start without what they did between 8 and 10, though the store has what followed from it.
+//   3. The agent appends two other records as 9 and 10. The next start skips them, since the store seems to have them.
+
+import type { Note } from "../../envelope.ts";
+import type { AgentId } from "../../id.ts";
+import type { Change, Store } from "../../store.ts";
+import type { KeyedData } from "./keyed_data.ts";
+import { type StoreRules, storeRules } from "./rules.ts";
+
+/** What flushes ask of their box. */
+export interface FlushDuties {
+  /** The data of the agents that have a store. */
+  stored(): ReadonlyMap<KeyedData, AgentId>;
+  /** Begins a transaction. Calls `done` when it is durable, or with the reason if it must be tried again. */
+  write(store: Store, changes: readonly Change[], done: (refusal?: string) => void): void;
+  /** Calls `act` between two steps, after this time or a little more, unless the box has ended. */
+  after(ms: number, act: () => void): void;
+  /** Steps the host if mail has waited for a store. */
+  resume(): void;
+  note(note: Note): void;
+}
+
+/** What flushes need of the commit path. */
+interface FlushPath {
+  /** How many writes the journal has got, and how many of them are synced. */
+  written(): number;
+  synced(): number;
+  /** A flush has ended. */
+  ended(): void;
+}
+
+export interface FlushOptions {
+  readonly rules: StoreRules;
+  /** How many characters of entities are encoded in one slice. */
+  readonly sliceLength: number;
+  /** How long a change waits at least if no flush is due; never flushed for that reason, if Infinity. */
+  readonly idleMs: number;
+  /** How long a refused transaction waits. */
+  readonly retryMs: number;
+}
+
+export const flushDefaults: FlushOptions = {
+  rules: storeRules,
+  sliceLength: 200_000,
+  idleMs: 1000,
+  retryMs: 1000,
+};
+
+/** Each of these many characters in a flush lets the next changes wait for `idleMs` longer. */
+const idleLength = 1_000_000;
+
+interface Flush {
+  readonly agent: AgentId;
+  /** How many writes of the journal it follows from. */
+  readonly writes: number;
+  /** Set while it waits for the journal. */
+  transaction: readonly Change[] | undefined;
+  length: number;
+}
+
+/** What waits until some stores have had so many flushes. */
+interface Waiter {
+  readonly needs: readonly (readonly [data: KeyedData, agent: AgentId, flushes: number])[];
+  readonly done: () => void;
+}
+
+export class Flushes {
+  readonly #duties: FlushDuties;
+  readonly #options: FlushOptions;
+  readonly #path: FlushPath;
+  readonly #flushes = new Map<KeyedData, Flush>();
+  /** The data whose changes will be flushed when they have waited long enough. */
+  readonly #timed = new Set<KeyedData>();
+  /** The characters in the last flush of each. */
+  readonly #lengths = new WeakMap<KeyedData, number>();
+  #waiters: Waiter[] = [];
+
+  constructor(
+    duties: FlushDuties,
+    options: FlushOptions,
+    path: FlushPath,
+  ) {
+    this.#duties = duties;
+    this.#options = options;
+    this.#path = path;
+  }
+
+  /** The data that are being flushed, or that a snapshot waits for. Their agents may have ended. */
+  get busy(): KeyedData[] {
+    const awaited = this.#waiters.flatMap(({ needs }) => needs.map(([data]) => data));
+    return [...this.#flushes.keys(), ...awaited];
+  }
+
+  /** Whether the store of an agent that has ended may still change. No other agent may open it then. */
+  get hasOrphans(): boolean {
+    return this.busy.some((data) => !this.#duties.stored().has(data));
+  }
+
+  /** Begins the flushes that are due, and writes those that the journal has caught up with. */
+  goOn(): void {
+    if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;
+    for (const [data, agent] of this.#duties.stored()) {
+      if (this.#flushes.has(data)) continue;
+      if (data.load >= 1) this.#begin(data, agent);
+      else if (data.isChanged) this.#flushLater(data, agent);
+    }
+    for (const [data, agent, flushes] of this.#waiters.flatMap(({ needs }) => needs)) {
+      if (data.begun < flushes && !this.#flushes.has(data)) this.#begin(data, agent);
+    }
+    for (const [data, flush] of this.#flushes) this.#writeIfSynced(data, flush);
+  }
+
+  /** Calls `done` once the stores have all changes so far, which may be at once. */
+  flushAll(done: () => void): void {
+    const needs = [...this.#duties.stored()]
+      .map(([data, agent]) => [data, agent, data.begun + Number(data.isChanged)] as const)
+      .filter(([data, , flushes]) => data.flushed < flushes);
+    if (needs.length === 0) return done();
+    this.#waiters.push({ needs, done });
+    this.goOn();
+  }
+
+  #flushLater(data: KeyedData, agent: AgentId): void {
+    const { idleMs } = this.#options;
+    if (idleMs === Infinity || this.#timed.has(data)) return;
+    this.#timed.add(data);
+    const { begun } = data;
+    this.#duties.after(idleMs * (1 + (this.#lengths.get(data) ?? 0) / idleLength), () => {
+      this.#timed.delete(data);
+      if (data.begun === begun && this.#duties.stored().has(data)) this.#begin(data, agent);
+      this.goOn();
+    });
+  }
+
+  #begin(data: KeyedData, agent: AgentId): void {
+    const flush: Flush = { agent, writes: this.#path.written(), transaction: undefined, length: 0 };
+    this.#flushes.set(data, flush);
+    const encoding = data.beginFlush();
+    const encodeSlice = (): void => {
+      for (const end = flush.length + this.#options.sliceLength; flush.length < end;) {
+        const next = encoding.next();
+        if (!next.done) flush.length += next.value;
+        else {
+          flush.transaction = next.value;
+          return this.#writeIfSynced(data, flush);
+        }
+      }
+      this.#duties.after(0, encodeSlice);
+    };
+    this.#duties.after(0, encodeSlice);
+  }
+
+  #writeIfSynced(data: KeyedData, flush: Flush): void {
+    const { rules } = this.#options;
+    const { transaction, writes } = flush;
+    if (transaction === undefined || !rules.mayFlush(writes, this.#path.synced())) return;
+    flush.transaction = undefined;
+    this.#write(data, flush, rules.transactionsOf(transaction));
+  }
+
+  #write(data: KeyedData, flush: Flush, transactions: readonly (readonly Change[])[]): void {
+    const [first, ...rest] = transactions;
+    if (first === undefined) return this.#end(data, flush);
+    this.#duties.write(data.store, first, (why) => {
+      if (why !== undefined && why !== data.refusal) {
+        this.#duties.note({ agent: flush.agent, event: "store.refused", detail: why });
+      }
+      data.refusal = why;
+      if (why === undefined) this.#write(data, flush, rest);
+      else this.#duties.after(this.#options.retryMs, () => this.#write(data, flush, transactions));
+    });
+  }
+
+  #end(data: KeyedData, { length }: Flush): void {
+    data.endFlush();
+    this.#flushes.delete(data);
+    this.#lengths.set(data, length);
+    const isMet = ({ needs }: Waiter) => needs.every(([each, , count]) => each.flushed >= count);
+    const { met = [], unmet = [] } = Object.groupBy(
+      this.#waiters,
+      (each) => isMet(each) ? "met" : "unmet",
+    );
+    this.#waiters = unmet;
+    for (const { done } of met) done();
+    this.#path.ended();
+    this.#duties.resume();
+  }
+}

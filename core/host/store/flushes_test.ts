@@ -1,0 +1,134 @@
+import { assertEquals } from "@std/assert";
+import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { type CommitDuties, CommitPath, compactBytesWithStores } from "../commit.ts";
+
+/** A commit path whose disk and timers wait for the test. */
+function bench() {
+  const agent = new Accounts(accountOf(), { rows: 3 });
+  const { data } = agent;
+  const log: string[] = [];
+  const timers: [ms: number, act: () => void][] = [];
+  const writes: ((refusal?: string) => void)[] = [];
+  const journal = { bytesSinceSnapshot: 0, snapshotBytes: 0 };
+  const stored = new Map(agent.host.stored);
+  const duties = {
+    journal,
+    append() {},
+    sync() {},
+    note: ({ event, detail }) => log.push(`${event} ${detail}`),
+    compact: () => log.push("compact"),
+    flushing: {
+      stored: () => stored,
+      write(store, changes, done) {
+        log.push(`write ${changes.filter(([table]) => table === "entity").map(([, key]) => key)}`);
+        writes.push((refusal) => (refusal ?? store.commit(changes), done(refusal)));
+      },
+      after: (ms, act) => timers.push([ms, act]),
+      resume: () => log.push("resume"),
+    },
+  } satisfies Partial<CommitDuties>;
+  const path = new CommitPath(duties as unknown as CommitDuties, {
+    compactBytes: 1e9,
+    flushes: { sliceLength: 1 },
+  });
+  const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
+  return {
+    agent,
+    data,
+    path,
+    journal,
+    stored,
+    change(...keys: string[]) {
+      for (const key of keys) agent.act(key, "note:1");
+      path.take({ ...nothing, appends: [{ agent: "agent" as never, record: "" }] });
+    },
+    /** Runs the timers up to this length, and returns the log since the last call. */
+    pass(ms = 0) {
+      for (let at; (at = timers.findIndex(([each]) => each <= ms)) >= 0;) {
+        timers.splice(at, 1)[0][1]();
+      }
+      return log.splice(0);
+    },
+    endWrite: (refusal?: string) => writes.shift()?.(refusal),
+  };
+}
+
+Deno.test("a flush is written once the journal has synced its records, and has none of the later ones", () => {
+  const { agent, data, path, change, pass, endWrite } = bench();
+  change("a", "b", "c");
+  change("a", "d");
+  assertEquals(pass(), []);
+  path.synced();
+  assertEquals(pass(), ["write a,b,c"]);
+  endWrite();
+  assertEquals([pass(), data.flushed], [["resume"], 1]);
+  assertEquals([JSON.parse(data.store.get("entity", "a") ?? "").state.notes, agent.notesOf("a")], [[
+    "1",
+  ], ["1", "1"]]);
+});
+
+Deno.test("a few changes are flushed after a while, and nothing is flushed without any", () => {
+  const { path, change, pass, endWrite } = bench();
+  change("a");
+  path.synced();
+  assertEquals([pass(999), pass(1000)], [[], ["write a"]]);
+  endWrite();
+  assertEquals(pass(9999), ["resume"]);
+  // The last flush was not empty, so the next one waits longer.
+  change("b");
+  path.synced();
+  assertEquals([pass(1000), pass(1001)], [[], ["write b"]]);
+});
+
+Deno.test("a refused transaction is tried again, and noted once", () => {
+  const { agent, path, change, pass, endWrite } = bench();
+  change("a", "b", "c");
+  path.synced();
+  pass();
+  endWrite("no room");
+  assertEquals([pass(), pass(1000)], [["store.refused no room"], ["write a,b,c"]]);
+  endWrite("no room");
+  assertEquals([pass(1000), agent.status?.["ovid.store"]], [["write a,b,c"], "no room"]);
+  endWrite();
+  assertEquals(agent.status?.["ovid.store"], undefined);
+});
+
+Deno.test("flushAll() waits for all changes so far, also of an agent that ends meanwhile", () => {
+  const { data, path, stored, change, pass, endWrite } = bench();
+  let count = 0;
+  path.flushAll(() => count++);
+  change("a", "b", "c");
+  path.synced();
+  change("d");
+  path.synced();
+  path.flushAll(() => count++);
+  stored.clear();
+  assertEquals([pass(), path.hasOrphans, path.storesInUse], [
+    ["write a,b,c"],
+    true,
+    new Set([data.store.name]),
+  ]);
+  endWrite();
+  assertEquals([count, pass()], [1, ["resume", "write d"]]);
+  endWrite();
+  assertEquals([count, path.hasOrphans, path.storesInUse], [2, false, new Set()]);
+});
+
+Deno.test("a snapshot is due early while a store has no name, and at once if it has imported data", () => {
+  const { agent, data, path, journal, change, pass } = bench();
+  const isDue = () => (change("a"), path.synced(), pass().includes("compact"));
+  Object.assign(journal, { bytesSinceSnapshot: compactBytesWithStores - 1, snapshotBytes: 1e8 });
+  assertEquals(isDue(), false);
+  journal.bytesSinceSnapshot++;
+  assertEquals([isDue(), path.storesNamed], [true, new Set()]);
+  agent.host.capture();
+  assertEquals(path.storesNamed, new Set([data.store.name]));
+  path.compacted(true);
+  assertEquals(isDue(), false);
+  Object.assign(data, { isNamed: false, isImported: true });
+  journal.bytesSinceSnapshot = 0;
+  assertEquals(isDue(), true);
+  // Not again and again, if that fails.
+  path.compacted(false);
+  assertEquals(isDue(), false);
+});

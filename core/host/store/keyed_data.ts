@@ -1,0 +1,302 @@
+// The data of an agent with `keyedBy` on a single box: a store, and the changes that it does not have yet.
+//
+// The journal stays the write-ahead log, and is all that a request waits for. Changes are written behind, many in one
+// transaction, together with their position: the number of the agent's records that they follow from. So a store always
+// has the state after some record, and a start applies only the later ones.
+
+import { decodeData, encodeData } from "../../data/data.ts";
+import { readJson } from "../../data/json.ts";
+import type { EntityRecord } from "../../entities.ts";
+import { assert } from "../../error.ts";
+import {
+  type Change,
+  isStoreError,
+  type Store,
+  storeError,
+  type StoreReader,
+} from "../../store.ts";
+import { type EntityCode, versionOfRow } from "../entity_row.ts";
+import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.ts";
+import { attrsInRecord, isAttrsRecord } from "../recorded_attrs.ts";
+import { arrivedRecord, isEntityRow, parseEntityRow } from "../row_records.ts";
+import { readRecord } from "../stored_state.ts";
+import { EntityCache } from "./entity_cache.ts";
+import { Rows } from "./rows.ts";
+import type { StoreLimits, StoreRules } from "./rules.ts";
+import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
+
+/** The version of the tables and of what their rows mean. */
+export const storeVersion = 1;
+
+/** The row that says what else a store has. */
+export interface Meta extends LedgerSummary {
+  readonly format: number;
+  readonly name: string;
+  readonly position: number;
+  readonly entities: number;
+  readonly versions: Versions;
+  /** The latest record of attrs. */
+  readonly attrs: string | undefined;
+  readonly isArriving: boolean;
+}
+
+/** The versions of the code that has written the rows of entities. */
+export interface Versions {
+  /** No row is older than this, and none is newer than `newest`. */
+  oldest: number;
+  newest: number;
+  /** The rows with lower keys have the newest version. */
+  sweptTo: string;
+}
+
+const metaKey = "state";
+
+/** @throws {OvidError} `store.corrupt` unless the store is the one of this name, in a format that this build reads. */
+export function readMeta(store: StoreReader, name: string): Meta {
+  const text = store.get("meta", metaKey);
+  if (text === undefined) throw storeError(name, "it is empty");
+  const meta = decodeData(text) as unknown as Meta;
+  if (meta.format > storeVersion) {
+    const why = `its format has version ${meta.format}, expected ${storeVersion}`;
+    throw storeError(name, `${why}. A newer version of Ovid wrote it; use that version`);
+  }
+  if (meta.name !== name) throw storeError(name, `it is a copy of "${meta.name}"`);
+  return meta;
+}
+
+export interface KeyedDataOptions {
+  readonly cacheMb: number;
+  readonly limits: StoreLimits;
+  readonly rules: StoreRules;
+}
+
+/** One who copies the data while they change. */
+export interface Follower {
+  /** Gets each record of a step that has not thrown. */
+  add(record: string): void;
+}
+
+/** @internal */
+export class KeyedData {
+  readonly store: Store;
+  readonly rows: Rows;
+  readonly entities: EntityCache;
+  readonly ledger: StoredLedger;
+  readonly versions: Versions;
+  readonly followers = new Set<Follower>();
+  /** How many records of the agent the data follow from. */
+  position: number;
+  /** The latest record of attrs. */
+  attrs: string | undefined;
+  /** Set while the data come from another place, and are not whole. */
+  isArriving: boolean;
+  /** Whether a snapshot names the store, or is about to. */
+  isNamed: boolean;
+  /** Set if the data came from a snapshot that has them whole. The next one should name the store instead. */
+  isImported = false;
+  /** How many flushes have begun, and how many the store has. */
+  begun = 0;
+  flushed = 0;
+  /** The latest damage that was found in the store. */
+  damage: string | undefined;
+  /** Why the store has refused the flush that is under way. */
+  refusal: string | undefined;
+  readonly #options: KeyedDataOptions;
+  /** The characters of the records since the last flush began. */
+  #recordsLength = 0;
+  #isChanged = false;
+  /** What takes back the changes of the handler that runs; undefined if none does. */
+  #undo: (() => void)[] | undefined;
+  readonly #undoes: (() => void)[] = [];
+  #before = { position: 0, attrs: undefined as string | undefined };
+
+  /** @param meta That of the store; undefined for a new one. */
+  constructor(store: Store, meta: Meta | undefined, code: EntityCode, options: KeyedDataOptions) {
+    const { version } = code.definition;
+    const { cacheMb, limits, rules } = this.#options = options;
+    const rows = this.rows = new Rows(store);
+    this.store = store;
+    this.entities = new EntityCache(code, { rows, rules, entitiesMax: limits.entities });
+    this.cacheMb = cacheMb;
+    this.entities.size = meta?.entities ?? 0;
+    this.ledger = new StoredLedger(rows, meta, (act) => this.#undo?.push(act));
+    this.versions = meta?.versions ?? { oldest: version, newest: version, sweptTo: "" };
+    this.position = meta?.position ?? 0;
+    this.attrs = meta?.attrs;
+    this.isArriving = meta?.isArriving ?? false;
+    this.isNamed = meta !== undefined;
+    this.#raiseVersion();
+  }
+
+  set cacheMb(megabytes: number) {
+    this.entities.lengthMax = megabytes * 1e6;
+  }
+
+  /** Whether nothing was ever stored. */
+  get isBlank(): boolean {
+    return this.position === 0 && !this.isImported;
+  }
+
+  /** A handler begins. Returns how often the store has been read so far. */
+  begin(): number {
+    this.#undo = this.#undoes;
+    this.#before.position = this.position;
+    this.#before.attrs = this.attrs;
+    return this.rows.reads;
+  }
+
+  /** The handler gets the state of an entity; undefined if that has none. */
+  enter(key: string): unknown {
+    this.#undo?.push(this.entities.undoing(key));
+    return this.entities.get(key);
+  }
+
+  /** The handler has returned. */
+  end(): void {
+    this.#undo = undefined;
+    while (this.#undoes.length > 0) this.#undoes.pop();
+    this.entities.trim();
+  }
+
+  /** The handler has thrown. */
+  rollBack(): void {
+    this.#undo = undefined;
+    while (this.#undoes.length > 0) this.#undoes.pop()?.();
+    this.position = this.#before.position;
+    this.attrs = this.#before.attrs;
+    this.entities.trim();
+  }
+
+  /** See {@linkcode EntityCache.apply}. */
+  apply(record: EntityRecord, text: string, initial?: unknown): void {
+    this.entities.apply(record, text, initial);
+    this.#count(text);
+  }
+
+  applyToLedger(record: LedgerRecord, text: string): void {
+    this.ledger.apply(record);
+    this.#count(text);
+  }
+
+  /** The agent has stored the attrs that it runs with. */
+  recordAttrs(text: string): void {
+    this.attrs = text;
+    this.#count(text);
+  }
+
+  /**
+   * Applies any record that was written earlier, or elsewhere.
+   *
+   * @param present The agent's attrs, as `given` in its grid and as their schema has `read` them.
+   * @throws {Error} if the code refuses it.
+   */
+  replay(text: string, present: { readonly given: unknown; readonly read: unknown }): void {
+    const { entities } = this;
+    const { definition, quick } = entities.code;
+    if (isAttrsRecord(text)) {
+      const attrs = attrsInRecord(definition, text, present.given, present.read);
+      if (text !== this.attrs) entities.recode({ definition, quick, attrs });
+      this.attrs = text;
+    } else if (isEntityRow(text)) this.put(...parseEntityRow(text));
+    else if (text === arrivedRecord) this.isArriving = false;
+    else if (isLedgerRecord(text)) this.ledger.apply(parseLedgerRecord(text));
+    else {
+      const record = readRecord(definition, quick, readJson(text)) as EntityRecord;
+      if (record.length === 1 || this.#canLoad(record[0])) entities.apply(record, text);
+      else entities.keep(record[0], text);
+      entities.trim();
+    }
+    this.#count(text);
+  }
+
+  /** Adds an entity that the data do not have, by its row. */
+  put(key: string, row: string): void {
+    this.entities.put(key, row, true);
+    this.versions.oldest = Math.min(this.versions.oldest, versionOfRow(row));
+  }
+
+  /** Goes on with other code, or other attrs. */
+  recode(code: EntityCode): void {
+    this.entities.recode(code);
+    this.#raiseVersion();
+  }
+
+  /** Something has changed that is no record. */
+  touch(): void {
+    this.#isChanged = true;
+  }
+
+  /** Whether the next flush has anything to write. */
+  get isChanged(): boolean {
+    return this.#isChanged || this.rows.count > 0 || this.entities.isChanged;
+  }
+
+  /** How much waits for the next flush: from 1 on that is due. */
+  get load(): number {
+    const { limits } = this.#options;
+    const { entities, rows } = this;
+    // One large entity is not written again with each of its changes.
+    const length = entities.changedLength - entities.largestLength + rows.length;
+    return Math.max(
+      (entities.changes + rows.count) / limits.rows,
+      this.#recordsLength / limits.recordsLength,
+      length / Math.max(entities.lengthMax / 2, limits.recordsLength),
+    );
+  }
+
+  /** Whether the agent must wait for its store. */
+  get isBehind(): boolean {
+    return this.begun > this.flushed && this.load >= 2;
+  }
+
+  /**
+   * Begins a flush of all changes so far. The result gives the length of each entity that it encodes, and then the
+   * transaction. The agent may go on meanwhile.
+   */
+  beginFlush(): Generator<number, Change[]> {
+    assert(this.#undo === undefined, "a flush begins between two handlers");
+    const { rows, entities, position, versions, attrs, isArriving, store: { name } } = this;
+    const own = { format: storeVersion, name, position, entities: entities.size };
+    const meta: Meta = { ...own, versions, attrs, isArriving, ...this.ledger.write() };
+    rows.set("meta", metaKey, encodeData(meta));
+    rows.beginFlush();
+    entities.beginFlush();
+    this.begun++;
+    this.#recordsLength = 0;
+    this.#isChanged = false;
+    return (function* () {
+      yield* entities.encode();
+      return rows.transaction;
+    })();
+  }
+
+  /** The store has the transaction. */
+  endFlush(): void {
+    this.rows.endFlush();
+    this.flushed++;
+  }
+
+  #count(record: string): void {
+    this.position++;
+    this.#recordsLength += record.length;
+    this.#isChanged = true;
+  }
+
+  #raiseVersion(): void {
+    const { version } = this.entities.code.definition;
+    if (version > this.versions.newest) {
+      Object.assign(this.versions, { newest: version, sweptTo: "" });
+    }
+  }
+
+  /** An entity that the code cannot upgrade does not keep the others from starting. */
+  #canLoad(key: string): boolean {
+    try {
+      this.entities.get(key);
+      return true;
+    } catch (error) {
+      if (isStoreError(error)) throw error;
+      return false;
+    }
+  }
+}

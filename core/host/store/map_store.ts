@@ -1,0 +1,67 @@
+// Stores in memory: those of the simulator, of a rig, and of a box without a disk.
+
+import type { AgentId } from "../../id.ts";
+import {
+  type Change,
+  rowsIn,
+  type Store,
+  storeError,
+  type Stores,
+  type StoreView,
+  type Table,
+} from "../../store.ts";
+import { SortedMap } from "./sorted_map.ts";
+
+export class MapStore implements Store {
+  readonly name: string;
+  readonly #tables = new Map<Table, SortedMap<string>>();
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  get(table: Table, key: string): string | undefined {
+    return this.#tables.get(table)?.get(key);
+  }
+
+  keys(table: Table, from: string, limit: number): string[] {
+    return this.#tables.get(table)?.keys(from, limit) ?? [];
+  }
+
+  commit(changes: Iterable<Change>): void {
+    for (const [table, key, value] of changes) {
+      const rows = this.#tables.getOrInsertComputed(table, () => new SortedMap());
+      if (value === null) rows.delete(key);
+      else rows.set(key, value);
+    }
+  }
+}
+
+/** @internal */
+export class MapStores implements Stores {
+  readonly #stores = new Map<string, MapStore>();
+  #count = 0;
+
+  create(agent: AgentId): Store {
+    const store = new MapStore(`${agent} ${++this.#count}`);
+    this.#stores.set(store.name, store);
+    return store;
+  }
+
+  open(name: string): Store {
+    const store = this.#stores.get(name);
+    if (store === undefined) throw storeError(name, "it is missing");
+    return store;
+  }
+
+  view(name: string): StoreView {
+    const copy = new MapStore(name);
+    copy.commit(rowsIn(this.open(name)));
+    return Object.assign(copy, { close() {} });
+  }
+
+  /** Deletes all other stores. */
+  keepOnly(names: ReadonlySet<string>): void {
+    for (const name of this.#stores.keys()) if (!names.has(name)) this.#stores.delete(name);
+  }
+}

@@ -1,0 +1,235 @@
+// Builds the data of an agent with `keyedBy` from what its journal holds, in bounded memory. That begins with one of:
+//
+//   a checkpoint     It names the store. Only the records that the store lacks are applied.
+//   a whole state    Of an earlier release, or of a place without a store. It moves into a new store.
+//   an arrival       The rows of another place, as records.
+//   nothing          All records go into a new store.
+//
+// A new store counts only once a snapshot names it. So a crash on the way leaves the old data as they were.
+
+import type { Data } from "../../data/data.ts";
+import { readPieces } from "../../data/reader.ts";
+import { fieldsOf } from "../../data/record.ts";
+import type { Entities } from "../../entities.ts";
+import type { DurableImage } from "../../envelope.ts";
+import type { AgentId } from "../../id.ts";
+import { isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
+import type { KeyedAnswer } from "../answer_table.ts";
+import { type EntityCode, formatRow, loadEntity, parseRow } from "../entity_row.ts";
+import { type Checkpoint, checkpointOf, countRecords, piecesOf, recordsOf } from "../image.ts";
+import { ledgerField, ledgerOf, ownField, ownOf, type Work } from "../ledger.ts";
+import { attrsInRecord, firstAttrsRecord } from "../recorded_attrs.ts";
+import { isArriving, parseArriving } from "../row_records.ts";
+import { recordError, requireUpgradable, upgraded } from "../stored_state.ts";
+import { entityKeysIn } from "./entity_cache.ts";
+import { KeyedData, type KeyedDataOptions, readMeta } from "./keyed_data.ts";
+
+export interface OpenOptions extends KeyedDataOptions {
+  readonly agent: AgentId;
+  readonly stores: Stores;
+  readonly code: EntityCode;
+  /** The agent's attrs, before their schema has read them. */
+  readonly given: unknown;
+}
+
+const recordsAtOnce = 16;
+
+/** How many entities a start tries, to see whether the code fits the data at all. */
+const sampleSize = 16;
+
+/**
+ * Pauses, since that can take long.
+ *
+ * @throws {Error} that says what cannot be read.
+ */
+export function* openData(
+  image: DurableImage | undefined,
+  options: OpenOptions,
+): Generator<void, KeyedData> {
+  const { agent, stores, code, given } = options;
+  const checkpoint = checkpointOf(image);
+  const store = checkpoint === undefined ? stores.create(agent) : stores.open(checkpoint.name);
+  const meta = checkpoint && readMeta(store, checkpoint.name);
+  // The first attrs also count for the records before them, which an earlier release has written.
+  const first = meta?.attrs ?? firstAttrsRecord(code.definition, recordsOf(image));
+  const attrs = attrsInRecord(code.definition, first, given, code.attrs);
+  const data = new KeyedData(store, meta, { ...code, attrs }, options);
+  const count = countRecords(image);
+  const stored = checkpoint === undefined ? 0 : countStored(checkpoint, data.position, count);
+  if (checkpoint === undefined) yield* importBase(data, image);
+  requireFit(data, data.entities.code, "any");
+  let index = 0;
+  for (const record of stored < count ? recordsOf(image) : []) {
+    if (index++ % recordsAtOnce === 0) yield;
+    if (index <= stored) continue;
+    try {
+      replayInto(data, record, options);
+    } catch (error) {
+      throw isStoreError(error) ? error : recordError(index, count, error);
+    }
+    flushIfDue(data);
+  }
+  if (data.entities.code.attrs !== code.attrs) data.recode(code);
+  return data;
+}
+
+/** Applies a record of a journal, or of another place. */
+export function replayInto(
+  data: KeyedData,
+  record: string,
+  { code, given }: Pick<OpenOptions, "code" | "given">,
+): void {
+  if (!isArriving(record)) return data.replay(record, { given, read: code.attrs });
+  importState(data, parseArriving(record), code.definition.version);
+  data.isArriving = true;
+  data.position++;
+}
+
+/** How many of the journal's records the store has. */
+function countStored({ name, position }: Checkpoint, stored: number, count: number): number {
+  if (stored >= position && stored <= position + count) return stored - position;
+  const why = stored < position ? "is older than the journal" : "is newer than the journal";
+  const expected = `expected ${position} to ${position + count}`;
+  throw storeError(name, `it ${why}: it has the agent's first ${stored} records, ${expected}`);
+}
+
+/** @throws {OvidError} `store.corrupt` unless the store of an image has a state that its records go on from. */
+export function requireInStep(image: DurableImage, store: StoreReader): void {
+  const checkpoint = checkpointOf(image);
+  if (checkpoint === undefined) return;
+  countStored(checkpoint, readMeta(store, checkpoint.name).position, countRecords(image));
+}
+
+/** All that a start reads is synced, and the box does not serve yet. */
+function flushIfDue(data: KeyedData): void {
+  if (data.load < 1) return;
+  const flush = data.beginFlush();
+  let step = flush.next();
+  while (!step.done) step = flush.next();
+  data.store.commit(step.value);
+  data.endFlush();
+}
+
+function* importBase(data: KeyedData, image: DurableImage | undefined): Generator<void, void> {
+  if (image?.snapshot === undefined) {
+    if (image?.copy !== undefined) importState(data, image.copy.durable, image.copy.version);
+    return;
+  }
+  const { version } = image.snapshot;
+  requireUpgradable(data.entities.code.definition, version);
+  // An object that two entities share can be found only in the whole state.
+  const isTree = !(yield* hasText(piecesOf(image), '"same":['));
+  const take = (path: string, part: Map<Data, Data>) => {
+    if (!importPart(data, path, part, version)) return;
+    part.clear();
+    flushIfDue(data);
+  };
+  const rest = yield* readPieces(piecesOf(image), isTree ? take : undefined);
+  const own = ownOf(rest);
+  // Not all at once, which would need their rows in memory too.
+  for (const entry of own instanceof Map ? own : []) {
+    take("", new Map([entry]));
+    (own as Entities).delete(entry[0]);
+    yield;
+  }
+  importState(data, rest, version);
+}
+
+function* hasText(pieces: Iterable<string>, text: string): Generator<void, boolean> {
+  let end = "";
+  for (const piece of pieces) {
+    if (piece.includes(text) || (end + piece.slice(0, text.length)).includes(text)) return true;
+    end = (end + piece.slice(-text.length)).slice(-text.length);
+    yield;
+  }
+  return false;
+}
+
+/** Takes the entries so far of a Map within a stored state. Returns whether they have rows of their own. */
+function importPart(
+  data: KeyedData,
+  path: string,
+  part: Map<Data, Data>,
+  version: number,
+): boolean {
+  const entries = part as Map<string, unknown>;
+  const apply = data.ledger.apply.bind(data.ledger);
+  if (path === "" || path === ownField) {
+    for (const [key, state] of entries) data.put(key, formatRow({ version, state }));
+  } else if (path === `${ledgerField} work`) {
+    for (const [id, work] of entries) apply(["begun", id, work as Work]);
+  } else if (path.startsWith(`${ledgerField} answers keys `)) {
+    for (const [name, [digest, answer]] of entries as Map<string, KeyedAnswer>) {
+      const isOlder = path.endsWith("older");
+      apply(
+        isOlder ? ["older", name, digest, answer] : ["served", "keys", name, digest, 0, 0, answer],
+      );
+    }
+  } else return false;
+  data.isImported ||= entries.size > 0;
+  return true;
+}
+
+/** Takes over a whole stored state. */
+function importState(data: KeyedData, stored: Data, version: number): void {
+  const { definition, attrs } = data.entities.code;
+  const [own, ledger] = [ownOf(stored), ledgerOf(stored)];
+  // It throws, and says what is wrong with data that were written without keyedBy.
+  if (!(own instanceof Map)) upgraded(definition, stored, version, attrs);
+  requireUpgradable(definition, version);
+  for (const [key, state] of own as Entities) {
+    if (version === definition.version) data.entities.import(key, state);
+    else data.put(key, formatRow({ version, state }));
+  }
+  if (ledger !== undefined) data.ledger.import(ledger);
+  if (data.entities.size === 0 && ledger === undefined) return;
+  data.isImported = true;
+  data.touch();
+}
+
+/**
+ * Tries some code on the entities, and changes nothing.
+ *
+ * @param wanted `any`: it must read one of the first few. `each`: it must read each of the first `limit`.
+ * @throws {Error} if it cannot.
+ */
+export function requireFit(
+  data: KeyedData,
+  code: EntityCode,
+  wanted: "any" | "each",
+  limit = sampleSize,
+): void {
+  const { definition } = code;
+  const { oldest, newest } = data.versions;
+  if (data.entities.size === 0) return;
+  if (newest > definition.version) requireUpgradable(definition, newest);
+  requireUpgradable(definition, oldest);
+  let [misfit, hasFit]: [{ readonly error: unknown } | undefined, boolean] = [undefined, false];
+  for (const key of entityKeysIn(data.entities).take(limit)) {
+    try {
+      const row = data.entities.rowOf(key) ?? "";
+      if (wanted === "each") loadEntity(code, key, row);
+      if (!hasFit) requireShape(code, key, row);
+      hasFit = true;
+      if (wanted === "any") return;
+    } catch (error) {
+      if (wanted === "each" && !(error instanceof ShapeError)) throw error;
+      misfit ??= { error };
+    }
+  }
+  if (!hasFit && misfit !== undefined) throw misfit.error;
+}
+
+/** A state lacks what a new one has. That may be right for some entities, so it counts only if it holds for all. */
+class ShapeError extends Error {}
+
+function requireShape(code: EntityCode, key: string, text: string): void {
+  loadEntity(code, key, text);
+  const row = parseRow(text);
+  if (!("state" in row)) return;
+  try {
+    upgraded(code.definition, new Map([[key, row.state as Data]]), row.version, code.attrs);
+  } catch (error) {
+    throw new ShapeError(String(fieldsOf(error).message), { cause: error });
+  }
+}

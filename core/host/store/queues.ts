@@ -1,0 +1,58 @@
+// The index of pending work in a store. Each piece of work is in one queue, under the key `QUEUE ORDER ID`:
+//
+//   alarm set       alarms, by the time at which they are due
+//   alarm failed    those whose handlers have thrown, so that they delay no others
+//   new NAME        activities that have not failed, by the time at which they began
+//   failed NAME     the other activities, by the time of their next attempt
+//   question TO     durable questions to an agent, by their numbers
+//
+// So no queue waits for another, and nothing reads further than the work that is due.
+
+import { rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
+import type { Work } from "../ledger.ts";
+
+export const alarmQueues = ["alarm set", "alarm failed"] as const;
+
+export const activityQueues = (name: string): readonly [fresh: string, failed: string] => [
+  `new ${name}`,
+  `failed ${name}`,
+];
+
+export const questionQueue = (to: string): string => `question ${to}`;
+
+export function queueOf(work: Work): string {
+  if (work.kind === "question") return questionQueue(work.to);
+  const queues = work.kind === "alarm" ? alarmQueues : activityQueues(work.name);
+  return queues[work.error === undefined ? 0 : 1];
+}
+
+/** The kind of the work in a queue, and for activities their name. */
+export function parseQueue(queue: string): { readonly kind: Work["kind"]; readonly name: string } {
+  const [first, name = ""] = queue.split(" ");
+  return { kind: first === "alarm" || first === "question" ? first : "activity", name };
+}
+
+/** What the keys of a queue begin with. */
+export const prefixOf = (queue: string): string => rowKeyOf(`${queue} `);
+
+function orderOf(work: Work): number {
+  if (work.kind === "question") return work.number;
+  const at = work.kind === "activity" && work.error === undefined ? work.since : work.at;
+  return Math.min(Math.max(0, Math.floor(at)), Number.MAX_SAFE_INTEGER);
+}
+
+export function queueKeyOf(id: string, work: Work): string {
+  return `${prefixOf(queueOf(work))}${sortable(orderOf(work))} ${rowKeyOf(id)}`;
+}
+
+export interface Queued {
+  readonly key: string;
+  readonly order: number;
+  readonly id: string;
+}
+
+export function parseQueueKey(key: string): Queued {
+  const from = key.indexOf(" ", key.indexOf(" ") + 1) + 1;
+  const to = key.indexOf(" ", from);
+  return { key, order: Number(key.slice(from, to)), id: textOfRowKey(key.slice(to + 1)) };
+}

@@ -1,0 +1,112 @@
+// The rows of a store as its agent sees them: with the changes that the store does not have yet.
+
+import { assert } from "../../error.ts";
+import { type Change, keyAfter, type StoreReader, type Table } from "../../store.ts";
+import { SortedMap } from "./sorted_map.ts";
+
+/** Changed rows by their tables; null for a deleted one. */
+type Changes = Map<Table, SortedMap<string | null>>;
+
+/** Lists keys in order. */
+export type KeySource = (from: string, limit: number) => string[];
+
+export class Rows implements StoreReader {
+  readonly #store: StoreReader;
+  /** The changes for the next flush, and those of the flush that is under way. */
+  #next: Changes = new Map();
+  #flushing: Changes | undefined;
+  /** How many rows wait for the next flush, and about how many characters they have. */
+  count = 0;
+  length = 0;
+
+  constructor(store: StoreReader) {
+    this.#store = store;
+  }
+
+  /** How often the store was read. */
+  reads = 0;
+
+  get(table: Table, key: string): string | undefined {
+    const changed = this.#changed(table, key);
+    if (changed !== undefined) return changed ?? undefined;
+    this.reads++;
+    return this.#store.get(table, key);
+  }
+
+  keys(table: Table, from: string, limit: number): string[] {
+    const sources: KeySource[] = [
+      (from, limit) => (this.reads++, this.#store.keys(table, from, limit)),
+      (from, limit) => this.#flushing?.get(table)?.keys(from, limit) ?? [],
+      (from, limit) => this.#next.get(table)?.keys(from, limit) ?? [],
+    ];
+    return mergeKeys(sources, from, limit, (key) => this.#changed(table, key) !== null);
+  }
+
+  /** Changes a row for the next flush. */
+  set(table: Table, key: string, value: string | null): void {
+    const rows = tableIn(this.#next, table);
+    if (rows.get(key) === undefined) this.count++;
+    this.length += key.length + (value?.length ?? 0);
+    rows.set(key, value);
+  }
+
+  /** Changes a row for the flush that has begun. It must not have changed since that began. */
+  setFlushing(table: Table, key: string, value: string | null): void {
+    assert(this.#flushing !== undefined, "a flush has begun");
+    tableIn(this.#flushing, table).set(key, value);
+  }
+
+  /** Later changes belong to the next flush. */
+  beginFlush(): void {
+    assert(this.#flushing === undefined, "one flush at a time");
+    this.#flushing = this.#next;
+    this.#next = new Map();
+    this.count = this.length = 0;
+  }
+
+  /** The changes of the flush that has begun. */
+  get transaction(): Change[] {
+    const changes: Change[] = [];
+    for (const [table, rows] of this.#flushing ?? []) {
+      for (const [key, value] of rows.entries()) changes.push([table, key, value]);
+    }
+    return changes;
+  }
+
+  /** The store has the transaction. */
+  endFlush(): void {
+    this.#flushing = undefined;
+  }
+
+  #changed(table: Table, key: string): string | null | undefined {
+    const next = this.#next.get(table)?.get(key);
+    return next !== undefined ? next : this.#flushing?.get(table)?.get(key);
+  }
+}
+
+function tableIn(changes: Changes, table: Table): SortedMap<string | null> {
+  return changes.getOrInsertComputed(table, () => new SortedMap());
+}
+
+const pageMax = 1024;
+
+/** The first keys of all sources that count, each once. */
+export function mergeKeys(
+  sources: readonly KeySource[],
+  from: string,
+  limit: number,
+  counts: (key: string) => boolean,
+): string[] {
+  const found: string[] = [];
+  for (let size = limit;; size = Math.min(4 * size, Math.max(limit, pageMax))) {
+    const pages = sources.map((source) => source(from, size));
+    // Beyond the end of a full page, its source may have further keys.
+    const [end] = pages.flatMap((page) => page[size - 1] ?? []).sort();
+    for (const key of [...new Set(pages.flat())].sort()) {
+      if (end !== undefined && key > end) break;
+      if (counts(key) && found.push(key) === limit) return found;
+    }
+    if (end === undefined) return found;
+    from = keyAfter(end);
+  }
+}

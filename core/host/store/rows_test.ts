@@ -1,0 +1,52 @@
+import { assertEquals } from "@std/assert";
+import { testSeed } from "../../../tests/rigs/seed.ts";
+import { randomInteger, seededRandom } from "../../random.ts";
+import { MapStore } from "./map_store.ts";
+import { Rows } from "./rows.ts";
+
+Deno.test("Rows: reads see all changes, whether they wait, are being flushed, or are in the store", () => {
+  const random = seededRandom(BigInt(testSeed));
+  const draw = (below: number) => randomInteger(random, 0, below - 1);
+  const store = new MapStore("store");
+  const rows = new Rows(store);
+  const model = new Map<string, string>();
+  let isFlushing = false;
+  for (let round = 0; round < 600; round++) {
+    // Long runs of deleted keys too, which a scan has to get past.
+    const [first, deletes] = [draw(400), draw(2) === 0];
+    for (let at = first; at < first + draw(draw(4) === 0 ? 150 : 4); at++) {
+      const key = String(at).padStart(3, "0");
+      rows.set("queue", key, deletes ? null : String(round));
+      if (deletes) model.delete(key);
+      else model.set(key, String(round));
+    }
+    if (draw(5) === 0) {
+      if (!isFlushing) rows.beginFlush();
+      else {
+        store.commit(rows.transaction);
+        rows.endFlush();
+      }
+      isFlushing = !isFlushing;
+    }
+    const [from, limit] = [String(draw(400)).padStart(3, "0"), 1 + draw(8)];
+    assertEquals(
+      rows.keys("queue", from, limit),
+      [...model.keys()].sort().filter((key) => key >= from).slice(0, limit),
+    );
+    assertEquals(rows.get("queue", from), model.get(from));
+  }
+});
+
+Deno.test("Rows: counts what waits for the next flush, and the reads of the store", () => {
+  const rows = new Rows(new MapStore("store"));
+  rows.set("work", "a", "12");
+  rows.set("work", "a", null);
+  rows.set("queue", "a", "");
+  assertEquals([rows.count, rows.length], [2, 5]);
+  rows.get("work", "a");
+  rows.get("work", "b");
+  rows.keys("work", "", 9);
+  assertEquals(rows.reads, 2);
+  rows.beginFlush();
+  assertEquals([rows.count, rows.length], [0, 0]);
+});

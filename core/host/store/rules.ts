@@ -1,0 +1,46 @@
+// The limits of an agent's cache and of its flushes, and the rules that a test can break.
+
+import type { Change } from "../../store.ts";
+
+/** The size of an agent's cache if its grid sets none, in millions of characters of its entities' text. */
+export const cacheMbDefault = 32;
+
+/**
+ * When changes are flushed. With twice as much waiting, the agent takes no mail until the store has caught up.
+ *
+ * @internal
+ */
+export interface StoreLimits {
+  /** How many entities the cache may have. */
+  readonly entities: number;
+  /** How many rows may change before a flush. */
+  readonly rows: number;
+  /** How many characters of records may be appended before a flush. A start has to apply them again. */
+  readonly recordsLength: number;
+}
+
+export const storeLimits: StoreLimits = {
+  entities: Infinity,
+  rows: 4096,
+  recordsLength: 6_000_000,
+};
+
+/**
+ * The rules of a store. A test can break one to check that the error is noticed.
+ *
+ * @internal
+ */
+export interface StoreRules {
+  /** Whether what follows from `writes` writes of the journal may go to a store when `synced` are synced. */
+  mayFlush(writes: number, synced: number): boolean;
+  /** The transactions by which a flush is written. */
+  transactionsOf(changes: readonly Change[]): (readonly Change[])[];
+  /** Whether nothing need be kept of an entity that leaves the cache. */
+  mayForget(isChanged: boolean): boolean;
+}
+
+export const storeRules: StoreRules = {
+  mayFlush: (writes, synced) => writes <= synced,
+  transactionsOf: (changes) => [changes],
+  mayForget: (isChanged) => !isChanged,
+};

@@ -1,0 +1,225 @@
+// The ledger of an agent whose data are in a store. Its idempotency keys and its pending work are only in rows. Its
+// sessions have a limit, so they stay in memory, and are written to rows when they have changed.
+
+import { decodeData, encodeData } from "../../data/data.ts";
+import { readJson } from "../../data/json.ts";
+import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
+import { applyToAnswers, findSession, type KeyedAnswer, type Session } from "../answer_table.ts";
+import {
+  applyToLedger,
+  delayed,
+  type Ledger,
+  type LedgerRecord,
+  newLedger,
+  type Work,
+} from "../ledger.ts";
+import { queueKeyOf, queueOf } from "./queues.ts";
+import type { Rows } from "./rows.ts";
+
+/** What the row of the store's own state has of a ledger. */
+export interface LedgerSummary {
+  /** Without anything that has rows of its own; undefined if the agent has no ledger. */
+  readonly ledger: Ledger | undefined;
+  /** The numbers of the recent generations. */
+  readonly generations: { keys: number; sessions: number };
+  /** How much work each queue has, if any. */
+  readonly queues: Map<string, number>;
+}
+
+type SessionRow = Session & { readonly generation: number };
+
+export class StoredLedger {
+  /** Its Maps of idempotency keys and of work are empty. */
+  ledger: Ledger | undefined;
+  readonly generations: LedgerSummary["generations"];
+  readonly queues: Map<string, number>;
+  /** The work that has changed, also if that was taken back, as it last was. Undefined while the agent has no agenda. */
+  touched: [id: string, work: Work][] | undefined;
+  /** Counts the changes of idempotency keys and of work. */
+  revision = 0;
+  readonly #rows: Rows;
+  /** Whether the older generation has any idempotency key; undefined if that is not known. */
+  #hasOlder: boolean | undefined;
+  /** Gets what takes back each change. */
+  readonly #undo: (act: () => void) => void;
+  /** The names of the sessions that have changed since the last flush. */
+  readonly #changed = { sessions: new Set<string>(), peers: new Set<string>() };
+
+  constructor(rows: Rows, summary: LedgerSummary | undefined, undo: (act: () => void) => void) {
+    this.#rows = rows;
+    this.#undo = undo;
+    this.ledger = summary?.ledger;
+    this.generations = summary?.generations ?? { keys: 1, sessions: 1 };
+    this.queues = summary?.queues ?? new Map();
+    if (this.ledger === undefined) return;
+    const { sessions: { recent, older }, peers } = this.ledger.answers;
+    for (const key of keysIn(rows, "session")) {
+      const row = decodeData(rows.get("session", key) ?? "") as unknown as SessionRow;
+      const { generation, ...session } = row;
+      const isRecent = generation === this.generations.sessions;
+      const into = key.startsWith("peers ") ? peers : isRecent ? recent : older;
+      into.set(textOfRowKey(key.slice(key.indexOf(" ") + 1)), session);
+    }
+  }
+
+  findKey(name: string): KeyedAnswer | undefined {
+    return this.#findKey(name)?.[1];
+  }
+
+  findWork(id: string): Work | undefined {
+    const text = this.queues.size === 0 ? undefined : this.#rows.get("work", rowKeyOf(id));
+    return text === undefined ? undefined : readJson(text) as Work;
+  }
+
+  /** The ids of the work that begin so. */
+  workIds(prefix: string): IteratorObject<string, void> {
+    const keys = this.queues.size === 0
+      ? [].values()
+      : keysIn(this.#rows, "work", rowKeyOf(prefix));
+    return keys.map(textOfRowKey);
+  }
+
+  /** The name of the idempotency key of a row, and whether it is recent; undefined if it is forgotten. */
+  keyInRow(rowKey: string): { readonly name: string; readonly isRecent: boolean } | undefined {
+    const space = rowKey.indexOf(" ");
+    const age = this.generations.keys - Number(rowKey.slice(0, space));
+    return age > 1
+      ? undefined
+      : { name: textOfRowKey(rowKey.slice(space + 1)), isRecent: age === 0 };
+  }
+
+  /**
+   * Applies a record. Those of sessions cannot be taken back, except for an answer: a host appends them only when the
+   * handler of their request has returned.
+   */
+  apply(record: LedgerRecord): void {
+    if (this.ledger === undefined) this.#undo(() => this.ledger = undefined);
+    const ledger = this.ledger ??= newLedger();
+    const { answers } = ledger;
+    switch (record[0]) {
+      case "served": {
+        const [, table, name, digest, , , answer] = record;
+        if (table === "keys") return this.#setKey(this.#keyRow(0, name), [digest, answer]);
+        applyToAnswers(answers, record);
+        return void this.#changed[table].add(table === "peers" ? name : answers.sessions.last);
+      }
+      case "older":
+        this.#hasOlder = true;
+        return this.#setKey(this.#keyRow(1, record[1]), [record[2], record[3]]);
+      case "answered": {
+        const [, table, name, number, answer] = record;
+        if (table === "keys") {
+          const [rowKey, found] = this.#findKey(name) ?? [];
+          if (rowKey === undefined || found === undefined) return;
+          this.#undo(() => this.#setKey(rowKey, found));
+          return this.#setKey(rowKey, [found[0], answer]);
+        }
+        applyToAnswers(answers, record);
+        this.#undo(() => findSession(answers, [table, name, number])?.answers.set(number, null));
+        return void this.#changed[table].add(name);
+      }
+      case "rotate":
+        if (record[1] === "keys") [this.revision, this.#hasOlder] = [this.revision + 1, undefined];
+        else for (const name of answers.sessions.older.keys()) this.#changed.sessions.add(name);
+        this.generations[record[1]]++;
+        return applyToAnswers(answers, record);
+      case "trim":
+        this.#changed.sessions.add(record[1]);
+        return applyToAnswers(answers, record);
+      case "begun": {
+        const { last } = ledger;
+        ledger.last = Math.max(last, record[3] ?? 0);
+        this.#undo(() => ledger.last = last);
+        return this.#setWork(record[1], () => record[2]);
+      }
+      case "delayed":
+        return this.#setWork(record[1], (work) => work && { ...work, ...delayed(work, record) });
+      case "ended":
+        return this.#setWork(record[1], () => undefined);
+      default:
+        return applyToLedger(ledger, record);
+    }
+  }
+
+  /** Takes over a whole ledger. Its idempotency keys and its work may have come as records before. */
+  import(whole: Ledger): void {
+    const { answers: { keys, sessions, peers }, work } = whole;
+    this.#hasOlder = undefined;
+    for (const [name, answer] of keys.older) this.#setKey(this.#keyRow(1, name), answer);
+    for (const [name, answer] of keys.recent) this.#setKey(this.#keyRow(0, name), answer);
+    for (const [id, each] of work) this.#setWork(id, () => each);
+    const answers = { sessions, peers, keys: { ...keys, recent: new Map(), older: new Map() } };
+    this.ledger = { ...whole, answers, work: new Map() };
+    for (const name of [...sessions.recent.keys(), ...sessions.older.keys()]) {
+      this.#changed.sessions.add(name);
+    }
+    for (const name of peers.keys()) this.#changed.peers.add(name);
+  }
+
+  /** Brings the rows of the sessions up to date, and returns the rest. */
+  write(): LedgerSummary {
+    const { ledger, generations, queues } = this;
+    if (ledger === undefined) return { ledger, generations, queues };
+    const { sessions, peers, keys } = ledger.answers;
+    for (const table of ["sessions", "peers"] as const) {
+      for (const name of this.#changed[table]) {
+        const session = findSession(ledger.answers, [table, name, 0]);
+        const age = table === "sessions" && !sessions.recent.has(name) ? 1 : 0;
+        const row = session && encodeData({ generation: generations.sessions - age, ...session });
+        this.#rows.set("session", rowKeyOf(`${table} ${name}`), row ?? null);
+      }
+      this.#changed[table].clear();
+    }
+    const rest = { ...sessions, recent: new Map(), older: new Map() };
+    const answers = { sessions: rest, keys, peers: new Map() as typeof peers };
+    return { ledger: { ...ledger, answers }, generations, queues };
+  }
+
+  #keyRow(age: 0 | 1, name: string): string {
+    return `${sortable(this.generations.keys - age)} ${rowKeyOf(name)}`;
+  }
+
+  #findKey(name: string): readonly [rowKey: string, answer: KeyedAnswer] | undefined {
+    this.#hasOlder ??=
+      this.#rows.keys("answer", this.#keyRow(1, ""), 1)[0]?.startsWith(this.#keyRow(1, "")) ??
+        false;
+    for (const age of this.#hasOlder ? [0, 1] as const : [0] as const) {
+      const rowKey = this.#keyRow(age, name);
+      const text = this.#rows.get("answer", rowKey);
+      if (text !== undefined) return [rowKey, readJson(text) as KeyedAnswer];
+    }
+  }
+
+  #setKey(rowKey: string, answer: KeyedAnswer): void {
+    this.#set("answer", rowKey, JSON.stringify(answer));
+  }
+
+  #setWork(id: string, change: (before: Work | undefined) => Work | undefined): void {
+    const before = this.findWork(id);
+    const after = change(before);
+    this.#replaceWork(id, before, after);
+    this.#undo(() => this.#replaceWork(id, after, before));
+  }
+
+  #replaceWork(id: string, before: Work | undefined, after: Work | undefined): void {
+    const last = after ?? before;
+    if (last === undefined) return;
+    this.#set("work", rowKeyOf(id), after === undefined ? null : JSON.stringify(after));
+    if (before !== undefined) this.#enqueue(id, before, -1);
+    if (after !== undefined) this.#enqueue(id, after, 1);
+    this.touched?.push([id, last]);
+  }
+
+  #enqueue(id: string, work: Work, count: 1 | -1): void {
+    const queue = queueOf(work);
+    const size = (this.queues.get(queue) ?? 0) + count;
+    if (size === 0) this.queues.delete(queue);
+    else this.queues.set(queue, size);
+    this.#set("queue", queueKeyOf(id, work), count > 0 ? "" : null);
+  }
+
+  #set(table: Table, rowKey: string, value: string | null): void {
+    this.revision++;
+    this.#rows.set(table, rowKey, value);
+  }
+}

@@ -1,0 +1,96 @@
+// What a store does in the background: it upgrades the entities that older code has written, and deletes forgotten
+// idempotency keys. Neither is a record, since neither changes what the agent's handlers find.
+
+import type { Json } from "../../data/data.ts";
+import { messageOf } from "../../error.ts";
+import { keyAfter, sortable, textOfRowKey } from "../../store.ts";
+import { formatRow, loadEntity, versionOfRow } from "../entity_row.ts";
+import type { KeyedData } from "./keyed_data.ts";
+
+/** How many rows, and how many characters, are looked at between two pauses. */
+const rowsAtOnce = 64;
+const lengthAtOnce = 100_000;
+
+/** How many entities that cannot be upgraded are named in the log. */
+const namedMax = 10;
+
+export class Sweep {
+  readonly #data: KeyedData;
+  /** The first key of an entity, and of a forgotten idempotency key, that has not been looked at. */
+  #entity: string | undefined;
+  #answer = "";
+  /** The generations of idempotency keys below this one have no rows. */
+  #keptFrom = 0;
+  #failures = 0;
+  /** How many entities it has looked at. */
+  count = 0;
+
+  constructor(data: KeyedData) {
+    this.#data = data;
+    const { oldest, newest, sweptTo } = data.versions;
+    this.#entity = oldest < newest ? sweptTo : undefined;
+  }
+
+  get isUpgrading(): boolean {
+    return this.#entity !== undefined;
+  }
+
+  /** How many entities it could not upgrade. */
+  get failures(): number {
+    return this.#failures;
+  }
+
+  get hasMore(): boolean {
+    return this.isUpgrading || this.#keptFrom < this.#data.ledger.generations.keys - 1;
+  }
+
+  /** Does a little more. */
+  step(note: (event: string, detail: Json) => void): void {
+    if (this.#entity === undefined) this.#deleteKeys();
+    else this.#upgrade(this.#entity, note);
+  }
+
+  #deleteKeys(): void {
+    const { rows, ledger } = this.#data;
+    const kept = ledger.generations.keys - 1;
+    const keys = rows.keys("answer", this.#answer, rowsAtOnce).filter((key) =>
+      key < sortable(kept)
+    );
+    for (const key of keys) rows.set("answer", this.#answer = key, null);
+    if (keys.length < rowsAtOnce) this.#keptFrom = kept;
+  }
+
+  #upgrade(from: string, note: (event: string, detail: Json) => void): void {
+    const { entities, versions } = this.#data;
+    const { version } = entities.code.definition;
+    const keys = entities.keys(from, rowsAtOnce);
+    let length = 0;
+    for (const rowKey of keys) {
+      const key = textOfRowKey(rowKey);
+      try {
+        const row = entities.rowOf(key) ?? "";
+        length += row.length;
+        if (versionOfRow(row) < version) {
+          entities.put(
+            key,
+            formatRow({ version, state: loadEntity(entities.code, key, row) }),
+            false,
+          );
+        }
+      } catch (error) {
+        if (this.#failures++ < namedMax) note("entity.outdated", { key, why: messageOf(error) });
+      }
+      this.count++;
+      this.#entity = keyAfter(rowKey);
+      // The next start tries again from the first one that has failed.
+      if (this.#failures === 0) versions.sweptTo = this.#entity;
+      if (length >= lengthAtOnce) return;
+    }
+    if (keys.length === rowsAtOnce) return;
+    this.#entity = undefined;
+    if (this.#failures > 0) return;
+    Object.assign(versions, { oldest: version, sweptTo: "" });
+    this.#data.touch();
+    note("entities.upgraded", { version });
+  }
+}

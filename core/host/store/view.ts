@@ -1,0 +1,88 @@
+// The data of a store as one value, as an agent without a store has them. Invariants, tests and pages look at that. It
+// needs memory for all entities, so a box makes it only if a program asks.
+
+import { readJson } from "../../data/json.ts";
+import { keepShared } from "../../data/sharing.ts";
+import type { Entities } from "../../entities.ts";
+import { keysIn } from "../../store.ts";
+import type { KeyedAnswer } from "../answer_table.ts";
+import type { Ledger, Work } from "../ledger.ts";
+import { entityKeysIn } from "./entity_cache.ts";
+import type { KeyedData } from "./keyed_data.ts";
+
+/** Looking changes nothing, not even what is cached. */
+export class WholeView {
+  readonly #data: KeyedData;
+  #entities: Entities | undefined;
+  /** The keys whose states in `#entities` may be out of date. */
+  readonly #stale = new Set<string>();
+  #rows: Pick<Ledger, "work"> & { readonly keys: readonly Map<string, KeyedAnswer>[] } | undefined;
+  #revision = -1;
+
+  constructor(data: KeyedData) {
+    this.#data = data;
+  }
+
+  /** @throws {Error} if an entity cannot be read. */
+  get entities(): Entities {
+    const cache = this.#data.entities;
+    if (this.#entities === undefined) {
+      for (const key of entityKeysIn(cache)) this.#stale.add(key);
+      cache.observer.changed = (key) => this.#stale.add(key);
+    }
+    const all = this.#entities ??= keepShared(new Map());
+    for (const key of this.#stale) {
+      const state = cache.peek(key);
+      if (state === undefined) all.delete(key);
+      else all.set(key, state);
+      this.#stale.delete(key);
+    }
+    return all;
+  }
+
+  get ledger(): Ledger | undefined {
+    const { ledger, revision } = this.#data.ledger;
+    if (ledger === undefined) return undefined;
+    if (revision !== this.#revision) this.#rows = undefined;
+    this.#revision = revision;
+    const { work, keys: [recent = new Map(), older = new Map()] } = this.#rows ??= this.#read();
+    const keys = { ...ledger.answers.keys, recent, older };
+    return { ...ledger, answers: { ...ledger.answers, keys }, work };
+  }
+
+  #read() {
+    const { rows, ledger } = this.#data;
+    const keys = [new Map<string, KeyedAnswer>(), new Map<string, KeyedAnswer>()];
+    for (const rowKey of keysIn(rows, "answer")) {
+      const key = ledger.keyInRow(rowKey);
+      const answer = readJson(rows.get("answer", rowKey) ?? "") as KeyedAnswer;
+      if (key !== undefined) keys[key.isRecent ? 0 : 1]?.set(key.name, answer);
+    }
+    return { keys, work: workOf(this.#data, Infinity) };
+  }
+}
+
+/** The first pieces of pending work, oldest first. */
+function workOf({ ledger }: KeyedData, limit: number): Map<string, Work> {
+  const all = [...ledger.workIds("").take(limit)].map((id) =>
+    [id, ledger.findWork(id) as Work] as const
+  );
+  return new Map(all.sort(([, a], [, b]) => a.since - b.since));
+}
+
+/** Like a view, of the first few entities that can be read, and the first few pieces of work. */
+export function sampleOf(
+  data: KeyedData,
+  limit: number,
+): { entities: Entities; work: Ledger["work"] } {
+  const entities: Entities = new Map();
+  try {
+    for (const key of entityKeysIn(data.entities).take(limit)) {
+      entities.set(key, data.entities.peek(key));
+    }
+    return { entities, work: workOf(data, limit) };
+  } catch {
+    // The handler that needs it says what is wrong.
+    return { entities, work: new Map() };
+  }
+}

@@ -1,0 +1,128 @@
+// A store keeps the entities of one agent with `keyedBy`, with their idempotency keys and their pending work. It has
+// sorted tables of text, which change by transactions. A box has it on SQLite, and the simulator in memory.
+
+import { OvidError } from "./error.ts";
+import type { AgentId } from "./id.ts";
+
+/** docs/formats.md says what each table has. */
+export const tables = ["meta", "entity", "answer", "session", "work", "queue"] as const;
+
+/** @internal */
+export type Table = typeof tables[number];
+
+/**
+ * Writes a row, or deletes it if the value is null. The key is a result of {@linkcode rowKeyOf}.
+ *
+ * @internal
+ */
+export type Change = readonly [table: Table, key: string, value: string | null];
+
+/**
+ * Reads a store. Both methods throw what {@linkcode storeError} makes if it is damaged.
+ *
+ * @internal
+ */
+export interface StoreReader {
+  /** The value of a row; undefined if the table lacks it. */
+  get(table: Table, key: string): string | undefined;
+  /** The first keys that are not below `from`, ascending. */
+  keys(table: Table, from: string, limit: number): string[];
+}
+
+/** @internal */
+export interface Store extends StoreReader {
+  /** A snapshot refers to it by this name. */
+  readonly name: string;
+  /** Makes all changes durable, or none. This blocks, so only a start uses it; later a driver writes. */
+  commit(changes: readonly Change[]): void;
+}
+
+/**
+ * A store as it was at one moment.
+ *
+ * @internal
+ */
+export interface StoreView extends StoreReader {
+  /** Lets the store forget that moment. */
+  close(): void;
+}
+
+/**
+ * The stores beside one journal. A store counts only once a snapshot names it. Until then the journal has all of its
+ * agent's data, and a start makes a new store of them.
+ *
+ * @internal
+ */
+export interface Stores {
+  /** A new, empty store. */
+  create(agent: AgentId): Store;
+  /** The store that a snapshot names. */
+  open(name: string): Store;
+  /** The same, only to read. */
+  view(name: string): StoreView;
+}
+
+/** The error for a store that cannot be read. */
+export function storeError(place: string, why: string, cause?: unknown): OvidError {
+  const advice = 'Read "A damaged store" in docs/recovery.md';
+  return new OvidError("store.corrupt", `Cannot read the store "${place}": ${why}. ${advice}`, {
+    cause,
+  });
+}
+
+export const isStoreError = (error: unknown): boolean =>
+  error instanceof OvidError && error.code === "store.corrupt";
+
+// deno-lint-ignore no-control-regex -- They are what it looks for.
+const special = /[\0-\x1f\\\ud800-\udfff]/;
+const allSpecial = new RegExp(special, "g");
+
+/**
+ * Any text as the key of a row. Without surrogates it is valid UTF-8, and sorts the same in SQLite and in JavaScript. The
+ * key of a prefix is a prefix of the key.
+ */
+export function rowKeyOf(text: string): string {
+  if (!special.test(text)) return text;
+  return text.replace(
+    allSpecial,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
+/** The reverse of {@linkcode rowKeyOf}. */
+export function textOfRowKey(key: string): string {
+  return key.replace(/\\u(\w{4})/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
+}
+
+/** What sorts after this key, and before all later ones. */
+export const keyAfter = (key: string): string => `${key}\x01`;
+
+/** A whole number from 0 as a text that sorts as the number does. */
+export const sortable = (number: number): string => String(number).padStart(16, "0");
+
+const keysAtOnce = 256;
+
+/** All keys of a table that begin with `prefix`, ascending. Rows may change meanwhile. */
+export function* keysIn(
+  reader: Pick<StoreReader, "keys">,
+  table: Table,
+  prefix = "",
+): Generator<string, void> {
+  // Most prefixes have few keys.
+  for (let from = prefix, limit = 4;; limit = Math.min(4 * limit, keysAtOnce)) {
+    const page = reader.keys(table, from, limit);
+    for (const key of page) {
+      if (!key.startsWith(prefix)) return;
+      yield key;
+      from = keyAfter(key);
+    }
+    if (page.length < limit) return;
+  }
+}
+
+/** All rows of a store that does not change meanwhile. */
+export function* rowsIn(view: StoreReader): Generator<Change, void> {
+  for (const table of tables) {
+    for (const key of keysIn(view, table)) yield [table, key, view.get(table, key) ?? null];
+  }
+}
