@@ -193,15 +193,13 @@ function checkReplicated(
 function checkCache(
   { cacheMb, boxes, sandbox }: DraftEntry,
   path: Path,
-  { type, keyedBy }: AgentShape,
+  { type, on, keyedBy }: AgentShape,
   { report }: Checking,
 ): void {
-  if (cacheMb === undefined || (keyedBy !== undefined && boxes === undefined && !sandbox)) return;
-  const beside = keyedBy === undefined
-    ? `${type}, which has no keyedBy`
-    : sandbox
-    ? "a sandbox"
-    : '"boxes"';
+  // The code of a plugin that has not been run is not known.
+  const isWhole = on !== undefined && keyedBy === undefined;
+  if (cacheMb === undefined || !(isWhole || boxes !== undefined || sandbox)) return;
+  const beside = isWhole ? `${type}, which has no keyedBy` : sandbox ? "a sandbox" : '"boxes"';
   const wanted = "none, since all of its state is in memory";
   report([...path, "cacheMb"], { found: `cannot be used with ${beside}`, wanted }, "key");
 }

@@ -32,20 +32,22 @@ Deno.test("twice as many data as the heap holds are served, copied, checked, res
   await using tabs = new Tabs(20_000, 100);
   const first = await tabs.start();
   await tabs.fill(10_000);
-  let isBusy = true;
-  const adding = async () => {
-    for (let index = 0; isBusy; index++) await tabs.add(`k${index * 7 % 10_000}`);
-  };
+  async function underLoad(act: () => Promise<void>): Promise<void> {
+    let isBusy = true;
+    const adding = async () => {
+      for (let index = 0; isBusy; index++) await tabs.add(`k${index * 7 % 10_000}`);
+    };
+    await Promise.all([adding(), act().finally(() => isBusy = false)]);
+  }
 
   const [backup, before] = [tabs.workspace.file("backup"), new Map(tabs.counts)];
-  let load = adding();
-  await tabs.ovid(0, "backup", tabs.grid, backup);
-  assertStringIncludes(
-    await tabs.ovid(0, "check", tabs.grid, "--data", gridFolder(tabs.grid), "--run-plugins"),
-    "tabs can read its data",
-  );
-  isBusy = false;
-  await load;
+  await underLoad(async () => {
+    await tabs.ovid(0, "backup", tabs.grid, backup);
+    assertStringIncludes(
+      await tabs.ovid(0, "check", tabs.grid, "--data", gridFolder(tabs.grid), "--run-plugins"),
+      "tabs can read its data",
+    );
+  });
   await stop(first, "SIGKILL");
   await tabs.disconnect();
   await tabs.ovid(0, "check", tabs.grid, "--data", backup, "--run-plugins");
@@ -64,11 +66,7 @@ Deno.test("twice as many data as the heap holds are served, copied, checked, res
 
   const next = tabs.writeGrid({ box: tabs.boxes[1], cacheMb: 2 }, tabs.workspace.file("next.json"));
   await tabs.run("box", next, tabs.boxes[1], "--join").up();
-  isBusy = true;
-  load = adding();
-  await tabs.ovid(0, "apply", tabs.grid, next, "--yes");
-  isBusy = false;
-  await load;
+  await underLoad(async () => void await tabs.ovid(0, "apply", tabs.grid, next, "--yes"));
   await tabs.verify();
   const repeated = await tabs.client.ask(
     { type: "add", key: "k7", text: "k7".padEnd(20_000, "x") },
@@ -188,6 +186,7 @@ Deno.test({
     const limited = tabs.runLimited(40, "box", tabs.grid, tabs.boxes[0]);
     await limited.up();
     const filling = tabs.fill(6000);
+    filling.catch(() => {});
     await eventually(
       "the store refuses",
       () => limited.stderr.includes("Cannot write to the store"),
