@@ -55,7 +55,7 @@ interface Schemas {
 /** What a box sends during a backup. */
 export type BackupMessage = Infer<Schemas["message"]>;
 
-type Copied = Pick<OpenedJournal, "folder" | "freeze" | "stores">;
+type Copied = Partial<Pick<OpenedJournal, "journal" | "folder" | "freeze">>;
 
 /** A client that copies the journal. */
 interface Reader {
@@ -138,9 +138,10 @@ export class Backups {
 
   async #serve(
     reader: Reader,
-    { folder = "", freeze, stores }: Copied,
+    { journal, folder = "", freeze }: Copied,
     smallFiles: readonly string[],
   ): Promise<void> {
+    const stores = journal?.stores;
     const tell = (message: BackupMessage) => this.#send(reader.id, message);
     using open = new DisposableStack();
     let files: readonly OpenFile[] = [];

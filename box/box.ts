@@ -109,7 +109,7 @@ export class Box {
   private constructor(options: BoxOptions, makeSandboxes: typeof Sandboxes | undefined) {
     const { box, grid, dialect = "grid", masterPort, log = silent, clock = systemClock } = options;
     const { seed = crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n } = options;
-    const { journal, images, stores } = options.journal ?? memoryJournal();
+    const { journal, images } = options.journal ?? memoryJournal();
     this.ended = this.#end.promise;
     this.seed = seed;
     this.#options = options;
@@ -144,7 +144,7 @@ export class Box {
       isGuest: (agent) => this.#guests.has(agent),
       wallNow: () => clock.wallNow(),
       acting: options.acting,
-      storage: stores && { stores },
+      storage: journal.stores && { stores: journal.stores },
     });
     const parts = { host: this.host, mesh: this.#mesh, guests: this.#guests, clock, deliver };
     this.#clients = new Clients({
@@ -155,7 +155,7 @@ export class Box {
     const { failed } = this.#driverEvents();
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
     this.#devices = this.#createDevices(network);
-    this.#driver = this.#createDriver(stores);
+    this.#driver = this.#createDriver();
     if (masterPort !== undefined) {
       const command = (line: string) => this.command(line);
       this.#masterPort = new MasterPort({ ...network, port: masterPort, command });
@@ -253,13 +253,12 @@ export class Box {
     });
   }
 
-  #createDriver(stores: OpenedJournal["stores"]): Driver {
+  #createDriver(): Driver {
     const { box, telemetry } = this.#options;
     return new Driver({
       ...this.#driverEvents(),
       host: this.host,
       journal: this.#journal,
-      stores,
       send: (outgoing) => this.#post.send(outgoing),
       output: ({ agent, output }) => {
         // It has waited for the disk while its agent left the box.

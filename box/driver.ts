@@ -22,7 +22,6 @@ import type { Clock, ClockTimer } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { earlyMsMax } from "../transport/timer.ts";
 import type { Journal } from "./journal/journal.ts";
-import type { JournalStores } from "./journal/contract.ts";
 import { isDiskFull } from "./journal/files.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
 
@@ -33,8 +32,6 @@ export interface DriverOptions
     Pick<CommitDuties, "note" | "fault" | "send" | "output" | "ended"> {
   readonly host: Host;
   readonly journal: Journal;
-  /** Those of the journal, if the host has them too. */
-  readonly stores?: JournalStores | undefined;
   readonly clock: Clock;
   /** An agent that threw is running again. */
   readonly revived: (agent: AgentId) => void;
@@ -103,7 +100,7 @@ export class Driver {
 
   constructor(options: DriverOptions) {
     this.#options = options;
-    const { journal, stores, host, clock } = options;
+    const { journal, journal: { stores }, host, clock } = options;
     this.#commit = new CommitPath({
       ...options,
       ...stores && {
@@ -252,10 +249,15 @@ export class Driver {
   /** Resolves when all inputs so far have been carried out, except for timers. */
   async idle(): Promise<void> {
     do await turn(); while (
-      !this.#closed &&
+      !this.#closed && !this.#isRefused &&
       (this.#scheduled || this.#isDue || this.#options.host.queued > 0 || this.#commit.isBusy ||
         this.#commit.isCompacting)
     );
+  }
+
+  /** Whether a store takes no changes. Mail and snapshots may then wait for ever. */
+  get #isRefused(): boolean {
+    return this.#options.host.stored.keys().some(({ refusal }) => refusal !== undefined);
   }
 
   /** How many batches wait for the disk. */
@@ -336,7 +338,7 @@ export class Driver {
   }
 
   async #rebuild(agent: AgentId): Promise<void> {
-    const { host, journal, stores, clock, revived } = this.#options;
+    const { host, journal, journal: { stores }, clock, revived } = this.#options;
     const name = host.instanceOf(agent)?.diskName ?? agent;
     const rebuild = (image: DurableImage) => inTurns(host.rebuild(agent, image), clock);
     await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));
@@ -348,7 +350,7 @@ export class Driver {
 
   /** Replaces the journal by a snapshot. Returns whether that was possible. */
   async #compact(): Promise<boolean> {
-    const { host, journal, stores, elsewhere } = this.#options;
+    const { host, journal, journal: { stores }, elsewhere } = this.#options;
     if (this.#kept.size > 0) return false;
     const holding = elsewhere?.hold();
     const others = holding && await holding;

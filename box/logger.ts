@@ -40,6 +40,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "entity.outdated",
     "it stays as it is, and each request for it fails until upgrade() can convert it",
   ],
+  ["store.damaged", "what needs that row is not done"],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [
@@ -136,7 +137,7 @@ export class BoxLogger {
     const about = detail === undefined ? "" : ` ${JSON.stringify(detail)}`;
     const said = `${agent ?? "box"} ${event}${about}`;
     if (meaning === undefined) this.#log.debug(said);
-    else if (event === "entity.unwritable") {
+    else if (event === "entity.unwritable" || event === "store.damaged") {
       this.#throttle.note(`${agent} ${event}`, `${said}: ${meaning}`, {});
     } else this.#log.warn(`${said}: ${meaning}`);
   }

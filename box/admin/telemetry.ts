@@ -164,6 +164,7 @@ function observe(meter: Meter, gauges: BoxGauges, here: { readonly "ovid.box": B
 
 function timed(journal: Journal, synced: (begunAt: number, endedAt: number) => void): Journal {
   return {
+    stores: journal.stores,
     append: (records) => journal.append(records),
     read: (agent) => journal.read(agent),
     compact: (snapshot) => journal.compact(snapshot),

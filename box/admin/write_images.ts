@@ -24,7 +24,7 @@ export async function writeImages(
   images: ReadonlyMap<AgentId, DurableImage>,
   options: WriteOptions = {},
 ): Promise<void> {
-  const { journal, stores } = await openJournal(folder);
+  const { journal, journal: { stores } } = await openJournal(folder);
   try {
     const names = new Set<string>();
     const parts = new Map<AgentId, { version: number; durable: Iterable<string> }>();

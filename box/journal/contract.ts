@@ -48,6 +48,12 @@ export interface Journal {
   readonly snapshotBytes: number;
   /** What it has done since it was opened. */
   readonly stats: JournalStats;
+  /**
+   * Default: agents with `keyedBy` keep their data in memory, and in snapshots.
+   *
+   * @internal
+   */
+  readonly stores?: JournalStores | undefined;
   /** Commits and releases the folder. After a failure it still releases the folder, and rejects with that failure. */
   close(): Promise<void>;
 }
@@ -73,12 +79,6 @@ export interface OpenedJournal {
    * removed afterwards, so it must open and lock those that it wants to read later. Absent if the journal is in memory.
    */
   readonly freeze?: (act: (files: readonly SyncedFile[]) => Promise<void>) => Promise<void>;
-  /**
-   * Default: agents with `keyedBy` keep their data in memory, and in snapshots.
-   *
-   * @internal
-   */
-  readonly stores?: JournalStores;
   /** Where single-bit errors were corrected: the disk may be failing. */
   readonly mended?: readonly string[];
   /** False if the file system cannot sync folders: a loss of power may undo the latest change of a file's name. */

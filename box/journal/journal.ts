@@ -109,7 +109,6 @@ export async function openJournal(
       mended,
       syncsFolder,
       freeze: (act) => journal.freeze(act),
-      stores: journal.stores,
     };
   } catch (error) {
     lock.release();

@@ -61,7 +61,7 @@ export function memoryJournal(store: MemoryStore = new MemoryStore()): OpenedJou
   store.owner = journal;
   const { stores, named } = store.entities;
   stores.keepOnly(named);
-  return { journal, images: imagesOf(store.agents, store.records, stores), stores: journal.stores };
+  return { journal, images: imagesOf(store.agents, store.records, stores) };
 }
 
 class InMemory implements Journal {

@@ -117,17 +117,17 @@ Deno.test("a long image stays in its files, and can be read after they are repla
 Deno.test("a start removes the stores that no snapshot names, but refuses a folder that has only stores", async () => {
   using workspace = new Workspace();
   const first = await openJournal(workspace.path);
-  const [named, unnamed] = [0, 1].map(() => first.stores?.create(agentId("a")));
+  const [named, unnamed] = [0, 1].map(() => first.journal.stores?.create(agentId("a")));
   assert(named !== undefined && unnamed !== undefined);
   for (const store of [named, unnamed]) store.commit([["entity", "a", "1"]]);
   const durable = [JSON.stringify({ "ovid.store": { name: named.name, position: 0 } })];
   const compact = (isReached: boolean) =>
-    first.stores?.compact(new Map([[agentId("a"), { version: 1, durable }]]), {
+    first.journal.stores?.compact(new Map([[agentId("a"), { version: 1, durable }]]), {
       names: new Set([named.name]),
       reached: Promise.resolve(isReached),
     });
-  assertEquals([await compact(false), first.stores?.named], [false, new Set()]);
-  assertEquals([await compact(true), first.stores?.named], [true, new Set([named.name])]);
+  assertEquals([await compact(false), first.journal.stores?.named], [false, new Set()]);
+  assertEquals([await compact(true), first.journal.stores?.named], [true, new Set([named.name])]);
   await first.journal.close();
   const second = await openJournal(workspace.path);
   await second.journal.close();

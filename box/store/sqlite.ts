@@ -92,6 +92,18 @@ export function restartLog(database: Database): void {
 export const isDamage = (message: string): boolean =>
   /malformed|not a database|no such (table|column)/.test(message);
 
+function openToView({ DatabaseSync }: Modules, path: string): Database {
+  const options = { readOnly: true };
+  if (exists(`${path}-wal`)) return new DatabaseSync(path, options);
+  try {
+    // Without a write-ahead log no process has it open. SQLite would make one, and leave it behind.
+    return new DatabaseSync(`${toFileUrl(resolve(path)).href}?immutable=1`, options);
+  } catch {
+    // Deno takes a URL only from a program that has all permissions.
+    return new DatabaseSync(path, options);
+  }
+}
+
 /** Reads a store through one connection. */
 export class SqliteReader implements StoreView {
   readonly #path: string;
@@ -110,12 +122,8 @@ export class SqliteReader implements StoreView {
     this.#path = path;
     this.#isView = how === "view";
     if (!exists(path)) throw storeError(path, "it is missing");
-    // Without a write-ahead log no process has it open. SQLite would make one, and leave it behind.
-    const place = how === "view" && !exists(`${path}-wal`)
-      ? `${toFileUrl(resolve(path)).href}?immutable=1`
-      : path;
     this.#database = this.#reading(() =>
-      new this.#modules.DatabaseSync(place, { readOnly: how === "view" })
+      how === "view" ? openToView(this.#modules, path) : new this.#modules.DatabaseSync(path)
     );
     try {
       this.#reading(() => {

@@ -171,15 +171,20 @@ export class Agenda implements WorkAgenda {
   #follow(step: Step, id: string, last: Work): void {
     const work = this.#data.ledger.findWork(id);
     if (work?.kind !== "question") step.disarmTimer(workTimer, id);
-    if (work === undefined) {
-      return void (last.kind === "question" && this.tries.delete(last.number));
-    }
+    if (work === undefined) return last.kind === "question" ? this.#forget(last) : undefined;
     if (work.kind === "question" && work.error !== undefined) this.wait(step, id, work);
     if (work.kind === "activity") this.#activities.add(work.name);
     const key = queueKeyOf(id, work);
-    const cursor = this.#cursors.getOrInsert(queueOf(work), { from: key, nextAt: Infinity });
+    const queue = queueOf(work);
+    const cursor = this.#cursors.getOrInsert(queue, { from: prefixOf(queue), nextAt: Infinity });
     if (key < cursor.from) cursor.from = key;
     cursor.nextAt = Math.min(cursor.nextAt, work.at);
+  }
+
+  #forget({ to, number }: Extract<Work, { kind: "question" }>): void {
+    this.tries.delete(number);
+    // Its handler has thrown, so lower numbers will be drawn again.
+    if (number > (this.#data.ledger.ledger?.last ?? 0)) this.#cursors.delete(questionQueue(to));
   }
 
   /** Returns the time of day at which it has to look again, if no attempt ends before that. */

@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../tests/rigs/stored.ts";
+import { storeError } from "../store.ts";
 import { requestTagOf } from "../tags.ts";
 import { timedQuestionsMax } from "./agenda.ts";
 import type { PendingStatus } from "./pending.ts";
@@ -170,4 +171,27 @@ Deno.test("no work is taken up while the store is behind", () => {
   endFlush();
   agent.advance(10);
   assertEquals([agent.started().length, agent.notesOf("a")], [1, ["bell"]]);
+});
+
+Deno.test("a question acknowledges no open one, also if their numbers were drawn by a handler that threw", () => {
+  const agent = new Accounts();
+  agent.act("a", "call:x", "ask", "throw");
+  const [first, second] = agent.act("a", "ask", "ask");
+  assertEquals(requestTagOf(second)?.[2], Number(first.id) - 1);
+});
+
+Deno.test("work whose row is damaged is left out, and the other work goes on", () => {
+  const agent = new Accounts();
+  for (const key of ["a", "b"]) agent.act(key, "alarm:10");
+  reopen(agent);
+  const { store } = agent.data;
+  const get = store.get.bind(store);
+  store.get = (table, key) => {
+    if (table === "work" && key.includes('"a"')) throw storeError("here", "a wrong checksum");
+    return get(table, key);
+  };
+  agent.advance(10);
+  assertEquals([agent.notesOf("a"), agent.notesOf("b"), agent.notes], [[], ["bell"], [
+    "store.damaged",
+  ]]);
 });

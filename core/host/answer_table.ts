@@ -58,8 +58,16 @@ export type AnswerRecord =
   | readonly [kind: "served", ...slot: Slot, at: number, acked: number, answer: KeptAnswer]
   /** An idempotency key of the older generation has come from another place. */
   | readonly [kind: "older", name: string, ...answer: KeyedAnswer]
+  /** So has a session. Its answers follow as "answered". */
+  | readonly [
+    kind: "session",
+    table: "sessions" | "peers",
+    name: string,
+    isRecent: boolean,
+    session: Omit<Session, "answers">,
+  ]
   /** One that was served in an earlier step has its answer. */
-  | readonly [kind: "answered", ...slot: Slot, answer: AnyMessage]
+  | readonly [kind: "answered", ...slot: Slot, answer: KeptAnswer]
   | readonly [kind: "rotate", table: "sessions" | "keys", now: number]
   /** A session forgets the older half of its answers, but not a few that are not given yet. With `refuses` it refuses their numbers from now on. */
   | readonly [kind: "trim", session: string, refuses: boolean];
@@ -115,6 +123,11 @@ export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
       sessions.weight += session.answers.size - size;
       if (at > sessions.latest[0]) sessions.latest[0] = at;
       return;
+    }
+    case "session": {
+      const [, kind, name, isRecent, session] = record;
+      const into = kind === "peers" ? table.peers : table.sessions[isRecent ? "recent" : "older"];
+      return void into.set(name, { ...session, answers: new Map() });
     }
     case "older":
       return void table.keys.older.set(record[1], [record[2], record[3]]);

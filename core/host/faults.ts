@@ -1,7 +1,6 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
 import type { Fault } from "../envelope.ts";
-import { messageOf } from "../error.ts";
 import { isStoreError } from "../store.ts";
 import { roleOf } from "../parts.ts";
 import type { RecordingContext } from "./context.ts";
@@ -31,7 +30,7 @@ export function takeFault(
   const { instance, from, asked, scope } = context;
   const { data, definition } = instance;
   data?.rollBack();
-  if (data !== undefined && isStoreError(error)) data.damage = messageOf(error);
+  if (data !== undefined && isStoreError(error)) data.damaged(error);
   // With a store, all that the handler has changed is taken back, and the other entities go on.
   const goesOn = data !== undefined && definition["~heirOf"] === undefined;
   if (!goesOn) instance.taint();

@@ -241,6 +241,7 @@ export class AgentInstance {
     if (definition["~entity"].init === undefined) delete observer.mustKeep;
     else observer.mustKeep = (key, state) => releaseVolatile(owner, key, state);
     observer.unwritable = (key, why) => note("entity.unwritable", { key, why });
+    observer.damaged = (why) => note("store.damaged", why);
     data.ledger.touched = undefined;
     if (!definition["~isIdle"]) this.agenda = new Agenda(data);
   }

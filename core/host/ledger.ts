@@ -159,6 +159,7 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
   switch (record[0]) {
     case "served":
     case "older":
+    case "session":
     case "answered":
     case "rotate":
     case "trim":

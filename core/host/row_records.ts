@@ -1,11 +1,11 @@
 // Rows of a store as records, so that one sequence of records can bring all of an agent's data to another place:
 //
-//   ["arriving",STATE]             what is stored of the agent, without entities, idempotency keys and pending work
-//   ["entity",KEY,ROW]             an entity, as in entity_row.ts
-//   ["older",NAME,DIGEST,ANSWER]   an idempotency key of the older generation; the others are "served"
-//   ["arrived"]                    all rows have come
+//   ["arriving",STATE]   what is stored of the agent, without all that has rows
+//   ["entity",KEY,ROW]   an entity, as in entity_row.ts
+//   ["arrived"]          all rows have come
 //
-// Pending work is "begun". Like all records of a ledger, they stand within `{"ovid.ledger":...}`.
+// The other rows are records of a ledger: "session" and "answered", "served" and "older", and "begun". All of these
+// stand within `{"ovid.ledger":...}`.
 
 import { type Data, decodeData, encodeData } from "../data/data.ts";
 import { readJson, stringEnd } from "../data/json.ts";

@@ -495,6 +495,8 @@ export class Rig {
         batch = inHandlers(() => this.#host.step(this.#nowMs, [end]));
       }
     }
+    // A test may hold the Map of its entities, which is brought up to date when it is asked for.
+    void fieldsOf(this.#host.inspect(this.#id)?.state).durable;
     if (faulted) throw error;
   }
 

@@ -74,6 +74,8 @@ export function describeRecord(text: string): string {
     }
     case "older":
       return `(request with key ${record[1]} is served)`;
+    case "session":
+      return `(the session ${record[2]} arrives)`;
     case "rotate":
     case "trim":
       return "(old answers may be forgotten)";

@@ -11,7 +11,7 @@ import { concerns, type IsMine, keysOf, shareOf, sourcesOf } from "../../../core
 import type { AgentInstance } from "../../../core/host/instance.ts";
 import type { Tap } from "../../../core/host/tap.ts";
 import { applyStored } from "../../../core/host/replay.ts";
-import { parseArriving } from "../../../core/host/row_records.ts";
+import { isArriving, parseArriving } from "../../../core/host/row_records.ts";
 import { RowStream } from "../../../core/host/store/export.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { keepShared } from "../../../core/data/sharing.ts";
@@ -131,12 +131,13 @@ function drawName(ctx: SupplyContext): string {
 /** The data of a store as one value, as they are when this ends, for a target that keeps them in memory. Pauses. */
 function* readWhole(data: KeyedData): Generator<void, unknown> {
   const stream = new RowStream(data);
-  const [first = ""] = stream.read(0);
-  let stored: unknown = parseArriving(first);
+  let stored: unknown;
   while (true) {
     const { definition, quick, attrs } = data.entities.code;
     for (const record of stream.read(partLength)) {
-      stored = applyStored(definition, quick, stored, record, attrs);
+      stored = isArriving(record)
+        ? parseArriving(record)
+        : applyStored(definition, quick, stored, record, attrs);
     }
     if (stream.isUpToDate) break;
     yield;

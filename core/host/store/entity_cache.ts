@@ -43,6 +43,25 @@ export interface CacheObserver {
   changed?(key: string): void;
   /** Its state could not be written, so its row has its records. */
   unwritable?(key: string, why: string): void;
+  /** A row of any table cannot be read. */
+  damaged?(why: string): void;
+}
+
+/** What `apply` gets in place of the Map of all entities. It looks only at that of its record. */
+class OneEntity {
+  state: unknown;
+
+  get(): unknown {
+    return this.state;
+  }
+
+  set(_key: string, state: unknown): void {
+    this.state = state;
+  }
+
+  delete(): void {
+    this.state = undefined;
+  }
 }
 
 export class EntityCache {
@@ -60,16 +79,15 @@ export class EntityCache {
   /** Oldest first; `#oldest` gives them in turn. One that was used again gets a second chance. */
   readonly #cached = new Map<string, Entry>();
   #oldest = this.#cached.values();
-  /** The one that came last. Its first step uses it several times. */
-  #latest: Entry | undefined;
+  /** The one that this step has used last. */
+  #inHand: Entry | undefined;
   #length = 0;
   readonly #pinned = new Map<string, Entry>();
   /** Those whose rows are out of date: for the next flush, and for the one that has begun. They may be evicted too. */
   #changed = new SortedMap<Entry>();
   #flushing = new SortedMap<Entry>();
   #imported = 0;
-  /** What `apply` takes for all entities. */
-  readonly #one: Entities = new Map();
+  readonly #one = new OneEntity();
 
   constructor(code: EntityCode, options: CacheOptions) {
     this.#code = code;
@@ -148,13 +166,9 @@ export class EntityCache {
     const entry = this.#use(key);
     const one = this.#one;
     const state = record.length === 1 ? undefined : this.#loaded(entry) ?? initial;
-    if (state !== undefined) one.set(key, state);
-    try {
-      this.#code.definition.apply?.(one, record, this.#code.attrs);
-      entry.state = one.get(key);
-    } finally {
-      one.delete(key);
-    }
+    one.state = state;
+    this.#code.definition.apply?.(one, record, this.#code.attrs);
+    entry.state = one.state;
     this.#add(entry, text, entry.state !== undefined);
   }
 
@@ -207,6 +221,7 @@ export class EntityCache {
     for (const key of [...this.#cached.keys(), ...this.#pinned.keys()]) {
       this.observer.changed?.(key);
     }
+    this.#inHand = undefined;
     this.#cached.clear();
     this.#pinned.clear();
     this.#length = 0;
@@ -216,7 +231,7 @@ export class EntityCache {
   trim(): void {
     const { entitiesMax, rules } = this.#options;
     const cached = this.#cached;
-    this.#latest = undefined;
+    this.#inHand = undefined;
     while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
       const entry = this.#oldest.next().value ?? (this.#oldest = cached.values()).next().value;
       if (entry === undefined) return;
@@ -237,6 +252,7 @@ export class EntityCache {
 
   /** The changes so far belong to the flush that begins. */
   beginFlush(): void {
+    this.#inHand = undefined;
     this.#flushing = this.#changed;
     this.#changed = new SortedMap();
     this.changedLength = this.largestLength = this.#imported = 0;
@@ -257,8 +273,10 @@ export class EntityCache {
 
   /** The entry of an entity, in the cache, and ready for changes. */
   #use(key: string): Entry {
-    const entry = this.#cached.get(key) ?? (this.#latest = this.#admit(key));
-    if (entry !== this.#latest) entry.isUsed = true;
+    if (this.#inHand?.key === key) return this.#inHand;
+    const cached = this.#cached.get(key);
+    if (cached !== undefined) cached.isUsed = true;
+    const entry = this.#inHand = cached ?? this.#admit(key);
     const isNeeded = this.#flushing.size > 0 && this.#flushing.get(entry.rowKey) !== undefined;
     if (isNeeded || entry.isImported) this.#write(entry);
     return entry;

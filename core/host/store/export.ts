@@ -12,7 +12,7 @@ import {
   type StoreReader,
   textOfRowKey,
 } from "../../store.ts";
-import type { KeyedAnswer } from "../answer_table.ts";
+import type { AnswerTable, KeyedAnswer } from "../answer_table.ts";
 import { type Checkpoint, checkpointOf, firstOf, recordsOf } from "../image.ts";
 import { formatLedgerRecord, isLedgerRecord, storedOf, type Work } from "../ledger.ts";
 import { isAttrsRecord } from "../recorded_attrs.ts";
@@ -27,9 +27,9 @@ import {
 import { anyVersion } from "../stored_state.ts";
 import { type Follower, type KeyedData, readMeta } from "./keyed_data.ts";
 import { Rows } from "./rows.ts";
-import { StoredLedger } from "./stored_ledger.ts";
+import { StoredLedger, withoutSessions } from "./stored_ledger.ts";
 
-/** The tables whose rows are copied one by one. Sessions have a limit, and come first, all at once. */
+/** The tables whose rows are copied one by one. Sessions have a limit, and come first, as they were at one moment. */
 const copiedTables = ["entity", "answer", "work"] as const;
 
 type CopiedTable = typeof copiedTables[number];
@@ -54,6 +54,27 @@ function recordOf(
   );
 }
 
+function* recordsOfSessions(
+  { sessions: { recent, older }, peers }: AnswerTable,
+): Generator<string, void> {
+  for (
+    const [kind, all] of [["sessions", recent], ["sessions", older], ["peers", peers]] as const
+  ) {
+    for (const [name, { answers, ...session }] of all) {
+      yield formatLedgerRecord(["session", kind, name, all === recent, session]);
+      for (const [number, answer] of answers) {
+        yield formatLedgerRecord([
+          "answered",
+          kind,
+          name,
+          number,
+          answer,
+        ]);
+      }
+    }
+  }
+}
+
 /** The same data without a store, all in memory, for a host that has none. No code of the agent is needed for that. */
 export function withoutStore(image: DurableImage | undefined): DurableImage | undefined {
   const checkpoint = checkpointOf(image);
@@ -73,7 +94,12 @@ export function withoutStore(image: DurableImage | undefined): DurableImage | un
 
 function fromCheckpoint(image: DurableImage, { name, position }: Checkpoint, view: StoreReader) {
   const meta = readMeta(view, name);
-  const ledger = new StoredLedger(new Rows(view), meta, () => {});
+  const ledger = new StoredLedger(new Rows(view), meta, {
+    undo() {},
+    damaged(error) {
+      throw error;
+    },
+  });
   const records = meta.attrs === undefined ? [] : [meta.attrs];
   for (const table of copiedTables) {
     for (const key of keysIn(view, table)) {
@@ -112,7 +138,9 @@ export class RowStream implements Follower {
 
   constructor(data: KeyedData) {
     this.#data = data;
-    this.#waiting = [formatArriving(storedOf(new Map(), data.ledger.ledger))];
+    const { ledger } = data.ledger;
+    const first = formatArriving(storedOf(new Map(), ledger && withoutSessions(ledger)));
+    this.#waiting = ledger === undefined ? [first] : [first, ...recordsOfSessions(ledger.answers)];
     data.followers.add(this);
   }
 

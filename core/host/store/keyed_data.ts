@@ -7,7 +7,7 @@
 import { decodeData, encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../entities.ts";
-import { assert } from "../../error.ts";
+import { assert, messageOf } from "../../error.ts";
 import {
   type Change,
   isStoreError,
@@ -105,6 +105,7 @@ export class KeyedData {
   /** The characters of the records since the last flush began. */
   #recordsLength = 0;
   #isChanged = false;
+  #isUrgent = false;
   /** What takes back the changes of the handler that runs; undefined if none does. */
   #undo: (() => void)[] | undefined;
   readonly #undoes: (() => void)[] = [];
@@ -119,7 +120,10 @@ export class KeyedData {
     this.entities = new EntityCache(code, { rows, rules, entitiesMax: limits.entities });
     this.cacheMb = cacheMb;
     this.entities.size = meta?.entities ?? 0;
-    this.ledger = new StoredLedger(rows, meta, (act) => this.#undo?.push(act));
+    this.ledger = new StoredLedger(rows, meta, {
+      undo: (act) => this.#undo?.push(act),
+      damaged: (error) => this.damaged(error),
+    });
     this.versions = meta?.versions ?? { oldest: version, newest: version, sweptTo: "" };
     this.position = meta?.position ?? 0;
     this.attrs = meta?.attrs;
@@ -134,7 +138,13 @@ export class KeyedData {
 
   /** Whether nothing was ever stored. */
   get isBlank(): boolean {
-    return this.position === 0 && !this.isImported;
+    return this.position === 0 && !this.isImported && !this.isNamed;
+  }
+
+  /** A row cannot be read. */
+  damaged(error: unknown): void {
+    this.damage = messageOf(error);
+    this.entities.observer.damaged?.(this.damage);
   }
 
   /** A handler begins. Returns how often the store has been read so far. */
@@ -221,9 +231,10 @@ export class KeyedData {
     this.#raiseVersion();
   }
 
-  /** Something has changed that is no record. */
-  touch(): void {
+  /** Something has changed that is no record. With `isUrgent`, a flush is due. */
+  touch(isUrgent = false): void {
     this.#isChanged = true;
+    this.#isUrgent ||= isUrgent;
   }
 
   /** Whether the next flush has anything to write. */
@@ -238,6 +249,7 @@ export class KeyedData {
     // One large entity is not written again with each of its changes.
     const length = entities.changedLength - entities.largestLength + rows.length;
     return Math.max(
+      Number(this.#isUrgent),
       (entities.changes + rows.count) / limits.rows,
       this.#recordsLength / limits.recordsLength,
       length / Math.max(entities.lengthMax / 2, limits.recordsLength),
@@ -263,7 +275,7 @@ export class KeyedData {
     entities.beginFlush();
     this.begun++;
     this.#recordsLength = 0;
-    this.#isChanged = false;
+    this.#isChanged = this.#isUrgent = false;
     return (function* () {
       yield* entities.encode();
       return rows.transaction;

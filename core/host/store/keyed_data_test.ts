@@ -8,7 +8,7 @@ import { defineAgent } from "../../define.ts";
 import { agentId } from "../../id.ts";
 import { QuickChecks } from "../../quick_check.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
-import { keysIn, storeError } from "../../store.ts";
+import { type Change, keysIn, storeError } from "../../store.ts";
 import { ledgerOf, ownOf } from "../ledger.ts";
 import { applyStored, replay } from "../replay.ts";
 import { parseArriving } from "../row_records.ts";
@@ -109,7 +109,8 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
       } else if (event === 6) {
         copy?.stream.close();
         const stream = new RowStream(agent.data);
-        copy = { stream, stored: parseArriving(stream.read(0)[0]) };
+        const [first, ...rest] = stream.read(0);
+        copy = { stream, stored: rest.reduce(apply, parseArriving(first) as unknown) };
       }
     }
   }
@@ -377,5 +378,25 @@ Deno.test("a step ends after many reads of the store, and the next one goes on",
     true,
     72,
     false,
+  ]);
+});
+
+Deno.test("a flush writes only the answers of a session that are new, and a start finds them in their order", () => {
+  const agent = new Accounts();
+  const ask = (id: number) => agent.deliver("ann", { type: "act", id, key: "a", acts: [] });
+  for (const id of [30, 10, 20]) ask(id);
+  agent.checkpoint();
+  agent.restart();
+  ask(5);
+  const flush = agent.data.beginFlush().next().value as Change[];
+  assertEquals(flush.filter(([table]) => table === "session").map(([, key]) => key), [
+    "sessions ann by id",
+    "~0000000000000004",
+  ]);
+  assertEquals([...agent.ledger.answers.sessions.recent.get("ann by id").answers.keys()], [
+    30,
+    10,
+    20,
+    5,
   ]);
 });

@@ -34,8 +34,8 @@ export interface OpenOptions extends KeyedDataOptions {
 
 const recordsAtOnce = 16;
 
-/** How many entities a start tries, to see whether the code fits the data at all. */
-const sampleSize = 16;
+/** How many entities a start tries at most, to see whether the code fits the data at all. */
+const sampleSize = 10_000;
 
 /**
  * Pauses, since that can take long.
@@ -190,7 +190,7 @@ function importState(data: KeyedData, stored: Data, version: number): void {
 /**
  * Tries some code on the entities, and changes nothing.
  *
- * @param wanted `any`: it must read one of the first few. `each`: it must read each of the first `limit`.
+ * @param wanted Whether it must read `any` of the first `limit`, or `each`.
  * @throws {Error} if it cannot.
  */
 export function requireFit(
@@ -201,8 +201,8 @@ export function requireFit(
 ): void {
   const { definition } = code;
   const { oldest, newest } = data.versions;
-  if (data.entities.size === 0) return;
   if (newest > definition.version) requireUpgradable(definition, newest);
+  if (data.entities.size === 0) return;
   requireUpgradable(definition, oldest);
   let [misfit, hasFit]: [{ readonly error: unknown } | undefined, boolean] = [undefined, false];
   for (const key of entityKeysIn(data.entities).take(limit)) {

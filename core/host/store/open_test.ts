@@ -7,6 +7,7 @@ import { keepShared } from "../../data/sharing.ts";
 import { agentId } from "../../id.ts";
 import { keysIn } from "../../store.ts";
 import { versionOfRow } from "../entity_row.ts";
+import { checkpointOf } from "../image.ts";
 import { storedIn } from "../ledger.ts";
 import { arrivedRecord } from "../row_records.ts";
 import { RowStream, withoutStore } from "./export.ts";
@@ -134,8 +135,11 @@ Deno.test("an upgrade converts an entity when it is used, and the others in the 
   agent.restart();
   agent.advance(1000);
   assertEquals([upgraded, versionsIn(agent)], [keys.slice(64, 149), new Set([2])]);
+  // It says so only once the store has all of them.
+  assertEquals([agent.notes.includes("entities.upgraded"), agent.data.load], [false, 1]);
+  agent.flush();
+  agent.advance(1000);
   assertEquals(agent.notes.filter((note) => note === "entities.upgraded").length, 1);
-  agent.checkpoint();
   // Nothing needs upgrade() any more, and the old code cannot come back.
   agent.restart(accountOf({ version: 2 }));
   assertEquals([agent.notesOf("k070"), agent.status?.upgraded], [["k070", "two"], undefined]);
@@ -146,13 +150,13 @@ Deno.test("an entity that upgrade() cannot convert fails alone, keeps its record
   const agent = filled();
   agent.act("k100", "note:late");
   agent.act("k101", "delete");
-  agent.restart(versionTwo(["k000", "k100", "k101"]).definition);
+  agent.restart(versionTwo([...keys.slice(0, 20), "k100", "k101"]).definition);
   agent.advance(1000);
   assertEquals(agent.notesOf("k100"), 'Cannot upgrade entity "k100": a bug in upgrade()');
   assertEquals([agent.notesOf("k099"), agent.notesOf("k101"), agent.status?.outdated], [
     ["k099", "two"],
     [],
-    2,
+    21,
   ]);
   agent.checkpoint();
   agent.restart(versionTwo().definition);
@@ -252,4 +256,26 @@ Deno.test("a stream whose records are not read ends, and takes no more memory", 
   assert(!stream.isBroken);
   stream.add(record);
   assertEquals([stream.isBroken, data.followers.size], [true, 0]);
+});
+
+Deno.test("a store that has got no record since it was imported is still named by each snapshot", () => {
+  const agent = new Accounts();
+  agent.image = {
+    snapshot: { version: 1, durable: ['{"$map":[["a",{"notes":[],"request":""}]]}'] },
+    records: [],
+  };
+  for (let count = 0; count < 2; count++) {
+    agent.restart();
+    agent.checkpoint();
+    assertEquals(checkpointOf(agent.image)?.position, 0);
+  }
+});
+
+Deno.test("older code does not replace newer code, even while there is no entity", () => {
+  const agent = new Accounts(accountOf({ version: 2 }));
+  assertThrows(
+    () => agent.host.replace(0, [self], accountOf()),
+    Error,
+    "has version 2, expected 1",
+  );
 });

@@ -1,10 +1,9 @@
 // The ledger of an agent whose data are in a store. Its idempotency keys and its pending work are only in rows. Its
-// sessions have a limit, so they stay in memory, and are written to rows when they have changed.
+// sessions are in memory too: see stored_sessions.ts.
 
-import { decodeData, encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
-import { applyToAnswers, findSession, type KeyedAnswer, type Session } from "../answer_table.ts";
+import { applyToAnswers, findSession, type KeyedAnswer } from "../answer_table.ts";
 import {
   applyToLedger,
   delayed,
@@ -15,6 +14,7 @@ import {
 } from "../ledger.ts";
 import { queueKeyOf, queueOf } from "./queues.ts";
 import type { Rows } from "./rows.ts";
+import { StoredSessions } from "./stored_sessions.ts";
 
 /** What the row of the store's own state has of a ledger. */
 export interface LedgerSummary {
@@ -26,7 +26,13 @@ export interface LedgerSummary {
   readonly queues: Map<string, number>;
 }
 
-type SessionRow = Session & { readonly generation: number };
+/** Who is told what a ledger does. */
+export interface LedgerOwner {
+  /** Gets what takes back each change. */
+  undo(act: () => void): void;
+  /** Some work cannot be read. It counts as ended then, unless this throws. */
+  damaged(error: unknown): void;
+}
 
 export class StoredLedger {
   /** Its Maps of idempotency keys and of work are empty. */
@@ -40,25 +46,18 @@ export class StoredLedger {
   readonly #rows: Rows;
   /** Whether the older generation has any idempotency key; undefined if that is not known. */
   #hasOlder: boolean | undefined;
-  /** Gets what takes back each change. */
-  readonly #undo: (act: () => void) => void;
-  /** The names of the sessions that have changed since the last flush. */
-  readonly #changed = { sessions: new Set<string>(), peers: new Set<string>() };
+  readonly #owner: LedgerOwner;
+  readonly #sessions: StoredSessions;
 
-  constructor(rows: Rows, summary: LedgerSummary | undefined, undo: (act: () => void) => void) {
+  constructor(rows: Rows, summary: LedgerSummary | undefined, owner: LedgerOwner) {
     this.#rows = rows;
-    this.#undo = undo;
+    this.#owner = owner;
     this.ledger = summary?.ledger;
     this.generations = summary?.generations ?? { keys: 1, sessions: 1 };
     this.queues = summary?.queues ?? new Map();
-    if (this.ledger === undefined) return;
-    const { sessions: { recent, older }, peers } = this.ledger.answers;
-    for (const key of keysIn(rows, "session")) {
-      const row = decodeData(rows.get("session", key) ?? "") as unknown as SessionRow;
-      const { generation, ...session } = row;
-      const isRecent = generation === this.generations.sessions;
-      const into = key.startsWith("peers ") ? peers : isRecent ? recent : older;
-      into.set(textOfRowKey(key.slice(key.indexOf(" ") + 1)), session);
+    this.#sessions = new StoredSessions(rows);
+    if (this.ledger !== undefined) {
+      this.#sessions.read(this.ledger.answers, this.generations.sessions);
     }
   }
 
@@ -67,8 +66,13 @@ export class StoredLedger {
   }
 
   findWork(id: string): Work | undefined {
-    const text = this.queues.size === 0 ? undefined : this.#rows.get("work", rowKeyOf(id));
-    return text === undefined ? undefined : readJson(text) as Work;
+    try {
+      const text = this.queues.size === 0 ? undefined : this.#rows.get("work", rowKeyOf(id));
+      return text === undefined ? undefined : readJson(text) as Work;
+    } catch (error) {
+      // The work of other entities goes on.
+      return void this.#owner.damaged(error);
+    }
   }
 
   /** The ids of the work that begin so. */
@@ -93,7 +97,7 @@ export class StoredLedger {
    * handler of their request has returned.
    */
   apply(record: LedgerRecord): void {
-    if (this.ledger === undefined) this.#undo(() => this.ledger = undefined);
+    if (this.ledger === undefined) this.#owner.undo(() => this.ledger = undefined);
     const ledger = this.ledger ??= newLedger();
     const { answers } = ledger;
     switch (record[0]) {
@@ -101,7 +105,9 @@ export class StoredLedger {
         const [, table, name, digest, , , answer] = record;
         if (table === "keys") return this.#setKey(this.#keyRow(0, name), [digest, answer]);
         applyToAnswers(answers, record);
-        return void this.#changed[table].add(table === "peers" ? name : answers.sessions.last);
+        return void this.#sessions.changed[table].add(
+          table === "peers" ? name : answers.sessions.last,
+        );
       }
       case "older":
         this.#hasOlder = true;
@@ -111,25 +117,32 @@ export class StoredLedger {
         if (table === "keys") {
           const [rowKey, found] = this.#findKey(name) ?? [];
           if (rowKey === undefined || found === undefined) return;
-          this.#undo(() => this.#setKey(rowKey, found));
+          this.#owner.undo(() => this.#setKey(rowKey, found));
           return this.#setKey(rowKey, [found[0], answer]);
         }
         applyToAnswers(answers, record);
-        this.#undo(() => findSession(answers, [table, name, number])?.answers.set(number, null));
-        return void this.#changed[table].add(name);
+        this.#owner.undo(() =>
+          findSession(answers, [table, name, number])?.answers.set(number, null)
+        );
+        return void this.#sessions.changed[table].add(name);
       }
       case "rotate":
         if (record[1] === "keys") [this.revision, this.#hasOlder] = [this.revision + 1, undefined];
-        else for (const name of answers.sessions.older.keys()) this.#changed.sessions.add(name);
+        else {for (const name of answers.sessions.older.keys()) {
+            this.#sessions.changed.sessions.add(name);
+          }}
         this.generations[record[1]]++;
         return applyToAnswers(answers, record);
+      case "session":
+        this.#sessions.changed[record[1]].add(record[2]);
+        return applyToAnswers(answers, record);
       case "trim":
-        this.#changed.sessions.add(record[1]);
+        this.#sessions.changed.sessions.add(record[1]);
         return applyToAnswers(answers, record);
       case "begun": {
         const { last } = ledger;
         ledger.last = Math.max(last, record[3] ?? 0);
-        this.#undo(() => ledger.last = last);
+        this.#owner.undo(() => ledger.last = last);
         return this.#setWork(record[1], () => record[2]);
       }
       case "delayed":
@@ -151,28 +164,17 @@ export class StoredLedger {
     const answers = { sessions, peers, keys: { ...keys, recent: new Map(), older: new Map() } };
     this.ledger = { ...whole, answers, work: new Map() };
     for (const name of [...sessions.recent.keys(), ...sessions.older.keys()]) {
-      this.#changed.sessions.add(name);
+      this.#sessions.changed.sessions.add(name);
     }
-    for (const name of peers.keys()) this.#changed.peers.add(name);
+    for (const name of peers.keys()) this.#sessions.changed.peers.add(name);
   }
 
   /** Brings the rows of the sessions up to date, and returns the rest. */
   write(): LedgerSummary {
     const { ledger, generations, queues } = this;
     if (ledger === undefined) return { ledger, generations, queues };
-    const { sessions, peers, keys } = ledger.answers;
-    for (const table of ["sessions", "peers"] as const) {
-      for (const name of this.#changed[table]) {
-        const session = findSession(ledger.answers, [table, name, 0]);
-        const age = table === "sessions" && !sessions.recent.has(name) ? 1 : 0;
-        const row = session && encodeData({ generation: generations.sessions - age, ...session });
-        this.#rows.set("session", rowKeyOf(`${table} ${name}`), row ?? null);
-      }
-      this.#changed[table].clear();
-    }
-    const rest = { ...sessions, recent: new Map(), older: new Map() };
-    const answers = { sessions: rest, keys, peers: new Map() as typeof peers };
-    return { ledger: { ...ledger, answers }, generations, queues };
+    this.#sessions.write(ledger.answers, generations.sessions);
+    return { ledger: withoutSessions(ledger), generations, queues };
   }
 
   #keyRow(age: 0 | 1, name: string): string {
@@ -198,7 +200,7 @@ export class StoredLedger {
     const before = this.findWork(id);
     const after = change(before);
     this.#replaceWork(id, before, after);
-    this.#undo(() => this.#replaceWork(id, after, before));
+    this.#owner.undo(() => this.#replaceWork(id, after, before));
   }
 
   #replaceWork(id: string, before: Work | undefined, after: Work | undefined): void {
@@ -222,4 +224,11 @@ export class StoredLedger {
     this.revision++;
     this.#rows.set(table, rowKey, value);
   }
+}
+
+/** A ledger with the rest of its answer table. */
+export function withoutSessions(ledger: Ledger): Ledger {
+  const { sessions, keys } = ledger.answers;
+  const rest = { ...sessions, recent: new Map(), older: new Map() };
+  return { ...ledger, answers: { sessions: rest, keys, peers: new Map() } };
 }

@@ -22,6 +22,8 @@ export class Sweep {
   /** The generations of idempotency keys below this one have no rows. */
   #keptFrom = 0;
   #failures = 0;
+  /** The flush with the last upgraded entity. Code without `upgrade` can start only once the store has that. */
+  #lastFlush: number | undefined;
   /** How many entities it has looked at. */
   count = 0;
 
@@ -32,7 +34,7 @@ export class Sweep {
   }
 
   get isUpgrading(): boolean {
-    return this.#entity !== undefined;
+    return this.#entity !== undefined || this.#lastFlush !== undefined;
   }
 
   /** How many entities it could not upgrade. */
@@ -46,8 +48,11 @@ export class Sweep {
 
   /** Does a little more. */
   step(note: (event: string, detail: Json) => void): void {
-    if (this.#entity === undefined) this.#deleteKeys();
-    else this.#upgrade(this.#entity, note);
+    if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
+    if (this.#lastFlush === undefined) return this.#deleteKeys();
+    if (this.#data.flushed < this.#lastFlush) return;
+    this.#lastFlush = undefined;
+    note("entities.upgraded", { version: this.#data.versions.oldest });
   }
 
   #deleteKeys(): void {
@@ -90,7 +95,7 @@ export class Sweep {
     this.#entity = undefined;
     if (this.#failures > 0) return;
     Object.assign(versions, { oldest: version, sweptTo: "" });
-    this.#data.touch();
-    note("entities.upgraded", { version });
+    this.#data.touch(true);
+    this.#lastFlush = this.#data.begun + 1;
   }
 }

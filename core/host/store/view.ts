@@ -27,6 +27,8 @@ export class WholeView {
   get entities(): Entities {
     const cache = this.#data.entities;
     if (this.#entities === undefined) {
+      // In a rig these are all, in the order in which they were made.
+      for (const key of cache.changedStates.keys()) this.#stale.add(key);
       for (const key of entityKeysIn(cache)) this.#stale.add(key);
       cache.observer.changed = (key) => this.#stale.add(key);
     }

@@ -1,0 +1,88 @@
+// The rows of an agent's sessions. Sessions have a limit, so they stay in memory, and a flush writes what has changed of
+// them. Each answer has a row of its own, since a session may keep thousands:
+//
+//   sessions NAME, peers NAME   a session without its answers
+//   ~NUMBER                     an answer, with its session and its number; numbered in the order in which they came
+
+import { readJson } from "../../data/json.ts";
+import { keysIn, rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
+import { type AnswerTable, findSession, type KeptAnswer, type Session } from "../answer_table.ts";
+import type { Rows } from "./rows.ts";
+
+type Kind = "sessions" | "peers";
+type SessionRow = Omit<Session, "answers"> & { readonly generation: number };
+type AnswerRow = readonly [kind: Kind, name: string, number: number, answer: KeptAnswer];
+
+/** The answers of a session that have rows, by their numbers. */
+type Written = Map<number, { readonly rowKey: string; answer: KeptAnswer }>;
+
+export class StoredSessions {
+  /** The names of those that have changed since the last flush. */
+  readonly changed = { sessions: new Set<string>(), peers: new Set<string>() };
+  readonly #rows: Rows;
+  readonly #written = { sessions: new Map<string, Written>(), peers: new Map<string, Written>() };
+  #lastAnswer = 0;
+
+  constructor(rows: Rows) {
+    this.#rows = rows;
+  }
+
+  /** Reads all into a table that has none. */
+  read(table: AnswerTable, recent: number): void {
+    for (const rowKey of keysIn(this.#rows, "session")) {
+      const row = readJson(this.#rows.get("session", rowKey) ?? "");
+      if (rowKey.startsWith("~")) {
+        const [kind, name, number, answer] = row as AnswerRow;
+        findSession(table, [kind, name, number])?.answers.set(number, answer);
+        this.#written[kind].getOrInsertComputed(name, () => new Map()).set(number, {
+          rowKey,
+          answer,
+        });
+        this.#lastAnswer = Number(rowKey.slice(1));
+        continue;
+      }
+      const { generation, ...session } = row as SessionRow;
+      const into = rowKey.startsWith("peers ")
+        ? table.peers
+        : table.sessions[generation === recent ? "recent" : "older"];
+      into.set(textOfRowKey(rowKey.slice(rowKey.indexOf(" ") + 1)), {
+        ...session,
+        answers: new Map(),
+      });
+    }
+  }
+
+  /** Brings the rows up to date. */
+  write(table: AnswerTable, recent: number): void {
+    for (const kind of ["sessions", "peers"] as const) {
+      for (const name of this.changed[kind]) {
+        const { answers, ...session } = findSession(table, [kind, name, 0]) ?? {};
+        const generation = kind === "sessions" && !table.sessions.recent.has(name)
+          ? recent - 1
+          : recent;
+        const row = answers === undefined ? null : JSON.stringify({ generation, ...session });
+        this.#rows.set("session", rowKeyOf(`${kind} ${name}`), row);
+        this.#writeAnswers(kind, name, answers ?? new Map());
+      }
+      this.changed[kind].clear();
+    }
+  }
+
+  #writeAnswers(kind: Kind, name: string, answers: Session["answers"]): void {
+    const written: Written = this.#written[kind].get(name) ?? new Map();
+    for (const [number, { rowKey }] of written) {
+      if (answers.has(number)) continue;
+      this.#rows.set("session", rowKey, null);
+      written.delete(number);
+    }
+    for (const [number, answer] of answers) {
+      const before = written.get(number);
+      if (before?.answer === answer) continue;
+      const rowKey = before?.rowKey ?? `~${sortable(++this.#lastAnswer)}`;
+      this.#rows.set("session", rowKey, JSON.stringify([kind, name, number, answer]));
+      written.set(number, { rowKey, answer });
+    }
+    if (written.size === 0) this.#written[kind].delete(name);
+    else this.#written[kind].set(name, written);
+  }
+}
