@@ -92,3 +92,12 @@ Deno.test("replay() accepts a field that was emptied, and one that came later", 
   const state = { total: 5, last: undefined, extra: [1] };
   assertEquals(read({ durable }, snapshotOf(state)), state);
 });
+
+Deno.test("findNaN() searches a cycle, and a large object in many places, once", () => {
+  const large = Array.from({ length: 10_000 }, () => ({}));
+  const ring: { next?: object } = {};
+  ring.next = { next: ring };
+  const pauses = [...findNaN({ ring, places: new Array(1000).fill(large) })];
+  assertEquals(pauses.length, 2);
+  assertEquals(finish(findNaN({ ring, large, last: [new Set([NaN])] })), '"last"');
+});

@@ -12,6 +12,9 @@ import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
 /** How many values are checked between two pauses. */
 const valuesAtOnce = 10_000;
 
+/** An object with fewer values than this is searched in each place that has it. */
+const searchedAgainMax = 200;
+
 /** The version of a stored state that has nothing which the code of its agent has made. */
 export const anyVersion = 0;
 
@@ -153,26 +156,32 @@ function kindOf(value: unknown): string {
   return Array.isArray(value) ? "an array" : "an object";
 }
 
-/** The field of a state that has NaN somewhere within. */
+/** The field of a state that has NaN somewhere within. It needs little memory, since a box may have no more. */
 export function* findNaN(state: unknown): Generator<void, string | undefined> {
   const fields = kindOf(state) === "an object" ? Object.entries(fieldsOf(state)) : [["it", state]];
   let checked = 0;
-  const seen = new Set<object>();
+  // The objects that are being searched, or that took long. Any other one may be searched again.
+  const known = new Set<unknown>();
   for (const [name, field] of fields) {
-    let level: unknown[] = [field];
-    while (level.length > 0) {
-      const below: unknown[] = [];
-      for (const value of level) {
-        if (++checked % valuesAtOnce === 0) yield;
-        if (Number.isNaN(value)) return JSON.stringify(name);
-        if (typeof value !== "object" || value === null || value instanceof Uint8Array) continue;
-        if (seen.has(value)) continue;
-        seen.add(value);
-        if (value instanceof Map) { for (const entry of value) below.push(...entry); }
-        else if (value instanceof Set) { for (const element of value) below.push(element); }
-        else for (const part of Object.values(value)) below.push(part);
-      }
-      level = below;
+    const path = [{
+      object: undefined as unknown,
+      parts: [field].values() as Iterator<unknown>,
+      from: 0,
+    }];
+    for (let top; (top = path.at(-1));) {
+      if (++checked % valuesAtOnce === 0) yield;
+      const { done, value } = top.parts.next();
+      if (Number.isNaN(value)) return JSON.stringify(name);
+      if (done && path.pop() && checked - top.from < searchedAgainMax) known.delete(top.object);
+      if (typeof value !== "object" || value === null || value instanceof Uint8Array) continue;
+      if (known.has(value)) continue;
+      known.add(value);
+      const isListed = Array.isArray(value) || value instanceof Map || value instanceof Set;
+      path.push({
+        object: value,
+        parts: (isListed ? value : Object.values(value))[Symbol.iterator](),
+        from: checked,
+      });
     }
   }
   return undefined;
