@@ -31,7 +31,8 @@ export function statusOf(step: EventStep): AgentStatus {
 function addedBy(step: EventStep): AgentStatus {
   const { definition, state, data, agenda } = step.instance;
   const pending = pendingStatusOf(step);
-  const entities = definition.keyedBy && (data?.entities ?? fieldsOf(state).durable as Entities);
+  // An heir shows how many have come.
+  const entities = data?.entities ?? (definition.keyedBy && fieldsOf(state).durable as Entities);
   const subscribers = countSubscribers(step);
   const sweep = agenda instanceof Agenda ? agenda.sweep : undefined;
   const fault = data?.damage ?? data?.refusal;
