@@ -136,7 +136,7 @@ export { type Answer, Membership, type Upkeep } from "../core/membership.ts";
 export type { BoxStarter, StartedBox } from "./devices/processes.ts";
 export type { Collector } from "./garbage.ts";
 export type { JournalFile, JournalFiles } from "./journal/files.ts";
-export type { Repair } from "./journal/recovery.ts";
+export type { Repair } from "./journal/contract.ts";
 export type { LoadedPlugin, LoadOptions } from "./plugins/load.ts";
 export type { PluginSource } from "./plugins/source.ts";
 export type { BoxSandboxes } from "./sandbox/sandboxes.ts";

@@ -4,7 +4,6 @@ import type { Append, DurableImage } from "../../core/envelope.ts";
 import type { Snapshot, SnapshotParts } from "../../core/host/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Change, Store, Stores } from "../../core/store.ts";
-import type { Repair } from "./recovery.ts";
 
 /** A journal's counters since it was opened. */
 export interface JournalStats {
@@ -56,6 +55,18 @@ export interface Journal {
   readonly stores?: JournalStores | undefined;
   /** Commits and releases the folder. After a failure it still releases the folder, and rejects with that failure. */
   close(): Promise<void>;
+}
+
+/** A torn tail that was cut: the partly written records that a crash left. */
+export interface Repair {
+  /** The path of the journal's file. */
+  readonly file: string;
+  /** Where it began; the file ends here now. */
+  readonly offset: number;
+  /** How many bytes were cut. */
+  readonly bytes: number;
+  /** Why the rest could not be read, for the log. */
+  readonly reason: string;
 }
 
 /** A file of a journal, and how much of it is on disk for certain. */

@@ -8,20 +8,9 @@ import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import { storeOfFile, viewStore } from "../store/folder.ts";
+import type { Repair } from "./contract.ts";
 import { attempt, type JournalFile, type JournalFiles, syncNames } from "./files.ts";
 import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
-
-/** A torn tail that was cut: the partly written records that a crash left. */
-export interface Repair {
-  /** The path of the journal's file. */
-  readonly file: string;
-  /** Where it began; the file ends here now. */
-  readonly offset: number;
-  /** How many bytes were cut. */
-  readonly bytes: number;
-  /** Why the rest could not be read, for the log. */
-  readonly reason: string;
-}
 
 /** The journal of one generation, and how much of it is synced. */
 export interface JournalPart {
