@@ -400,3 +400,36 @@ Deno.test("a flush writes only the answers of a session that are new, and a star
     5,
   ]);
 });
+
+Deno.test("a session keeps its generation through a start, and its rows go when it is forgotten", () => {
+  const agent = new Accounts();
+  const askOnNextDay = (from: string) => {
+    agent.wallNow += day;
+    agent.request(from, 1, { type: "act", key: "a", acts: [] });
+  };
+  for (const from of ["ann", "bob"]) askOnNextDay(from);
+  agent.checkpoint();
+  agent.restart();
+  const { recent, older } = agent.ledger.answers.sessions;
+  assertEquals([[...recent.keys()], [...older.keys()]], [["bob"], ["ann"]]);
+  const { store } = agent.data;
+  const generationOf = (name: string) =>
+    JSON.parse(store.get("session", `sessions ${name}`) ?? "").generation;
+  assertEquals(generationOf("ann"), generationOf("bob") - 1);
+  askOnNextDay("kim");
+  agent.flush();
+  assertEquals(store.keys("session", "", 9), [
+    "sessions bob",
+    "sessions kim",
+    "~0000000000000002",
+    "~0000000000000003",
+  ]);
+});
+
+Deno.test("handlers that throw do not let the cache grow", () => {
+  const agent = new Accounts(accountOf(), { entities: 1 });
+  for (const key of ["a", "b", "c"]) agent.act(key, "throw");
+  const { reads } = agent.data.rows;
+  agent.act("a", "throw");
+  assertEquals(agent.data.rows.reads, reads + 1);
+});
