@@ -4,7 +4,8 @@
 //
 // Each size has its own boxes, which are filled through AgentClient. In each round, all sizes then get the same number of
 // requests in turn, 256 at a time, for keys drawn from all of theirs. Every tenth key has an alarm, which its requests
-// move. The cost is the processor time of the boxes, snapshots included. Memory is what the boxes have resident.
+// move. The cost is the processor time of the boxes, snapshots included. Memory is what the boxes have resident. In the
+// end they are killed, and started again.
 
 import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
@@ -57,9 +58,9 @@ async function open(stack: AsyncDisposableStack, size: number) {
   const place = boxCount === 1 ? { box: boxes[0] } : { boxes };
   await Deno.writeTextFile(grid, JSON.stringify({ accounts: { type: "./account.ts", ...place } }));
   await Deno.writeTextFile(join(folder, "account.ts"), source);
-  const running = boxes.map((box) =>
-    stack.use(new Running(["box", grid, box, "--supervised", "--new"]))
-  );
+  const start = (...more: string[]) =>
+    boxes.map((box) => stack.use(new Running(["box", grid, box, "--supervised", ...more])));
+  let running = start("--new");
   await Promise.all(running.map((box) => box.up()));
   const client = stack.use(new AgentClient({ agent: "accounts", boxes, deadlineMs: 120_000 }));
   const sum = (file: string, read: (text: string) => number) =>
@@ -89,7 +90,16 @@ async function open(stack: AsyncDisposableStack, size: number) {
   console.error(`filling ${size} entities`);
   await load(Math.max(size, requests), (index) => index % size);
   const megabytes = () => sum("status", (text) => Number(/VmRSS:\s*(\d+)/.exec(text)?.[1]) / 1024);
-  return { size, load, megabytes, results: [] as Awaited<ReturnType<typeof load>>[] };
+  async function restartMs() {
+    for (const box of running) box.kill("SIGKILL");
+    await Promise.all(running.map((box) => box.end()));
+    const startedAt = performance.now();
+    running = start();
+    await using fresh = new AgentClient({ agent: "accounts", boxes, deadlineMs: 120_000 });
+    await fresh.ask({ type: "add", account: 1 });
+    return Math.round(performance.now() - startedAt);
+  }
+  return { size, load, megabytes, restartMs, results: [] as Awaited<ReturnType<typeof load>>[] };
 }
 
 await using stack = new AsyncDisposableStack();
@@ -103,13 +113,16 @@ for (let round = 1; round <= rounds; round++) {
   }
 }
 const costs = sides.map(({ results }) => results.reduce((sum, { us }) => sum + us, 0) / rounds);
-for (const [index, { size, megabytes, results }] of sides.entries()) {
+for (const [index, { size, megabytes, restartMs, results }] of sides.entries()) {
   const rate = Math.round(median(results.map(({ rate }) => rate)));
   const longest = Math.round(Math.max(...results.map(({ longestMs }) => longestMs)));
   const figures = `${
     costs[index].toFixed(1)
   } µs a request, ${rate} a second, longest wait ${longest} ms`;
-  console.log(`${size} entities: ${figures}, ${Math.round(megabytes())} MB`);
+  const memory = Math.round(megabytes());
+  console.log(
+    `${size} entities: ${figures}, ${memory} MB, an answer ${await restartMs()} ms after kill -9`,
+  );
 }
 console.log(
   `a request costs ${(costs[2] / costs[1]).toFixed(2)} times as much with ten times the entities`,
