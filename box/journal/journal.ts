@@ -245,7 +245,9 @@ class FileJournal implements Journal {
     return this.#newest;
   }
 
-  get stores(): JournalStores {
+  /** Undefined for an object that wraps this one, since the stores would go past that one's methods. */
+  get stores(): JournalStores | undefined {
+    if (!(#stores in this)) return undefined;
     const [stores, named] = [this.#stores, () => this.#named];
     return {
       get named() {

@@ -130,7 +130,9 @@ class InMemory implements Journal {
     return withStores(image, this.#store.entities.stores);
   }
 
-  get stores(): JournalStores {
+  /** Undefined for an object that wraps this one, since the stores would go past that one's methods. */
+  get stores(): JournalStores | undefined {
+    if (!(#store in this)) return undefined;
     const { entities } = this.#store;
     const { stores } = entities;
     return {
