@@ -62,8 +62,9 @@ const progressMs = 5000;
 /** The note by which it does. Its detail is the seconds so far. */
 export const readingEvent = "agent.reading";
 
-/** Why a store has refused a transaction that may be tried again. Other errors are thrown again. */
-function refusalIn(error: unknown): string {
+/** Why a store has refused a transaction that may be tried again, or its damage. Other errors are thrown again. */
+function refusalIn(error: unknown): string | Error {
+  if (error instanceof OvidError && error.code === "store.corrupt") return error;
   if (error instanceof OvidError && error.code === "store.refused") return error.message;
   throw error;
 }

@@ -40,7 +40,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "entity.outdated",
     "it stays as it is, and each request for it fails until upgrade() can convert it",
   ],
-  ["store.damaged", "what needs that row is not done"],
+  [
+    "store.damaged",
+    "a replica fetches a copy from the others. On a single box, what needs that row is not done",
+  ],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [
@@ -128,6 +131,13 @@ export class BoxLogger {
     }
     if (event === "entities.upgraded") {
       return this.#log.info(`agent ${agent} has upgraded all of its entities`);
+    }
+    if (event === "store.copying" || event === "store.copied") {
+      const { entities, of, from } = fieldsOf(detail);
+      const count = of === undefined
+        ? `all ${entities} entities`
+        : `${entities} of ${of} entities from ${from}`;
+      return this.#log.info(`${agent} ${event}: it has ${count}`);
     }
     if (event === listeningEvent) return this.#sayUrl(note);
     const meaning = warnings?.has(event) && !this.#hasUsher(agent)

@@ -192,7 +192,7 @@ export class Tracing {
     const [status, whole] = [instance?.status, instance && stateToShow(instance)];
     const shown = status === "running" ? outline(whole, { ...outlineRoom }) : null;
     const state = JSON.stringify(shown);
-    const view = shown === null ? undefined : ownViewOf(whole);
+    const view = shown === null ? undefined : ownViewOf(whole, stateToShow);
     const own = view && JSON.stringify({ ...view, state: outline(view.state, { ...outlineRoom }) });
     const checksum = crc32c(new TextEncoder().encode(state + own));
     if (this.#known.get(agent) === checksum) return;

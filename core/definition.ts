@@ -98,6 +98,14 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    */
   readonly "~heirOf"?: AgentDefinition;
   /**
+   * Set for the replicas of an agent with `keyedBy`, which have a store each: that agent, and its attrs in the grid.
+   *
+   * @internal
+   */
+  readonly "~replicaOf"?: (
+    replica: AgentId,
+  ) => { readonly definition: AgentDefinition; readonly attrs: unknown };
+  /**
    * Set if the definition was made for one grid. When that changes, the new definition takes the place of the old one
    * without a restart, and this runs.
    *

@@ -1,5 +1,6 @@
 // A handover: how an agent gets to another place with its data while its grid runs. A place is a single box, a group, or
-// several groups that are shards. Each target takes its share of each source, as one text (see host/arrival.ts):
+// several groups that are shards. Each target takes its share of each source, as rows if both have stores
+// (host/store/stream.ts), and otherwise as one text (host/arrival.ts):
 //
 //   copying   The sources serve. The targets pull the state as it was at one moment, and the records that follow.
 //   closing   Each source closes for good, and only then marks the end of its texts. Doors hold the mail meanwhile.

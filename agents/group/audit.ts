@@ -6,14 +6,20 @@
 //   3. It acknowledges with the digest. Later heartbeats carry the digests of all members.
 //   4. A member notes each digest that differs from its own. If a quorum agrees on another one, the member ends.
 //
+// A replica with a store needs no checkpoint for that: see core/host/store/digests.ts. It ends only if it differs again
+// after it has fetched a copy.
+//
 // All of this travels in optional fields, which replicas of earlier releases ignore.
 
 import { beginDigest, continueDigest } from "../../core/data/digest.ts";
+import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { checkpointIfDue } from "./execute.ts";
 import type { AuditCall, Report } from "./protocol.ts";
-import { isMember, othersOf, quorumOf, type Step } from "./step.ts";
+import { type Audit, isMember, othersOf, quorumOf, type Step, storedPosition } from "./step.ts";
 import { codeReport, takeCodeReport } from "./versions.ts";
+import { beginCopy } from "./store_copy.ts";
+import { upkeepOf } from "./store_state.ts";
 
 /** The shortest time between two audits, and how much longer it is for each unit of a digest's cost. */
 const intervalMsMin = 1000;
@@ -121,6 +127,7 @@ export function advanceAudit(step: Step, cost = 0): void {
   const { state: { audit, supply }, ctx, machine, consensus } = step;
   const { own } = audit;
   if (own === undefined || own.sum !== undefined) return;
+  if (storedPosition(step) !== undefined) return auditStore(step, own, cost);
   if (own.digest === undefined) {
     checkpointIfDue(step);
     const { position, application: { state, version = 1 } } = consensus.checkpointOf(step);
@@ -144,6 +151,39 @@ export function advanceAudit(step: Step, cost = 0): void {
   own.digest = undefined;
 }
 
+function auditStore(step: Step, own: NonNullable<Audit["own"]>, cost: number): void {
+  const { state: { audit }, store, ctx, consensus } = step;
+  const position = consensus.position(step);
+  if (position < own.position) return;
+  if (
+    own.rows === undefined && position === own.position &&
+    store?.position === storedPosition(step) && store
+  ) {
+    // It also drops the entities of a checkpoint from before they moved to the store.
+    checkpointIfDue(step);
+    own.rows = { work: store.beginAudit(), cost: 0 };
+  }
+  const { rows } = own;
+  if (rows === undefined) own.sum = null;
+  for (const end = (rows?.cost ?? 0) + cost; rows !== undefined && own.sum === undefined;) {
+    if (rows.cost >= end) return;
+    const { done, value } = rows.work.next();
+    if (done) own.sum = value;
+    else rows.cost += value;
+  }
+  audit.dueAt = ctx.now + Math.max(intervalMsMin, (rows?.cost ?? 0) * intervalMsPerCost);
+}
+
+/** Lets a replica with a store fetch a copy from these members, once in its life. The simulator must report it instead. */
+function repairs(step: Step, sources: readonly AgentId[]): boolean {
+  if (storedPosition(step) === undefined || internalsOf(step.ctx).checks) return false;
+  const upkeep = upkeepOf(step);
+  if (upkeep.copying === undefined && upkeep.hasDiffered) return false;
+  upkeep.hasDiffered = true;
+  if (upkeep.copying === undefined) beginCopy(step, "differs", sources);
+  return true;
+}
+
 function compareSums(step: Step, { position, sums }: AuditCall): void {
   const { state: { audit: { own, differing } }, ctx } = step;
   if (own?.position !== position || typeof own.sum !== "number") return;
@@ -157,6 +197,7 @@ function compareSums(step: Step, { position, sums }: AuditCall): void {
   }
   for (const [sum, alike] of Map.groupBy(others, ({ sum }) => sum)) {
     if (sum === own.sum || alike.length < quorumOf(step)) continue;
+    if (repairs(step, alike.map(({ agent }) => agent))) return;
     ctx.fail(
       `its state at position ${position} differs from that of ${
         alike.map(({ agent }) => agent).join(" and ")
@@ -164,6 +205,11 @@ function compareSums(step: Step, { position, sums }: AuditCall): void {
         'deterministic. See "Replicas that differ" in docs/upgrades.md',
     );
   }
+  // Replicas that all differ go on from the leader's entities with the next version, as those without a store do.
+  const leader = step.consensus.leader(step);
+  const isAlone = others.length === othersOf(step).length &&
+    others.every(({ sum }) => sum !== own.sum);
+  if (isAlone && step.state.upkeep?.hasUpgraded && leader !== ctx.self) repairs(step, [leader]);
 }
 
 /** What `ovid status` shows of audits: the members whose state differed from this one's when they last compared. */

@@ -10,7 +10,7 @@ import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { open } from "../machine/sessions.ts";
 import { checkpointLength, type Command, type Entry, type Outcome } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
-import type { GroupApplication, GroupVolatile, Step } from "./step.ts";
+import { type GroupApplication, type GroupVolatile, logLimit, type Step } from "./step.ts";
 import { cutLengths, releaseSupply } from "./supply.ts";
 import { type Fetched, fetchedState } from "./transfer.ts";
 
@@ -43,7 +43,8 @@ export function requireMachine(
     throw new TypeError(`The grid has changed the machine of these data: found ${names}`);
   }
   // A machine makes only the state of version 1.
-  const problem = version === 1 ? validateShape(machine.initial(), state) : undefined;
+  const isFirstForm = version === 1 && machine.journal?.position?.(state) === undefined;
+  const problem = isFirstForm ? validateShape(machine.initial(), state) : undefined;
   if (problem !== undefined) throw new TypeError(`The data do not fit machine ${name}: ${problem}`);
 }
 
@@ -183,9 +184,11 @@ export function checkpointIfDue(step: Step): void {
   const { state: { supply, audit: { own }, durable }, ctx, rules, consensus } = step;
   const executed = consensus.position(step);
   const operations = consensus.uncovered(step);
-  const audited = own !== undefined && own.sum === undefined ? own.position : Infinity;
+  const audited = own !== undefined && own.sum === undefined && own.rows === undefined
+    ? own.position
+    : Infinity;
   const excess = Math.max(
-    operations / ctx.attrs.checkpointOperations,
+    operations / logLimit(step, "checkpointOperations"),
     supply.uncoveredLength / checkpointLength,
   );
   if (operations === 0 || (excess < 1 && executed < audited)) return;

@@ -165,6 +165,7 @@ export const checkpointPartSchema = z.object({
   length: count,
   text: z.string(),
   source: z.string().optional(),
+  records: count.optional(),
 });
 
 /** What a heartbeat says of an audit: the position to compare, and the digests that the leader has so far. */
@@ -182,6 +183,10 @@ export const memberReport = z.object({
   version: count.optional(),
   /** It cannot run its agent: its box stops, its actor has failed, or its code is older than its data. */
   unfit: z.boolean().optional(),
+  /** It could, but its store is damaged or full. */
+  impaired: z.boolean().optional(),
+  /** It could keep the entities of its agent in a store, which the group does not do yet. */
+  stores: z.boolean().optional(),
   /** It was in no audit since it started again. */
   restarted: z.boolean().optional(),
   digest: z.object({ position: count, sum: count }).optional(),
@@ -189,6 +194,8 @@ export const memberReport = z.object({
 
 /** See {@linkcode memberReport}. */
 export type Report = z.infer<typeof memberReport>;
+
+const rowsPart = { id: count, supply: z.string(), index: count };
 
 const invoke = z.object({ id: count, command: callSchema, urgent: z.boolean().optional() });
 
@@ -236,8 +243,15 @@ export const groupProtocol = {
 
   /** An agent asks to be told whether this replica leads, now and whenever that changes. The latest to ask is told. */
   follow: z.object({}),
-  /** With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. */
-  leading: z.object({ leads: z.boolean(), waits: z.boolean().optional() }),
+  /**
+   * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
+   * entities can move to stores.
+   */
+  leading: z.object({
+    leads: z.boolean(),
+    waits: z.boolean().optional(),
+    stores: z.boolean().optional(),
+  }),
 
   /** Reads a replica's own copy of the state, which may be out of date. */
   look: z.object({ id: count, operation: json }),
@@ -256,6 +270,19 @@ export const groupProtocol = {
   }),
   /** The replica is to be a member of the next epoch, which `successor` leads. It fetches what `leader` has executed. */
   catchUp: z.object({ ...stamp, position: count, leader: agentSchema, successor: agentSchema }),
+
+  /** A replica asks for a part of the rows after a bookmark, or of the first ones. `version` is that of its code. */
+  getRows: z.object({ ...rowsPart, bookmark: z.string().optional(), version: count }),
+  /** See `ChunkPart`. `entities` is how many the sender has. */
+  rows: z.object({
+    ...rowsPart,
+    text: z.string(),
+    rows: z.enum(["part", "last", "gone"]),
+    hasMore: z.boolean(),
+    entities: count,
+  }),
+  /** Some of the entities that a replica with so many records needs from the leader after an upgrade. */
+  unsettled: z.object({ version: count, position: count, keys: z.array(z.string()).readonly() }),
 };
 
 /** The messages of {@linkcode groupProtocol}. */
@@ -263,7 +290,7 @@ export type GroupProtocol = typeof groupProtocol;
 
 const { request, reply, locate, group, lead, stepDown, follow, leading, look, looked } =
   groupProtocol;
-const { review, standing, catchUp } = groupProtocol;
+const { review, standing, catchUp, getRows, rows, unsettled } = groupProtocol;
 
 /** Those that replicas take and send. */
 export const replicaProtocol = {
@@ -280,6 +307,9 @@ export const replicaProtocol = {
   review,
   standing,
   catchUp,
+  getRows,
+  rows,
+  unsettled,
 };
 
 /** What a replica takes from programs outside the grid. */

@@ -7,11 +7,13 @@
 //
 // leader.ts replaces a silent leader, lease.ts lets one read alone, and transfer.ts brings replicas that are behind up to
 // date. versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
+// The files store_*.ts are for the replicas of an agent with `keyedBy`, which keep its entities in stores.
 
 import { type AgentStatus, awaitsField, type Done } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/data/lengths.ts";
+import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { builtInMachines } from "../machines.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
@@ -40,6 +42,8 @@ import {
   settleVersion,
   versionStatus,
 } from "./versions.ts";
+import { onGetRows, onRows } from "./store_copy.ts";
+import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
 
 /** The options of a type of replica. */
 export interface ReplicaOptions<R extends GroupRules> {
@@ -72,8 +76,26 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     return machine;
   }
 
+  /** The machine of one replica. */
+  function machineFor(
+    durable: { readonly machine: string },
+    store = replicaStoreOf(durable),
+  ): AnyMachine {
+    const machine = machineOf(durable.machine);
+    return (store && machine.journal?.on?.(store)) ?? machine;
+  }
+
   function stepOf(state: S, ctx: C): Step<S, C, R> {
-    return { state, ctx, rules, lengths, consensus, machine: machineOf(state.durable.machine) };
+    const store = replicaStoreOf(state.durable);
+    return {
+      state,
+      ctx,
+      rules,
+      lengths,
+      consensus,
+      store,
+      machine: machineFor(state.durable, store),
+    };
   }
 
   /** A handler of messages from any sender, such as a client. */
@@ -84,6 +106,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       settleVersion(step);
       consensus.settle(step);
       advanceAudit(step);
+      keepUpStore(step);
       tellFollower(step);
       tellMisled(step);
       endIfReplaced(step);
@@ -118,12 +141,14 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
 
   return {
     machineOf,
+    machineFor,
     stepOf,
     open,
     inEpoch,
     asMember,
     alone,
     onStop: alone(onStop),
+    onStoreTimer: (state: S, ctx: C, key?: string): Done => open(onStoreTimer)(state, key, ctx),
     /** Refuses data that the code cannot read, and copies the checkpoint, before a replica starts. */
     *prepare(
       state: S & {
@@ -140,7 +165,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     status(state: S, ctx: C): AgentStatus {
       const step = stepOf(state, ctx);
       const position = consensus.position(step);
-      if (!consensus.takesPart(step)) return { member: false, position };
+      if (!consensus.takesPart(step)) return { member: false, position, ...storeStatus(step) };
       const hears = consensus.leads(step) || state.heardAt + patienceOf(step) > ctx.now;
       const isLed = consensus.leads(step) || (hears && consensus.follows(step));
       const awaits = isLed ? awaitedUnderLeader(step) : "a leader";
@@ -154,6 +179,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         members: consensus.members(step).map(({ agent }) => agent),
         ...versionStatus(step),
         ...auditStatus(step),
+        ...storeStatus(step),
       };
     },
     /** Messages from clients, and from agents of the same box. */
@@ -166,6 +192,9 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       }),
       review: open(onReview),
       catchUp: open(onCatchUp),
+      getRows: open(onGetRows),
+      rows: open(onRows),
+      unsettled: open(onUnsettled),
       group: open(takeShares),
       look: open<GroupMessage<"look">>(onLook),
       lead: open((step: Step<S, C, R>) => {
@@ -183,6 +212,16 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
   };
 }
 
+/**
+ * A handler of messages that bring entries. They are dropped while the store is far behind, so that its changes cannot pile
+ * up in memory. Heartbeats still count, and the entries are fetched later.
+ */
+export function unlessOverloaded<T extends Step, M>(handler: (step: T, message: M) => void) {
+  return (step: T, message: M): void => {
+    if (!step.store?.data.isOverloaded) handler(step, message);
+  };
+}
+
 /** What a replica whose group has a leader still needs before it can serve. */
 function awaitedUnderLeader(step: Step): string | undefined {
   const { consensus } = step;
@@ -196,7 +235,7 @@ function tellFollower(step: Step): void {
   if (state.follower === undefined) return;
   const { agent, told } = state.follower;
   const leading = leadingOf(step);
-  const now = leading.waits ? "waits" : leading.leads;
+  const now = leading.waits ? "waits" : leading.stores ? "stores" : leading.leads;
   if (now === told) return;
   state.follower = { agent, told: now };
   ctx.sendTo(agent, { type: "leading", ...leading });

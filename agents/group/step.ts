@@ -5,6 +5,7 @@ import type { Context } from "../../core/agent.ts";
 import type { Data, DeepReadonly } from "../../core/data/data.ts";
 import type { Digest } from "../../core/data/digest.ts";
 import { assert } from "../../core/error.ts";
+import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Lengths } from "../../core/data/lengths.ts";
 import type { AnyMachine } from "../machine/machine.ts";
@@ -13,6 +14,7 @@ import type { ReplicaAttrs } from "./attrs.ts";
 import type { Command, Entry, GroupMessage, Member, ReplicaProtocol } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
 import { newSupply, type Supply } from "./supply.ts";
+import type { Upkeep } from "./store_state.ts";
 
 /** The replicated state: the same decisions give the same state on every replica. */
 export interface GroupApplication {
@@ -31,7 +33,13 @@ export interface Versions {
   /** Only at a leader: what each member has said last, and when. */
   readonly codes: Map<
     AgentId,
-    { readonly version: number; readonly isUnfit: boolean; readonly heardAt: number }
+    {
+      readonly version: number;
+      readonly isUnfit: boolean;
+      readonly stores?: true;
+      readonly impaired?: true;
+      readonly heardAt: number;
+    }
   >;
   /** Since when this replica has led with other code than the group's. */
   ledAt: number | undefined;
@@ -53,6 +61,8 @@ export interface Audit {
   own: {
     readonly position: number;
     digest: Digest | undefined;
+    /** In its place for a store: the work on its sum, and the cost so far. */
+    rows?: { readonly work: Generator<number, number | null>; cost: number };
     /** Up to which `Supply.uncoveredLength` the work on the digest has kept pace. */
     paidLength: number;
     sum: number | null | undefined;
@@ -124,7 +134,9 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   still: { readonly position: number; readonly view: number; readonly since: number } | undefined;
 
   /** The agent that is told whether this replica leads, and what it was told last. */
-  follower: { readonly agent: AgentId; readonly told: boolean | "waits" | undefined } | undefined;
+  follower:
+    | { readonly agent: AgentId; readonly told: boolean | "waits" | "stores" | undefined }
+    | undefined;
 
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */
   toRedirect: Set<AgentId> | undefined;
@@ -144,6 +156,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly supply: Supply;
   readonly versions: Versions;
   readonly audit: Audit;
+  /** Only at a replica with a store. */
+  upkeep?: Upkeep;
   /** Only at a leader: when to ask the members again whether they know shared entries, and their answers. */
   readonly sharing: {
     asksAt: number;
@@ -220,7 +234,7 @@ type AnyContext = Context<
   ReplicaAttrs,
   ReplicaProtocol,
   never,
-  "patience" | "heartbeat" | "fetch",
+  "patience" | "heartbeat" | "fetch" | "store",
   never,
   never
 >;
@@ -235,6 +249,8 @@ export interface Step<
   readonly ctx: C;
   readonly rules: R;
   readonly machine: AnyMachine;
+  /** Set if its machine is the journal of an agent with `keyedBy`, and its host has stores. */
+  readonly store?: ReplicaStore | undefined;
   readonly lengths: Lengths;
   readonly consensus: Consensus;
 }
@@ -309,6 +325,19 @@ export function applicationOf<A>(
 ): A {
   assert(state.application !== undefined, "the replicated state is there from the start on");
   return state.application;
+}
+
+/** How many records the stores have after what was executed; undefined unless the group keeps its entities in stores. */
+export function storedPosition(step: Step): number | undefined {
+  return step.machine.journal?.position?.(applicationOf(step).state);
+}
+
+/** One of the attrs that say how long the log is. The simulator shortens it for replicas with stores. */
+export function logLimit(
+  { ctx, store }: Step,
+  attr: "checkpointOperations" | "keepOperations",
+): number {
+  return Math.min(ctx.attrs[attr], store?.data.options.limits.logEntries ?? Infinity);
 }
 
 /** Whether `members` name this incarnation of the replica: one that lost its disk has a new one. */

@@ -10,8 +10,10 @@
 import type { Data, DeepReadonly } from "../../core/data/data.ts";
 import { type DataSlices, isComplete, nextSlice, sliceData } from "../../core/data/slices.ts";
 import { digestOf } from "../../core/data/digest.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength, type Lengths } from "../../core/data/lengths.ts";
+import type { AnyMachine } from "../machine/machine.ts";
 import { keptLengthMax, replicasMax } from "./protocol.ts";
 import { type CheckpointPart, lengthUnknown } from "./transfer.ts";
 
@@ -34,6 +36,7 @@ export interface Supply {
 /** The text of a checkpoint, as far as it is encoded. */
 interface Offer {
   readonly op: number;
+  readonly records?: number;
   /** The length of each part, except the last. */
   readonly size: number;
   readonly parts: string[];
@@ -58,6 +61,8 @@ interface Reader {
 /** The checkpoint to send, and the size of its parts. */
 interface Offerable {
   readonly op: number;
+  /** See `CheckpointPart`. */
+  readonly records?: number | undefined;
   readonly application: DeepReadonly<Data>;
   readonly size: number;
 }
@@ -168,7 +173,7 @@ export function supplyAfter<E>(
       readonly durable: Readonly<Record<"base" | "incarnation" | "starts", number>>;
     };
     readonly ctx: { readonly self: AgentId; readonly from: AgentId; readonly now: number };
-    readonly machine: { readonly journal?: object; readonly version?: number };
+    readonly machine: Pick<AnyMachine, "journal" | "version">;
   },
   { after, part }: { readonly after: number; readonly part?: PartName | undefined },
   checkpoint: Omit<Offerable, "size">,
@@ -180,8 +185,9 @@ export function supplyAfter<E>(
   const namesSource = journal !== undefined || version > 1;
   const isGentle = journal !== undefined && !isForMember;
   const { size, logLength } = lengthsFor(supply, from, partLengthOf(step), isGentle);
+  const records = journal?.position?.(fieldsOf(checkpoint.application).state as Data);
   const offered = after < base
-    ? partOfCheckpoint(supply, { ...checkpoint, size }, base, part)
+    ? partOfCheckpoint(supply, { ...checkpoint, size, records }, base, part)
     : undefined;
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {
@@ -216,13 +222,13 @@ function lengthsFor(
  */
 export function partOfCheckpoint(
   supply: Supply,
-  { op, application, size }: Offerable,
+  { op, application, size, records }: Offerable,
   base: number,
   asked: PartName | undefined,
 ): CheckpointPart {
   if (supply.offer === undefined || supply.offer.op < base) {
     const slices = sliceData(application);
-    supply.offer = { op, size, parts: [], rest: "", length: 0, slices };
+    supply.offer = { op, size, parts: [], rest: "", length: 0, slices, ...records && { records } };
   }
   const { offer } = supply;
   return partAt(offer, asked?.op === offer.op ? asked.offset : 0);
@@ -230,7 +236,7 @@ export function partOfCheckpoint(
 
 /** The part at `offset`, without its text if that is not encoded yet; or the last part, if the text ends earlier. */
 function partAt(offer: Offer, offset: number): CheckpointPart {
-  const { op, size, parts, slices } = offer;
+  const { op, size, parts, slices, records } = offer;
   const index = Math.floor(offset / size);
   for (let n = 0; n < partsAtOnceMax && index >= parts.length && !isComplete(slices); n++) {
     encodePart(offer);
@@ -238,7 +244,7 @@ function partAt(offer: Offer, offset: number): CheckpointPart {
   const isWhole = isComplete(slices);
   const found = isWhole ? Math.min(index, parts.length - 1) : index;
   const length = isWhole ? offer.length : lengthUnknown;
-  return { op, offset: found * size, length, text: parts[found] ?? "" };
+  return { op, offset: found * size, length, text: parts[found] ?? "", ...records && { records } };
 }
 
 function encodePart(offer: Offer): void {

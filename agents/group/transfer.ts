@@ -28,6 +28,8 @@ export interface CheckpointPart {
   readonly text: string;
   /** Set if another source may have another text for the same checkpoint. */
   readonly source?: string | undefined;
+  /** Set if the entities are in stores: how many records a store must have. See store_copy.ts. */
+  readonly records?: number | undefined;
 }
 
 /** The parts of a checkpoint that have arrived. */

@@ -21,10 +21,18 @@ import {
   othersOf,
   quorumOf,
   type Step,
+  storedPosition,
 } from "./step.ts";
+import { upkeepOf } from "./store_state.ts";
 
 /** The name under which a leader logs an upgrade. */
 const upgradeClient = "ovid/upgrade";
+
+/** How often in a row a leader's store may refuse a transaction, as on a full disk. */
+const refusalsMax = 4;
+
+/** For how long a member's word counts that it could have a store. Its box may go back to an earlier release. */
+const storesValidMs = 1000;
 
 /** The version of this replica's code. */
 const codeVersion = ({ version = 1 }: AnyMachine): number => version;
@@ -62,7 +70,21 @@ export function withholdsCheckpoint(step: Step, after: number): boolean {
 }
 
 /** Whether the agent cannot run beside this replica, whatever the other members do. */
-const isUnable = (step: Step): boolean => step.state.versions.hasNoActor || isOutdated(step);
+function isUnable(step: Step): boolean {
+  return step.state.versions.hasNoActor || isOutdated(step) ||
+    (storedPosition(step) !== undefined && !step.store?.canServe);
+}
+
+/** Whether the agent should run beside another replica, if one can. Here only some of its entities would fail. */
+function isImpaired({ store, state: { upkeep } }: Step): boolean {
+  if (store === undefined) return false;
+  const { damage, refusals } = store.data;
+  return damage !== undefined || refusals >= refusalsMax || upkeep?.copying?.why === "differs";
+}
+
+/** Whether this replica has a store, and its group still keeps the entities in memory. */
+const awaitsStores = (step: Step): boolean =>
+  step.store !== undefined && storedPosition(step) === undefined;
 
 /** The disk of a replica has data that newer code has written. */
 export class NewerDataError extends TypeError {}
@@ -96,24 +118,32 @@ export function codeReport(step: Step): Report | undefined {
   const version = codeVersion(step.machine);
   const isUnfit = step.machine.journal !== undefined &&
     (step.state.toRedirect !== undefined || isUnable(step));
-  if (isUnfit) return { version, unfit: true };
-  return version > 1 ? { version } : undefined;
+  const stores = awaitsStores(step) ? { stores: true } : undefined;
+  if (isUnfit) return { version, unfit: true, ...stores };
+  if (isImpaired(step)) return { version, impaired: true };
+  return version > 1 ? { version, ...stores } : stores;
 }
 
 /** The leader notes what a member says of its code. While all have version 1, it notes nothing. */
 export function takeCodeReport(step: Step, report: Report | undefined): void {
   const { state, ctx, machine } = step;
   const { codes } = state.versions;
-  const { version = 1, unfit: isUnfit = false } = report ?? {};
+  const { version = 1, unfit: isUnfit = false, stores, impaired } = report ?? {};
   const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
-  if (isFirst && !codes.has(ctx.from)) return;
-  codes.set(ctx.from, { version, isUnfit, heardAt: ctx.now });
+  if (isFirst && step.store === undefined && !codes.has(ctx.from)) return;
+  codes.set(ctx.from, {
+    version,
+    isUnfit,
+    heardAt: ctx.now,
+    ...stores && { stores },
+    ...impaired && { impaired },
+  });
 }
 
 /** Whether this replica's code is the group's, or can act as if it was. */
 export function isFitToLead(step: Step): boolean {
   if (step.machine.journal === undefined) return true;
-  return groupVersion(step) === codeVersion(step.machine) && !isUnable(step);
+  return groupVersion(step) === codeVersion(step.machine) && !isUnable(step) && !isImpaired(step);
 }
 
 /** Runs after each handler: a leader raises the group's version, or hands over to a member that has it. */
@@ -123,6 +153,7 @@ export function settleVersion(step: Step): void {
   if (!consensus.leads(step)) {
     if (versions.codes.size > 0) versions.codes.clear();
     versions.ledAt = undefined;
+    if (step.store !== undefined) upkeepOf(step).ledAt = undefined;
   } else if (machine.journal === undefined) proposeUpgrade(step);
   else if (!isFitToLead(step) && consensus.isCurrent(step)) {
     versions.ledAt ??= ctx.now;
@@ -155,15 +186,24 @@ function proposeUpgrade(step: Step): void {
   enqueue(step, entry, JSON.stringify(command).length);
 }
 
-/** Hands over to a member that can run the agent, if one is there. */
-function giveWay(step: Step): void {
-  const { state: { versions }, ctx, machine, consensus } = step;
-  const mayServe = (version: number) => isUnable(step) || version < codeVersion(machine);
-  const successor = othersOf(step).find((agent) => {
+/** A member that can run the agent, and should do so in place of this one. */
+function successorOf(step: Step): AgentId | undefined {
+  const { state: { versions }, ctx, machine } = step;
+  return othersOf(step).find((agent) => {
     const code = versions.codes.get(agent);
-    return code !== undefined && !code.isUnfit && ctx.now - code.heardAt < ctx.attrs.viewChangeMs &&
-      code.version >= groupVersion(step) && mayServe(code.version);
+    if (code === undefined || code.isUnfit || ctx.now - code.heardAt >= ctx.attrs.viewChangeMs) {
+      return false;
+    }
+    const isBetter = isUnable(step) || code.version < codeVersion(machine) ||
+      (isImpaired(step) && !code.impaired && code.version === codeVersion(machine));
+    return isBetter && code.version >= groupVersion(step);
   });
+}
+
+/** Hands over to such a member, if one is there. */
+function giveWay(step: Step): void {
+  const { state: { versions }, ctx, consensus } = step;
+  const successor = successorOf(step);
   if (successor === undefined || ctx.now < versions.handsOverAt) return;
   versions.handsOverAt = ctx.now + ctx.attrs.resendMs;
   ctx.note("replica.gives_way", { to: successor });
@@ -171,14 +211,42 @@ function giveWay(step: Step): void {
 }
 
 /**
- * What to tell the actor beside this replica. It may run newer code than the group's once all members have that. It
- * `waits` for a reason to do so if some members lack the code, but none of those can run the agent.
+ * What to tell the actor beside this replica. The entities move to stores once all members could have one, which those of
+ * an earlier release cannot. A new group does not wait for members that are down.
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  const { state: { versions: { codes } }, ctx, machine } = step;
+  const leading = leadingByVersion(step);
+  if (!leading.leads || !awaitsStores(step)) return leading;
+  const others = othersOf(step);
+  const heard = others.flatMap((agent) => codes.get(agent) ?? []).filter(({ heardAt }) =>
+    ctx.now < heardAt + storesValidMs
+  );
+  if (heard.some(({ stores }) => !stores)) return leading;
+  if (heard.length === others.length) return { ...leading, stores: true };
+  const isEarly = ctx.now < (upkeepOf(step).ledAt ??= ctx.now) + ctx.attrs.viewChangeMs;
+  if (machine.journal?.agreed(applicationOf(step).state) !== undefined) {
+    return isEarly ? { leads: false } : leading;
+  }
+  return isEarly || heard.length + 1 < quorumOf(step)
+    ? { leads: false }
+    : { ...leading, stores: true };
+}
+
+/**
+ * The actor may run newer code than the group's once all members have that. It
+ * `waits` for a reason to do so if some members lack the code, but none of those can run the agent.
+ */
+function leadingByVersion(step: Step): Omit<GroupMessage<"leading">, "type"> {
   const { state: { versions }, ctx, machine, consensus } = step;
   const leads = consensus.leads(step) && consensus.isCurrent(step);
   if (!leads || isFitToLead(step)) return { leads };
   if (isUnable(step)) return { leads: false };
+  if (groupVersion(step) === codeVersion(machine)) {
+    const hasAsked = ctx.now >= (versions.ledAt ?? ctx.now) + ctx.attrs.viewChangeMs ||
+      othersOf(step).length === 0;
+    return { leads: hasAsked && successorOf(step) === undefined };
+  }
   if (commonVersion(step) === codeVersion(machine)) return { leads };
   const since = ctx.now - 2 * ctx.attrs.viewChangeMs;
   let heard = 1;

@@ -2,6 +2,7 @@
 // without looking into them.
 
 import type { Data, Json } from "../../core/data/data.ts";
+import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
 import { type Schema, validate } from "../../core/schema.ts";
 
@@ -65,6 +66,10 @@ export interface JournalVersions<S, Op> {
   shared(state: S): Data;
   /** Brings a state that was read from the disk to the version of the code, or throws. */
   open(state: S): void;
+  /** Only for an agent with `keyedBy`: how many records the stores have; undefined while its data are in the state. */
+  position?(state: S): number | undefined;
+  /** The same machine for a replica with this store. */
+  on?(store: ReplicaStore): AnyMachine;
 }
 
 /** A machine whose types are erased, as protocols hold it. Only {@linkcode defineMachine} makes one. */

@@ -6,6 +6,7 @@ import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { agentAfterRest, isNewcomer, putsOffAsking } from "../group/newcomer.ts";
 import { applicationOf, isMember } from "../group/step.ts";
+import { hasRowsFor } from "../group/store_copy.ts";
 import { supplyAfter } from "../group/supply.ts";
 import {
   countAnswer,
@@ -200,7 +201,7 @@ function takeSnapshot(
 ): boolean {
   const { state, ctx } = step;
   const part = { op: slot, ...text };
-  if (slot <= state.decided) return false;
+  if (slot <= state.decided || !hasRowsFor(step, part)) return false;
   const others = agentsToAsk(step, learning).length;
   if (takePart(ctx, fetchedOf(step), part, learning, others) === undefined) return false;
   const now = state.durable.fetched;

@@ -14,6 +14,7 @@ import {
   incarnationOf,
   makeHandlers,
   type ReplicaOptions,
+  unlessOverloaded,
   urgeMembers,
 } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
@@ -153,27 +154,27 @@ export function makeRoles(options: PaxosMemberOptions) {
       return newDurable(machine.name, machine.initial(), attrs.replicas, attrs.window);
     },
     apply(durable: Durable, record: DeepReadonly<PaxosRecord>): Done {
-      applyRecord(durable, record, machineOf(durable.machine), rules);
+      applyRecord(durable, record, handlers.machineFor(durable), rules);
     },
     *prepare(state: PaxosState): Generator<void, void> {
       const { log, accepted } = state.durable;
       const values = [...log, ...Array.from(accepted.values(), ({ value }) => value)];
       yield* handlers.prepare(state, values.flat());
-      yield* performAgain(state, machineOf(state.durable.machine), rules);
+      yield* performAgain(state, handlers.machineFor(state.durable), rules);
     },
     start: alone(onStart),
     /** Messages from members. */
     onMember: {
       p1a: asMember(onP1a),
       p1b: asMember(onP1b),
-      p2a: asMember(onP2a),
+      p2a: asMember(unlessOverloaded(onP2a)),
       p2b: asMember(onP2b),
       ping: inEpoch(onPing),
       pong: asMember(onPong),
       preVote: asMember(onPreVote),
       preVoted: asMember(onPreVoted),
       learn: open(onLearn),
-      decisions: open(onDecisions),
+      decisions: open(unlessOverloaded(onDecisions)),
       handOver: open(onHandOver),
       takenOver: open(onTakenOver),
     },
@@ -182,6 +183,7 @@ export function makeRoles(options: PaxosMemberOptions) {
       patience: alone(onPatience),
       resend: alone(onResend),
       fetch: alone(onFetch),
+      store: handlers.onStoreTimer,
     },
   };
 }
@@ -202,7 +204,7 @@ export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefiniti
       "is connected, no operation is lost, and all agree.",
     attrs: paxosAttrs(options.machines ?? builtInMachines),
     protocol: paxosProtocol,
-    timers: ["heartbeat", "patience", "resend", "fetch"],
+    timers: ["heartbeat", "patience", "resend", "fetch", "store"],
     // A commander need not wait for its own acceptor's disk: that vote counts only in what later messages call decided.
     early: ["p2a"],
     fromClients: requestTypes,

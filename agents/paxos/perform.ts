@@ -4,7 +4,7 @@ import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { checkpointIfDue, executeFrom, reply, takeWaiting } from "../group/execute.ts";
 import { checkpointLength, type Entry, type Outcome } from "../group/protocol.ts";
-import { applicationOf } from "../group/step.ts";
+import { applicationOf, logLimit } from "../group/step.ts";
 import { countEntry, cutLengths, entriesToKeep } from "../group/supply.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { configurationOf, type Step } from "./leadership.ts";
@@ -87,7 +87,7 @@ export function checkpoint(step: Step, slot: number): number {
   const { state, ctx } = step;
   writeDecisions(step);
   const { durable, executed, supply } = state;
-  const most = slotsOf(durable, slot, ctx.attrs.keepOperations);
+  const most = slotsOf(durable, slot, logLimit(step, "keepOperations"));
   const kept = entriesToKeep(supply, slot, most, executed - slot);
   let keep = 0;
   for (let count = 0; count < kept; count++) keep += operationsIn(durable, slot - count);

@@ -50,7 +50,7 @@ const decided = { decided: count };
 /** The leader's clock and its number of starts, which the acceptor sends back. Only used with leases. */
 const lease = { lease: leaseClock.optional() };
 /** See `CheckpointPart`. */
-const source = { source: z.string().optional() };
+const source = { source: z.string().optional(), records: count.optional() };
 /** The messages that members receive and send. */
 export const paxosProtocol = {
   ...replicaProtocol,

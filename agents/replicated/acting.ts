@@ -16,7 +16,8 @@ import { isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { doorOn } from "../../core/parts.ts";
-import { lengths, listedLength } from "../../core/data/lengths.ts";
+import { jsonLength, lengths, listedLength } from "../../core/data/lengths.ts";
+import type { GroupMessage } from "../group/protocol.ts";
 import {
   type Actor,
   type ActorContext,
@@ -24,14 +25,19 @@ import {
   type Held,
   type Mail,
   nothingCopied,
+  storeOf,
   submitToGroup,
   tellReplicas,
   versionField,
 } from "./actor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
+import { bundle } from "./bundle.ts";
 
 /** How long an actor that gave up waits before it may run the agent again. */
 export const lookMs = 40;
+
+/** How soon it looks again whether the store has caught up. */
+export const behindMs = 5;
 
 /** How many doors are remembered. */
 const doorsMax = 10_000;
@@ -61,19 +67,48 @@ function learnWay(step: ActorStep, from: AgentId, door: AgentId): void {
 export function stepAgent(step: ActorStep, mail?: Mail): void {
   const { state, ctx } = step;
   if (state.status !== "acting" || state.host === undefined) return;
+  if (!hasData(step, mail)) return;
+  const damage = state.overlay?.base.damage;
   const to = ctx.attrs.name;
   const envelope = mail && { from: mail.from, to, message: mail.message };
   state.wallNow = ctx.wallNow;
   const batch = envelope === undefined
     ? state.host.step(ctx.now, [])
     : state.host.deliver(ctx.now, { kind: "mail", envelope });
-  holdUntilCommitted(step, batch, mail);
+  // Another box has a whole store. If none can lead, this one goes on, and only the damaged entities fail.
+  if (damage === undefined && state.overlay?.base.damage !== undefined) giveUp(step, mail);
+  else holdUntilCommitted(step, batch, mail);
+}
+
+/** Whether the agent still has its data. If the store of its replica has gone another way, the actor resigns. */
+export function hasData(step: ActorStep, mail?: Mail): boolean {
+  const { overlay } = step.state;
+  if (overlay === undefined) return true;
+  if (!overlay.isOver && !overlay.base.isStopped && storeOf(step)?.data === overlay.base) {
+    return true;
+  }
+  giveUp(step, mail);
+  return false;
+}
+
+/** Resigns, and returns some mail after all earlier mail. */
+function giveUp(step: ActorStep, mail: Mail | undefined): void {
+  step.state.held.push({ records: [], sends: [], length: 0, mail });
+  resign(step);
+}
+
+/** A replica needs some entities after an upgrade: see core/host/store/group_version.ts. */
+export function onUnsettled(step: ActorStep, { keys, position }: GroupMessage<"unsettled">): void {
+  const { status, overlay } = step.state;
+  if (status !== "acting" || overlay === undefined || !hasData(step) || overlay.isBehind) return;
+  storeOf(step)?.reading(() => overlay.settle(keys, position));
+  stepAgent(step);
 }
 
 /** An attempt of an activity has ended. If this actor no longer runs the agent, the next one repeats it. */
 export function onAttemptEnd(step: ActorStep, event: ActivityEvent): void {
   const { state, ctx } = step;
-  if (state.status !== "acting" || state.host === undefined) return;
+  if (state.status !== "acting" || state.host === undefined || !hasData(step)) return;
   state.wallNow = ctx.wallNow;
   const input = {
     kind: "device",
@@ -87,13 +122,24 @@ export function onAttemptEnd(step: ActorStep, event: ActivityEvent): void {
 export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): void {
   const { state, ctx, rules } = step;
   assert(state.status === "acting", "only the actor that runs the agent has steps of it");
-  const { appends, sends, outputs, faults: [fault], wakeAt, busy } = batch;
+  const { appends, sends, outputs, notes, wakeAt, busy } = batch;
+  let [fault] = batch.faults;
+  if (state.overlay?.settling.length) holdBundle(state, state.overlay.settling.splice(0));
   let records = appends.map(({ record }) => record);
   let length = listedLength(records);
   const isWhole = length <= stepLengthMax;
-  if (!isWhole) length = listedLength(records = holdApart(step, batch, mail));
+  if (!isWhole) {
+    if (state.overlay === undefined) records = holdApart(step, batch, mail);
+    else holdBundle(state, records.splice(0), mail);
+    length = listedLength(records);
+  }
   assert(length <= stepLengthMax, "the host refuses a handler whose records fit in no operation");
-  for (const note of batch.notes) internalsOf(ctx).passOn(note);
+  for (const note of notes) {
+    // With a store, the agent goes on without the step of one entity.
+    if (note.fault === undefined) internalsOf(ctx).passOn(note);
+    else if (note.fault.then === "stopped") fault = note.fault;
+    else internalsOf(ctx).passOnFault(note.fault);
+  }
   if (appends.length > 0 || sends.length > 0 || outputs.length > 0) {
     const early = rules.mayLeave(false, appends.length);
     const held = { records, sends, outputs, length, mail: isWhole ? mail : undefined };
@@ -102,6 +148,7 @@ export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): 
   }
   if (fault !== undefined) return takeFault(step, fault);
   if (busy) ctx.setTimer("wake", 0);
+  else if (state.overlay !== undefined && state.host?.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
   if (mail === undefined || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
   // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a door.
@@ -129,6 +176,20 @@ function holdApart({ state }: ActorStep, { appends }: Batch, mail: Mail | undefi
     records.push(record);
   }
   return records;
+}
+
+/** Holds records that take effect together with the last of their pieces. Until then their mail can be returned. */
+function holdBundle({ held }: Actor, records: readonly string[], mail?: Mail): void {
+  const pieces = bundle(records);
+  for (const [index, piece] of pieces.entries()) {
+    const isLast = index === pieces.length - 1;
+    held.push({
+      records: [piece],
+      sends: [],
+      length: jsonLength(piece) + 1,
+      mail: isLast ? mail : undefined,
+    });
+  }
 }
 
 /**
@@ -237,6 +298,8 @@ export function resign(step: ActorStep): void {
   state.status = isFinal ? "failed" : "idle";
   state.host = state.building = state.text = undefined;
   if (state.supply ?? state.arriving) state.supply = state.arriving = undefined;
+  state.overlay?.close();
+  if (state.overlay !== undefined) state.overlay = state.rows = undefined;
   if (cancels) internalsOf(ctx).commandActivity({ type: "cancelAll" });
   state.copied = nothingCopied();
   // What the group is committing comes first.

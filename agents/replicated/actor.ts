@@ -12,6 +12,7 @@ import {
   onAttemptEnd,
   onCommitResult,
   onGatheringEnd,
+  onUnsettled,
   resign,
   stepAgent,
   takeMail,
@@ -25,7 +26,7 @@ import {
   submitToGroup,
   tellReplicas,
 } from "./actor_state.ts";
-import { followHandover, onPart, onPull, onPullTimer } from "./handing_over.ts";
+import { commitPieces, followHandover, onPart, onPull, onPullTimer } from "./handing_over.ts";
 import { prepareMore } from "./handover/supply.ts";
 import { rerouteAgent } from "./inner_host.ts";
 import { parseResult } from "./protocol.ts";
@@ -37,6 +38,7 @@ import {
   hearRival,
   onLeading,
   onOldPart,
+  onOldRows,
   onSlice,
   onTakeoverResult,
   sayBusy,
@@ -69,6 +71,8 @@ export function actorOf(
       result: (state, message, ctx) => onResult(stepOf(state, ctx), message),
       looked: (state, message, ctx) => onSlice(stepOf(state, ctx), message),
       "ovid.oldPart": (state, part, ctx) => onOldPart(stepOf(state, ctx), part),
+      "ovid.oldRows": (state, _, ctx) => onOldRows(stepOf(state, ctx)),
+      unsettled: (state, message, ctx) => onUnsettled(stepOf(state, ctx), message),
       "ovid.pull": (state, pull, ctx) => onPull(stepOf(state, ctx), pull),
       "ovid.part"(state, part, ctx) {
         if (onPart(stepOf(state, ctx), part)) sayBusy(stepOf(state, ctx));
@@ -91,7 +95,8 @@ export function actorOf(
         followReplica(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
-      wake: (state: Actor, ctx) => stepAgent(stepOf(state, ctx)),
+      wake: (state: Actor, ctx) =>
+        (state.status === "arriving" ? commitPieces : stepAgent)(stepOf(state, ctx)),
       commit: (state: Actor, ctx) => onGatheringEnd(stepOf(state, ctx)),
       prepare: (state: Actor, ctx) => prepareMore(state, ctx),
       pull: (state: Actor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),

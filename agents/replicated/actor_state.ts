@@ -2,21 +2,25 @@
 
 import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
-import { passTo } from "../../core/host/context.ts";
+import { internalsOf, passTo } from "../../core/host/context.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { Copy } from "../../core/data/copy.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Outgoing, Output } from "../../core/envelope.ts";
 import type { Grid } from "../../core/grid.ts";
+import type { Handover } from "../../core/handover.ts";
 import type { Arrival, Piece } from "../../core/host/arrival.ts";
 import type { Audience } from "../../core/host/audience.ts";
 import type { Host } from "../../core/host/host.ts";
+import type { Overlay } from "../../core/host/store/overlay.ts";
+import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { QuickChecks } from "../../core/quick_check.ts";
 import { groupProtocol } from "../group/protocol.ts";
 import { agentIdAttr } from "../ids.ts";
 import type { Intake } from "./handover/intake.ts";
 import { handoverProtocol } from "./handover/protocol.ts";
+import type { RowSupplies } from "./handover/rows.ts";
 import type { Supply } from "./handover/supply.ts";
 import { versionOf } from "./journal.ts";
 import { doorProtocol, formerProtocol } from "./protocol.ts";
@@ -94,6 +98,10 @@ export interface Actor {
   /** Until when another actor counts as busy. */
   waitsUntil: number;
   host: Host | undefined;
+  /** What the agent in that host runs on, if its entities are in stores. */
+  overlay?: Overlay | undefined;
+  /** For an agent with `keyedBy`: whether its entities are in stores, or can move there by what the replica has said. */
+  stores?: "used" | "possible" | undefined;
   /** The subscribers of the agent. They outlast a host if no other actor has run the agent since, as after a fault. */
   readonly audiences: Map<AgentId, Audience>;
   held: Held[];
@@ -122,17 +130,27 @@ export interface Actor {
   isClosed?: boolean;
   /** What it has for the targets of a handover. */
   supply?: Supply | undefined;
+  rows?: RowSupplies | undefined;
   arriving?: Arriving | undefined;
 }
 
 /** What an actor has while it is `arriving`. */
 interface Arriving {
-  readonly intake: Intake;
+  intake: Intake;
+  /** Set if the data come from the agent's former box, for which the grid has no handover. */
+  readonly adoption: Handover | undefined;
   readonly arrival: Arrival;
-  /** The pieces that are not committed yet: those that the group is asked to commit, and later ones. */
-  readonly committing: Piece[];
-  readonly waiting: Piece[];
+  /** What is not committed yet: what the group is asked to commit, and what follows. */
+  readonly committing: Arrived[];
+  readonly waiting: Arrived[];
   readonly quick: QuickChecks;
+}
+
+/** A piece of a text, or one of a bundle of rows. */
+export interface Arrived {
+  readonly content: Piece | string;
+  /** The piece whose source is asked again once this is committed, unless its intake has been replaced. */
+  readonly completes?: { readonly piece: Piece; readonly intake: Intake } | undefined;
 }
 
 export const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
@@ -192,6 +210,12 @@ export function replicasOf({ attrs: { replica, formerReplica } }: ActorContext):
 /** The one of them that the actor goes by. */
 export function replicaOf({ state, ctx: { attrs } }: ActorStep): AgentId {
   return (state.followsFormer ? attrs.formerReplica : undefined) ?? attrs.replica;
+}
+
+/** The store of that replica. What the actor sends then waits for the replica's records. */
+export function storeOf(step: ActorStep): ReplicaStore | undefined {
+  const replica = internalsOf(step.ctx).neighbour(replicaOf(step));
+  return replica?.status === "running" ? replica.replicaStore : undefined;
 }
 
 /** Sends a request to each replica on the actor's box. */

@@ -3,7 +3,8 @@
 
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
-import { consensusOfType, partType, roleOf, wholeType } from "../../core/parts.ts";
+import type { AgentId } from "../../core/id.ts";
+import { consensusOfType, groupOf, partType, roleOf, wholeType } from "../../core/parts.ts";
 import { makePaxosMember } from "../paxos/member.ts";
 import { usher } from "../usher/usher.ts";
 import { makeVrReplica } from "../vr/replica.ts";
@@ -13,6 +14,7 @@ import { formerDataOf } from "./former.ts";
 import { courierFor, heirFor } from "./handover/single_box.ts";
 import { journalOf } from "./journal.ts";
 import type { ActorRules } from "./rules.ts";
+import { storedJournalOf } from "./stored_journal.ts";
 
 /** The definitions, with those of the parts that the grid has. */
 export function withParts(
@@ -36,7 +38,15 @@ export function withParts(
       const actors = [...grid.agents.values()]
         .filter((entry) => entry.type === partType(wholeType(type), "actor"));
       const journal = journalOf(inner, rules, actors.map(({ attrs }) => attrs["agent"]));
-      all.set(type, make({ machines: new Map([["journal", journal]]) }));
+      const isKeyed = inner["~entity"] !== undefined;
+      const replica = make({
+        machines: new Map([["journal", isKeyed ? storedJournalOf(journal, rules) : journal]]),
+      });
+      const agentOf = (replica: AgentId) => ({
+        definition: inner,
+        attrs: actors.find(({ id }) => groupOf(id) === groupOf(replica))?.attrs["agent"] ?? {},
+      });
+      all.set(type, isKeyed ? Object.freeze({ ...replica, "~replicaOf": agentOf }) : replica);
     }
   }
   return all;

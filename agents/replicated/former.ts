@@ -5,24 +5,37 @@ import type { Context } from "../../core/agent.ts";
 import { type Data, encodeData } from "../../core/data/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
+import { internalsOf } from "../../core/host/context.ts";
 import { storedIn } from "../../core/host/ledger.ts";
 import { formerProtocol, oldPartLength } from "./protocol.ts";
 import { groupOf, isPartOf } from "../../core/parts.ts";
+import { handoverProtocol, type Pull } from "./handover/protocol.ts";
+import { type RowSupplies, supplyRows } from "./handover/rows.ts";
 
 interface Former {
   readonly durable?: Data;
   /** The text of the durable state while it is being fetched; else empty. */
   text: string;
+  rows?: RowSupplies;
 }
 
-type FormerContext = Context<unknown, typeof formerProtocol, never, never, never, never>;
+const protocol = { ...formerProtocol, ...handoverProtocol };
+
+type FormerContext = Context<unknown, typeof protocol, never, never, never, never>;
 
 /** Reads the data that agents of a type have left on a single box. */
 export function formerDataOf(inner: AgentDefinition): AgentDefinition {
   const { type, version, attrs, record, durable, apply, upgrade } = inner;
-  function supply(state: Former, { offset }: { offset: number }, ctx: FormerContext): void {
+  function supply(
+    state: Former,
+    { offset, takesRows }: { offset: number; takesRows?: boolean },
+    ctx: FormerContext,
+  ): void {
     // Only the parts of the same agent may read it.
     if (!isPartOf(ctx.from, groupOf(ctx.self))) return;
+    if (takesRows && internalsOf(ctx).neighbour(ctx.self)?.data) {
+      return ctx.reply({ type: "ovid.oldRows" });
+    }
     state.text ||= textOf(state, ctx);
     const { length } = state.text;
     const text = state.text.slice(offset, offset + oldPartLength);
@@ -35,15 +48,27 @@ export function formerDataOf(inner: AgentDefinition): AgentDefinition {
     attrs,
     doc: `Has the data of a ${type} that has moved to several boxes.`,
     ...record === undefined ? {} : { record, durable, apply, ...upgrade && { upgrade } },
-    protocol: formerProtocol,
+    protocol,
     "~isIdle": true,
     init: () => ({ text: "" }),
-    on: { "ovid.old": supply },
+    on: { "ovid.old": supply, "ovid.pull": onPull },
   } as never);
   // It stores nothing, not even its attrs: a record under its own name would hide the data under the agent's.
   // Its entities stay in their store.
   const { "~entity": entity } = inner;
   return Object.freeze({ ...former, "~readsAttrs": false, ...entity && { "~entity": entity } });
+}
+
+function onPull(state: Former, pull: Pull, ctx: FormerContext): void {
+  const { ownData: data, entry } = internalsOf(ctx).neighbour(ctx.self) ?? {};
+  if (data === undefined || entry === undefined || !isPartOf(ctx.from, groupOf(ctx.self))) return;
+  const division = { from: undefined, into: undefined, shard: 0 };
+  const source = { data, attrs: entry.attrs, division, isClosed: true };
+  const part = supplyRows(state.rows ??= new Map(), source, pull, {
+    from: ctx.from,
+    name: String(pull.id),
+  });
+  if (part !== undefined) ctx.reply({ type: "ovid.part", ...part });
 }
 
 function textOf(state: Former, ctx: FormerContext): string {

@@ -3,21 +3,31 @@
 //   as a source   It supplies the state and the records of its term. To close, it takes no more mail, commits what it has
 //                 held, and then an entry after which the journal takes no record. An actor that takes over a closed
 //                 journal builds the state only to supply it.
-//   as a target   It commits the pieces to the journal, and reads them itself too. So when the last one is committed,
-//                 it has the state at hand, and need not copy it from its replica.
+//   as a target   It commits the pieces to the journal, from where rows go to the stores. It reads a text itself too. So
+//                 when the last piece is committed, it has the state at hand, and need not copy it from its replica.
 //
 // An actor that is cut off may supply records that are never committed. But it never closes, so its text never ends.
 
 import { jsonLength, lengths } from "../../core/data/lengths.ts";
 import { assert } from "../../core/error.ts";
 import { type Handover, placeOf } from "../../core/handover.ts";
-import { type Arrival, hasArrived, type Piece, takePiece } from "../../core/host/arrival.ts";
+import { type Arrival, takePiece } from "../../core/host/arrival.ts";
+import { readJson } from "../../core/data/json.ts";
+import { isLedgerRecord } from "../../core/host/ledger.ts";
+import { readRecord } from "../../core/host/stored_state.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
-import { commitHeld, resign } from "./acting.ts";
-import { type ActorStep, submitToGroup, versionField } from "./actor_state.ts";
+import { behindMs, commitHeld, hasData, resign } from "./acting.ts";
+import {
+  type ActorStep,
+  type Arrived,
+  storeOf,
+  submitToGroup,
+  versionField,
+} from "./actor_state.ts";
 import {
   beginIntake,
   hasCaughtUp,
+  intakeAfter,
   type IntakeStep,
   onStored,
   pull,
@@ -27,6 +37,8 @@ import {
 } from "./handover/intake.ts";
 import { type Part, type Pull, reportTask } from "./handover/protocol.ts";
 import { answerPull } from "./handover/supply.ts";
+import { bundle } from "./bundle.ts";
+import { stepLengthMax } from "./protocol.ts";
 
 /** After so long without an answer from a source, a target lets another of its boxes try. The link may be broken. */
 const silenceMsMax = 5000;
@@ -62,6 +74,9 @@ export function onPull(step: ActorStep, message: Pull): void {
   const instance = host?.instanceOf(ctx.attrs.name);
   const hasState = status === "acting" || status === "closing" || status === "closed";
   if (!hasState || handover === undefined || instance === undefined) return;
+  if (!hasData(step)) return;
+  // The replica on this box may not have executed the last entries yet.
+  if (isClosed && state.overlay?.isCommitted === false) return;
   answerPull(state, { instance, definition, handover, isClosed }, message, ctx);
 }
 
@@ -77,19 +92,32 @@ export function incoming(step: ActorStep): Handover | undefined {
  * 1. Its box loses its disk during the change, and starts again from the new grid file.
  * 2. Its replica joins the group and leads it, before the box hears of the change.
  * 3. If the actor took the journal for empty, the agent would open without its data.
+ *
+ * @param adoption Stands for a handover if the data come from the agent's former box.
  */
-export function beginArrival(step: ActorStep): void {
+export function beginArrival(step: ActorStep, adoption?: Handover): void {
   const { state, ctx } = step;
-  const handover = incoming(step);
+  const handover = adoption ?? incoming(step);
   if (handover === undefined) return giveWay(step);
   state.status = "arriving";
-  const intake = beginIntake(handover, ctx);
-  state.arriving = { intake, arrival: [], waiting: [], committing: [], quick: new QuickChecks() };
+  const intake = beginIntake(
+    handover,
+    ctx,
+    state.stores === "used" ? { data: storeOf(step)?.data } : undefined,
+  );
+  state.arriving = {
+    intake,
+    adoption,
+    arrival: [],
+    waiting: [],
+    committing: [],
+    quick: new QuickChecks(),
+  };
 }
 
 function intakeStepOf(step: ActorStep): IntakeStep | undefined {
   const { state: { arriving }, ctx } = step;
-  const handover = handoverAs("targets", step);
+  const handover = arriving?.adoption ?? handoverAs("targets", step);
   return arriving && handover && { intake: arriving.intake, ctx, handover };
 }
 
@@ -110,12 +138,26 @@ export function onPart(step: ActorStep, part: Part): boolean {
   const { state: { arriving }, ctx, grid, inner, rules } = step;
   const intakeStep = intakeStepOf(step);
   if (arriving === undefined || intakeStep === undefined) return false;
+  arriving.intake = intakeAfter(intakeStep, part);
+  if (arriving.intake !== intakeStep.intake) return true;
   const hadCaughtUp = hasCaughtUp(intakeStep);
   const piece = takePart(intakeStep, part, inner.version, rules);
   if (piece !== undefined) {
+    const { intake, arrival, quick, waiting } = arriving;
+    const records = intake.rows?.take(part, piece);
     // First, so that what the agent's code refuses never reaches the replicas.
-    takePiece(arriving.arrival, piece, inner, arriving.quick);
-    arriving.waiting.push(piece);
+    if (records === undefined) takePiece(arrival, piece, inner, quick);
+    for (const record of records ?? []) {
+      if (!isLedgerRecord(record)) readRecord(inner, quick, readJson(record));
+    }
+    const contents = records === undefined ? [piece] : bundle(records);
+    for (const [index, content] of contents.entries()) {
+      waiting.push({
+        content,
+        completes: index === contents.length - 1 ? { piece, intake } : undefined,
+      });
+    }
+    if (contents.length === 0) onStored(intakeStep, piece);
     commitPieces(step);
   }
   if (!hadCaughtUp && hasCaughtUp(intakeStep)) reportTask(ctx, grid);
@@ -126,23 +168,34 @@ export function onPart(step: ActorStep, part: Part): boolean {
 export function onPiecesCommitted(step: ActorStep): Arrival | undefined {
   const { arriving } = step.state;
   assert(arriving !== undefined, "pieces are committed while the data arrive");
-  const { arrival, waiting, committing } = arriving;
+  const { intake, arrival, committing } = arriving;
   const intakeStep = intakeStepOf(step);
-  for (const piece of committing.splice(0)) if (intakeStep) onStored(intakeStep, piece);
-  if (waiting.length === 0 && hasArrived(arrival)) return arrival;
+  for (const { completes } of committing.splice(0)) {
+    if (intakeStep && completes?.intake === intake) onStored(intakeStep, completes.piece);
+  }
+  if (intake.inflows.every(({ status }) => status === "ended")) return arrival;
   commitPieces(step);
   return undefined;
 }
 
 /** Asks the group to commit as many of the waiting pieces as one operation holds. */
-function commitPieces(step: ActorStep): void {
+export function commitPieces(step: ActorStep): void {
   const { arriving, term } = step.state;
   if (arriving === undefined || arriving.committing.length > 0) return;
   const { waiting, committing } = arriving;
-  let room = lengths.operation / 2;
-  const end = waiting.findIndex((piece: Piece) => (room -= jsonLength(piece)) < 0);
+  if (waiting.length === 0) return;
+  const isRows = typeof waiting[0]?.content === "string";
+  if (isRows && storeOf(step)?.data.isBehind) return step.ctx.setTimer("wake", behindMs);
+  let room = isRows ? stepLengthMax : lengths.operation / 2;
+  const fits = ({ content }: Arrived) =>
+    (typeof content === "string") === isRows && (room -= jsonLength(content) + 1) >= 0;
+  const end = waiting.findIndex((each) => !fits(each));
   committing.push(...waiting.splice(0, end === -1 ? waiting.length : Math.max(1, end)));
-  if (committing.length === 0) return;
-  const pieces = committing.map((piece) => ({ ...piece })) as never;
-  submitToGroup(step, { kind: "arrive", term, pieces, ...versionField(step) });
+  const contents = committing.map(({ content }) =>
+    typeof content === "string" ? content : { ...content }
+  ) as never;
+  const operation = isRows
+    ? { kind: "rows", records: contents }
+    : { kind: "arrive", pieces: contents };
+  submitToGroup(step, { ...operation, term, ...versionField(step) });
 }

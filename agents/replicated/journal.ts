@@ -22,13 +22,14 @@ import { QuickChecks } from "../../core/quick_check.ts";
 import { type Arrival, hasArrived, storedAfter, takePiece } from "../../core/host/arrival.ts";
 import { readEarlierAttrs } from "../../core/host/recorded_attrs.ts";
 import { applyStored } from "../../core/host/replay.ts";
+import { backlogError, backlogLengthMax } from "../../core/host/store/keyed_data.ts";
 import { upgraded } from "../../core/host/stored_state.ts";
 import { type Infer, validate } from "../../core/schema.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
 import { journalOperation, journalResult } from "./protocol.ts";
 import { type ActorRules, actorRules } from "./rules.ts";
 
-interface Journal {
+export interface Journal {
   /** How often an actor has begun to run the agent. Only the records of the latest are committed. */
   term: number;
   /** The attrs of the latest actor, with which its records are applied. */
@@ -47,6 +48,8 @@ interface Journal {
   /** The group's version, which never falls; left out for 1. */
   agreed?: number;
   backlog?: Backlog;
+  /** Set in place of `durable` by stored_journal.ts: how many records the stores have, and the beginning of a bundle. */
+  stored?: { position: number; rest: string; isArriving: boolean };
   /** The state of the next version, as far as it has arrived. */
   next?: { length: number; readonly reader: DataReader };
 }
@@ -62,10 +65,7 @@ interface Backlog {
 
 type Operation<K> = Extract<Infer<typeof journalOperation>, { kind: K }>;
 
-type JournalRules = Pick<ActorRules, "isLatest"> & Partial<ActorRules>;
-
-/** How many characters a backlog may have. */
-export const backlogLengthMax = 64 * 1024 * 1024;
+export type JournalRules = Pick<ActorRules, "isLatest"> & Partial<ActorRules>;
 
 /** The version of the code of a type, for its journal. An agent without durable state has nothing to upgrade. */
 export function versionOf({ durable, version }: AgentDefinition): number {
@@ -142,6 +142,8 @@ export function journalOf(
         const { term, version, durable, adopted = false } = state;
         if (version === 0) return { term };
         return { term, snapshot: { version, durable: [encodeData(durable)] }, adopted };
+      } else if (operation.kind === "store" || operation.kind === "rows") {
+        throw new TypeError("its data were written with keyedBy");
       } else if (operation.kind !== "confirm" && isLatest(operation.term, state.term)) {
         if (mayWrite(state.closed ?? false)) applyWrite(state, operation, code);
       }
@@ -155,7 +157,7 @@ export function journalOf(
         const { kind } = operation;
         const isFinal = kind === "upgrade"
           ? operation.isLast
-          : kind === "append" || kind === "adopt" || kind === "arrive";
+          : kind === "append" || kind === "adopt" || kind === "arrive" || kind === "store";
         return isFinal && "version" in operation ? counted(operation.version ?? 1) : 1;
       },
       shared: ({ version, agreed = 1, backlog, durable }) =>
@@ -170,7 +172,7 @@ function catchUp(state: Journal, code: Code): void {
   const { version } = code;
   const { backlog } = state;
   const isBehind = backlog !== undefined || (state.version > 0 && state.version < version);
-  if (!isBehind || heldVersion(state) > version) return;
+  if (!isBehind || state.stored !== undefined || heldVersion(state) > version) return;
   delete state.backlog;
   const { records = [], earlier = [] } = backlog ?? {};
   let start = 0;
@@ -248,11 +250,7 @@ function keepForLater(state: Journal, records: readonly string[], version: numbe
     backlog.records.push(record);
     backlog.length += record.length;
   }
-  if (backlog.length <= backlogLengthMax) return;
-  throw new RangeError(
-    `More than ${backlogLengthMax} characters of records wait for version ${heldVersion(state)} ` +
-      `of the agent, and this box has version ${version}. Install the new one`,
-  );
+  if (backlog.length > backlogLengthMax) throw backlogError(heldVersion(state), version);
 }
 
 /** Takes a part of the state of the next version. Each actor sends its parts in order, from the first. */

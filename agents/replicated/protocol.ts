@@ -50,7 +50,9 @@ export const doorProtocol = {
 /** The messages by which an actor fetches the data of an agent that has lived on one box. */
 export const formerProtocol = {
   /** Asks for the text of the durable state, from an offset on. */
-  "ovid.old": z.object({ offset: count }),
+  "ovid.old": z.object({ offset: count, takesRows: z.boolean().optional() }),
+  /** The answer of a store to an actor that takes rows. It pulls them as in a handover. */
+  "ovid.oldRows": z.object({}),
   /** A part of that text, the length of all of it, and the version that it is of. */
   "ovid.oldPart": z.object({ offset: count, length: count, version: count, text: z.string() }),
 };
@@ -86,6 +88,10 @@ export const journalOperation = z.discriminatedUnion("kind", [
   formerProtocol["ovid.oldPart"].extend({ kind: z.literal("adopt"), term: count }),
   /** Takes pieces of the data that another place hands over, unless there are data already. The last one completes them. */
   z.object({ kind: z.literal("arrive"), term: count, pieces: z.array(pieceSchema), version }),
+  /** For an agent with `keyedBy`: its entities are in stores from now on, and the group has this version. */
+  z.object({ kind: z.literal("store"), term: count, version }),
+  /** Like `arrive`, for rows that go to such stores. They come in bundles. */
+  z.object({ kind: z.literal("rows"), term: count, records: z.array(z.string()), version }),
   /** Ends the agent's life in this group, unless another actor has taken over. Nothing is written after it, in any term. */
   z.object({ kind: z.literal("close"), term: count }),
   /** Asks for the current term. */
@@ -111,6 +117,8 @@ export const journalResult = z.object({
   }).optional(),
   adopted: z.boolean().optional(),
   agreed: count.optional(),
+  /** Set in place of `slice` if the entities are in stores: what these have. */
+  stored: z.enum(["blank", "arriving", "filled"]).optional(),
   closed: z.boolean().optional(),
   awaits: z.boolean().optional(),
 });

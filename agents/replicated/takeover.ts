@@ -6,6 +6,9 @@
 //   arriving    Only once, in a handover: it gives the group the data of the agent's old place.
 //   building    It builds the agent from the copy.
 //   upgrading   Only with newer code than the group's: it gives the group the upgraded state.
+//
+// If the entities are in stores, nothing is copied or built: the agent runs on the store of that replica. One entry of the
+// log raises the version, and the same entry moves entities to the stores that an earlier release has kept in memory.
 
 import { untilTick } from "../group/heartbeat.ts";
 import type { GroupMessage } from "../group/protocol.ts";
@@ -19,12 +22,13 @@ import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
-import { giveBack, holdUntilCommitted, lookMs, resign, stepAgent } from "./acting.ts";
+import { giveBack, hasData, holdUntilCommitted, lookMs, resign, stepAgent } from "./acting.ts";
 import {
   type ActorStep,
   nothingCopied,
   replicaOf,
   replicasOf,
+  storeOf,
   submitToGroup,
   tellReplicas,
   versionField,
@@ -32,7 +36,7 @@ import {
 import { beginArrival, followHandover, incoming, onPiecesCommitted } from "./handing_over.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
-import { type formerProtocol, parseResult } from "./protocol.ts";
+import { type formerProtocol, type journalResult, parseResult } from "./protocol.ts";
 import { beginText, nextPart } from "./state_text.ts";
 
 /** How often an actor reminds the replica on its box, which may have restarted, to say when it leads. */
@@ -64,13 +68,21 @@ export function followReplica({ ctx }: ActorStep): void {
 }
 
 /** The replica on this box says whether it leads. */
-export function onLeading(step: ActorStep, { leads, waits }: GroupMessage<"leading">): void {
+export function onLeading(
+  step: ActorStep,
+  { leads, waits, stores }: GroupMessage<"leading">,
+): void {
   const { state, ctx } = step;
   const isOneOfTwo = ctx.attrs.formerReplica !== undefined && replicasOf(ctx).includes(ctx.from);
   if (isOneOfTwo && leads) state.followsFormer = ctx.from === ctx.attrs.formerReplica;
   if (ctx.from !== replicaOf(step)) return;
-  if (state.status === "acting" && leads) return checkTerm(step);
+  if (state.status === "acting" && !hasData(step)) return;
+  if (state.status === "acting" && leads) {
+    const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
+    return stores && state.overlay === undefined && !isMoving ? resign(step) : checkTerm(step);
+  }
   if (state.status !== "idle") return;
+  if (step.inner.keyedBy !== undefined) state.stores = stores ? "possible" : undefined;
   state.hesitatesSince = waits ? state.hesitatesSince ?? ctx.now : undefined;
   if (ctx.now < state.waitsUntil) return ctx.setTimer("look", state.waitsUntil - ctx.now);
   if (!leads) return claimLead(step);
@@ -127,7 +139,7 @@ export function onTakeoverResult(step: ActorStep, latest: number | undefined): v
   }
   if (state.status === "idle" || state.status === "failed") return;
   if (!rules.isLatest(state.term, latest)) return resign(step);
-  if (state.status === "upgrading") return sendUpgrade(step);
+  if (state.status === "upgrading") return state.text ? sendUpgrade(step) : readSlice(step);
   if (state.status === "closing") return stayClosed(step);
   if (state.status === "arriving") return openIfArrived(step);
   if (state.status !== "adopting") return resign(step);
@@ -164,7 +176,8 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   const { state, ctx, inner } = step;
   if (state.status === "acting" && parseResult(result).term > state.term) return resign(step);
   if (id !== state.request || state.status !== "reading") return;
-  const { term, slice, adopted, agreed = 1, closed, awaits } = parseResult(result);
+  const found = parseResult(result);
+  const { term, slice, agreed = 1, closed, stored } = found;
   if (term > state.term || ++state.reads > readsMax) return resign(step);
   // The replica on this box has not executed the beginning of the term yet.
   if (term < state.term) return ctx.setTimer("look", readMs);
@@ -172,17 +185,14 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.agreed = agreed;
   if (closed) state.isClosed = true;
-  if (awaits) return beginArrival(step);
-  if (incoming(step) !== undefined && !adopted) {
-    // Its term began before its box had entered the stage.
-    if (slice === undefined) return resign(step);
-    ctx.fail(`${ctx.attrs.name} has other data on its new boxes than in its old place`);
+  const needsEntry = stored === undefined ? state.stores === "possible" : agreed < versionOf(inner);
+  if (needsEntry && !closed) return beginStores(step);
+  if (stored !== undefined) {
+    if (!storeOf(step)?.canServe) return resign(step);
+    state.stores = "used";
   }
-  if (ctx.attrs.former !== undefined && !adopted) {
-    if (slice === undefined) return fetchOld(step);
-    const { name } = ctx.attrs;
-    ctx.fail(`${name} has other data on its "boxes" than on its "box": remove one from the grid`);
-  }
+  if (fetchesData(step, found)) return;
+  if (stored !== undefined) return runOnStore(step);
   // Only this actor can change the state in its term, and it has not begun, so all slices are of one state.
   if (slice === undefined) return beginBuilding(step, undefined);
   const { copy } = state.copied;
@@ -198,12 +208,54 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   beginBuilding(step, { version: slice.version, copy });
 }
 
+/** Whether the journal lacks the data of the agent's old place. The actor then fetches them, or resigns. */
+function fetchesData(
+  step: ActorStep,
+  { slice, stored, adopted, awaits }: Infer<typeof journalResult>,
+): boolean {
+  const { ctx, ctx: { attrs: { name, former } } } = step;
+  const isBlank = slice === undefined && stored !== "filled";
+  if (awaits) beginArrival(step);
+  else if (adopted) return false;
+  else if (incoming(step) !== undefined) {
+    if (!isBlank) ctx.fail(`${name} has other data on its new boxes than in its old place`);
+    // Its term began before its box had entered the stage.
+    resign(step);
+  } else if (former !== undefined) {
+    if (!isBlank) {
+      ctx.fail(`${name} has other data on its "boxes" than on its "box": remove one from the grid`);
+    }
+    fetchOld(step);
+  } else if (stored === "arriving") {
+    ctx.fail(`${name} has only a part of the data of its former box: name that as its "box" again`);
+  } else return false;
+  return true;
+}
+
+function beginStores(step: ActorStep): void {
+  const { state, ctx, inner: { version } } = step;
+  state.status = "upgrading";
+  if (state.agreed < version) ctx.note("agent.upgraded", { version });
+  submitToGroup(step, { kind: "store", term: state.term, ...versionField(step) });
+}
+
+function runOnStore(step: ActorStep): void {
+  const { state, ctx, rules } = step;
+  const overlay = state.overlay = storeOf(step)?.beginTerm(state.term);
+  assert(overlay !== undefined, "the replica that has just answered has a store");
+  const host = state.host = newInnerHost(step);
+  host.instanceOf(ctx.attrs.name)?.runOn(overlay);
+  if (state.isClosed && !rules.mayWrite(true)) stayClosed(step);
+  else startAgent(step, host);
+}
+
 /** The group has committed more of what a handover brings. */
 function openIfArrived(step: ActorStep): void {
   const { state, inner } = step;
   const arrival = onPiecesCommitted(step);
   if (arrival === undefined) return;
   state.arriving = undefined;
+  if (state.stores === "used") return readSlice(step);
   beginBuilding(step, { version: inner.version, copy: [[storedAfter(arrival, inner)]] });
 }
 
@@ -221,8 +273,19 @@ function fetchOld({ state, ctx }: ActorStep): void {
   if (ctx.attrs.former === undefined) return;
   if (state.status !== "adopting") state.adopted = { length: 0, of: 0 };
   state.status = "adopting";
-  ctx.sendTo(ctx.attrs.former, { type: "ovid.old", offset: state.adopted.length });
+  ctx.sendTo(ctx.attrs.former, {
+    type: "ovid.old",
+    offset: state.adopted.length,
+    ...state.stores === "used" && { takesRows: true },
+  });
   ctx.setTimer("look", followMs);
+}
+
+/** Those data are in a store. */
+export function onOldRows(step: ActorStep): void {
+  const { state, ctx: { from, self, attrs: { name, former } } } = step;
+  if (from !== former || state.status !== "adopting") return;
+  beginArrival(step, { name, sources: [[former]], targets: [[self]], isClosing: true });
 }
 
 /** A part of those data has come. */

@@ -17,7 +17,7 @@ import { isIdle } from "../group/idle.ts";
 import { onPatienceEnd } from "../group/leader.ts";
 import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
-import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
+import { applicationOf, isMember, logLimit, othersOf, quorumOf } from "../group/step.ts";
 import { countEntry, entriesToKeep, releaseSupply } from "../group/supply.ts";
 import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
@@ -225,8 +225,9 @@ export function onExecute(step: Step): void {
 }
 
 /** Section 5.1: writes a checkpoint of the state after `op`. Returns how many entries before it stay in the log. */
-export function checkpoint({ state, ctx }: Step, op: number): number {
-  const keep = entriesToKeep(state.supply, op, ctx.attrs.keepOperations, state.commit - op);
+export function checkpoint(step: Step, op: number): number {
+  const { state, ctx } = step;
+  const keep = entriesToKeep(state.supply, op, logLimit(step, "keepOperations"), state.commit - op);
   ctx.append({ kind: "checkpoint", op, keep });
   ctx.note("vr.checkpoint", { op });
   return keep;

@@ -6,7 +6,13 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
 import { drawPatience } from "../group/leader.ts";
-import { followsGrid, makeHandlers, type ReplicaOptions, urgeMembers } from "../group/replica.ts";
+import {
+  followsGrid,
+  makeHandlers,
+  type ReplicaOptions,
+  unlessOverloaded,
+  urgeMembers,
+} from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
 import type { Consensus } from "../group/step.ts";
 import { builtInMachines } from "../machines.ts";
@@ -132,7 +138,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       "connected, no operation is lost, and all agree.",
     attrs: replicaAttrs(machines),
     protocol: vrProtocol,
-    timers: ["prepare", "execute", "heartbeat", "patience", "resend", "fetch"],
+    timers: ["prepare", "execute", "heartbeat", "patience", "resend", "fetch", "store"],
     // PREPARE need not wait for the primary's disk: its own vote counts only in the commit-number of a later message.
     early: ["prepare"],
     // The answer to getState shows how far a replica is. It changes nothing.
@@ -143,14 +149,14 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       return newDurable(machine.name, machine.initial(), attrs.replicas);
     },
     apply(durable, record) {
-      applyRecord(durable, record, machineOf(durable.machine), rules);
+      applyRecord(durable, record, handlers.machineFor(durable), rules);
     },
     init: newVolatile,
     prepare: (state) => handlers.prepare(state, state.durable.log),
     start: (state, ctx, why) => open(onStart)(state, why, ctx),
     on: {
       ...onClient,
-      prepare: asMember(onPrepare),
+      prepare: asMember(unlessOverloaded(onPrepare)),
       prepareOk: asMember(onPrepareOk),
       commit: asMember(onCommit),
       preVote: asMember(onPreVote),
@@ -161,7 +167,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       recovery: asMember(onRecovery),
       recoveryResponse: asMember(onRecoveryResponse),
       getState: inEpoch(onGetState),
-      newState: inEpoch(onNewState),
+      newState: inEpoch(unlessOverloaded(onNewState)),
       startEpoch: open(onStartEpoch),
       epochStarted: inEpoch(onEpochStarted),
     },
@@ -172,6 +178,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       patience: alone(onPatience),
       resend: alone(onResend),
       fetch: alone(onFetch),
+      store: handlers.onStoreTimer,
     },
     ...followsGrid,
     onStop,

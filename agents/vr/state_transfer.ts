@@ -7,6 +7,7 @@ import { beginPatience } from "../group/leader.ts";
 import { agentAfterRest, isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { isMember, othersOf } from "../group/step.ts";
+import { hasRowsFor } from "../group/store_copy.ts";
 import { supplyAfter } from "../group/supply.ts";
 import {
   type CheckpointPart,
@@ -322,7 +323,7 @@ function takeEntries({ rules }: Step, transfer: Transfer, message: Vr<"newState"
 /** Takes a part of a checkpoint. Returns whether it was of use. */
 function takeCheckpoint(step: Step, transfer: Transfer, part: CheckpointPart): boolean {
   const { state, ctx } = step;
-  if (part.op <= transferEnd(transfer)) return false;
+  if (part.op <= transferEnd(transfer) || !hasRowsFor(step, part)) return false;
   const fetched = transfer.hasCheckpoint ? state.durable.fetched : fetchedFor(step, transfer);
   const taken = takePart(ctx, fetched, part, transfer, othersOf(step).length);
   if (taken === undefined) return false;

@@ -19,7 +19,7 @@ export type ReplicaContext = Context<
   ReplicaAttrs,
   VrProtocol,
   never,
-  "prepare" | "execute" | "heartbeat" | "patience" | "resend" | "fetch",
+  "prepare" | "execute" | "heartbeat" | "patience" | "resend" | "fetch" | "store",
   VrRecord,
   never
 >;

@@ -3,7 +3,7 @@
 import { join } from "@std/path";
 import type { DurableImage } from "../../core/envelope.ts";
 import { OvidError } from "../../core/error.ts";
-import { checkpointOf } from "../../core/host/image.ts";
+import { firstOf, parseCheckpoint, storesOf } from "../../core/host/image.ts";
 import {
   concat,
   type Damage,
@@ -185,9 +185,7 @@ export class FolderReader {
   #addState(agent: AgentId, version: number, read: () => Iterable<string>, bytes: number): void {
     if (!this.#wants(agent)) return;
     this.#images.addState(agent, version, { read, bytes });
-    const [text = ""] = bytes > wholeBytesMax ? [] : read();
-    const name = checkpointOf({ snapshot: { version, durable: [text] }, records: [] })?.name;
-    if (name !== undefined) this.named.add(name);
+    for (const name of storesOf(parseCheckpoint(firstOf(read())))) this.named.add(name);
   }
 
   /** Calls `scan` if the file is long, and can be read in parts. */

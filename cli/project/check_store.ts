@@ -51,7 +51,7 @@ export function storageToCheck(
 
 /** @throws {Error} if the code cannot read an entity, or the store is damaged. */
 export function checkRows(
-  { data, entry }: AgentInstance,
+  { ownData: data, entry }: AgentInstance,
   onProgress: OnProgress | undefined,
 ): void {
   if (data === undefined) return;

@@ -191,15 +191,15 @@ function checkReplicated(
 
 /** Only an agent with a store has a cache. */
 function checkCache(
-  { cacheMb, boxes, sandbox }: DraftEntry,
+  { cacheMb, sandbox }: DraftEntry,
   path: Path,
   { type, on, keyedBy }: AgentShape,
   { report }: Checking,
 ): void {
   // The code of a plugin that has not been run is not known.
   const isWhole = on !== undefined && keyedBy === undefined;
-  if (cacheMb === undefined || !(isWhole || boxes !== undefined || sandbox)) return;
-  const beside = isWhole ? `${type}, which has no keyedBy` : sandbox ? "a sandbox" : '"boxes"';
+  if (cacheMb === undefined || !(isWhole || sandbox)) return;
+  const beside = isWhole ? `${type}, which has no keyedBy` : "a sandbox";
   const wanted = "none, since all of its state is in memory";
   report([...path, "cacheMb"], { found: `cannot be used with ${beside}`, wanted }, "key");
 }

@@ -103,7 +103,8 @@ function replicate(
   first?: number,
 ): [AgentId, DraftEntry][] {
   const { id: name, type = "", attrs = {}, routes, former, consensus = "vr" } = entry;
-  const { founders: count = boxes.length, activities } = entry;
+  const { founders: count = boxes.length, activities, cacheMb } = entry;
+  const cache = cacheMb === undefined ? {} : { cacheMb };
   const code = activities === undefined ? {} : { activities };
   const names = boxes.map((_, index) => replicaName({ group, consensus, index, founders: count }));
   // The first replica leads at first.
@@ -133,7 +134,14 @@ function replicate(
     return [
       { id, type: partType(type, "actor"), box, attrs: actor, routes, ...code },
       { id: client, type: "vr_client", box, attrs: asker, routes: new Map() },
-      { id: replica, type: partType(type, consensus), box, attrs: journal, routes: new Map() },
+      {
+        id: replica,
+        type: partType(type, consensus),
+        box,
+        attrs: journal,
+        routes: new Map(),
+        ...cache,
+      },
     ];
   });
   return [...parts, ...old].map((part) => [part.id, part]);

@@ -8,7 +8,7 @@ import { keyAfter, keysIn } from "../store.ts";
 import { attemptsWanted, startQueued } from "./activities.ts";
 import type { Work } from "./ledger.ts";
 import type { Step, WorkAgenda } from "./step.ts";
-import type { KeyedData } from "./store/keyed_data.ts";
+import { type AgentData, Overlay } from "./store/overlay.ts";
 import {
   activityQueues,
   alarmQueues,
@@ -32,12 +32,6 @@ export const timedQuestionsMax = 50_000;
 /** How many questions of a round are looked at together, the time until the next ones, and that between two rounds. */
 const round = { atOnce: 256, everyMs: 50, restMs: 2000 };
 
-/** The time between two steps of the sweep, which take a few milliseconds each: at least, and while the agent is busy. */
-const sweepMs = { least: 15, busy: 100 };
-
-/** The agent is busy if it has appended so many records between two of these steps. */
-const busyRecords = 100;
-
 /** How soon it looks again whether the store has caught up. */
 const behindMs = 10;
 
@@ -51,8 +45,9 @@ interface Cursor {
 
 export class Agenda implements WorkAgenda {
   readonly tries = new Map<number, number>();
-  readonly sweep: Sweep;
-  readonly #data: KeyedData;
+  /** A replica sweeps its store itself. */
+  readonly #sweep: Sweep | undefined;
+  readonly #data: AgentData;
   readonly #touched: [id: string, work: Work][] = [];
   readonly #cursors = new Map<string, Cursor>();
   /** The names of the activities that may have work in their queues. */
@@ -64,13 +59,11 @@ export class Agenda implements WorkAgenda {
   #needsRound = false;
   #isRoundSet = false;
   #isSweepSet = false;
-  /** The position of the data at the last step of the sweep. */
-  #sweptAt = Infinity;
   #hasNews = true;
 
-  constructor(data: KeyedData) {
+  constructor(data: AgentData) {
     this.#data = data;
-    this.sweep = new Sweep(data);
+    this.#sweep = data instanceof Overlay ? undefined : new Sweep(data);
     data.ledger.touched = this.#touched;
     for (const queue of data.ledger.queues.keys()) {
       const { kind, name } = parseQueue(queue);
@@ -82,7 +75,8 @@ export class Agenda implements WorkAgenda {
 
   /** Whether {@linkcode settle} has anything to do. */
   get hasNews(): boolean {
-    return this.#hasNews || this.#touched.length > 0 || (!this.#isSweepSet && this.sweep.hasMore);
+    return this.#hasNews || this.#touched.length > 0 ||
+      (!this.#isSweepSet && this.#sweep?.hasMore === true);
   }
 
   /** Follows the changes of the ledger, starts the attempts that have room, and sets the timers. */
@@ -90,7 +84,7 @@ export class Agenda implements WorkAgenda {
     this.#hasNews = false;
     for (const [id, last] of new Map(this.#touched.splice(0))) this.#follow(step, id, last);
     if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
-    if (!this.#isSweepSet && this.sweep.hasMore) this.sweepOn(step);
+    if (!this.#isSweepSet && this.#sweep?.hasMore === true) this.sweepOn(step);
     if (this.#data.isBehind) return step.armTimer(dueTimer, behindMs);
     let nextAt = Math.min(...alarmQueues.map((queue) => this.#nextAt(queue)));
     for (const name of this.#activities) nextAt = Math.min(nextAt, this.#startAttempts(step, name));
@@ -148,11 +142,10 @@ export class Agenda implements WorkAgenda {
 
   /** Sweeps a little more of the store, unless that has enough to write. */
   sweepOn(step: Step): void {
-    if (this.#data.load < 1) this.sweep.step((event, detail) => step.note(event, detail));
-    this.#isSweepSet = this.sweep.hasMore;
-    const isBusy = this.#data.position >= this.#sweptAt + busyRecords;
-    this.#sweptAt = this.#data.position;
-    if (this.#isSweepSet) step.armTimer(sweepTimer, isBusy ? sweepMs.busy : sweepMs.least);
+    if (this.#sweep === undefined) return;
+    const waitMs = this.#sweep.goOn((event, detail) => step.note(event, detail));
+    this.#isSweepSet = this.#sweep.hasMore;
+    if (this.#isSweepSet) step.armTimer(sweepTimer, waitMs);
   }
 
   #setRound(step: Step, ms: number): void {
@@ -236,7 +229,7 @@ function waitMsUntil(step: Step, at: number): number {
 }
 
 /** The first work of a queue. */
-export function firstIn({ rows, ledger }: KeyedData, queue: string, limit: number): Work[] {
+export function firstIn({ rows, ledger }: AgentData, queue: string, limit: number): Work[] {
   const keys = keysIn(rows, "queue", prefixOf(queue)).take(limit);
   return [...keys].flatMap((key) => ledger.findWork(parseQueueKey(key).id) ?? []);
 }

@@ -183,6 +183,7 @@ export class CommitPath {
   /** A snapshot has replaced the journal before it, or has failed. */
   compacted(isDone: boolean): void {
     this.#compacting = false;
+    this.#noteSnapshot("begun", "none");
     this.#retryBytes = isDone ? 0 : Math.max(1, 2 * this.#duties.journal.bytesSinceSnapshot);
     this.#goOn();
   }
@@ -273,7 +274,14 @@ export class CommitPath {
     if (this.#isSnapshotDue()) {
       this.#compacting = true;
       this.#mustCompact = false;
+      this.#noteSnapshot("wanted", "begun");
       this.#duties.compact();
+    }
+  }
+
+  #noteSnapshot(before: "wanted" | "begun", after: "begun" | "none"): void {
+    for (const data of this.#duties.flushing?.stored().keys() ?? none) {
+      if (data.snapshot === before) data.snapshot = after;
     }
   }
 
@@ -292,6 +300,7 @@ export class CommitPath {
     const stored = this.#duties.flushing?.stored();
     for (const data of stored === undefined || stored.size === 0 ? none : stored.keys()) {
       compactBytes = Math.min(compactBytes, compactBytesWithStores);
+      if (data.snapshot === "wanted") return true;
       if (data.isNamed || data.isBlank) continue;
       // Until a snapshot names its store, each start makes that anew.
       snapshotBytes = 0;

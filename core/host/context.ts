@@ -423,6 +423,7 @@ export class RecordingContext implements HostingContext, Step {
     // The request that it serves is recorded next, and that cannot be taken back.
     if (instance.data === undefined) return;
     if (result !== undefined) refusePromise(result);
+    this.#effects.requireLength();
     if (!instance.hasApplied || !this.checks) return;
     instance.requireStorable(checkingBudget, new Map([[this.key, this.scope?.entity?.durable]]));
   }

@@ -15,6 +15,7 @@ import { assert } from "../error.ts";
 import { shardOf } from "../shard.ts";
 import { joinAnswers } from "./joined_answers.ts";
 import {
+  formatLedgerRecord,
   isLedgerRecord,
   type Ledger,
   ledgerOf,
@@ -23,6 +24,7 @@ import {
   storedOf,
   type Work,
 } from "./ledger.ts";
+import { isEntityRow, parseEntityRow } from "./row_records.ts";
 
 /** A new shard in a change of their number. An agent without `shard` has no number, and counts as shard 0. */
 export interface Division {
@@ -93,6 +95,41 @@ export function concerns({ keyedBy }: Keyed, text: string, isMine: IsMine): bool
 }
 
 /**
+ * What a new shard takes of a record in the stream of an old one (store/stream.ts); undefined if nothing. Sessions are
+ * left out, since they are joined at the end. So are the ends of generations: an idempotency key may last a day longer.
+ */
+export function dividedRecord(
+  text: string,
+  ledger: Ledger | undefined,
+  division: Division,
+): string | undefined {
+  const ifMine = (key: string, own = text) => keysOf(division)(key) ? own : undefined;
+  if (!isLedgerRecord(text)) return ifMine(firstStringOf(text));
+  if (isEntityRow(text)) return ifMine(parseEntityRow(text)[0]);
+  const record = parseLedgerRecord(text);
+  switch (record[0]) {
+    case "served":
+    case "answered":
+      return record[1] === "keys" ? ifMine(entityOfKey(record[2])) : undefined;
+    case "older":
+      return ifMine(entityOfKey(record[1]));
+    case "begun": {
+      const [, id, work] = record;
+      if (division.from === division.into) return text;
+      return ifMine(
+        entityOfWork(work),
+        formatLedgerRecord(["begun", id, dividedWork(work, ledger, division)]),
+      );
+    }
+    case "delayed":
+    case "ended":
+      return text;
+    default:
+      return undefined;
+  }
+}
+
+/**
  * What a new shard begins with. It takes the shares over.
  *
  * @param shares One for each of {@linkcode sourcesOf}, in any fixed order; null or undefined for one without data.
@@ -124,21 +161,14 @@ export function joinShares(
  * of that session, and goes on with it. So receivers do not gather sessions with each change.
  */
 function joinLedgers(ledgers: readonly Ledger[], division: Division): Ledger {
-  const { from, into = 1, shard } = division;
   const isMine = keysOf(division);
-  const session = `${shard + 1}of${into}`;
+  const session = sessionOf(division);
   const work: [string, Work][] = [];
   for (const ledger of ledgers) {
     for (const [id, each] of ledger.work) {
-      if (each.kind !== "alarm" && !isMine(entityOfWork(each))) continue;
-      if (each.kind !== "question") {
-        work.push([id, each]);
-        continue;
+      if (each.kind === "alarm" || isMine(entityOfWork(each))) {
+        work.push([id, dividedWork(each, ledger, division)]);
       }
-      // Before the first change, a session has the name of its shard, in which the numbers of its questions end.
-      const first = from === undefined ? "" : String(each.number % 100);
-      const { session: own = ledger.session ?? first, ...question } = each;
-      work.push([id, own === session ? question : { ...question, session: own }]);
     }
   }
   return {
@@ -147,6 +177,17 @@ function joinLedgers(ledgers: readonly Ledger[], division: Division): Ledger {
     last: Math.max(...ledgers.map(({ last }) => last)),
     session,
   };
+}
+
+const sessionOf = ({ into = 1, shard }: Division): string => `${shard + 1}of${into}`;
+
+/** Some work of an old shard's ledger, as the new shard has it. */
+function dividedWork(work: Work, ledger: Ledger | undefined, division: Division): Work {
+  if (work.kind !== "question") return work;
+  // Before the first change, a session has the name of its shard, in which the numbers of its questions end.
+  const first = division.from === undefined ? "" : String(work.number % 100);
+  const { session = ledger?.session ?? first, ...question } = work;
+  return session === sessionOf(division) ? question : { ...question, session };
 }
 
 /** Questions come by their numbers, whatever the clocks of the old shards said: the first open one is the lowest. */

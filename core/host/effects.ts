@@ -73,8 +73,8 @@ export interface EffectsOptions {
   /** See `HostOptions.checks`. */
   readonly checks: boolean;
   readonly reuseBatch: boolean;
-  /** Whether to set `Append.begins`. */
-  readonly marksHandlers: boolean;
+  /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
+  readonly handlerLengthMax: number | undefined;
   readonly recordsAttrs: boolean;
   readonly shard: number | undefined;
   readonly wallNow: (() => number) | undefined;
@@ -132,8 +132,10 @@ export class Effects {
     this.#notes.length = this.#marked.notes;
   }
 
-  /** @throws {RangeError} if the records since {@linkcode mark} are longer than this, as JSON within JSON. */
-  requireLength(lengthMax: number): void {
+  /** @throws {RangeError} if the records since {@linkcode mark} are too long, as JSON within JSON. */
+  requireLength(): void {
+    const lengthMax = this.#options.handlerLengthMax;
+    if (lengthMax === undefined) return;
     const [appends, first] = [this.#appends, this.#marked.appends];
     let length = 0;
     for (let at = first; at < appends.length; at++) length += appends[at]?.record.length ?? 0;
@@ -152,13 +154,16 @@ export class Effects {
     const first = this.#marked.appends;
     if (this.#appends.length > first) {
       instance.writes = this.writes + 1;
-      const { tap, data } = instance;
-      if (tap !== undefined || (data !== undefined && data.followers.size > 0)) {
-        for (const follower of [tap, ...data?.followers ?? []]) {
-          for (const { record } of this.#appends.slice(first)) follower?.add(record);
+      const { tap, ownData } = instance;
+      if (tap !== undefined || ownData?.log !== undefined) {
+        for (const { record } of this.#appends.slice(first)) {
+          tap?.add(record);
+          ownData?.log?.add(record);
         }
       }
-      const append = first > 0 && this.#options.marksHandlers ? this.#appends[first] : undefined;
+      const append = first > 0 && this.#options.handlerLengthMax !== undefined
+        ? this.#appends[first]
+        : undefined;
       if (append !== undefined) this.#appends[first] = { ...append, begins: true };
     }
     const { writes } = instance;
@@ -404,11 +409,11 @@ export class Effects {
   }
 
   /** Stores the attrs with which the next records are applied, if a replay needs them. */
-  appendAttrs({ recordedAttrs, entry, definition, diskName, data }: AgentInstance): void {
+  appendAttrs({ recordedAttrs, entry, definition, diskName, ownData }: AgentInstance): void {
     const due = recordedAttrs.take(entry.attrs);
     if (!definition["~readsAttrs"] || !this.#options.recordsAttrs) return;
     for (const record of new Set(due.map(formatAttrsRecord))) {
-      data?.recordAttrs(record);
+      ownData?.recordAttrs(record);
       this.#appends.push({ agent: diskName, record });
     }
   }

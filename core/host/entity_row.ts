@@ -8,10 +8,11 @@ import { type Data, dataDepthMax, decodeData, encodePart, isPlainObject } from "
 import { readJson } from "../data/json.ts";
 import { Sharing } from "../data/sharing.ts";
 import type { AgentDefinition } from "../definition.ts";
-import type { Entities } from "../entities.ts";
+import type { Entities, EntityRecord } from "../entities.ts";
 import { messageOf } from "../error.ts";
 import type { QuickChecks } from "../quick_check.ts";
 import { findNaN, misread, readRecord, requireUpgradable } from "./stored_state.ts";
+import { attrsInRecord, isAttrsRecord } from "./recorded_attrs.ts";
 
 /** What reads and changes the entities of an agent. */
 export interface EntityCode {
@@ -22,6 +23,8 @@ export interface EntityCode {
 
 export interface EntityRow {
   readonly version: number;
+  /** Only in the store of a replica: see store/digests.ts. */
+  readonly digest?: number;
   /** Missing if the entity has only records. */
   readonly state?: unknown;
   readonly records?: readonly string[];
@@ -59,6 +62,39 @@ const versionAt = '{"version":'.length;
 export const versionOfRow = (text: string): number =>
   Number.parseInt(text.slice(versionAt, versionAt + 16));
 
+/** 0 for a row without one, and for a missing row. */
+export const digestOfRow = (text: string | null | undefined): number =>
+  Number(/^\{"version":\d+,"digest":(\d+)/.exec(text ?? "")?.[1] ?? 0);
+
+/** What `apply` gets in place of the Map of all entities. It looks only at that of its record. */
+class OneEntity {
+  state: unknown;
+
+  get(): unknown {
+    return this.state;
+  }
+
+  set(_key: string, state: unknown): void {
+    this.state = state;
+  }
+
+  delete(): void {
+    this.state = undefined;
+  }
+}
+
+/** Changes the state of an entity, which may have none. Returns what it has then. */
+export function applyToEntity(
+  { definition, attrs }: EntityCode,
+  state: unknown,
+  record: EntityRecord,
+): unknown {
+  const one = new OneEntity();
+  one.state = state;
+  definition.apply?.(one, record, attrs);
+  return one.state;
+}
+
 /** The record that deletes an entity. */
 export const deletionOf = (key: string): string => JSON.stringify([key]);
 
@@ -72,7 +108,9 @@ export function withRecords(
   const deleted = later.lastIndexOf(deletionOf(key));
   if (later.length === 0) return text ?? null;
   if (deleted === later.length - 1) return null;
-  const row = text === undefined || deleted >= 0 ? { version } : parseRow(text);
+  const { digest: _, ...row }: EntityRow = text === undefined || deleted >= 0
+    ? { version }
+    : parseRow(text);
   return formatRow({ ...row, records: [...row.records ?? [], ...later.slice(deleted + 1)] });
 }
 
@@ -87,7 +125,8 @@ export function loadEntity(
   text: string | undefined,
   later: readonly string[] = [],
 ): unknown {
-  const { definition, quick, attrs } = code;
+  const { definition, quick } = code;
+  let { attrs } = code;
   const deleted = later.length === 0 ? -1 : later.lastIndexOf(deletionOf(key));
   const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
   const isCurrent = row?.version === definition.version && row.records === undefined;
@@ -95,7 +134,8 @@ export function loadEntity(
   const one: Entities = new Map();
   if (row !== undefined && "state" in row) one.set(key, upgradeEntity(code, key, row, text ?? ""));
   for (const record of [...row?.records ?? [], ...later.slice(deleted + 1)]) {
-    definition.apply?.(one, readRecord(definition, quick, readJson(record)), attrs);
+    if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, undefined, code.attrs);
+    else definition.apply?.(one, readRecord(definition, quick, readJson(record)), attrs);
   }
   return one.get(key);
 }

@@ -26,7 +26,7 @@ import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
-import { cacheMbDefault } from "./store/rules.ts";
+import { cacheMbOf } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
 import { WaitingMail } from "./waiting_mail.ts";
 
@@ -110,7 +110,7 @@ export class Host {
       leavesBox: options.leavesBox,
       checks: options.checks ?? false,
       reuseBatch: options.reuseBatch ?? false,
-      marksHandlers: options.handlerLengthMax !== undefined,
+      handlerLengthMax: options.handlerLengthMax,
       recordsAttrs: options.recordsAttrs ?? true,
       shard: options.shard,
       wallNow: options.wallNow,
@@ -280,7 +280,8 @@ export class Host {
     this.#last = this.#stored = undefined;
     const contexts = begun.map((instance) => this.#add(instance));
     for (const [data, id] of this.stored) {
-      data.cacheMb = grid.agents.get(id)?.cacheMb ?? cacheMbDefault;
+      const entry = grid.agents.get(id);
+      if (entry !== undefined) data.cacheMb = cacheMbOf(entry);
     }
     for (const [agent, binding] of rebound) {
       before.get(agent)?.rebind(binding);
@@ -346,8 +347,8 @@ export class Host {
    */
   get stored(): ReadonlyMap<KeyedData, AgentId> {
     return this.#stored ??= new Map(
-      this.#instances.flatMap(({ data, entry }) =>
-        data === undefined ? [] : [[data, entry.id] as const]
+      this.#instances.flatMap(({ stores, entry }) =>
+        stores.map((data) => [data, entry.id] as const)
       ),
     );
   }
@@ -533,8 +534,8 @@ export class Host {
     try {
       const result = handler(instance.state, second, third);
       if (result !== undefined) refusePromise(result);
-      const { checks, needsCopies, handlerLengthMax } = this.#options;
-      if (handlerLengthMax !== undefined) this.#effects.requireLength(handlerLengthMax);
+      const { checks, needsCopies } = this.#options;
+      if (data === undefined) this.#effects.requireLength();
       if (checks) instance.definition.check?.(instance.state);
       if (instance.hasApplied && (checks || needsCopies)) {
         instance.requireStorable(checks ? checkingBudget : servingBudget);
@@ -555,7 +556,7 @@ export class Host {
       acting?.end();
     }
     if (data === undefined) return;
-    this.#reads += data.rows.reads - reads;
+    this.#reads += data.reads - reads;
     if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }

@@ -34,6 +34,8 @@ export function isEmpty(image: DurableImage | undefined): boolean {
  */
 export interface Checkpoint {
   readonly name: string;
+  /** The store into which a replica copies the rows of another one. */
+  readonly incoming?: string;
   readonly position: number;
 }
 
@@ -47,10 +49,25 @@ export const checkpointOfData = (
   },
 ): object => ({ [checkpointField]: { name, position } });
 
-/** Undefined unless the text is that of a checkpoint. */
+/** The same for a replica, with the state of its protocol. */
+export const checkpointOfReplica = (checkpoint: Checkpoint, replica: unknown): object => (
+  { [checkpointField]: checkpoint, replica }
+);
+
+/** The state of a replica's protocol, in a snapshot with or without a checkpoint. */
+export const replicaIn = (stored: unknown): unknown =>
+  checkpointField in fieldsOf(stored) ? fieldsOf(stored).replica : stored;
+
+/** The stores that a checkpoint names. */
+export const storesOf = (checkpoint: Checkpoint | undefined): string[] =>
+  [checkpoint?.name, checkpoint?.incoming].filter((name) => name !== undefined);
+
+const checkpointPattern = /^\{"ovid\.store":(\{.*?"position":\d+\})/s;
+
+/** Undefined unless the text begins with a checkpoint. */
 export function parseCheckpoint(text: string): Checkpoint | undefined {
-  if (!text.startsWith(`{"${checkpointField}":`)) return undefined;
-  return fieldsOf(readJson(text))[checkpointField] as Checkpoint;
+  const [, found] = checkpointPattern.exec(text) ?? [];
+  return found === undefined ? undefined : readJson(found) as Checkpoint;
 }
 
 export function checkpointOf(image: DurableImage | undefined): Checkpoint | undefined {

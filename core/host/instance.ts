@@ -2,7 +2,7 @@
 
 import type { AnyMessage, StartReason } from "../agent.ts";
 import { Capture, finish, type Slicing } from "../data/capture.ts";
-import { copyJson, type Data, encodeData, type Json } from "../data/data.ts";
+import { copyData, copyJson, type Data, encodeData, type Json } from "../data/data.ts";
 import type { AgentDefinition } from "../define.ts";
 import type { DurableImage } from "../envelope.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -34,14 +34,29 @@ import { Agenda } from "./agenda.ts";
 import { discardRecord } from "./discard.ts";
 import { releaseVolatile } from "./entities.ts";
 import type { EntityRecord } from "../entities.ts";
-import { checkpointOfData, countRecords, isEmpty } from "./image.ts";
+import {
+  checkpointOf,
+  checkpointOfData,
+  checkpointOfReplica,
+  countRecords,
+  isEmpty,
+} from "./image.ts";
 import { isArriving, partlyArrived } from "./row_records.ts";
 import { withoutStore } from "./store/export.ts";
 import { KeyedData } from "./store/keyed_data.ts";
 import { openData, replayInto, requireFit } from "./store/open.ts";
 import { cacheMbDefault } from "./store/rules.ts";
-import { codeOf, openOptionsOf, rowsArrived, type Storage } from "./store/storage.ts";
-import { WholeView } from "./store/view.ts";
+import {
+  codeOf,
+  hasRows,
+  openOptionsOf,
+  replicaOptionsOf,
+  type Storage,
+  withReplicaStore,
+} from "./store/storage.ts";
+import { type AgentData, Overlay } from "./store/overlay.ts";
+import { ReplicaStore } from "./store/replica_store.ts";
+import { wholeOf, WholeView } from "./store/view.ts";
 import { findNaN, readRecord } from "./stored_state.ts";
 import {
   anything,
@@ -122,10 +137,12 @@ export class AgentInstance {
   hasApplied = false;
   readonly storage: Storage | undefined;
   /** Set if its data are in a store. Its state has them too, as one value, but only for those who look at it. */
-  data: KeyedData | undefined;
+  data: AgentData | undefined;
+  /** Set for a replica of an agent with `keyedBy`. */
+  replicaStore: ReplicaStore | undefined;
   /** Set while such an agent takes up its pending work. */
   agenda: Agenda | undefined;
-  /** Is told when {@linkcode data} has changed. */
+  /** Is told when {@linkcode stores} has changed. */
   onData: () => void = () => {};
   /** Gets its records while it is handed over. */
   tap: Tap | undefined;
@@ -159,9 +176,21 @@ export class AgentInstance {
     return this.data === undefined ? this.#ledger : this.data.ledger.ledger;
   }
 
+  /** Its data, if it lives on a single box and has a store. */
+  get ownData(): KeyedData | undefined {
+    return this.data instanceof Overlay ? undefined : this.data;
+  }
+
+  /** The data that its box has to flush. */
+  get stores(): KeyedData[] {
+    return this.replicaStore?.all ?? (this.ownData === undefined ? [] : [this.ownData]);
+  }
+
   /** A handler has thrown, and the state may have changes that no journal has. */
   taint(): void {
     this.tainted = true;
+    this.replicaStore?.endTerm();
+    this.replicaStore = undefined;
     this.#setData(undefined);
   }
 
@@ -184,6 +213,12 @@ export class AgentInstance {
     this.tainted = false;
   }
 
+  /** In place of {@linkcode rebuild}, for an agent on several boxes. */
+  runOn(overlay: Overlay): void {
+    this.#begin(undefined, overlay);
+    this.tainted = false;
+  }
+
   /** What the disk holds: in a store, or as one value. */
   *#read(image: DurableImage | undefined) {
     const { definition, entry, storage, attrs } = this;
@@ -191,20 +226,28 @@ export class AgentInstance {
     const isHeir = this.diskName !== entry.id;
     // Only an heir writes under another name, and the arrival is its own state.
     if (!isHeir) image = yield* afterArrival(image, definition, quick);
-    const rows = isHeir && storage ? rowsArrived(image, storage.stores) : "none";
-    // Its source begins again.
-    if (rows === "some") image = undefined;
-    if (storage !== undefined && (rows === "all" || definition["~entity"] !== undefined)) {
+    if (storage !== undefined && (isHeir ? hasRows(image) : definition["~entity"] !== undefined)) {
       const data = yield* openData(image, openOptionsOf(this, quick, storage));
-      if (data.isArriving) throw partlyArrived();
+      if (data.isArriving && !isHeir) throw partlyArrived();
       return { image, data, stored: isHeir ? definition.durable?.(attrs) : undefined };
     }
-    const stored = yield* replay(definition, quick, withoutStore(image), attrs, entry.attrs);
+    if (definition.replica === undefined) {
+      return {
+        image,
+        stored: yield* replay(definition, quick, withoutStore(image), attrs, entry.attrs),
+      };
+    }
+    const options = replicaOptionsOf(this, storage);
+    const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
+    const isPlain = store === undefined && checkpointOf(image) === undefined;
+    const read = isPlain ? image : yield* withReplicaStore(image, this, store);
+    const stored = yield* replay(definition, quick, read, attrs, entry.attrs);
+    store?.requireFit(options?.code);
     return { image, stored };
   }
 
   /** Makes fresh volatile state. */
-  #begin(stored: unknown, data: KeyedData | undefined): void {
+  #begin(stored: unknown, data: AgentData | undefined): void {
     const { definition, attrs, entry } = this;
     this.#durable = ownOf(stored);
     this.hasApplied = false;
@@ -221,7 +264,7 @@ export class AgentInstance {
     else Object.defineProperty(this.state, ledgerField, { get: () => view.ledger, ...shown });
   }
 
-  #setData(data: KeyedData | undefined): void {
+  #setData(data: AgentData | undefined): void {
     this.data = data;
     this.agenda = undefined;
     this.#view = data && new WholeView(data);
@@ -230,18 +273,23 @@ export class AgentInstance {
 
   /** The agent starts. Data that it has got from an earlier instance are its own from now on. */
   start(note: (event: string, detail: Json) => void): void {
-    const { data, definition, entry } = this;
+    const { data, ownData, definition, entry } = this;
+    const options = replicaOptionsOf(this, this.storage);
+    if (options !== undefined) this.replicaStore?.start(options, () => this.onData());
     if (data === undefined || definition["~entity"] === undefined) return;
-    if (data.entities.code.definition !== definition || data.entities.code.attrs !== this.attrs) {
-      data.recode(codeOf(this, this.#quick));
+    if (ownData !== undefined) {
+      const { code } = ownData.entities;
+      if (code.definition !== definition || code.attrs !== this.attrs) {
+        ownData.recode(codeOf(this, this.#quick));
+      }
+      ownData.cacheMb = entry.cacheMb ?? cacheMbDefault;
+      ownData.entities.observer.damaged = (why) => note("store.damaged", why);
     }
-    data.cacheMb = entry.cacheMb ?? cacheMbDefault;
     const { observer } = data.entities;
     const owner = { instance: this, self: entry.id };
     if (definition["~entity"].init === undefined) delete observer.mustKeep;
     else observer.mustKeep = (key, state) => releaseVolatile(owner, key, state);
     observer.unwritable = (key, why) => note("entity.unwritable", { key, why });
-    observer.damaged = (why) => note("store.damaged", why);
     data.ledger.touched = undefined;
     if (!definition["~isIdle"]) this.agenda = new Agenda(data);
   }
@@ -255,8 +303,8 @@ export class AgentInstance {
       const store = options.stores.create(this.diskName);
       this.#setData(new KeyedData(store, undefined, options.code, options));
     }
-    assert(this.data !== undefined, "an arrival begins with its state");
-    replayInto(this.data, record, options);
+    assert(this.ownData !== undefined, "an arrival begins with its state");
+    replayInto(this.ownData, record, options);
   }
 
   /** How messages of `type` are taken; undefined for a type that the agent does not take. */
@@ -381,7 +429,8 @@ export class AgentInstance {
     if (isBlank && entry !== this.entry && definition["~readsAttrs"]) {
       finish(instance.rebuild(undefined));
     } else {
-      if (!instance.#share(this.data, definition !== this.definition)) {
+      if (!instance.#share(this.ownData, definition !== this.definition)) {
+        instance.replicaStore = this.replicaStore;
         const snapshot = this.#encoded();
         finish(instance.rebuild(snapshot && { snapshot, records: [] }));
       }
@@ -397,7 +446,7 @@ export class AgentInstance {
    */
   renamed(definition: AgentDefinition, random: Random, entry: AgentEntry): AgentInstance {
     const instance = new AgentInstance(entry, definition, random, this.storage);
-    if (!instance.#share(this.data, false)) {
+    if (!instance.#share(this.ownData, false)) {
       const stored = this.#stored;
       const copy = stored && { version: this.definition.version, durable: stored.data as Data };
       finish(instance.rebuild(copy && { copy, records: [] }));
@@ -421,8 +470,11 @@ export class AgentInstance {
     return true;
   }
 
-  /** Begins to tap the agent anew. For one with a store, the caller has made the state. */
-  beginTap(stored: unknown = this.#stored?.data ?? null): Tap {
+  /** Begins to tap the agent anew. One with a store needs memory for all entities then. */
+  beginTap(): Tap {
+    const stored = this.data === undefined
+      ? this.#stored?.data ?? null
+      : copyData(wholeOf(this.data));
     this.tap?.state.release();
     return this.tap = new Tap(stored);
   }
@@ -489,7 +541,14 @@ export class AgentInstance {
    */
   capture(slicing?: Slicing): { version: number; durable: Capture } | undefined {
     this.recordedAttrs.captured();
-    const { data, definition: { version } } = this;
+    const { ownData: data, definition: { version } } = this;
+    const checkpoint = this.replicaStore?.capture();
+    if (checkpoint !== undefined) {
+      return {
+        version,
+        durable: new Capture(checkpointOfReplica(checkpoint, this.#durable), slicing),
+      };
+    }
     if (data !== undefined && !data.isBlank) {
       data.isNamed = true;
       return { version, durable: new Capture(checkpointOfData(data)) };

@@ -20,13 +20,20 @@ export type Pending = { readonly text: string; readonly dueAt?: number };
 
 const pendingMax = 10;
 
-/** Undefined for a state that is neither that of an actor that runs its agent, nor has fields of its host. */
-export function ownViewOf(whole: object = {}): OwnView | undefined {
+/**
+ * Undefined for a state that is neither that of an actor that runs its agent, nor has fields of its host.
+ *
+ * @param show What is shown of the agent that an actor runs.
+ */
+export function ownViewOf(
+  whole: object = {},
+  show = ({ state }: AgentInstance): object => state,
+): OwnView | undefined {
   // An agent's state may have any fields, but only that of an actor has a host.
-  const inner = "host" in whole && whole.host instanceof Host
-    ? agentIn(whole as object)
-    : undefined;
-  const { term = 0, state = whole } = inner ?? {};
+  const host = "host" in whole && whole.host instanceof Host ? whole.host : undefined;
+  const inner = host && agentIn(whole);
+  const instance = inner && host?.instanceOf(inner.id);
+  const [term, state] = [inner?.term ?? 0, instance === undefined ? whole : show(instance)];
   const { [ledgerField]: ledger } = state as { readonly [ledgerField]?: Ledger };
   const own = ownState(state);
   if (inner === undefined && own === state) return undefined;

@@ -7,7 +7,7 @@ import { fireAlarm, resumeAlarm } from "./alarms.ts";
 import { repeatQuestion, resumeQuestion } from "./durable_questions.ts";
 import { type Work, workIn } from "./ledger.ts";
 import type { Step } from "./step.ts";
-import type { KeyedData } from "./store/keyed_data.ts";
+import type { AgentData } from "./store/overlay.ts";
 import { alarmQueues, parseQueue } from "./store/queues.ts";
 import { dueTimer, findWork, releaseDue, scheduleWork, workTimer } from "./work.ts";
 
@@ -105,7 +105,7 @@ export function pendingStatusOf(
 /** The same without a look at all of the work. */
 function statusOfQueues(
   step: Pick<Step, "instance" | "wallNow">,
-  data: KeyedData,
+  data: AgentData,
 ): PendingStatus | undefined {
   const { queues } = data.ledger;
   if (queues.size === 0) return undefined;

@@ -12,6 +12,7 @@ import { countRecords, piecesOf, recordsOf } from "./image.ts";
 import {
   applyToLedger,
   isLedgerRecord,
+  type Ledger,
   ledgerOf,
   newLedger,
   ownOf,
@@ -19,7 +20,7 @@ import {
   storedOf,
 } from "./ledger.ts";
 import { attrsInRecord, firstAttrsRecord, isAttrsRecord } from "./recorded_attrs.ts";
-import { isEntityRow, parseEntityRow } from "./row_records.ts";
+import { isEntityRow, parseEntityRow, parseRowRecord } from "./row_records.ts";
 import { anyVersion, findNaN, misread, readRecord, recordError, upgraded } from "./stored_state.ts";
 
 /** How many records are applied between two pauses. */
@@ -48,8 +49,17 @@ export function applyStored(
   }
   const found = ledgerOf(stored);
   const ledger = found ?? newLedger();
+  const ofCopy = parseRowRecord(record);
+  if (ofCopy?.[0] === "ledger") return storedOf(ownOf(stored), withRowsOf(ledger, ofCopy[1]));
+  if (ofCopy !== undefined) return stored;
   applyToLedger(ledger, parseLedgerRecord(record));
   return found === undefined ? storedOf(stored, ledger) : stored;
+}
+
+/** The ledger at the end of a copy, with the idempotency keys and the work that have come before. */
+function withRowsOf({ answers: { keys }, work }: Ledger, last: Ledger): Ledger {
+  const { since } = last.answers.keys;
+  return { ...last, answers: { ...last.answers, keys: { ...keys, since } }, work };
 }
 
 /**

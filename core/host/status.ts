@@ -5,9 +5,9 @@ import { copyJson } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { Entities } from "../entities.ts";
 import { messageOf } from "../error.ts";
-import { Agenda } from "./agenda.ts";
 import { countSubscribers, type EventStep } from "./audience.ts";
 import { pendingStatusOf } from "./pending.ts";
+import { baseOf } from "./store/overlay.ts";
 
 /** The field of a status with what the agent has pending: see `PendingStatus`. */
 export const pendingField = "ovid.pending";
@@ -29,13 +29,13 @@ export function statusOf(step: EventStep): AgentStatus {
 }
 
 function addedBy(step: EventStep): AgentStatus {
-  const { definition, state, data, agenda } = step.instance;
+  const { definition, state, data } = step.instance;
   const pending = pendingStatusOf(step);
   // An heir shows how many have come.
   const entities = data?.entities ?? (definition.keyedBy && fieldsOf(state).durable as Entities);
   const subscribers = countSubscribers(step);
-  const sweep = agenda instanceof Agenda ? agenda.sweep : undefined;
-  const fault = data?.damage ?? data?.refusal;
+  const { sweep, damage, refusal } = data === undefined ? {} : baseOf(data);
+  const fault = damage ?? refusal;
   return {
     ...entities && { entities: entities.size },
     ...sweep?.isUpgrading && { upgraded: sweep.count },

@@ -6,7 +6,7 @@ import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../definition.ts";
 import type { AgentId } from "../id.ts";
 import type { Caller, Ledger, LedgerRecord, Origin, Work } from "./ledger.ts";
-import type { KeyedData } from "./store/keyed_data.ts";
+import type { AgentData } from "./store/overlay.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
 export interface Scope {
@@ -46,7 +46,7 @@ export interface Step {
     readonly state: object;
     readonly ledger: Ledger | undefined;
     /** Set if its entities, idempotency keys and pending work are in a store. The ledger lacks those then. */
-    readonly data?: KeyedData | undefined;
+    readonly data?: AgentData | undefined;
     readonly agenda?: WorkAgenda | undefined;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;

@@ -15,6 +15,8 @@ import { differenceOf } from "../world/difference.ts";
 import type { World } from "../world/world.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import { isMajority, majorityOf } from "../../core/majority.ts";
+import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
+import { wholeOf } from "../../core/host/store/view.ts";
 
 // What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
 // survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.
@@ -124,9 +126,28 @@ export class GroupJudge<S extends JudgedState> {
 
   /** Fails unless these replicas have the same replicated state. */
   requireEqual(agents: readonly string[]): void {
-    const [first = "", other] = [agents[0], this.#oddOne(agents)];
+    this.#requireSame(agents, (agent) => this.#sharedBy(agent));
+    const dataOf = (agent: string) => replicaStoreOf(this.member(agent)?.durable)?.data;
+    // A store may be ahead of its log, and code of another version reads its rows otherwise.
+    const alike = Map.groupBy(agents, (agent) => {
+      const data = dataOf(agent);
+      const isComparable = data?.group?.unsettled === 0 && data.damage === undefined &&
+        !data.entities.isOutdated;
+      return isComparable ? `${data.position} ${data.entities.code.definition.version}` : agent;
+    });
+    for (const some of alike.values()) {
+      if (some.length < 2) continue;
+      this.#requireSame(some, (agent) => {
+        const data = dataOf(agent);
+        return data && { state: { durable: wholeOf(data) } };
+      });
+    }
+  }
+
+  #requireSame(agents: readonly string[], sharedBy: (agent: string) => unknown): void {
+    const [first = "", other] = [agents[0], this.#oddOne(agents, sharedBy)];
     if (other === undefined) return;
-    const found = differenceOf(this.#sharedBy(first), this.#sharedBy(other));
+    const found = differenceOf(sharedBy(first), sharedBy(other));
     const where = found === undefined
       ? ""
       : `: ${found.place} is ${found.first} on the one, and ${found.second} on the other`;
@@ -147,8 +168,11 @@ export class GroupJudge<S extends JudgedState> {
   }
 
   /** A replica whose state is not that of the first. */
-  #oddOne(agents: readonly string[]): string | undefined {
-    const states = agents.map((agent) => digestOf(this.#sharedBy(agent)));
+  #oddOne(
+    agents: readonly string[],
+    sharedBy = (agent: string) => this.#sharedBy(agent),
+  ): string | undefined {
+    const states = agents.map((agent) => digestOf(sharedBy(agent)));
     return agents.find((_, index) => states[index] !== states[0]);
   }
 

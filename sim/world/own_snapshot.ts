@@ -12,6 +12,8 @@ import type { Host } from "../../core/host/host.ts";
 import { storedIn } from "../../core/host/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { Overlay } from "../../core/host/store/overlay.ts";
 
 /** In a few pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };
@@ -22,7 +24,9 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
     const own = host.inspect(id);
     if (own?.status !== "running" || own.definition.replica !== undefined) return [];
     // Its entities are written and read all the time.
-    if (host.instanceOf(id)?.data !== undefined) return [];
+    if (host.instanceOf(id)?.data !== undefined || fieldsOf(own.state).overlay instanceof Overlay) {
+      return [];
+    }
     const agent = roleOf(own.definition.type) === "actor" ? agentIn(own.state) : { id, ...own };
     const durable = agent && storedIn(agent.state);
     return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];

@@ -73,11 +73,16 @@ const placesMax = 3;
 /** How soon a box tries again to enter a stage. */
 const busyUs = 500;
 
-/** Caches of one to four entities, and flushes after a few changes. */
+/** Caches of one to four entities, flushes after a few changes, and short logs. */
 function drawStoreLimits(seed: bigint): StoreLimits {
   const random = seededRandom(deriveSeed(seed, "stores"));
   const [entities, rows] = [randomInteger(random, 1, 4), 2 ** randomInteger(random, 1, 4)];
-  return { entities, rows, recordsLength: 250 * rows };
+  return {
+    entities,
+    rows,
+    recordsLength: 250 * rows,
+    logEntries: 4 ** randomInteger(random, 1, 4),
+  };
 }
 
 /** How a box goes down. */

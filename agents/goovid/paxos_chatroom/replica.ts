@@ -116,7 +116,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       2: "CLIENT REQ M, from a client; committed CLIENT REQ goes to destination CLIENT",
       9: "dump or skip SLOT, from the controller",
     },
-    timers: ["heartbeat", "patience", "resend", "fetch"],
+    timers: ["heartbeat", "patience", "resend", "fetch", "store"],
     devices: ["file"],
     record: recordSchema,
     durable: roles.durable,
@@ -156,6 +156,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       patience: afterTimer(roles.onTimer.patience),
       resend: afterTimer(roles.onTimer.resend),
       fetch: afterTimer(roles.onTimer.fetch),
+      store: afterTimer(roles.onTimer.store),
     },
     onDevice: {
       file(_state, { path, reason }, ctx) {

@@ -5,9 +5,11 @@ import { type Handover, placeOf } from "../../../core/handover.ts";
 import type { Piece } from "../../../core/host/arrival.ts";
 import { internalsOf } from "../../../core/host/context.ts";
 import { sourcesOf } from "../../../core/host/division.ts";
+import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { HandoverContext, Part } from "./protocol.ts";
 import type { HandoverRules } from "./rules.ts";
+import { RowIntake } from "./rows.ts";
 
 /** How soon a source that had nothing more is asked again: while it serves, and when it is about to close. */
 const pollMs = { copying: 20, closing: 2 };
@@ -32,27 +34,33 @@ interface Inflow {
   then: Part["then"];
 }
 
-/** By the numbers that the pieces have. */
-export type Intake = readonly Inflow[];
+export interface Intake {
+  /** By the numbers that the pieces have. */
+  readonly inflows: readonly Inflow[];
+  /** Set while the target asks for rows. */
+  readonly rows?: RowIntake | undefined;
+}
 
 /** One step of a target. */
 export interface IntakeStep {
   readonly intake: Intake;
   readonly ctx: HandoverContext<"pull">;
   readonly handover: Handover;
-  /** Whether the target can store rows as they come. */
-  readonly takesRows?: boolean;
 }
 
-/** Begins to pull every text from its beginning. */
+/**
+ * Begins to pull every text from its beginning.
+ *
+ * @param store Set if the target can store rows. With `data`, it goes on with those that it has.
+ */
 export function beginIntake(
   handover: Handover,
   ctx: HandoverContext<"pull">,
-  takesRows = false,
+  store?: { readonly data?: KeyedData | undefined },
 ): Intake {
   const { sources, targets, from, into } = handover;
   const shard = placeOf(targets, ctx.self) ?? 0;
-  const intake = sourcesOf({ from, into, shard }).map((source): Inflow => ({
+  const inflows = sourcesOf({ from, into, shard }).map((source): Inflow => ({
     suppliers: sources[source] ?? [],
     supplier: undefined,
     supply: "",
@@ -64,23 +72,24 @@ export function beginIntake(
     heardAt: ctx.now,
     then: "more",
   }));
-  pullNow({ intake, ctx, handover, takesRows });
+  const intake = { inflows, rows: store && new RowIntake({ from, into, shard }, store.data) };
+  pullNow({ intake, ctx, handover });
   return intake;
 }
 
 /** Asks all sources that are not being asked. */
 export function pullNow(step: IntakeStep): void {
-  for (const [source, { status }] of step.intake.entries()) {
+  for (const [source, { status }] of step.intake.inflows.entries()) {
     if (status === "resting") pull(step, source);
   }
 }
 
 /** Asks a source for its next part, or repeats the question. */
 export function pull(
-  { intake, ctx, handover: { isClosing }, takesRows }: IntakeStep,
+  { intake, ctx, handover: { isClosing } }: IntakeStep,
   source: number,
 ): void {
-  const inflow = intake[source];
+  const inflow = intake.inflows[source];
   if (inflow?.status !== "resting" && inflow?.status !== "asking") return;
   const isRepeated = inflow.status === "asking";
   inflow.waitMs = isRepeated ? Math.min(2 * inflow.waitMs, waitMs.most) : waitMs.least;
@@ -94,10 +103,21 @@ export function pull(
       supply,
       index,
       isClosing,
-      ...takesRows && { takesRows },
+      ...intake.rows && { rows: { bookmark: intake.rows.bookmarks[source] } },
     });
   }
   ctx.setTimer("pull", inflow.waitMs, String(source));
+}
+
+/**
+ * The intake to go on with after an answer. All rows go to one store, so all sources begin again if one cannot go on. They
+ * send texts then if one of them has no store.
+ */
+export function intakeAfter({ intake, ctx, handover }: IntakeStep, { id, rows }: Part): Intake {
+  if (intake.rows === undefined || rows === "part" || rows === "last") return intake;
+  if (!intake.inflows.some((each) => each.status === "asking" && each.id === id)) return intake;
+  ctx.note("handover.restarted");
+  return beginIntake(handover, ctx, rows && {});
 }
 
 /**
@@ -112,8 +132,8 @@ export function takePart(
   rules: HandoverRules,
 ): Piece | undefined {
   const { intake, ctx } = step;
-  const source = intake.findIndex(({ suppliers }) => suppliers.includes(ctx.from));
-  const inflow = intake[source];
+  const source = intake.inflows.findIndex(({ suppliers }) => suppliers.includes(ctx.from));
+  const inflow = intake.inflows[source];
   if (inflow?.status !== "asking" || part.id !== inflow.id) return undefined;
   if (part.version > version) {
     ctx.note("handover.outdated", { version, data: part.version });
@@ -132,7 +152,7 @@ export function takePart(
   Object.assign(inflow, { status: "storing", supply, index: index + 1 });
   return {
     source,
-    sources: intake.length,
+    sources: intake.inflows.length,
     ...index === 0 && { version: part.version },
     text,
     ...isLast && { isLast },
@@ -141,7 +161,7 @@ export function takePart(
 
 /** A piece is durable, or will be before any mail leaves. */
 export function onStored(step: IntakeStep, { source }: Piece): void {
-  const inflow = step.intake[source];
+  const inflow = step.intake.inflows[source];
   if (inflow?.status !== "storing") return;
   inflow.status = inflow.then === "end" ? "ended" : "resting";
   if (inflow.then === "more") pull(step, source);
@@ -151,16 +171,16 @@ export function onStored(step: IntakeStep, { source }: Piece): void {
 function rest({ intake, ctx, handover }: IntakeStep, inflow: Inflow): void {
   inflow.status = "resting";
   const ms = handover.isClosing ? pollMs.closing : pollMs.copying;
-  ctx.setTimer("pull", ms, String(intake.indexOf(inflow)));
+  ctx.setTimer("pull", ms, String(intake.inflows.indexOf(inflow)));
 }
 
 /** Whether the target may report the task of copying: little would be left if the sources closed now. */
 export function hasCaughtUp({ intake, handover }: IntakeStep): boolean {
-  return !handover.isClosing && intake.every(({ then }) => then !== "more");
+  return !handover.isClosing && intake.inflows.every(({ then }) => then !== "more");
 }
 
 /** For how long the most silent of the sources that are asked has not answered. */
 export function silenceMs({ intake, ctx }: IntakeStep): number {
-  const asked = intake.filter(({ status }) => status === "asking");
+  const asked = intake.inflows.filter(({ status }) => status === "asking");
   return Math.max(0, ...asked.map(({ heardAt }) => ctx.now - heardAt));
 }

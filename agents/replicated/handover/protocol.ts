@@ -23,7 +23,7 @@ export const handoverProtocol = {
     index: count,
     isClosing: z.boolean(),
     /** Set by a target with a store: see rows.ts. */
-    takesRows: z.boolean().optional(),
+    rows: z.object({ bookmark: z.string().optional() }).optional(),
   }),
   /** The answer. Its text is empty if there is nothing new, and then it does not count as a part. */
   "ovid.part": z.object({
@@ -35,6 +35,8 @@ export const handoverProtocol = {
     text: z.string(),
     /** What follows: more at once, more when the source has appended it, or nothing ever. */
     then: z.enum(["more", "later", "end"]),
+    /** Set by a source with a store, if rows were asked for: see `ChunkPart`. */
+    rows: z.enum(["part", "last", "gone"]).optional(),
   }),
 };
 

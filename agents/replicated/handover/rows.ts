@@ -1,95 +1,136 @@
-// A handover from one store to another. Its text is a head and the records of core/host/row_records.ts, one a line. The
-// source makes each part when it is asked for, and the target stores each line as a record. So neither needs memory in
-// proportion to the data.
+// A handover from stores to a store, by core/host/store/stream.ts. Each source leaves out what belongs to other shards.
+// The target stores each chunk with its bookmark, so neither needs memory in proportion to the data, and a crash of the
+// target loses no progress. The sessions come with the last chunks, and are joined then.
 
 import type { Json } from "../../../core/data/data.ts";
-import { readJson } from "../../../core/data/json.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
-import type { Piece } from "../../../core/host/arrival.ts";
-import type { HostingContext } from "../../../core/host/context.ts";
-import { formatAttrsRecord } from "../../../core/host/recorded_attrs.ts";
-import { arrivedRecord, isArriving } from "../../../core/host/row_records.ts";
-import { RowStream } from "../../../core/host/store/export.ts";
+import { dividedRecord, type Division, joinShares, keysOf } from "../../../core/host/division.ts";
+import { type Ledger, ledgerOf, storedOf } from "../../../core/host/ledger.ts";
+import { formatAttrsRecord, isAttrsRecord } from "../../../core/host/recorded_attrs.ts";
+import {
+  arrivedRecord,
+  formatArriving,
+  formatRowRecord,
+  parseRowRecord,
+} from "../../../core/host/row_records.ts";
+import { chunkLength, ChunkReceiver, ChunkSender } from "../../../core/host/store/chunk_parts.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
-import { partLength, type Pull } from "./protocol.ts";
+import {
+  type Chunk,
+  firstBookmark,
+  parseBookmark,
+  readChunk,
+} from "../../../core/host/store/stream.ts";
+import type { AgentId } from "../../../core/id.ts";
+import { isStoreError } from "../../../core/store.ts";
+import type { Part, Pull } from "./protocol.ts";
 
-const headStart = '{"rows":true,';
+/** What a source keeps for each agent that pulls its rows. */
+export type RowSupplies = Map<AgentId, ChunkSender<Chunk & { readonly isFinal: boolean }>>;
 
-/** Whether the text that begins so has rows. */
-export const hasRows = (text: string): boolean => text.startsWith(headStart);
+export interface RowSource {
+  readonly data: KeyedData;
+  /** The agent's attrs in the grid. */
+  readonly attrs: Json;
+  /** That of the target. */
+  readonly division: Division;
+  /** Whether nothing is appended any more, and the target may open. */
+  readonly isClosed: boolean;
+}
 
-/** The side of the source. */
-export class RowSupply {
-  readonly name: string;
-  readonly #data: KeyedData;
-  readonly #stream: RowStream;
-  /** Of the question that has begun it. */
-  readonly #firstId: number;
-  /** The latest part, which may be asked for again; empty if there was nothing to send. */
-  #index = 0;
-  #part = "";
-  #rest: string;
+/** The answer of a source; undefined if it cannot give one now. `name` is for a new chunk. */
+export function supplyRows(
+  supplies: RowSupplies,
+  source: RowSource,
+  pull: Pull,
+  { from, name }: { readonly from: AgentId; readonly name: string },
+): Part | undefined {
+  const { id, rows: { bookmark } = {} } = pull;
+  const { data, isClosed } = source;
+  const { version } = data.entities.code.definition;
+  const sender = supplies.getOrInsertComputed(from, () => new ChunkSender());
+  const { part, chunk } = sender.answer(pull, name, () => {
+    const chunk = chunkAfter(source, bookmark);
+    if (typeof chunk !== "object") return chunk;
+    const isFinal = isClosed && !chunk.hasMore;
+    const { ledger } = data.ledger;
+    if (isFinal && ledger !== undefined) chunk.records.push(formatRowRecord("ledger", ledger));
+    return { ...chunk, isFinal };
+  }) ?? {};
+  if (part === undefined) return undefined;
+  const then = part.rows !== "last" || chunk?.hasMore ? "more" : chunk?.isFinal ? "end" : "later";
+  const isIdle = then === "later" && part.index === 0 && part.text === bookmark;
+  return { id, version, ...part, ...isIdle && { text: "" }, then };
+}
 
-  constructor(name: string, data: KeyedData, attrs: Json, { id }: Pull) {
-    this.name = name;
-    this.#data = data;
-    this.#stream = new RowStream(data);
-    this.#firstId = id;
-    this.#rest = `${headStart}"attrs":${JSON.stringify(attrs)}}\n`;
-  }
-
-  /** Whether it can serve a question. Otherwise the target needs a text from its beginning. */
-  serves(data: KeyedData, { id, supply }: Pull): boolean {
-    const isKnown = supply === this.name || this.#index === 0 || id === this.#firstId;
-    return isKnown && data === this.#data && !this.#stream.isBroken;
-  }
-
-  /** Undefined for a late copy of a question. */
-  answer(pull: Pull): { index: number; text: string; hasMore: boolean } | undefined {
-    const index = pull.supply === this.name ? pull.index : 0;
-    if (index < this.#index) return undefined;
-    if (index > this.#index) [this.#index, this.#part] = [index, ""];
-    if (this.#part === "") {
-      const wanted = partLength - this.#rest.length;
-      if (wanted > 0) {
-        for (const record of this.#stream.read(wanted)) this.#rest += `${record}\n`;
-      }
-      [this.#part, this.#rest] = [this.#rest.slice(0, partLength), this.#rest.slice(partLength)];
+function chunkAfter(
+  { data, attrs, division }: RowSource,
+  bookmark: string | undefined,
+): Chunk | "gone" | undefined {
+  const after = bookmark === undefined
+    ? { ...firstBookmark(data.position), attrs: formatAttrsRecord(attrs) }
+    : parseBookmark(bookmark);
+  if (data.isStopped) return undefined;
+  try {
+    const reader = `shard ${division.shard}`;
+    const chunk = readChunk(data, after, { reader, length: chunkLength, isMine: keysOf(division) });
+    // A box that is cut off from its group may be behind the one that has answered before.
+    if (typeof chunk === "string") {
+      return chunk === "ahead" && data.group !== undefined ? undefined : "gone";
     }
-    return { index, text: this.#part, hasMore: this.#rest !== "" || !this.#stream.isUpToDate };
-  }
-
-  close(): void {
-    this.#stream.close();
+    const readsAttrs = data.entities.code.definition["~readsAttrs"];
+    // New entities begin by the attrs that their records were written with.
+    const all = chunk.records.length > 0 && after.attrs
+      ? [after.attrs, ...chunk.records]
+      : chunk.records;
+    const records = all.flatMap((record) =>
+      (isAttrsRecord(record) && readsAttrs
+        ? record
+        : dividedRecord(record, data.ledger.ledger, division)) ?? []
+    );
+    return { ...chunk, records };
+  } catch (error) {
+    if (!isStoreError(error)) throw error;
+    data.damaged(error);
   }
 }
 
 /** The side of the target. */
-export interface RowIntake {
-  /** The beginning of the next line. */
-  rest: string;
-  /** Those of the source, once the head has come. */
-  attrs?: unknown;
-}
+export class RowIntake {
+  /** By the numbers of the sources: that of the latest chunk. */
+  readonly bookmarks: Record<number, string>;
+  readonly #division: Division;
+  readonly #receivers: ChunkReceiver[] = [];
+  /** Those of the sources that have ended. */
+  readonly #ledgers = new Map<number, Ledger | undefined>();
 
-/** Stores the lines that a piece completes. */
-export function storeRows(
-  intake: RowIntake,
-  { text, isLast }: Piece,
-  definition: AgentDefinition,
-  ctx: Pick<HostingContext, "appendArrived">,
-): void {
-  const lines = text.split("\n");
-  lines[0] = intake.rest + lines[0];
-  intake.rest = lines.pop() ?? "";
-  for (const line of lines) {
-    if (intake.attrs === undefined) intake.attrs = fieldsOf(readJson(line)).attrs;
-    else ctx.appendArrived(line);
-    // New entities begin by the attrs that their records were written with.
-    if (isArriving(line) && definition["~readsAttrs"]) {
-      ctx.appendArrived(formatAttrsRecord(intake.attrs));
-    }
+  /** @param data What an earlier life of the target has stored, to go on from. */
+  constructor(division: Division, data?: KeyedData) {
+    this.#division = division;
+    this.bookmarks = data?.isArriving ? { ...data.sources } : {};
   }
-  if (isLast) ctx.appendArrived(arrivedRecord);
+
+  /** The records that a part completes. They must be stored all together, or not at all. */
+  take(
+    part: Part,
+    { source, sources, isLast }: { source: number; sources: number; isLast?: boolean | undefined },
+  ): string[] {
+    const chunk = (this.#receivers[source] ??= new ChunkReceiver()).take(part);
+    if (chunk === undefined) return [];
+    const { records, bookmark } = chunk;
+    const last = parseRowRecord(records.at(-1) ?? "");
+    const ledger = last?.[0] === "ledger" ? last[1] : undefined;
+    if (ledger !== undefined) records.pop();
+    if (Object.keys(this.bookmarks).length === 0) records.unshift(formatArriving(new Map()));
+    records.push(formatRowRecord("bookmark", source, this.bookmarks[source] = bookmark));
+    if (isLast && this.#ledgers.set(source, ledger).size === sources) records.push(...this.#end());
+    return records;
+  }
+
+  #end(): string[] {
+    const shares = Array.from(this.#ledgers.values(), (ledger) => storedOf(new Map(), ledger));
+    const ledger = ledgerOf(joinShares({ keyedBy: "key" }, shares, this.#division));
+    return ledger === undefined
+      ? [arrivedRecord]
+      : [formatRowRecord("ledger", ledger), arrivedRecord];
+  }
 }

@@ -25,14 +25,15 @@ import {
   beginIntake,
   hasCaughtUp,
   type Intake,
+  intakeAfter,
   type IntakeStep,
   onStored,
   pull,
   pullNow,
   takePart,
 } from "./intake.ts";
-import { handoverProtocol, pieceSchema, reportTask } from "./protocol.ts";
-import { hasRows, type RowIntake, type RowSupply, storeRows } from "./rows.ts";
+import { handoverProtocol, type Part, pieceSchema, reportTask } from "./protocol.ts";
+import type { RowSupplies } from "./rows.ts";
 import { type HandoverRules, handoverRules } from "./rules.ts";
 import { answerPull, prepareMore, type Supply } from "./supply.ts";
 
@@ -53,7 +54,7 @@ export function courierFor(inner: AgentDefinition, grid: Grid): AgentDefinition 
     protocol: handoverProtocol,
     fromClients: [],
     timers: ["prepare"],
-    init: (): { supply?: Supply | undefined; rows?: RowSupply | undefined } => ({}),
+    init: (): { supply?: Supply | undefined; rows?: RowSupplies | undefined } => ({}),
     on: {
       "ovid.pull"(state, message, ctx) {
         const handover = handoverIn(grid, ctx);
@@ -79,8 +80,6 @@ type HeirContext = ContextOf<typeof heirParts>;
 interface Heir {
   readonly durable: { readonly [arrivalField]: Readonly<Arrival> };
   intake: Intake;
-  /** Set while the text that it takes has rows. They are in a store then, and not in its own state. */
-  rows?: RowIntake | undefined;
   /** Whether it has reported the task of this stage. */
   hasReported: boolean;
 }
@@ -92,22 +91,20 @@ export function heirFor(
   rules: HandoverRules = handoverRules,
 ): AgentDefinition {
   const quick = new QuickChecks();
-  const takesRows = (ctx: HeirContext) => inner.keyedBy !== undefined && internalsOf(ctx).hasStores;
+  const dataOf = (ctx: HeirContext) => internalsOf(ctx).neighbour(ctx.self)?.ownData;
   const stepOf = ({ intake }: Heir, ctx: HeirContext): IntakeStep => (
-    { intake, ctx, handover: handoverIn(grid, ctx), takesRows: takesRows(ctx) }
+    { intake, ctx, handover: handoverIn(grid, ctx) }
   );
   function hasAll(state: Heir, ctx: HeirContext): boolean {
-    const data = internalsOf(ctx).neighbour(ctx.self)?.data;
+    const data = dataOf(ctx);
     return data === undefined ? hasArrived(state.durable[arrivalField]) : !data.isArriving;
   }
-  function store(state: Heir, piece: Piece, ctx: HeirContext): void {
-    if (piece.version !== undefined && piece.sources === 1 && takesRows(ctx)) {
-      state.rows = hasRows(piece.text) ? { rest: "" } : undefined;
-      // An earlier text may have had rows.
-      if (state.rows === undefined) internalsOf(ctx).appendArrived(discardRecord);
+  function store({ intake: { rows } }: Heir, part: Part, piece: Piece, ctx: HeirContext): void {
+    if (rows === undefined) {
+      if (dataOf(ctx) !== undefined) internalsOf(ctx).appendArrived(discardRecord);
+      ctx.append({ [arrivalField]: piece });
     }
-    if (state.rows === undefined) ctx.append({ [arrivalField]: piece });
-    else storeRows(state.rows, piece, inner, internalsOf(ctx));
+    for (const record of rows?.take(part, piece) ?? []) internalsOf(ctx).appendArrived(record);
   }
   function report(state: Heir, ctx: HeirContext): void {
     state.hasReported = hasAll(state, ctx) || hasCaughtUp(stepOf(state, ctx));
@@ -126,18 +123,24 @@ export function heirFor(
       takePiece(durable[arrivalField], record[arrivalField], inner, quick),
     // Each share knows its own version.
     upgrade: (durable) => durable as { [arrivalField]: Arrival },
-    init: (): Omit<Heir, "durable"> => ({ intake: [], hasReported: false }),
+    init: (): Omit<Heir, "durable"> => ({ intake: { inflows: [] }, hasReported: false }),
     start(state, ctx) {
       // Once it may have reported that it has everything, the sources may be gone.
-      if (hasAll(state as Heir, ctx)) report(state as Heir, ctx);
-      else state.intake = beginIntake(handoverIn(grid, ctx), ctx, takesRows(ctx));
+      if (hasAll(state as Heir, ctx)) return report(state as Heir, ctx);
+      const takesRows = inner.keyedBy !== undefined && internalsOf(ctx).hasStores;
+      state.intake = beginIntake(
+        handoverIn(grid, ctx),
+        ctx,
+        takesRows ? { data: dataOf(ctx) } : undefined,
+      );
     },
     on: {
       "ovid.part"(state, part, ctx) {
+        state.intake = intakeAfter(stepOf(state as Heir, ctx), part);
         const step = stepOf(state as Heir, ctx);
         const piece = takePart(step, part, inner.version, rules);
         if (piece !== undefined) {
-          store(state as Heir, piece, ctx);
+          store(state as Heir, part, piece, ctx);
           onStored(step, piece);
         }
         if (!state.hasReported) report(state as Heir, ctx);

@@ -4,19 +4,14 @@
 import { readPieces } from "../../../core/data/reader.ts";
 import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
 import type { AgentDefinition } from "../../../core/define.ts";
-import { assert } from "../../../core/error.ts";
 import { type Handover, placeOf } from "../../../core/handover.ts";
 import { headOf } from "../../../core/host/arrival.ts";
 import { concerns, type IsMine, keysOf, shareOf, sourcesOf } from "../../../core/host/division.ts";
 import type { AgentInstance } from "../../../core/host/instance.ts";
 import type { Tap } from "../../../core/host/tap.ts";
-import { applyStored } from "../../../core/host/replay.ts";
-import { isArriving, parseArriving } from "../../../core/host/row_records.ts";
-import { RowStream } from "../../../core/host/store/export.ts";
-import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
-import { keepShared } from "../../../core/data/sharing.ts";
+import { baseOf } from "../../../core/host/store/overlay.ts";
 import { type HandoverContext, type Part, partLength, type Pull } from "./protocol.ts";
-import { RowSupply } from "./rows.ts";
+import { type RowSupplies, supplyRows } from "./rows.ts";
 
 type SupplyContext = HandoverContext<"prepare">;
 
@@ -30,7 +25,7 @@ interface Outbox {
 
 export interface Supply {
   readonly name: string;
-  tap: Tap;
+  readonly tap: Tap;
   /** By the numbers of the targets that may have keys of this source. */
   readonly outboxes: ReadonlyMap<number, Outbox>;
   /** Writes the shares of the state, with pauses. */
@@ -49,27 +44,24 @@ export interface Source {
 
 /** Answers a target. */
 export function answerPull(
-  state: { supply?: Supply | undefined; rows?: RowSupply | undefined },
+  state: { supply?: Supply | undefined; rows?: RowSupplies | undefined },
   source: Source,
   pull: Pull,
   ctx: SupplyContext,
 ): void {
-  const { instance, definition, handover, isClosed } = source;
+  const { instance, definition, handover } = source;
+  // A target opens only in a stage in which doors lead to it.
+  const isClosed = source.isClosed && pull.isClosing;
   const target = placeOf(handover.targets, ctx.from);
   if (target === undefined || instance.tainted) return;
-  const reply = (supply: string, index: number, text: string, hasMore: boolean) => {
-    // A target opens only in a stage in which doors lead to it.
-    const then: Part["then"] = hasMore ? "more" : isClosed && pull.isClosing ? "end" : "later";
-    const part = { supply, index, version: definition.version, text, then };
-    ctx.sendTo(ctx.from, { type: "ovid.part", id: pull.id, ...part });
-  };
-  if (pull.takesRows && instance.data !== undefined) {
-    if (!state.rows?.serves(instance.data, pull)) {
-      state.rows?.close();
-      state.rows = new RowSupply(drawName(ctx), instance.data, instance.entry.attrs, pull);
-    }
-    const part = state.rows.answer(pull);
-    return part && reply(state.rows.name, part.index, part.text, part.hasMore);
+  if (pull.rows !== undefined && instance.data !== undefined) {
+    const division = { from: handover.from, into: handover.into, shard: target };
+    const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };
+    const part = supplyRows(state.rows ??= new Map(), rows, pull, {
+      from: ctx.from,
+      name: drawName(ctx),
+    });
+    return part && ctx.sendTo(ctx.from, { type: "ovid.part", ...part });
   }
   if (state.supply === undefined || state.supply.tap !== instance.tap || instance.tap.room < 0) {
     state.supply = newSupply(source, ctx);
@@ -85,7 +77,9 @@ export function answerPull(
     outbox.rest = "";
   }
   const hasMore = index + 1 < parts.length || outbox.rest !== "" || preparing !== undefined;
-  reply(name, index, parts[index] ?? "", hasMore);
+  const then: Part["then"] = hasMore ? "more" : isClosed ? "end" : "later";
+  const part = { supply: name, index, version: definition.version, text: parts[index] ?? "", then };
+  ctx.sendTo(ctx.from, { type: "ovid.part", id: pull.id, ...part });
 }
 
 /** Writes a little more of the state. The box does other work in between. */
@@ -112,39 +106,15 @@ function newSupply({ instance, definition, handover }: Source, ctx: SupplyContex
       isMine: targets.length > 1 ? keysOf(division) : undefined,
     });
   }
-  const { data } = instance;
-  const tap = data === undefined ? instance.beginTap() : instance.beginTap(null);
+  const tap = instance.beginTap();
   ctx.setTimer("prepare", 0);
-  const supply: Supply = { name: drawName(ctx), tap, outboxes, preparing: undefined };
-  supply.preparing = (function* () {
-    if (data !== undefined) supply.tap = instance.beginTap(yield* readWhole(data));
-    yield* writeState(supply.tap, [...outboxes.values()], definition);
-  })();
-  return supply;
+  const preparing = writeState(tap, [...outboxes.values()], definition);
+  return { name: drawName(ctx), tap, outboxes, preparing };
 }
 
 /** Boxes with a fixed seed draw the same numbers in each life. */
 function drawName(ctx: SupplyContext): string {
   return `${ctx.self} ${ctx.wallNow.toString(36)} ${ctx.random().toString(36).slice(2, 10)}`;
-}
-
-/** The data of a store as one value, as they are when this ends, for a target that keeps them in memory. Pauses. */
-function* readWhole(data: KeyedData): Generator<void, unknown> {
-  const stream = new RowStream(data);
-  let stored: unknown;
-  while (true) {
-    const { definition, quick, attrs } = data.entities.code;
-    for (const record of stream.read(partLength)) {
-      stored = isArriving(record)
-        ? parseArriving(record)
-        : applyStored(definition, quick, stored, record, attrs);
-    }
-    if (stream.isUpToDate) break;
-    yield;
-  }
-  assert(!stream.isBroken, "it reads all records that wait in each step");
-  stream.close();
-  return keepShared(stored);
 }
 
 function* writeState(

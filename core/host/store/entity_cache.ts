@@ -1,10 +1,20 @@
 // The decoded entities of an agent. An entity is its row and the records since, so its state can be dropped at any time:
 // after a handler has thrown, or to make room. It is encoded when a flush needs it, and not with each change.
 
+import { digestOf } from "../../data/digest.ts";
 import type { Entities } from "../../entities.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
-import { type EntityCode, formatRow, loadEntity, withRecords } from "../entity_row.ts";
+import {
+  applyToEntity,
+  digestOfRow,
+  type EntityCode,
+  formatRow,
+  loadEntity,
+  versionOfRow,
+  withRecords,
+} from "../entity_row.ts";
+import { Digests } from "./digests.ts";
 import { mergeKeys, type Rows } from "./rows.ts";
 import type { StoreRules } from "./rules.ts";
 import { SortedMap } from "./sorted_map.ts";
@@ -20,6 +30,9 @@ interface Entry {
   exists: boolean;
   /** Those since its row. */
   records: string[];
+  /** Those of its row. Without one, the version is Infinity. */
+  version: number;
+  digest: number;
   /** About the characters of its row and its records. */
   length: number;
   /** Whether it was used since it came, or since its last second chance. */
@@ -33,6 +46,7 @@ export interface CacheOptions {
   /** How many entities it may have. */
   readonly entitiesMax: number;
   readonly rules: StoreRules;
+  readonly hasDigests: boolean;
 }
 
 /** Who hears of what becomes of entities. */
@@ -47,23 +61,6 @@ export interface CacheObserver {
   damaged?(why: string): void;
 }
 
-/** What `apply` gets in place of the Map of all entities. It looks only at that of its record. */
-class OneEntity {
-  state: unknown;
-
-  get(): unknown {
-    return this.state;
-  }
-
-  set(_key: string, state: unknown): void {
-    this.state = state;
-  }
-
-  delete(): void {
-    this.state = undefined;
-  }
-}
-
 export class EntityCache {
   /** How many entities exist. */
   size = 0;
@@ -72,7 +69,9 @@ export class EntityCache {
   /** About the characters of the changed entities, and of the largest of them. */
   changedLength = 0;
   largestLength = 0;
-  readonly observer: CacheObserver = {};
+  observer: CacheObserver = {};
+  /** Set if the records are of newer code. They are kept in their rows then, and not applied. */
+  isOutdated = false;
   #code: EntityCode;
   readonly #options: CacheOptions;
   readonly #rows: Rows;
@@ -87,12 +86,13 @@ export class EntityCache {
   #changed = new SortedMap<Entry>();
   #flushing = new SortedMap<Entry>();
   #imported = 0;
-  readonly #one = new OneEntity();
+  readonly #digests: Digests<Entry> | undefined;
 
   constructor(code: EntityCode, options: CacheOptions) {
     this.#code = code;
     this.#options = options;
     this.#rows = options.rows;
+    this.#digests = options.hasDigests ? new Digests(options.rows) : undefined;
   }
 
   get code(): EntityCode {
@@ -134,6 +134,18 @@ export class EntityCache {
     return entry?.state ?? loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
   }
 
+  /** A new object with the state that an entity would have after some further records. It changes nothing. */
+  peekAfter(key: string, later: readonly string[]): unknown {
+    const rowKey = rowKeyOf(key);
+    const { records = [] } = this.#find(key, rowKey) ?? {};
+    return loadEntity(this.#code, key, this.#rowOf(rowKey), [...records, ...later]);
+  }
+
+  /** The version of the code that has written the row of an entity. */
+  versionOf(key: string): number {
+    return this.#use(key).version;
+  }
+
   /** The row that an entity has with all of its changes so far; undefined if it does not exist. */
   rowOf(key: string): string | undefined {
     const rowKey = rowKeyOf(key);
@@ -164,17 +176,31 @@ export class EntityCache {
   apply(record: readonly [string, unknown?], text: string, initial?: unknown): void {
     const [key] = record;
     const entry = this.#use(key);
-    const one = this.#one;
     const state = record.length === 1 ? undefined : this.#loaded(entry) ?? initial;
-    one.state = state;
-    this.#code.definition.apply?.(one, record, this.#code.attrs);
-    entry.state = one.state;
+    entry.state = applyToEntity(this.#code, state, record);
     this.#add(entry, text, entry.state !== undefined);
   }
 
-  /** Keeps a record of an entity that cannot be loaded. */
-  keep(key: string, text: string): void {
-    this.#add(this.#use(key), text, true);
+  /** Keeps a record of an entity. It is applied when the state is needed. */
+  keep(key: string, text: string, exists = true): void {
+    const entry = this.#use(key);
+    entry.state = undefined;
+    this.#add(entry, text, exists);
+  }
+
+  /** Lets go of the object with the state of an entity, since that has changed otherwise. */
+  unload(key: string): void {
+    this.#use(key).state = undefined;
+  }
+
+  /** Takes an object with the state that an entity has after all of its records. */
+  reload(key: string, state: unknown): void {
+    this.#use(key).state = state;
+  }
+
+  forgetObserver(): void {
+    this.observer = {};
+    this.#pinned.clear();
   }
 
   /** Returns what takes back all later changes of an entity. No flush may begin before that is called. */
@@ -190,17 +216,22 @@ export class EntityCache {
     };
   }
 
-  /** Replaces an entity by a row of any version. It must not have a state here that the row lacks. */
-  put(key: string, row: string, isNew: boolean): void {
+  /** Adds or replaces an entity by a row of any version. With `isSame`, that has the state which the entity has. */
+  put(key: string, row: string, isSame = false): void {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey);
     if (entry !== undefined) {
       this.#write(entry);
       entry.exists = true;
-      if (isNew) entry.state = undefined;
+      this.#noteRow(entry, row);
+      if (!isSame) entry.state = undefined;
+    }
+    if (!isSame) {
+      const before = this.#rowOf(rowKey);
+      if (before === undefined) this.size++;
+      this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
     }
     this.#rows.set("entity", rowKey, row);
-    if (isNew) this.size++;
     this.observer.changed?.(key);
   }
 
@@ -215,8 +246,7 @@ export class EntityCache {
   /** Goes on with other code, or other attrs. */
   recode(code: EntityCode): void {
     // Their records are to be applied by the code that has applied them so far.
-    const changed = [...this.#flushing.entries(), ...this.#changed.entries()];
-    for (const [, entry] of changed) this.#write(entry);
+    for (const entry of this.#unwritten) this.#write(entry);
     this.#code = code;
     for (const key of [...this.#cached.keys(), ...this.#pinned.keys()]) {
       this.observer.changed?.(key);
@@ -256,6 +286,7 @@ export class EntityCache {
     this.#flushing = this.#changed;
     this.#changed = new SortedMap();
     this.changedLength = this.largestLength = this.#imported = 0;
+    this.#digests?.beginFlush();
   }
 
   /** Encodes the entities of that flush, and gives the length of each. One that a handler needs is encoded first. */
@@ -264,6 +295,29 @@ export class EntityCache {
       this.#write(entry);
       yield entry.length;
     }
+    this.#digests?.writeSum();
+  }
+
+  /**
+   * Begins to sum the digests of all entities as they are now. The result gives the length of each entity that it encodes,
+   * and then the sum. Entities may change meanwhile.
+   */
+  beginAudit(): Generator<number, number> {
+    this.#inHand = undefined;
+    this.#digests?.beginAudit(this.#unwritten);
+    return this.#audit();
+  }
+
+  *#audit(): Generator<number, number> {
+    for (const entry of this.#digests?.unaudited ?? []) {
+      this.#write(entry);
+      yield entry.length;
+    }
+    return this.#digests?.auditSum ?? 0;
+  }
+
+  get #unwritten(): Entry[] {
+    return [...this.#flushing.entries(), ...this.#changed.entries()].map(([, entry]) => entry);
   }
 
   #find(key: string, rowKey: string): Entry | undefined {
@@ -278,7 +332,7 @@ export class EntityCache {
     if (cached !== undefined) cached.isUsed = true;
     const entry = this.#inHand = cached ?? this.#admit(key);
     const isNeeded = this.#flushing.size > 0 && this.#flushing.get(entry.rowKey) !== undefined;
-    if (isNeeded || entry.isImported) this.#write(entry);
+    if (isNeeded || entry.isImported || this.#digests?.unaudited.has(entry)) this.#write(entry);
     return entry;
   }
 
@@ -296,9 +350,9 @@ export class EntityCache {
     const row = this.#rowOf(rowKey);
     if (row === undefined) return entry;
     entry.exists = true;
-    entry.length += row.length;
+    this.#noteRow(entry, row);
     try {
-      entry.state = loadEntity(this.#code, key, row);
+      if (!this.isOutdated) entry.state = loadEntity(this.#code, key, row);
     } catch {
       // It is loaded again when its state is needed. It can be deleted without that.
     }
@@ -350,6 +404,14 @@ export class EntityCache {
     if (entry.isImported && !isFlushing) this.#imported--;
     entry.isImported = false;
     entry.records = [];
+    const { digest } = entry;
+    this.#noteRow(entry, row);
+    this.#digests?.add(entry.digest - digest, entry, isFlushing);
+  }
+
+  #noteRow(entry: Entry, row: string | null): void {
+    entry.version = row === null ? Infinity : versionOfRow(row);
+    if (this.#digests !== undefined) entry.digest = digestOfRow(row);
     this.#resize(entry, overhead + entry.key.length + (row?.length ?? 0));
   }
 
@@ -357,8 +419,11 @@ export class EntityCache {
     if (!entry.exists) return null;
     const { key, rowKey, records } = entry;
     const { version } = this.#code.definition;
+    if (this.isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
     try {
-      return formatRow({ version, state: this.#loaded(entry) });
+      const state = this.#loaded(entry);
+      if (this.#digests === undefined) return formatRow({ version, state });
+      return formatRow({ version, digest: digestOf(new Map([[key, state]])), state });
     } catch (error) {
       if (isStoreError(error) || entry.isImported) throw error;
       this.observer.unwritable?.(key, messageOf(error));
@@ -374,6 +439,8 @@ function newEntry(key: string, rowKey: string): Entry {
     state: undefined,
     exists: false,
     records: [],
+    version: Infinity,
+    digest: 0,
     length: overhead + key.length,
     isUsed: false,
     isImported: false,
@@ -381,7 +448,7 @@ function newEntry(key: string, rowKey: string): Entry {
 }
 
 /** The keys of all entities, in the order of their rows. Entities may change meanwhile. */
-export function* entityKeysIn(cache: EntityCache): Generator<string, void> {
+export function* entityKeysIn(cache: Pick<EntityCache, "keys">): Generator<string, void> {
   const reader = { keys: (_: unknown, from: string, limit: number) => cache.keys(from, limit) };
   for (const rowKey of keysIn(reader, "entity")) yield textOfRowKey(rowKey);
 }

@@ -10,7 +10,7 @@
 
 import type { Note } from "../../envelope.ts";
 import type { AgentId } from "../../id.ts";
-import type { Change, Store } from "../../store.ts";
+import { type Change, isStoreError, type Store } from "../../store.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { type StoreRules, storeRules } from "./rules.ts";
 
@@ -18,8 +18,11 @@ import { type StoreRules, storeRules } from "./rules.ts";
 export interface FlushDuties {
   /** The data of the agents that have a store. */
   stored(): ReadonlyMap<KeyedData, AgentId>;
-  /** Begins a transaction. Calls `done` when it is durable, or with the reason if it must be tried again. */
-  write(store: Store, changes: readonly Change[], done: (refusal?: string) => void): void;
+  /**
+   * Begins a transaction. Calls `done` when it is durable, or with the reason if it must be tried again, or
+   * with the error if the store is damaged.
+   */
+  write(store: Store, changes: readonly Change[], done: (failure?: string | Error) => void): void;
   /** Calls `act` between two steps, after this time or a little more, unless the box has ended. */
   after(ms: number, act: () => void): void;
   /** Steps the host if mail has waited for a store. */
@@ -144,8 +147,14 @@ export class Flushes {
     this.#flushes.set(data, flush);
     const encoding = data.beginFlush();
     const encodeSlice = (): void => {
+      if (data.isStopped) return this.#end(data, flush);
       for (const end = flush.length + this.#options.sliceLength; flush.length < end;) {
-        const next = encoding.next();
+        let next;
+        try {
+          next = encoding.next();
+        } catch (error) {
+          return this.#fail(data, flush, error);
+        }
         if (!next.done) flush.length += next.value;
         else {
           flush.transaction = next.value;
@@ -169,13 +178,22 @@ export class Flushes {
     const [first, ...rest] = transactions;
     if (first === undefined) return this.#end(data, flush);
     this.#duties.write(data.store, first, (why) => {
+      if (why instanceof Error) return this.#fail(data, flush, why);
       if (why !== undefined && why !== data.refusal) {
         this.#duties.note({ agent: flush.agent, event: "store.refused", detail: why });
       }
       data.refusal = why;
+      data.refusals = why === undefined ? 0 : data.refusals + 1;
       if (why === undefined) this.#write(data, flush, rest);
       else this.#duties.after(this.#options.retryMs, () => this.#write(data, flush, transactions));
     });
+  }
+
+  /** A replica repairs its store from the others. Any other damage ends the box. */
+  #fail(data: KeyedData, flush: Flush, error: unknown): void {
+    if (data.group === undefined || !isStoreError(error)) throw error;
+    data.stop(error);
+    this.#end(data, flush);
   }
 
   #end(data: KeyedData, { length }: Flush): void {

@@ -1,11 +1,11 @@
-// The data of an agent with `keyedBy` on a single box: a store, and the changes that it does not have yet.
+// The data of an agent with `keyedBy` on a single box, or of one of its replicas: a store, and the changes that it does not have yet.
 //
 // The journal stays the write-ahead log, and is all that a request waits for. Changes are written behind, many in one
 // transaction, together with their position: the number of the agent's records that they follow from. So a store always
 // has the state after some record, and a start applies only the later ones.
 
 import { decodeData, encodeData } from "../../data/data.ts";
-import { readJson } from "../../data/json.ts";
+import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import {
@@ -15,12 +15,14 @@ import {
   storeError,
   type StoreReader,
 } from "../../store.ts";
-import { type EntityCode, versionOfRow } from "../entity_row.ts";
+import { deletionOf, type EntityCode, versionOfRow } from "../entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../recorded_attrs.ts";
-import { arrivedRecord, isEntityRow, parseEntityRow } from "../row_records.ts";
+import { isEntityRow, parseEntityRow, parseRowRecord, type RowRecord } from "../row_records.ts";
 import { readRecord } from "../stored_state.ts";
 import { EntityCache } from "./entity_cache.ts";
+import { type GroupSummary, GroupVersion } from "./group_version.ts";
+import { RecordLog } from "./record_log.ts";
 import { Rows } from "./rows.ts";
 import type { StoreLimits, StoreRules } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
@@ -38,6 +40,27 @@ export interface Meta extends LedgerSummary {
   /** The latest record of attrs. */
   readonly attrs: string | undefined;
   readonly isArriving: boolean;
+  readonly sources?: Readonly<Record<number, string>>;
+  /** Only in the store of a replica. */
+  readonly group?: GroupSummary;
+  readonly bookmark?: string;
+}
+
+/** That of a replica's store which has nothing, in a group with this version. */
+export function blankMeta(version: number): Meta {
+  return {
+    format: storeVersion,
+    name: "",
+    position: 0,
+    entities: 0,
+    versions: { oldest: version, newest: version, sweptTo: "" },
+    attrs: undefined,
+    isArriving: false,
+    group: { version, isSettled: true, unsettled: 0 },
+    ledger: undefined,
+    generations: { keys: 1, sessions: 1 },
+    queues: new Map(),
+  };
 }
 
 /** The versions of the code that has written the rows of entities. */
@@ -70,11 +93,19 @@ export interface KeyedDataOptions {
   readonly rules: StoreRules;
 }
 
-/** One who copies the data while they change. */
-export interface Follower {
-  /** Gets each record of a step that has not thrown. */
-  add(record: string): void;
+/** How many characters of newer records a replica keeps until it gets the code for them. */
+export const backlogLengthMax = 64 * 1024 * 1024;
+
+/** The error for more than that. */
+export function backlogError(wanted: number, version: number): RangeError {
+  return new RangeError(
+    `More than ${backlogLengthMax} characters of records wait for version ${wanted} ` +
+      `of the agent, and this box has version ${version}. Install the new one`,
+  );
 }
+
+/** With fewer characters than this waiting for its store, a replica always takes more. */
+const overloadLengthMin = 1_000_000;
 
 /** @internal */
 export class KeyedData {
@@ -83,13 +114,27 @@ export class KeyedData {
   readonly entities: EntityCache;
   readonly ledger: StoredLedger;
   readonly versions: Versions;
-  readonly followers = new Set<Follower>();
+  readonly options: KeyedDataOptions;
+  /** Set for the data of a replica. */
+  readonly group: GroupVersion | undefined;
+  /** Set once they are copied. Their owner adds each record that can no longer be taken back. */
+  log: RecordLog | undefined;
   /** How many records of the agent the data follow from. */
   position: number;
   /** The latest record of attrs. */
   attrs: string | undefined;
   /** Set while the data come from another place, and are not whole. */
   isArriving: boolean;
+  /** Meanwhile, the bookmark for each source. */
+  sources: Record<number, string>;
+  /** Set while they are a copy of another replica's, and are not whole. */
+  bookmark: string | undefined;
+  /** Whether they have changes that the journal lacks, and so need a snapshot. */
+  snapshot: "none" | "wanted" | "begun" = "none";
+  /** How far the upgrade of all entities is. */
+  sweep:
+    | { readonly isUpgrading: boolean; readonly count: number; readonly failures: number }
+    | undefined;
   /** Whether a snapshot names the store, or is about to. */
   isNamed: boolean;
   /** Set if the data came from a snapshot that has them whole. The next one should name the store instead. */
@@ -97,11 +142,15 @@ export class KeyedData {
   /** How many flushes have begun, and how many the store has. */
   begun = 0;
   flushed = 0;
-  /** The latest damage that was found in the store. */
+  /** The latest damage that was found in the store, and how often any was. */
   damage: string | undefined;
-  /** Why the store has refused the flush that is under way. */
+  damages = 0;
+  /** Set if the data of a replica cannot follow its log. Nothing is written any more, and a copy must replace them. */
+  isStopped = false;
+  /** Why the store has refused the flush that is under way, and how often. */
   refusal: string | undefined;
-  readonly #options: KeyedDataOptions;
+  refusals = 0;
+  #backlogLength = 0;
   /** The characters of the records since the last flush began. */
   #recordsLength = 0;
   #isChanged = false;
@@ -114,10 +163,17 @@ export class KeyedData {
   /** @param meta That of the store; undefined for a new one. */
   constructor(store: Store, meta: Meta | undefined, code: EntityCode, options: KeyedDataOptions) {
     const { version } = code.definition;
-    const { cacheMb, limits, rules } = this.#options = options;
+    const { cacheMb, limits, rules } = this.options = options;
     const rows = this.rows = new Rows(store);
     this.store = store;
-    this.entities = new EntityCache(code, { rows, rules, entitiesMax: limits.entities });
+    this.group = meta?.group && new GroupVersion(rows, meta.group);
+    const hasDigests = this.group !== undefined;
+    this.entities = new EntityCache(code, {
+      rows,
+      rules,
+      entitiesMax: limits.entities,
+      hasDigests,
+    });
     this.cacheMb = cacheMb;
     this.entities.size = meta?.entities ?? 0;
     this.ledger = new StoredLedger(rows, meta, {
@@ -128,6 +184,8 @@ export class KeyedData {
     this.position = meta?.position ?? 0;
     this.attrs = meta?.attrs;
     this.isArriving = meta?.isArriving ?? false;
+    this.sources = { ...meta?.sources };
+    this.bookmark = meta?.bookmark;
     this.isNamed = meta !== undefined;
     this.#raiseVersion();
   }
@@ -144,7 +202,28 @@ export class KeyedData {
   /** A row cannot be read. */
   damaged(error: unknown): void {
     this.damage = messageOf(error);
+    this.damages++;
     this.entities.observer.damaged?.(this.damage);
+  }
+
+  /** See {@linkcode isStopped}. */
+  stop(error: unknown): void {
+    this.isStopped = true;
+    this.damaged(error);
+  }
+
+  /** How often the store has been read. */
+  get reads(): number {
+    return this.rows.reads;
+  }
+
+  keepLog(): RecordLog {
+    return this.log ?? this.restartLog(this.position);
+  }
+
+  restartLog(position: number): RecordLog {
+    const keptLength = this.group === undefined ? 0 : this.options.limits.recordsLength / 2;
+    return this.log = new RecordLog(position, keptLength);
   }
 
   /** A handler begins. Returns how often the store has been read so far. */
@@ -180,18 +259,18 @@ export class KeyedData {
   /** See {@linkcode EntityCache.apply}. */
   apply(record: EntityRecord, text: string, initial?: unknown): void {
     this.entities.apply(record, text, initial);
-    this.#count(text);
+    this.count(text);
   }
 
   applyToLedger(record: LedgerRecord, text: string): void {
     this.ledger.apply(record);
-    this.#count(text);
+    this.count(text);
   }
 
   /** The agent has stored the attrs that it runs with. */
   recordAttrs(text: string): void {
     this.attrs = text;
-    this.#count(text);
+    this.count(text);
   }
 
   /**
@@ -203,26 +282,87 @@ export class KeyedData {
   replay(text: string, present: { readonly given: unknown; readonly read: unknown }): void {
     const { entities } = this;
     const { definition, quick } = entities.code;
-    if (isAttrsRecord(text)) {
+    if (!isLedgerRecord(text)) this.#replayToEntity(text);
+    else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);
       if (text !== this.attrs) entities.recode({ definition, quick, attrs });
       this.attrs = text;
     } else if (isEntityRow(text)) this.put(...parseEntityRow(text));
-    else if (text === arrivedRecord) this.isArriving = false;
-    else if (isLedgerRecord(text)) this.ledger.apply(parseLedgerRecord(text));
     else {
-      const record = readRecord(definition, quick, readJson(text)) as EntityRecord;
-      if (record.length === 1 || this.#canLoad(record[0])) entities.apply(record, text);
-      else entities.keep(record[0], text);
-      entities.trim();
+      const record = parseRowRecord(text);
+      if (record === undefined) this.ledger.apply(parseLedgerRecord(text));
+      else this.#replayRowRecord(record);
     }
-    this.#count(text);
+    this.count(text);
   }
 
-  /** Adds an entity that the data do not have, by its row. */
+  #replayToEntity(text: string): void {
+    const { entities, group } = this;
+    const { definition, quick } = entities.code;
+    if (entities.isOutdated) this.#keepForLater(firstStringOf(text), text);
+    else {
+      const record = readRecord(definition, quick, readJson(text)) as EntityRecord;
+      const [key] = record;
+      if (record.length === 1 || this.#canLoad(key)) entities.apply(record, text);
+      else entities.keep(key, text);
+      if (record.length === 1) group?.mark(key, false);
+      else if (group !== undefined && group.version !== definition.version) {
+        group.mark(key, true);
+        this.#noteVersion(definition.version);
+      }
+    }
+    entities.trim();
+  }
+
+  /** Old code never applies a newer record. */
+  #keepForLater(key: string, text: string): void {
+    const { entities, attrs } = this;
+    if ((this.#backlogLength += text.length) > backlogLengthMax) {
+      throw backlogError(this.versions.newest, entities.code.definition.version);
+    }
+    const exists = text !== deletionOf(key);
+    // A new entity begins by the attrs of its term.
+    if (attrs !== undefined && !entities.has(key)) entities.keep(key, attrs);
+    entities.keep(key, text, exists);
+    this.group?.mark(key, exists);
+  }
+
+  #replayRowRecord(record: RowRecord): void {
+    const { group, entities } = this;
+    switch (record[0]) {
+      case "bookmark":
+        return void (this.sources[record[1]] = record[2]);
+      case "ledger":
+        return this.ledger.import(record[1]);
+      case "arrived":
+        this.isArriving = false;
+        this.sources = {};
+        return;
+      case "version":
+        assert(group !== undefined, "only a group logs its version");
+        // Their rows must have the old version, and all records that this code can apply.
+        entities.recode(entities.code);
+        Object.assign(group, { version: record[1], isSettled: false });
+        return this.#raiseVersion();
+      case "unsettled":
+        return group?.mark(record[1], true);
+      case "settled":
+        return this.settle();
+    }
+  }
+
+  /** No member of the group has an unsettled entity left. */
+  settle(): void {
+    if (this.group !== undefined) this.group.isSettled = true;
+  }
+
+  /** Adds or replaces an entity by its row. */
   put(key: string, row: string): void {
-    this.entities.put(key, row, true);
-    this.versions.oldest = Math.min(this.versions.oldest, versionOfRow(row));
+    const version = versionOfRow(row);
+    this.entities.put(key, row);
+    this.versions.oldest = Math.min(this.versions.oldest, version);
+    this.#noteVersion(version);
+    this.group?.mark(key, false);
   }
 
   /** Goes on with other code, or other attrs. */
@@ -239,12 +379,13 @@ export class KeyedData {
 
   /** Whether the next flush has anything to write. */
   get isChanged(): boolean {
-    return this.#isChanged || this.rows.count > 0 || this.entities.isChanged;
+    return !this.isStopped && (this.#isChanged || this.rows.count > 0 || this.entities.isChanged);
   }
 
   /** How much waits for the next flush: from 1 on that is due. */
   get load(): number {
-    const { limits } = this.#options;
+    if (this.isStopped) return 0;
+    const { limits } = this.options;
     const { entities, rows } = this;
     // One large entity is not written again with each of its changes.
     const length = entities.changedLength - entities.largestLength + rows.length;
@@ -261,15 +402,37 @@ export class KeyedData {
     return this.begun > this.flushed && this.load >= 2;
   }
 
+  /** Whether a replica must take no further entries. It allows more than its leader, which slows down first. */
+  get isOverloaded(): boolean {
+    return this.isBehind && this.load >= 4 &&
+      this.#recordsLength + this.entities.changedLength >= overloadLengthMin;
+  }
+
+  /** The store's own state, except for its ledger. */
+  get summary(): Omit<Meta, keyof LedgerSummary> {
+    const { entities, position, versions, attrs, isArriving, sources, group, bookmark } = this;
+    return {
+      format: storeVersion,
+      name: this.store.name,
+      position,
+      entities: entities.size,
+      versions,
+      attrs,
+      isArriving,
+      ...isArriving && { sources },
+      ...group && { group: group.summary },
+      ...bookmark !== undefined && { bookmark },
+    };
+  }
+
   /**
    * Begins a flush of all changes so far. The result gives the length of each entity that it encodes, and then the
    * transaction. The agent may go on meanwhile.
    */
   beginFlush(): Generator<number, Change[]> {
     assert(this.#undo === undefined, "a flush begins between two handlers");
-    const { rows, entities, position, versions, attrs, isArriving, store: { name } } = this;
-    const own = { format: storeVersion, name, position, entities: entities.size };
-    const meta: Meta = { ...own, versions, attrs, isArriving, ...this.ledger.write() };
+    const { rows, entities } = this;
+    const meta: Meta = { ...this.summary, ...this.ledger.write() };
     rows.set("meta", metaKey, encodeData(meta));
     rows.beginFlush();
     entities.beginFlush();
@@ -288,7 +451,8 @@ export class KeyedData {
     this.flushed++;
   }
 
-  #count(record: string): void {
+  /** A record has been applied. */
+  count(record: string): void {
     this.position++;
     this.#recordsLength += record.length;
     this.#isChanged = true;
@@ -296,6 +460,11 @@ export class KeyedData {
 
   #raiseVersion(): void {
     const { version } = this.entities.code.definition;
+    this.entities.isOutdated = version < (this.group?.version ?? version);
+    this.#noteVersion(this.group?.version ?? version);
+  }
+
+  #noteVersion(version: number): void {
     if (version > this.versions.newest) {
       Object.assign(this.versions, { newest: version, sweptTo: "" });
     }

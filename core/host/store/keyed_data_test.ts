@@ -9,11 +9,12 @@ import { agentId } from "../../id.ts";
 import { QuickChecks } from "../../quick_check.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
 import { type Change, keysIn, storeError } from "../../store.ts";
-import { ledgerOf, ownOf } from "../ledger.ts";
+import { ledgerOf, ownOf, storedOf } from "../ledger.ts";
 import { applyStored, replay } from "../replay.ts";
-import { parseArriving } from "../row_records.ts";
 import { waitingMailMax } from "../waiting_mail.ts";
-import { RowStream, withoutStore } from "./export.ts";
+import { withoutStore } from "./export.ts";
+import { type Bookmark, firstBookmark, readChunk } from "./stream.ts";
+import { copyData } from "../../data/data.ts";
 
 const day = 24 * 3_600_000;
 const self = agentId("agent");
@@ -52,7 +53,7 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
       applyStored(agent.definition, quick, stored, record, {});
     let [model, applied]: [unknown, number] = [new Map(), 0];
     let endFlush: (() => void) | undefined;
-    let copy: { stream: RowStream; stored: unknown } | undefined;
+    let copy: { bookmark: Bookmark; stored: unknown } | undefined;
     const settle = () => endFlush = void endFlush?.();
     const check = (own: unknown, ledger: unknown) =>
       assertEquals(
@@ -91,10 +92,12 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
       applied = agent.image.records.length;
       check(agent.durable, agent.ledger);
       assertEquals(agent.status?.entities, (ownOf(model) as Map<string, unknown>).size);
-      for (const record of copy?.stream.read(draw(2) * 60) ?? []) {
-        if (copy) copy.stored = apply(copy.stored, record);
+      const chunk = copy &&
+        readChunk(agent.data, copy.bookmark, { reader: "copy", length: 1 + draw(2) * 200 });
+      if (copy && typeof chunk === "object") {
+        copy = { bookmark: chunk.bookmark, stored: chunk.records.reduce(apply, copy.stored) };
+        if (!chunk.hasMore) check(ownOf(copy.stored), ledgerOf(copy.stored));
       }
-      if (copy?.stream.isUpToDate) check(ownOf(copy.stored), ledgerOf(copy.stored));
       const event = draw(20);
       if (event < 4) endFlush = endFlush === undefined ? agent.beginFlush() : settle();
       else if (event === 4) {
@@ -107,10 +110,9 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
         endFlush = copy = undefined;
         agent.restart();
       } else if (event === 6) {
-        copy?.stream.close();
-        const stream = new RowStream(agent.data);
-        const [first, ...rest] = stream.read(0);
-        copy = { stream, stored: rest.reduce(apply, parseArriving(first) as unknown) };
+        const stored = storedOf(new Map(), copyData(agent.data.ledger.ledger));
+        agent.data.keepLog().pins.set("copy", agent.data.position);
+        copy = { bookmark: firstBookmark(agent.data.position), stored };
       }
     }
   }

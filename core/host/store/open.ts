@@ -7,6 +7,7 @@
 //
 // A new store counts only once a snapshot names it. So a crash on the way leaves the old data as they were.
 
+import { finish } from "../../data/capture.ts";
 import type { Data } from "../../data/data.ts";
 import { readPieces } from "../../data/reader.ts";
 import { fieldsOf } from "../../data/record.ts";
@@ -69,7 +70,7 @@ export function* openData(
     }
     flushIfDue(data);
   }
-  if (data.entities.code.attrs !== code.attrs) data.recode(code);
+  if (!data.isArriving && data.entities.code.attrs !== code.attrs) data.recode(code);
   return data;
 }
 
@@ -97,16 +98,15 @@ function countStored({ name, position }: Checkpoint, stored: number, count: numb
 export function requireInStep(image: DurableImage, store: StoreReader): void {
   const checkpoint = checkpointOf(image);
   if (checkpoint === undefined) return;
-  countStored(checkpoint, readMeta(store, checkpoint.name).position, countRecords(image));
+  const { position, group } = readMeta(store, checkpoint.name);
+  // The records of a replica are those of its protocol, and its store may be ahead of them.
+  countStored(checkpoint, position, group === undefined ? countRecords(image) : Infinity);
 }
 
 /** All that a start reads is synced, and the box does not serve yet. */
-function flushIfDue(data: KeyedData): void {
+export function flushIfDue(data: KeyedData): void {
   if (data.load < 1) return;
-  const flush = data.beginFlush();
-  let step = flush.next();
-  while (!step.done) step = flush.next();
-  data.store.commit(step.value);
+  data.store.commit(finish(data.beginFlush()));
   data.endFlush();
 }
 

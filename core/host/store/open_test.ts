@@ -9,8 +9,9 @@ import { keysIn } from "../../store.ts";
 import { versionOfRow } from "../entity_row.ts";
 import { checkpointOf } from "../image.ts";
 import { storedIn } from "../ledger.ts";
-import { arrivedRecord } from "../row_records.ts";
-import { RowStream, withoutStore } from "./export.ts";
+import { arrivedRecord, formatArriving, formatRowRecord } from "../row_records.ts";
+import { withoutStore } from "./export.ts";
+import { type Chunk, firstBookmark, readChunk } from "./stream.ts";
 
 const self = agentId("agent");
 const keys = Array.from({ length: 150 }, (_, index) => `k${String(index).padStart(3, "0")}`);
@@ -220,8 +221,16 @@ Deno.test("an entity begins by the attrs that the agent had then, whatever the s
 
 Deno.test("rows that have arrived as records are the agent's data, with a store and without, but only all of them", () => {
   const source = filled();
-  const stream = new RowStream(source.data);
-  const records = stream.read(Infinity);
+  const { data } = source;
+  const chunk = readChunk(data, firstBookmark(data.position), {
+    reader: "",
+    length: Infinity,
+  }) as Chunk;
+  const records = [
+    formatArriving(new Map()),
+    ...chunk.records,
+    formatRowRecord("ledger", data.ledger.ledger),
+  ];
   for (const limits of [{}, null]) {
     const target = new Accounts(accountOf(), limits);
     target.image = { records };
@@ -249,13 +258,13 @@ Deno.test("a host without stores reads the rows of several versions", () => {
 
 Deno.test("a stream whose records are not read ends, and takes no more memory", () => {
   const { data } = filled();
-  const stream = new RowStream(data);
-  stream.read(Infinity);
-  const record = JSON.stringify(["a", "x".repeat(1024 * 1024)]);
-  for (let count = 0; count < 63; count++) stream.add(record);
-  assert(!stream.isBroken);
-  stream.add(record);
-  assertEquals([stream.isBroken, data.followers.size], [true, 0]);
+  const read = () => readChunk(data, firstBookmark(data.position), { reader: "slow", length: 1 });
+  read();
+  const [log, record] = [data.keepLog(), JSON.stringify(["a", "x".repeat(1024 * 1024)])];
+  for (let count = 0; count < 31; count++) log.add(record);
+  assertEquals(typeof read(), "object");
+  for (let count = 0; count < 20; count++) log.add(record);
+  assertEquals([read(), log.pins.size, log.end - log.base], ["gone", 0, 0]);
 });
 
 Deno.test("a store that has got no record since it was imported is still named by each snapshot", () => {

@@ -17,6 +17,8 @@ export interface StoreLimits {
   readonly rows: number;
   /** How many characters of records may be appended before a flush. A start has to apply them again. */
   readonly recordsLength: number;
+  /** How many entries of its log a replica keeps, if that is less than its attrs say. With few, its store is often copied. */
+  readonly logEntries?: number;
 }
 
 export const storeLimits: StoreLimits = {
@@ -37,10 +39,19 @@ export interface StoreRules {
   transactionsOf(changes: readonly Change[]): (readonly Change[])[];
   /** Whether nothing need be kept of an entity that leaves the cache. */
   mayForget(isChanged: boolean): boolean;
+  /** Whether a copy can go on from a position, if the source has its records after `base`. */
+  hasRecordsAfter(position: number, base: number): boolean;
+  /** The position from which a copy needs the records, by those before a chunk and at the scan of its rows. */
+  positionAfterScan(before: number, scanned: number): number;
+  /** Where a scan goes on, by the first key that it has not read. */
+  resumeAt(key: string): string;
 }
 
 export const storeRules: StoreRules = {
   mayFlush: (writes, synced) => writes <= synced,
   transactionsOf: (changes) => [changes],
   mayForget: (isChanged) => !isChanged,
+  hasRecordsAfter: (position, base) => position >= base,
+  positionAfterScan: (_before, scanned) => scanned,
+  resumeAt: (key) => key,
 };

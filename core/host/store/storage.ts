@@ -1,15 +1,18 @@
 // Decides whether an agent of a host has its data in a store, and opens them.
 
+import type { Data } from "../../data/data.ts";
+import { readPieces } from "../../data/reader.ts";
 import type { AgentDefinition } from "../../definition.ts";
 import type { DurableImage } from "../../envelope.ts";
 import type { AgentEntry } from "../../grid.ts";
 import type { AgentId } from "../../id.ts";
-import type { QuickChecks } from "../../quick_check.ts";
+import { agentOfGroup, groupOf, roleOf, shardIn } from "../../parts.ts";
+import { QuickChecks } from "../../quick_check.ts";
+import { validate } from "../../schema.ts";
 import type { Stores } from "../../store.ts";
 import type { EntityCode } from "../entity_row.ts";
-import { checkpointOf, firstOf, recordsOf } from "../image.ts";
-import { arrivedRecord, isArriving } from "../row_records.ts";
-import { readMeta } from "./keyed_data.ts";
+import { checkpointOf, countRecords, firstOf, piecesOf, recordsOf, replicaIn } from "../image.ts";
+import { isArriving } from "../row_records.ts";
 import type { OpenOptions } from "./open.ts";
 import {
   cacheMbDefault,
@@ -18,6 +21,7 @@ import {
   type StoreRules,
   storeRules,
 } from "./rules.ts";
+import type { ReplicaStore } from "./replica_store.ts";
 
 /**
  * Where a host keeps the data of its agents with `keyedBy`.
@@ -42,23 +46,50 @@ export function codeOf({ definition, attrs }: Owner, quick: QuickChecks): Entity
   return { definition: definition["~heirOf"] ?? definition, quick, attrs };
 }
 
+/** The shards of an agent share its cache. */
+export function cacheMbOf({ id, type, cacheMb = cacheMbDefault }: AgentEntry): number {
+  const group = roleOf(type) === "replica" ? groupOf(id) : "";
+  return cacheMb / (shardIn(group, agentOfGroup(group))?.into ?? 1);
+}
+
 export function openOptionsOf(owner: Owner, quick: QuickChecks, storage: Storage): OpenOptions {
   const { entry, diskName: agent, definition } = owner;
   const { stores, limits = storeLimits, rules = storeRules } = storage;
   // The attrs of an heir say nothing of those of its agent.
   const given = definition["~heirOf"] === undefined ? entry.attrs : undefined;
-  const { cacheMb = cacheMbDefault } = entry;
+  const cacheMb = cacheMbOf(entry);
   return { agent, stores, limits, rules, cacheMb, given, code: codeOf(owner, quick) };
 }
 
-/** What an heir finds of rows that have come to it: `none` if its data are pieces of a text, or nothing. */
-export function rowsArrived(
+/** Whether the data of an heir are rows. Otherwise they are pieces of a text, or nothing. */
+export const hasRows = (image: DurableImage | undefined): boolean =>
+  checkpointOf(image) !== undefined || isArriving(firstOf(recordsOf(image)));
+
+/** The options for the store of a replica; undefined for other agents. */
+export function replicaOptionsOf(
+  owner: Owner,
+  storage: Storage | undefined,
+): OpenOptions | undefined {
+  const agent = owner.definition["~replicaOf"]?.(owner.entry.id);
+  if (agent === undefined || storage === undefined) return undefined;
+  const { definition, attrs: given } = agent;
+  const read = validate(definition.attrs, given);
+  const quick = definition["~quick"] ?? new QuickChecks();
+  const attrs = read.ok ? read.value : given;
+  return { ...openOptionsOf({ ...owner, definition, attrs }, quick, storage), given };
+}
+
+/** The image of a replica as one whose state is read, and has its store. Pauses. */
+export function* withReplicaStore(
   image: DurableImage | undefined,
-  stores: Stores,
-): "none" | "some" | "all" {
-  const checkpoint = checkpointOf(image);
-  if (checkpoint === undefined && !isArriving(firstOf(recordsOf(image)))) return "none";
-  if (recordsOf(image).some((record) => record === arrivedRecord)) return "all";
-  if (checkpoint === undefined) return "some";
-  return readMeta(stores.open(checkpoint.name), checkpoint.name).isArriving ? "some" : "all";
+  { definition, attrs }: Owner,
+  store: ReplicaStore | undefined,
+): Generator<void, DurableImage> {
+  const version = (image?.snapshot ?? image?.copy ?? definition).version;
+  const durable = image?.snapshot === undefined
+    ? image?.copy?.durable ?? definition.durable?.(attrs)
+    : replicaIn(yield* readPieces(piecesOf(image)));
+  store?.attachTo(durable);
+  const stream = { count: countRecords(image), pieces: () => [], records: () => recordsOf(image) };
+  return { copy: { version, durable: durable as Data }, records: [], stream };
 }

@@ -1,6 +1,7 @@
 // The ledger of an agent whose data are in a store. Its idempotency keys and its pending work are only in rows. Its
 // sessions are in memory too: see stored_sessions.ts.
 
+import { copyData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
 import { applyToAnswers, findSession, type KeyedAnswer } from "../answer_table.ts";
@@ -47,7 +48,8 @@ export class StoredLedger {
   /** Whether the older generation has any idempotency key; undefined if that is not known. */
   #hasOlder: boolean | undefined;
   readonly #owner: LedgerOwner;
-  readonly #sessions: StoredSessions;
+  /** Undefined in a fork, which is never written. */
+  #sessions: StoredSessions | undefined;
 
   constructor(rows: Rows, summary: LedgerSummary | undefined, owner: LedgerOwner) {
     this.#rows = rows;
@@ -59,6 +61,19 @@ export class StoredLedger {
     if (this.ledger !== undefined) {
       this.#sessions.read(this.ledger.answers, this.generations.sessions);
     }
+  }
+
+  /** A ledger that goes on from this one, on rows that lie over this one's. */
+  fork(rows: Rows, owner: LedgerOwner): StoredLedger {
+    const summary = {
+      ledger: undefined,
+      generations: { ...this.generations },
+      queues: new Map(this.queues),
+    };
+    const fork = new StoredLedger(rows, summary, owner);
+    fork.ledger = copyData(this.ledger);
+    fork.#sessions = undefined;
+    return fork;
   }
 
   findKey(name: string): KeyedAnswer | undefined {
@@ -105,7 +120,7 @@ export class StoredLedger {
         const [, table, name, digest, , , answer] = record;
         if (table === "keys") return this.#setKey(this.#keyRow(0, name), [digest, answer]);
         applyToAnswers(answers, record);
-        return void this.#sessions.changed[table].add(
+        return void this.#sessions?.changed[table].add(
           table === "peers" ? name : answers.sessions.last,
         );
       }
@@ -124,20 +139,20 @@ export class StoredLedger {
         this.#owner.undo(() =>
           findSession(answers, [table, name, number])?.answers.set(number, null)
         );
-        return void this.#sessions.changed[table].add(name);
+        return void this.#sessions?.changed[table].add(name);
       }
       case "rotate":
         if (record[1] === "keys") [this.revision, this.#hasOlder] = [this.revision + 1, undefined];
         else {for (const name of answers.sessions.older.keys()) {
-            this.#sessions.changed.sessions.add(name);
+            this.#sessions?.changed.sessions.add(name);
           }}
         this.generations[record[1]]++;
         return applyToAnswers(answers, record);
       case "session":
-        this.#sessions.changed[record[1]].add(record[2]);
+        this.#sessions?.changed[record[1]].add(record[2]);
         return applyToAnswers(answers, record);
       case "trim":
-        this.#sessions.changed.sessions.add(record[1]);
+        this.#sessions?.changed.sessions.add(record[1]);
         return applyToAnswers(answers, record);
       case "begun": {
         const { last } = ledger;
@@ -164,16 +179,16 @@ export class StoredLedger {
     const answers = { sessions, peers, keys: { ...keys, recent: new Map(), older: new Map() } };
     this.ledger = { ...whole, answers, work: new Map() };
     for (const name of [...sessions.recent.keys(), ...sessions.older.keys()]) {
-      this.#sessions.changed.sessions.add(name);
+      this.#sessions?.changed.sessions.add(name);
     }
-    for (const name of peers.keys()) this.#sessions.changed.peers.add(name);
+    for (const name of peers.keys()) this.#sessions?.changed.peers.add(name);
   }
 
   /** Brings the rows of the sessions up to date, and returns the rest. */
   write(): LedgerSummary {
     const { ledger, generations, queues } = this;
     if (ledger === undefined) return { ledger, generations, queues };
-    this.#sessions.write(ledger.answers, generations.sessions);
+    this.#sessions?.write(ledger.answers, generations.sessions);
     return { ledger: withoutSessions(ledger), generations, queues };
   }
 
@@ -227,7 +242,7 @@ export class StoredLedger {
 }
 
 /** A ledger with the rest of its answer table. */
-export function withoutSessions(ledger: Ledger): Ledger {
+function withoutSessions(ledger: Ledger): Ledger {
   const { sessions, keys } = ledger.answers;
   const rest = { ...sessions, recent: new Map(), older: new Map() };
   return { ...ledger, answers: { sessions: rest, keys, peers: new Map() } };

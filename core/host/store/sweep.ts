@@ -3,8 +3,8 @@
 
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
-import { keyAfter, sortable, textOfRowKey } from "../../store.ts";
-import { formatRow, loadEntity, versionOfRow } from "../entity_row.ts";
+import { isStoreError, keyAfter, sortable, textOfRowKey } from "../../store.ts";
+import { digestOfRow, formatRow, loadEntity, versionOfRow } from "../entity_row.ts";
 import type { KeyedData } from "./keyed_data.ts";
 
 /** How many rows, and how many characters, are looked at between two pauses. */
@@ -13,6 +13,12 @@ const lengthAtOnce = 100_000;
 
 /** How many entities that cannot be upgraded are named in the log. */
 const namedMax = 10;
+
+/** The time between two steps, which take a few milliseconds each: at least, and while the agent is busy. */
+const sweepMs = { least: 15, busy: 100 };
+
+/** The agent is busy if it has appended so many records between two steps. */
+const busyRecords = 100;
 
 export class Sweep {
   readonly #data: KeyedData;
@@ -27,10 +33,15 @@ export class Sweep {
   /** How many entities it has looked at. */
   count = 0;
 
-  constructor(data: KeyedData) {
+  /** The position of the data at the last step. */
+  #sweptAt = Infinity;
+
+  /** @param upgrades Whether entities may be upgraded yet. */
+  constructor(data: KeyedData, upgrades = true) {
     this.#data = data;
+    data.sweep = this;
     const { oldest, newest, sweptTo } = data.versions;
-    this.#entity = oldest < newest ? sweptTo : undefined;
+    this.#entity = upgrades && oldest < newest ? sweptTo : undefined;
   }
 
   get isUpgrading(): boolean {
@@ -46,8 +57,16 @@ export class Sweep {
     return this.isUpgrading || this.#keptFrom < this.#data.ledger.generations.keys - 1;
   }
 
-  /** Does a little more. */
-  step(note: (event: string, detail: Json) => void): void {
+  /** Does a little more, unless the store has enough to write. Returns how many milliseconds to wait then. */
+  goOn(note: (event: string, detail: Json) => void): number {
+    const { load, position } = this.#data;
+    if (load < 1) this.#step(note);
+    const isBusy = position >= this.#sweptAt + busyRecords;
+    this.#sweptAt = position;
+    return isBusy ? sweepMs.busy : sweepMs.least;
+  }
+
+  #step(note: (event: string, detail: Json) => void): void {
     if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
     if (this.#lastFlush === undefined) return this.#deleteKeys();
     if (this.#data.flushed < this.#lastFlush) return;
@@ -76,13 +95,11 @@ export class Sweep {
         const row = entities.rowOf(key) ?? "";
         length += row.length;
         if (versionOfRow(row) < version) {
-          entities.put(
-            key,
-            formatRow({ version, state: loadEntity(entities.code, key, row) }),
-            false,
-          );
+          const [digest, state] = [digestOfRow(row), loadEntity(entities.code, key, row)];
+          entities.put(key, formatRow({ version, ...digest > 0 && { digest }, state }), true);
         }
       } catch (error) {
+        if (isStoreError(error)) this.#data.damaged(error);
         if (this.#failures++ < namedMax) note("entity.outdated", { key, why: messageOf(error) });
       }
       this.count++;

@@ -6,20 +6,20 @@ import { keepShared } from "../../data/sharing.ts";
 import type { Entities } from "../../entities.ts";
 import { keysIn } from "../../store.ts";
 import type { KeyedAnswer } from "../answer_table.ts";
-import type { Ledger, Work } from "../ledger.ts";
+import { type Ledger, storedOf, type Work } from "../ledger.ts";
 import { entityKeysIn } from "./entity_cache.ts";
-import type { KeyedData } from "./keyed_data.ts";
+import type { AgentData } from "./overlay.ts";
 
 /** Looking changes nothing, not even what is cached. */
 export class WholeView {
-  readonly #data: KeyedData;
+  readonly #data: AgentData;
   #entities: Entities | undefined;
   /** The keys whose states in `#entities` may be out of date. */
   readonly #stale = new Set<string>();
   #rows: Pick<Ledger, "work"> & { readonly keys: readonly Map<string, KeyedAnswer>[] } | undefined;
   #revision = -1;
 
-  constructor(data: KeyedData) {
+  constructor(data: AgentData) {
     this.#data = data;
   }
 
@@ -64,8 +64,16 @@ export class WholeView {
   }
 }
 
+/** What a snapshot would have of the data without a store. It shares objects with them. */
+export function wholeOf(data: AgentData): unknown {
+  const keys = new Set([...entityKeysIn(data.entities), ...data.entities.changedStates.keys()]);
+  const states = keys.values().map((key) => [key, data.entities.peek(key)] as const);
+  const entities = new Map(states.filter(([, state]) => state !== undefined));
+  return storedOf(keepShared(entities), new WholeView(data).ledger);
+}
+
 /** The first pieces of pending work, oldest first. */
-function workOf({ ledger }: KeyedData, limit: number): Map<string, Work> {
+function workOf({ ledger }: AgentData, limit: number): Map<string, Work> {
   const all = [...ledger.workIds("").take(limit)].map((id) =>
     [id, ledger.findWork(id) as Work] as const
   );
@@ -74,7 +82,7 @@ function workOf({ ledger }: KeyedData, limit: number): Map<string, Work> {
 
 /** Like a view, of the first few entities that can be read, and the first few pieces of work. */
 export function sampleOf(
-  data: KeyedData,
+  data: AgentData,
   limit: number,
 ): { entities: Entities; work: Ledger["work"] } {
   const entities: Entities = new Map();

@@ -1,0 +1,238 @@
+// How a replica gets the rows of another one, by core/host/store/stream.ts: if it is far behind, or its store is damaged.
+//
+// The checkpoint of a group with stores says only how many records they have. A replica takes it only once its own store
+// has as many, on disk. Otherwise:
+//
+//   1. C takes a checkpoint of A, and acknowledges the entries after it. It begins to copy the rows.
+//   2. A and C commit further entries without B, and A loses its disk.
+//   3. No replica has both the rows and the log, though only one has failed.
+
+import {
+  chunkLength,
+  ChunkReceiver,
+  ChunkSender,
+  type ReceivedChunk,
+} from "../../core/host/store/chunk_parts.ts";
+import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
+import {
+  type Chunk,
+  firstBookmark,
+  lastBookmark,
+  parseBookmark,
+  readChunk,
+} from "../../core/host/store/stream.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { GroupMessage } from "./protocol.ts";
+import { othersOf, type Step } from "./step.ts";
+import { type Copying, upkeepOf } from "./store_state.ts";
+import type { CheckpointPart } from "./transfer.ts";
+
+/** How long an answer is awaited, at first and at most. Then the next source is asked. */
+const waitMs = { least: 200, most: 3200 };
+
+/** How soon it asks again if its store is behind, or a source could not go on. */
+const pauseMs = 20;
+
+/** How often it notes its progress. */
+const progressMs = 5000;
+
+/** For how long a source keeps records for a silent reader. */
+const readerMs = 30_000;
+
+/** Whether this replica may take a part of a checkpoint. If its store lacks records for that, it fetches them. */
+export function hasRowsFor(step: Step, { records }: Pick<CheckpointPart, "records">): boolean {
+  const { store, ctx } = step;
+  if (store === undefined || records === undefined) return true;
+  const { copying } = upkeepOf(step);
+  if (copying !== undefined) {
+    if (!copying.sources.includes(ctx.from)) copying.sources.push(ctx.from);
+  } else if (store.position < records) {
+    beginCopy(step, "behind", [...sourcesOf(step), ctx.from], records);
+  } else return !store.data.isStopped && store.data.snapshot === "none";
+  return false;
+}
+
+/** The other members. The leader comes last, since it has most to do. */
+export function sourcesOf(step: Step): AgentId[] {
+  const leader = step.consensus.leader(step);
+  return othersOf(step).sort((a, b) => Number(a === leader) - Number(b === leader));
+}
+
+/** @param until How many records the store must have at least. */
+export function beginCopy(
+  step: Step,
+  why: Copying["why"],
+  sources: readonly AgentId[],
+  until = 0,
+): void {
+  const { store, ctx } = step;
+  if (store === undefined || sources.length === 0) return;
+  const upkeep = upkeepOf(step);
+  upkeep.copying ??= {
+    why,
+    until,
+    sources: [...new Set(sources)],
+    turn: 0,
+    needsRows: why !== "behind" || store.incoming !== undefined,
+    // No answer to an earlier life must fit.
+    wanted: {
+      id: Math.floor(ctx.wallNow) * 1000 + Math.floor(ctx.random() * 2 ** 40),
+      supply: "",
+      index: 0,
+    },
+    receiver: new ChunkReceiver(),
+    isAsking: false,
+    waitMs: waitMs.least,
+    refusals: 0,
+    entities: 0,
+    notedAt: -Infinity,
+  };
+  ctx.setTimer("store", 0, "copy");
+}
+
+/** The pause is over, or the source has not answered in time. */
+export function onCopyTimer(step: Step, store: ReplicaStore): void {
+  const { copying } = upkeepOf(step);
+  if (copying === undefined) return;
+  if (copying.isAsking) {
+    // The members may have changed.
+    if (copying.why !== "differs") {
+      copying.sources = [...new Set([...copying.sources, ...sourcesOf(step)])];
+    }
+    const hasAskedAll = ++copying.turn % copying.sources.length === 0;
+    if (hasAskedAll) copying.waitMs = Math.min(2 * copying.waitMs, waitMs.most);
+  }
+  askForRows(step, store, copying);
+}
+
+function askForRows({ ctx, machine }: Step, store: ReplicaStore, copying: Copying): void {
+  const { sources, turn, wanted, needsRows } = copying;
+  const source = sources[turn % sources.length];
+  copying.isAsking = !(store.incoming ?? store.data).isBehind;
+  ctx.setTimer("store", copying.isAsking ? copying.waitMs : pauseMs, "copy");
+  if (source === undefined || !copying.isAsking) return;
+  const bookmark = needsRows
+    ? store.incoming?.bookmark
+    : JSON.stringify(lastBookmark(store.position));
+  // A question that is repeated must be the same.
+  if (bookmark !== copying.bookmark) copying.wanted = { id: wanted.id + 1, supply: "", index: 0 };
+  copying.bookmark = bookmark;
+  ctx.sendTo(source, {
+    type: "getRows",
+    ...copying.wanted,
+    bookmark,
+    version: machine.version ?? 1,
+  });
+}
+
+/** Another replica asks for the next part of its copy. */
+export function onGetRows(step: Step, message: GroupMessage<"getRows">): void {
+  const { store, ctx, state, consensus } = step;
+  if (store === undefined || store.data.isStopped || store.position === 0) return;
+  const { versions, group, entities: { size: entities } } = store.data;
+  // With rows that were upgraded ahead of the group, a box with the group's code could no longer run the agent.
+  const isAhead = versions.newest > Math.max(message.version, group?.version ?? 1);
+  if (isAhead && consensus.follows(step)) return;
+  const { readers } = upkeepOf(step);
+  const sender = readers.getOrInsertComputed(ctx.from, () => new ChunkSender());
+  ctx.setTimer("store", readerMs, "readers");
+  const name = `${ctx.self} ${state.durable.starts} ${message.id} ${store.position}`;
+  const answer = sender.answer(
+    message,
+    name,
+    () => store.reading(() => chunkAfter(store, message.bookmark, ctx.from)),
+  );
+  if (answer === undefined) return;
+  ctx.reply({
+    type: "rows",
+    id: message.id,
+    ...answer.part,
+    hasMore: answer.chunk?.hasMore ?? true,
+    entities,
+  });
+}
+
+function chunkAfter(
+  store: ReplicaStore,
+  bookmark: string | undefined,
+  reader: AgentId,
+): Chunk | "gone" {
+  const after = bookmark === undefined ? firstBookmark(store.position) : parseBookmark(bookmark);
+  const chunk = readChunk(store.data, after, { reader, length: chunkLength });
+  if (typeof chunk === "string") return "gone";
+  if (bookmark === undefined) chunk.records.unshift(store.head);
+  return chunk;
+}
+
+/** No replica has asked for a while. */
+export function forgetReaders(step: Step, store: ReplicaStore): void {
+  const { readers } = upkeepOf(step);
+  for (const reader of readers.keys()) store.data.log?.pins.delete(reader);
+  readers.clear();
+}
+
+/** A source has answered. */
+export function onRows(step: Step, message: GroupMessage<"rows">): void {
+  const { store, ctx } = step;
+  const copying = store && upkeepOf(step).copying;
+  if (store === undefined || copying?.wanted.id !== message.id) return;
+  copying.wanted = { id: message.id + 1, supply: message.supply, index: message.index + 1 };
+  copying.turn = Math.max(0, copying.sources.indexOf(ctx.from));
+  copying.entities = message.entities;
+  // The log has replaced all data meanwhile, and with them the copy.
+  if (copying.needsRows && copying.bookmark !== store.incoming?.bookmark) {
+    return askForRows(step, store, copying);
+  }
+  if (message.rows === "gone") return onRefusal(step, store, copying);
+  copying.refusals = 0;
+  const chunk = copying.receiver.take(message);
+  if (chunk !== undefined) takeChunk(step, store, copying, chunk);
+  if (chunk === undefined || message.hasMore) return askForRows(step, store, copying);
+  const isFarEnough = (store.incoming ?? store).position >= copying.until;
+  // A source that is behind is of no further use, but another one may be gone for good.
+  if (!isFarEnough) copying.until = 0;
+  if (!isFarEnough || (copying.needsRows && !store.installCopy())) {
+    return askNextSource(step, copying);
+  }
+  store.data.snapshot = "wanted";
+  upkeepOf(step).copying = undefined;
+  if (!copying.needsRows) return;
+  // Its latest digest was that of the old data.
+  step.state.audit.own = undefined;
+  ctx.note("store.copied", { entities: store.data.entities.size });
+}
+
+function takeChunk(
+  { ctx }: Step,
+  store: ReplicaStore,
+  copying: Copying,
+  chunk: ReceivedChunk,
+): void {
+  const { needsRows, why, entities: of, bookmark = "" } = copying;
+  if (!needsRows) return store.apply(parseBookmark(bookmark).position, chunk.records);
+  store.takeChunk(chunk);
+  if (ctx.now < copying.notedAt + progressMs) return;
+  copying.notedAt = ctx.now;
+  ctx.note("store.copying", {
+    why,
+    from: ctx.from,
+    entities: store.incoming?.entities.size ?? 0,
+    of,
+  });
+}
+
+/** A source lacks the records since the bookmark. Unless another one has them, the copy begins again. */
+function onRefusal(step: Step, store: ReplicaStore, copying: Copying): void {
+  if (copying.needsRows && ++copying.refusals <= copying.sources.length) {
+    return askNextSource(step, copying);
+  }
+  Object.assign(copying, { needsRows: true, refusals: 0 });
+  store.dropCopy();
+  askForRows(step, store, copying);
+}
+
+function askNextSource({ ctx }: Step, copying: Copying): void {
+  copying.turn++;
+  copying.isAsking = false;
+  ctx.setTimer("store", pauseMs, "copy");
+}

@@ -1,0 +1,115 @@
+// What a replica with a store does beside its protocol: it repairs the store, has its unsettled entities replaced (see
+// core/host/store/group_version.ts), and sweeps.
+
+import { type AgentStatus, awaitsField } from "../../core/agent.ts";
+import { lengths } from "../../core/data/lengths.ts";
+import { storeFaultField } from "../../core/host/status.ts";
+import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
+import { Sweep } from "../../core/host/store/sweep.ts";
+import type { GroupMessage } from "./protocol.ts";
+import { othersOf, type Step, storedPosition } from "./step.ts";
+import { beginCopy, forgetReaders, onCopyTimer, sourcesOf } from "./store_copy.ts";
+import { upkeepOf } from "./store_state.ts";
+
+/** How often a replica names its unsettled entities, and how often it says that none is left. */
+const settleMs = { some: 20, none: 250 };
+
+const keysAtOnce = 128;
+
+/** Runs after each handler. */
+export function keepUpStore(step: Step): void {
+  const { store, ctx } = step;
+  if (store === undefined) return;
+  const upkeep = upkeepOf(step);
+  // It stops if it lacks records that the log no longer has.
+  store.apply(storedPosition(step) ?? 0, []);
+  const { damage, group } = store.data;
+  if (damage !== undefined && upkeep.damage === undefined) ctx.note("store.damaged", damage);
+  upkeep.damage = damage;
+  if (upkeep.copying === undefined && (damage ?? store.incoming) !== undefined) {
+    beginCopy(step, damage === undefined ? "behind" : "damaged", sourcesOf(step));
+  }
+  if (group === undefined || !hasGroupsCode(step, store)) return;
+  if (!group.isSettled) upkeep.hasUpgraded = true;
+  if (group.unsettled > 0) setTimer(step, "settle", settleMs.some);
+  else if (!group.isSettled) setTimer(step, "settle", settleMs.none);
+  if (sweepOf(step, store).hasMore) setTimer(step, "sweep", 0);
+}
+
+const hasGroupsCode = ({ machine }: Step, { canServe, data }: ReplicaStore): boolean =>
+  canServe && !data.isArriving && data.group?.version === (machine.version ?? 1);
+
+function setTimer(step: Step, key: "settle" | "sweep", ms: number): void {
+  const { timers } = upkeepOf(step);
+  if (!timers.has(key)) step.ctx.setTimer("store", ms, key);
+  timers.add(key);
+}
+
+export function onStoreTimer(step: Step, key = ""): void {
+  const { store, ctx } = step;
+  if (store === undefined) return;
+  if (key === "copy") return onCopyTimer(step, store);
+  if (key === "readers") return forgetReaders(step, store);
+  upkeepOf(step).timers.delete(key);
+  if (!hasGroupsCode(step, store)) return;
+  if (key === "settle") return store.reading(() => nameUnsettled(step, store));
+  const sweep = sweepOf(step, store);
+  const waitMs = store.reading(() => sweep.goOn((event, detail) => ctx.note(event, detail)));
+  if (sweep.hasMore) setTimer(step, "sweep", waitMs ?? settleMs.none);
+}
+
+/** No row is upgraded before all members are settled, since its version tells the leader that it may differ. */
+function sweepOf(step: Step, { data }: ReplicaStore): Sweep {
+  const upkeep = upkeepOf(step);
+  const to = data.group?.isSettled ? data.group.version : 0;
+  if (upkeep.sweep?.data !== data || upkeep.sweep.to !== to) {
+    upkeep.sweep = { own: new Sweep(data, to > 0), data, to };
+  }
+  return upkeep.sweep.own;
+}
+
+function nameUnsettled(step: Step, { data: { group, position } }: ReplicaStore): void {
+  if (group === undefined) return;
+  const keys: string[] = [];
+  let length = 0;
+  for (const key of group.unsettledKeys().take(keysAtOnce)) {
+    if ((length += JSON.stringify(key).length) > lengths.part) break;
+    keys.push(key);
+  }
+  step.ctx.sendTo(step.consensus.leader(step), {
+    type: "unsettled",
+    version: group.version,
+    position,
+    keys,
+  });
+}
+
+/** The leader passes on to the agent beside it which entities a member needs; and none, once no member needs any. */
+export function onUnsettled(step: Step, message: GroupMessage<"unsettled">): void {
+  const { store, state: { follower }, ctx } = step;
+  const { version, keys } = message;
+  if (store?.data.group?.version !== version || follower === undefined) return;
+  const { settled } = upkeepOf(step);
+  settled.set(ctx.from, keys.length === 0 ? version : 0);
+  const isOver = !store.data.group.isSettled &&
+    [ctx.self, ...othersOf(step)].every((agent) => settled.get(agent) === version);
+  if (keys.length > 0 || isOver) ctx.sendTo(follower.agent, message);
+}
+
+/** What `ovid status` shows of the store. */
+export function storeStatus(step: Step): AgentStatus {
+  const { store } = step;
+  if (store === undefined) return {};
+  const { damage, refusal, group, sweep } = store.data;
+  const { copying } = upkeepOf(step);
+  const fault = damage ?? refusal ?? store.incoming?.refusal;
+  const copied = `${store.incoming?.entities.size ?? 0} of ${copying?.entities}`;
+  return {
+    ...fault !== undefined && { [storeFaultField]: fault },
+    ...store.data.isStopped && { ready: false },
+    ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of the entities (${copied})` },
+    ...store.data.isArriving && { entities: store.data.entities.size },
+    ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
+    ...sweep?.isUpgrading && { upgraded: sweep.count },
+  };
+}

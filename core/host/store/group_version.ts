@@ -1,0 +1,57 @@
+// The version that a replica's records have, and the entities that it has changed with code of another version. Those are
+// unsettled, since they may differ from replica to replica:
+//
+//   1. The new version counts the records that it applies, from 0.
+//   2. Replica A gets the new code before record 10 of an entity, and B before record 20.
+//   3. After record 30, A has counted 21 and B 11.
+//
+// So the leader logs the rows of these entities, and its rows replace all others. All other entities are equal, and each
+// replica upgrades them for itself. Until every member has said that it has no unsettled entity left, the leader cannot
+// know which they are. Meanwhile it logs the row of each old entity before a handler gets it.
+
+import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
+import type { Rows } from "./rows.ts";
+
+/** What the row of a store's own state has of this. */
+export interface GroupSummary {
+  readonly version: number;
+  readonly isSettled: boolean;
+  readonly unsettled: number;
+}
+
+const prefix = "unsettled ";
+
+export class GroupVersion {
+  version: number;
+  /** Whether all members have had equal entities since the version was raised. */
+  isSettled: boolean;
+  /** How many entities are unsettled here. */
+  unsettled: number;
+  readonly #rows: Rows;
+
+  constructor(rows: Rows, { version, isSettled, unsettled }: GroupSummary) {
+    this.#rows = rows;
+    this.version = version;
+    this.isSettled = isSettled;
+    this.unsettled = unsettled;
+  }
+
+  get summary(): GroupSummary {
+    return { version: this.version, isSettled: this.isSettled, unsettled: this.unsettled };
+  }
+
+  isUnsettled(key: string): boolean {
+    return this.unsettled > 0 && this.#rows.get("meta", prefix + rowKeyOf(key)) !== undefined;
+  }
+
+  mark(key: string, isUnsettled: boolean): void {
+    if (this.isUnsettled(key) === isUnsettled) return;
+    this.#rows.set("meta", prefix + rowKeyOf(key), isUnsettled ? "" : null);
+    this.unsettled += isUnsettled ? 1 : -1;
+  }
+
+  unsettledKeys(): IteratorObject<string, void> {
+    return keysIn(this.#rows, "meta", prefix).take(this.unsettled)
+      .map((rowKey) => textOfRowKey(rowKey.slice(prefix.length)));
+  }
+}

@@ -1,0 +1,169 @@
+// The data of an agent on several boxes, as its handlers see them: those of the replica on the same box, under the changes
+// that the group has not committed yet. An overlay lasts for one term. Beginning one copies only the sessions, which have a
+// limit, and ending one forgets what was not committed.
+
+import type { EntityRecord } from "../../entities.ts";
+import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.ts";
+import { isEntityRow, settledRecord } from "../row_records.ts";
+import type { KeyedData } from "./keyed_data.ts";
+import { OverlayEntities } from "./overlay_entities.ts";
+import { Rows } from "./rows.ts";
+import type { StoredLedger } from "./stored_ledger.ts";
+
+/** The data of an agent with `keyedBy`, on one box or on several. */
+export type AgentData = KeyedData | Overlay;
+
+/** How many characters of rows are logged at once for replicas that ask for them. */
+const settledLength = 100_000;
+
+/** @internal */
+export class Overlay {
+  readonly base: KeyedData;
+  readonly term: number;
+  readonly entities: OverlayEntities;
+  readonly rows: Rows;
+  readonly ledger: StoredLedger;
+  /** Records that settle entities: see group_version.ts. They must be logged before those of the latest handlers. */
+  readonly settling: string[] = [];
+  /** Set once the replica's data have changed by anything but this term's records. No handler may run then. */
+  isOver = false;
+  /** The position that the replica has once all records so far are committed. */
+  position: number;
+  /** How many records the ledger has got, and how many of them are committed. */
+  readonly #ledgerRecords = { applied: 0, committed: 0 };
+  /** With so many committed, the older changes of `rows` are those of the replica; undefined if it has no older ones. */
+  #olderRows: number | undefined;
+  /** The position after the latest rows that a replica has asked for. */
+  #settledAt = 0;
+  readonly #undoes: (() => void)[] = [];
+  readonly #before = { position: 0, applied: 0 };
+
+  constructor(base: KeyedData, term: number) {
+    this.base = base;
+    this.term = term;
+    this.position = base.position;
+    this.entities = new OverlayEntities(base);
+    this.rows = new Rows(base.rows);
+    this.ledger = base.ledger.fork(this.rows, {
+      undo: (act) => this.#undoes.push(act),
+      damaged: (error) => base.damaged(error),
+    });
+  }
+
+  get isBehind(): boolean {
+    return this.base.isBehind;
+  }
+
+  /** Whether the replica has all of its records. */
+  get isCommitted(): boolean {
+    return this.base.position >= this.position;
+  }
+
+  get reads(): number {
+    return this.base.reads;
+  }
+
+  damaged(error: unknown): void {
+    this.base.damaged(error);
+  }
+
+  /** From here to `applyToLedger`: see {@linkcode KeyedData}. */
+  begin(): number {
+    while (this.#undoes.length > 0) this.#undoes.pop();
+    this.#before.position = this.position;
+    this.#before.applied = this.#ledgerRecords.applied;
+    return this.reads;
+  }
+
+  enter(key: string): unknown {
+    const state = this.entities.get(key);
+    if (state !== undefined && this.#mayDiffer(key)) this.#settle(this.entities.replicate(key));
+    this.#undoes.push(this.entities.undoing(key));
+    return state;
+  }
+
+  end(): void {
+    this.base.entities.trim();
+  }
+
+  rollBack(): void {
+    while (this.#undoes.length > 0) this.#undoes.pop()?.();
+    this.position = this.#before.position;
+    this.#ledgerRecords.applied = this.#before.applied;
+    this.end();
+  }
+
+  apply(record: EntityRecord, text: string, initial?: unknown): void {
+    this.entities.apply(record, text, initial);
+    this.position++;
+  }
+
+  applyToLedger(record: LedgerRecord): void {
+    this.ledger.apply(record);
+    this.#ledgerRecords.applied++;
+    this.position++;
+  }
+
+  /** A replica at this position asks for the rows of these entities; without any, no member needs one. */
+  settle(keys: readonly string[], position: number): void {
+    // It has not seen the last ones yet.
+    if (position < this.#settledAt) return;
+    if (keys.length === 0) this.#settle(settledRecord);
+    let length = 0;
+    for (const key of keys) {
+      const record = this.entities.replicate(key);
+      this.#settle(record);
+      if ((length += record?.length ?? 0) > settledLength) break;
+    }
+    this.#settledAt = this.position;
+    this.end();
+  }
+
+  /** Gives the replica a record of this term that is committed. */
+  commit(text: string): void {
+    const { base } = this;
+    if (text === settledRecord) base.settle();
+    else if (!isLedgerRecord(text) || isEntityRow(text)) this.entities.commit(text);
+    else {
+      base.ledger.apply(parseLedgerRecord(text));
+      this.#ledgerRecords.committed++;
+      this.#forgetRows();
+    }
+    base.count(text);
+  }
+
+  /** Ends the term. The replica applies what is still committed of it as it does any other record. */
+  close(): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    this.base.entities.forgetObserver();
+  }
+
+  #mayDiffer(key: string): boolean {
+    const { group, entities } = this.base;
+    if (group === undefined || (group.isSettled && group.unsettled === 0)) return false;
+    if (this.entities.isChanged(key)) return false;
+    return (!group.isSettled && entities.versionOf(key) < group.version) || group.isUnsettled(key);
+  }
+
+  /** It is logged even if the handler throws. */
+  #settle(record: string | undefined): void {
+    if (record === undefined) return;
+    this.settling.push(record);
+    this.position++;
+    this.#before.position++;
+  }
+
+  #forgetRows(): void {
+    const { applied, committed } = this.#ledgerRecords;
+    if (this.#olderRows !== undefined) {
+      if (committed < this.#olderRows) return;
+      this.rows.endFlush();
+    }
+    this.#olderRows = this.rows.count === 0 ? undefined : applied;
+    if (this.#olderRows !== undefined) this.rows.beginFlush();
+  }
+}
+
+/** The data that have the store. */
+export const baseOf = (data: AgentData): KeyedData => data instanceof Overlay ? data.base : data;

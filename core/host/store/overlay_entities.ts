@@ -1,0 +1,150 @@
+// The entities of a replica, with the changes that its group has not committed yet. A box holds each entity once, and
+// applies each record once:
+//
+//   1. At its first record, the state of an entity moves from the replica's cache to here, and is changed here.
+//   2. When a record is committed, the cache gets its text alone.
+//   3. With the last of them, the cache gets the state back.
+//
+// The cache can always make the committed state of its row and its records. It does so if a flush needs the entity
+// meanwhile, or the term ends.
+
+import { firstStringOf } from "../../data/json.ts";
+import type { Entities, EntityRecord } from "../../entities.ts";
+import { assert } from "../../error.ts";
+import { isStoreError } from "../../store.ts";
+import { applyToEntity, deletionOf, formatRow, loadEntity } from "../entity_row.ts";
+import { formatEntityRow, isEntityRow, parseEntityRow } from "../row_records.ts";
+import type { CacheObserver, EntityCache } from "./entity_cache.ts";
+import type { KeyedData } from "./keyed_data.ts";
+
+interface Changed {
+  /** Undefined if the entity does not exist, or is not loaded. */
+  state: unknown;
+  exists: boolean;
+  /** Those that are not committed, oldest first. Never empty between two handlers. Some may be whole rows. */
+  readonly records: string[];
+}
+
+export class OverlayEntities {
+  /** How many entities exist. */
+  size: number;
+  readonly observer: CacheObserver;
+  readonly #base: KeyedData;
+  readonly #cache: EntityCache;
+  readonly #changed = new Map<string, Changed>();
+
+  constructor(base: KeyedData) {
+    this.#base = base;
+    this.#cache = base.entities;
+    this.size = base.entities.size;
+    this.observer = base.entities.observer;
+  }
+
+  get changedStates(): Entities {
+    return new Map(Array.from(this.#changed, ([key, { state }]) => [key, state]));
+  }
+
+  isChanged(key: string): boolean {
+    return this.#changed.has(key);
+  }
+
+  /** See {@linkcode EntityCache.get}. */
+  get(key: string): unknown {
+    const changed = this.#changed.get(key);
+    return changed === undefined
+      ? this.#cache.get(key)
+      : changed.state ??= this.#load(key, changed);
+  }
+
+  has(key: string): boolean {
+    return this.#changed.get(key)?.exists ?? this.#cache.has(key);
+  }
+
+  peek(key: string): unknown {
+    const changed = this.#changed.get(key);
+    return changed === undefined
+      ? this.#cache.peek(key)
+      : changed.state ?? this.#load(key, changed);
+  }
+
+  /** The first row keys of the committed entities. */
+  keys(from: string, limit: number): string[] {
+    return this.#cache.keys(from, limit);
+  }
+
+  /** See {@linkcode EntityCache.apply}. */
+  apply(record: EntityRecord, text: string, initial?: unknown): void {
+    const [key] = record;
+    const before = record.length === 1 ? undefined : this.get(key) ?? initial;
+    const state = applyToEntity(this.#cache.code, before, record);
+    this.#add(key, text, state, state !== undefined);
+  }
+
+  /** Returns what takes back all later changes of an entity. Nothing may be committed before that is called. */
+  undoing(key: string): () => void {
+    const { exists = false, records = [] } = this.#changed.get(key) ?? {};
+    const [{ length }, { size }] = [records, this];
+    return () => {
+      this.size = size;
+      if (length === 0) this.#changed.delete(key);
+      else this.#changed.set(key, { state: undefined, exists, records: records.slice(0, length) });
+      this.#cache.unload(key);
+      this.observer.changed?.(key);
+    };
+  }
+
+  /** The record that gives all replicas the present state of an entity. It must be logged. Undefined if it has no row. */
+  replicate(key: string): string | undefined {
+    if (!this.has(key)) return undefined;
+    let state: unknown;
+    let row: string | undefined;
+    try {
+      state = this.get(key);
+      row = formatRow({ version: this.#cache.code.definition.version, state });
+    } catch (error) {
+      if (isStoreError(error)) throw error;
+      // An entity that cannot be upgraded, or written, goes as it is stored.
+      row = this.isChanged(key) ? undefined : this.#cache.rowOf(key);
+    }
+    const record = row && formatEntityRow(key, row);
+    if (record !== undefined) this.#add(key, record, state, true);
+    return record;
+  }
+
+  /** Gives the cache a record or a row that is committed. */
+  commit(text: string): void {
+    const [key, row] = isEntityRow(text) ? parseEntityRow(text) : [firstStringOf(text)];
+    const changed = this.#changed.get(key);
+    assert(changed?.records.shift() === text, "the records of a term are committed in order");
+    const isLast = changed.records.length === 0;
+    const exists = isLast ? changed.exists : text !== deletionOf(key);
+    if (row === undefined) this.#cache.keep(key, text, exists);
+    else this.#base.put(key, row);
+    if (!exists) this.#base.group?.mark(key, false);
+    if (!isLast) return;
+    this.#changed.delete(key);
+    this.#cache.reload(key, changed.state);
+  }
+
+  #add(key: string, text: string, state: unknown, exists: boolean): void {
+    this.size += Number(exists) - Number(this.has(key));
+    const changed = this.#changed.get(key);
+    if (changed === undefined) {
+      this.#cache.unload(key);
+      this.#changed.set(key, { state, exists, records: [text] });
+    } else {
+      changed.state = state;
+      changed.exists = exists;
+      changed.records.push(text);
+    }
+    this.observer.changed?.(key);
+  }
+
+  #load(key: string, { exists, records }: Changed): unknown {
+    if (!exists) return undefined;
+    const at = records.findLastIndex(isEntityRow);
+    if (at < 0) return this.#cache.peekAfter(key, records);
+    const [, row] = parseEntityRow(records[at] ?? "");
+    return loadEntity(this.#cache.code, key, row, records.slice(at + 1));
+  }
+}

@@ -1,0 +1,54 @@
+// The latest records of an agent, in memory. A copy of its rows needs those since its last chunk: see stream.ts.
+
+/** A reader that falls further behind than this many characters has to begin again. */
+export const pinnedLengthMax = 32 * 1024 * 1024;
+
+/** What a record takes in memory beside its text, in characters. */
+const overhead = 40;
+
+export class RecordLog {
+  /** The position before the first record. */
+  base: number;
+  readonly #keptLength: number;
+  #records: string[] = [];
+  #length = 0;
+  /** The length at which it is cut next. Cutting takes time in proportion to the log, so it is done in batches. */
+  #cutAt = 0;
+  /** For each reader, the position after which it needs the records. */
+  readonly pins = new Map<string, number>();
+
+  /** @param keptLength How many characters stay though no reader needs them. One may come from another replica. */
+  constructor(position: number, keptLength: number) {
+    this.base = position;
+    this.#keptLength = keptLength;
+  }
+
+  get end(): number {
+    return this.base + this.#records.length;
+  }
+
+  add(record: string): void {
+    this.#records.push(record);
+    this.#length += record.length + overhead;
+    if (this.#length > this.#cutAt) this.#cut();
+  }
+
+  /** The record that follows a position; undefined if the log does not have it. */
+  after(position: number): string | undefined {
+    return this.#records[position - this.base];
+  }
+
+  #cut(): void {
+    const pinned = Math.min(...this.pins.values());
+    let count = 0;
+    for (const { length } of this.#records) {
+      if (this.#length <= (this.base + count < pinned ? this.#keptLength : pinnedLengthMax)) break;
+      this.#length -= length + overhead;
+      count++;
+    }
+    if (count > 0) this.#records = this.#records.slice(count);
+    this.base += count;
+    this.#cutAt = 1.25 * this.#length;
+    for (const [reader, position] of this.pins) if (position < this.base) this.pins.delete(reader);
+  }
+}

@@ -1,0 +1,346 @@
+// The store of one replica of an agent with `keyedBy`. The group's own state only counts the committed records, and this
+// applies them. It skips those that it has, so it may be ahead of the log: after a start, or after a copy of another
+// replica's rows. It is never behind a snapshot of its box, and the journal since has all later entries. So a replica may
+// cut its log at any time.
+//
+// A copy goes into a second store, and the first one serves until that is whole.
+
+import { type Data, decodeData, encodeData } from "../../data/data.ts";
+import { digestOf } from "../../data/digest.ts";
+import { fieldsOf } from "../../data/record.ts";
+import type { Entities } from "../../entities.ts";
+import { isStoreError, storeError } from "../../store.ts";
+import { formatRow } from "../entity_row.ts";
+import type { Checkpoint } from "../image.ts";
+import { ledgerOf, ownOf } from "../ledger.ts";
+import { attrsInRecord } from "../recorded_attrs.ts";
+import type { ReceivedChunk } from "./chunk_parts.ts";
+import { blankMeta, KeyedData, type Meta, readMeta } from "./keyed_data.ts";
+import { MapStore } from "./map_store.ts";
+import { flushIfDue, type OpenOptions, requireFit } from "./open.ts";
+import { Overlay } from "./overlay.ts";
+import type { RecordLog } from "./record_log.ts";
+import { parseBookmark } from "./stream.ts";
+
+/** What a store begins with. */
+export interface Beginning {
+  /** The group's version, and the record of its attrs. */
+  readonly version: number;
+  readonly attrs: string;
+  /** What the replica has had in memory, and the records that its code was too old for. */
+  readonly whole?: {
+    readonly stored: Data;
+    readonly version: number;
+    readonly later: readonly string[];
+  };
+  readonly isArriving?: boolean;
+}
+
+const storeKey = Symbol.for("ovid.replicaStore");
+
+/** The store of the replica that has this durable state; undefined unless its agent has `keyedBy`, and its host stores. */
+export const replicaStoreOf = (durable: unknown): ReplicaStore | undefined =>
+  Reflect.get(fieldsOf(durable), storeKey);
+
+/** @internal */
+export class ReplicaStore {
+  data: KeyedData;
+  /** The copy that is to replace them. */
+  incoming: KeyedData | undefined;
+  /** Is told when one of the two has been replaced. */
+  #onChange: () => void = () => {};
+  /** Whether its box reads its journal. No driver flushes then. */
+  #isOpening = true;
+  #options: OpenOptions;
+  #overlay: Overlay | undefined;
+
+  /** @param checkpoint What the snapshot of its box says, if anything. A store that cannot be opened counts as damaged. */
+  constructor(options: OpenOptions, checkpoint: Checkpoint | undefined) {
+    this.#options = options;
+    const copy = checkpoint?.incoming === undefined ? undefined : this.#open(checkpoint.incoming);
+    const usable = copy?.isStopped ? undefined : copy;
+    if (usable?.bookmark !== undefined) this.incoming = usable;
+    if (usable !== undefined && usable !== this.incoming) this.data = usable;
+    else {this.data = checkpoint === undefined
+        ? this.#create(blankMeta(1))
+        : this.#open(checkpoint.name);}
+  }
+
+  /** Lets {@linkcode replicaStoreOf} find it. No snapshot has it. */
+  attachTo(durable: unknown): void {
+    Object.defineProperty(durable, storeKey, { value: this, configurable: true });
+  }
+
+  get all(): KeyedData[] {
+    return this.incoming === undefined ? [this.data] : [this.data, this.incoming];
+  }
+
+  /** How many records it has got. Data that are stopped have not applied all of them. */
+  get position(): number {
+    return this.#log.end;
+  }
+
+  /** Whether the code of this box can run on the data. */
+  get canServe(): boolean {
+    return !this.data.isStopped &&
+      this.data.versions.newest <= this.#options.code.definition.version;
+  }
+
+  /** What a snapshot has of it; undefined if it was never used. */
+  capture(): Checkpoint | undefined {
+    const { data, incoming } = this;
+    if (data.isBlank && incoming === undefined) return undefined;
+    for (const each of this.all) {
+      if (!each.isNamed) each.touch();
+      each.isNamed = true;
+    }
+    return {
+      name: data.store.name,
+      ...incoming && { incoming: incoming.store.name },
+      position: data.position,
+    };
+  }
+
+  /**
+   * The journal has been read, or the agent has other code.
+   *
+   * @throws {Error} if the code can read none of the first entities.
+   */
+  requireFit({ definition, quick } = this.#options.code): void {
+    const { data } = this;
+    if (data.isStopped || data.isArriving || data.versions.newest > definition.version) return;
+    this.reading(() => requireFit(data, { ...data.entities.code, definition, quick }, "any"));
+  }
+
+  /** Its replica starts, or starts again with other code. */
+  start(options: OpenOptions, onChange: () => void): void {
+    this.#isOpening = false;
+    this.#onChange = onChange;
+    onChange();
+    if (options.code.definition === this.#options.code.definition) return;
+    this.endTerm();
+    this.#options = options;
+    for (const data of this.all) if (!data.isStopped) data.recode(this.#codeFor(data.attrs));
+  }
+
+  /** Returns undefined if `read` finds the store damaged. The data go on, since reading changes nothing. */
+  reading<T>(read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      if (!isStoreError(error)) throw error;
+      this.data.damaged(error);
+    }
+  }
+
+  /** Begins a term in which the agent runs on this box. */
+  beginTerm(term: number): Overlay {
+    this.endTerm();
+    return this.#overlay = new Overlay(this.data, term);
+  }
+
+  endTerm(): void {
+    this.#overlay?.close();
+    this.#overlay = undefined;
+  }
+
+  /** Replaces all data. That counts as the record after the position `after`. */
+  begin(after: number, { version, attrs, whole, isArriving = false }: Beginning): void {
+    if (after < this.position) return;
+    const data = this.#create({ ...blankMeta(version), attrs, isArriving });
+    if (whole !== undefined) this.#import(data, whole);
+    data.restartLog(data.position = after + 1);
+    data.touch();
+    this.#replace(data);
+  }
+
+  /**
+   * Applies the committed records that follow the position `after`.
+   *
+   * @param term In which they were appended, if by the agent itself.
+   * @throws {Error} if the code refuses one.
+   */
+  apply(after: number, records: readonly string[], term?: number): void {
+    const { data } = this;
+    if (after > this.position) {
+      const why =
+        `it has the agent's first ${data.position} records, and its log goes on after ${after}`;
+      if (!data.isStopped) data.stop(storeError(data.store.name, why));
+      data.restartLog(after);
+    }
+    const first = this.position - after;
+    if (
+      data.isStopped || this.#overlay?.isOver ||
+      (first < records.length && term !== this.#overlay?.term)
+    ) this.endTerm();
+    if (first >= records.length) return;
+    const fresh = first === 0 ? records : records.slice(first);
+    for (const record of fresh) this.#log.add(record);
+    this.#change(data, fresh, this.#overlay);
+    if (data.isStopped) this.endTerm();
+  }
+
+  /**
+   * Begins a digest of the data as they are now: see {@linkcode EntityCache.beginAudit}. It ends with null if they cannot be
+   * compared with those of other replicas.
+   */
+  beginAudit(): Generator<number, number | null> {
+    const { data, data: { entities, ledger: { queues } } } = this;
+    const isComparable = !data.isStopped && data.group?.unsettled === 0;
+    return this.#audit(
+      data,
+      isComparable ? entities.beginAudit() : undefined,
+      digestOf([entities.size, queues]),
+    );
+  }
+
+  *#audit(
+    data: KeyedData,
+    work: Generator<number, number> | undefined,
+    rest: number,
+  ): Generator<number, number | null> {
+    while (data === this.data && !data.isStopped) {
+      const next = this.reading(() => work?.next());
+      if (next === undefined) break;
+      if (next.done) return (next.value + rest) >>> 0;
+      yield next.value;
+    }
+    return null;
+  }
+
+  /** The first line of a copy: all that has no rows, or whose rows have a limit. */
+  get head(): string {
+    const { data, data: { ledger: { ledger, generations } } } = this;
+    return encodeData({ ...data.summary, ledger, generations });
+  }
+
+  /** Adds a chunk to the copy. Without a copy, it must be the first one. */
+  takeChunk({ records, bookmark }: ReceivedChunk): void {
+    const data = this.incoming ?? this.#beginCopy(records.shift() ?? "");
+    this.#change(data, records);
+    data.bookmark = bookmark;
+    data.position = parseBookmark(bookmark).position;
+    data.touch();
+    if (data.isStopped) this.dropCopy();
+  }
+
+  /** Lets a copy that has all rows replace the data, unless it lacks records that are gone here. Returns whether it has. */
+  installCopy(): boolean {
+    const [data, log] = [this.incoming, this.#log];
+    if (data === undefined || data.position < log.base) return false;
+    const { position } = data;
+    data.bookmark = undefined;
+    data.snapshot = "wanted";
+    data.restartLog(position);
+    this.#replace(data);
+    this.apply(
+      position,
+      Array.from({ length: log.end - position }, (_, at) => log.after(position + at) ?? ""),
+    );
+    return true;
+  }
+
+  dropCopy(): void {
+    this.incoming = undefined;
+    this.#onChange();
+  }
+
+  get #log(): RecordLog {
+    return this.data.keepLog();
+  }
+
+  #replace(data: KeyedData): void {
+    this.endTerm();
+    data.entities.lengthMax = this.data.entities.lengthMax;
+    this.data = data;
+    this.dropCopy();
+  }
+
+  /** A change that meets damage is half done, so the data stop. */
+  #change(data: KeyedData, records: readonly string[], overlay?: Overlay): void {
+    if (data.isStopped) return;
+    const present = { given: this.#options.given, read: this.#options.code.attrs };
+    const { damages } = data;
+    try {
+      for (const record of records) {
+        if (overlay === undefined) data.replay(record, present);
+        else overlay.commit(record);
+      }
+      data.entities.trim();
+      if (data.damages > damages) data.stop(data.damage);
+      else if (this.#isOpening) flushIfDue(data);
+    } catch (error) {
+      if (!isStoreError(error)) throw error;
+      data.stop(error);
+    }
+  }
+
+  #beginCopy(head: string): KeyedData {
+    const { ledger, group, versions, ...meta } = decodeData(head) as unknown as Meta;
+    const { version = 1, isSettled = true } = group ?? {};
+    const data = this.incoming = this.#create({
+      ...blankMeta(version),
+      ...meta,
+      entities: 0,
+      versions: { oldest: versions.oldest, newest: version, sweptTo: "" },
+      group: { version, isSettled, unsettled: 0 },
+    });
+    if (ledger !== undefined) data.ledger.import(ledger);
+    // Only a store that a snapshot names outlasts a crash.
+    data.snapshot = "wanted";
+    this.#onChange();
+    return data;
+  }
+
+  #import(data: KeyedData, { stored, version, later }: NonNullable<Beginning["whole"]>): void {
+    const own = this.#options.code.definition.version;
+    const isUnsettled = own !== data.group?.version;
+    for (const [key, state] of (ownOf(stored) ?? []) as Entities) {
+      if (version === own && !isUnsettled) data.entities.import(key, state);
+      else data.put(key, formatRow({ version, state }));
+      data.group?.mark(key, isUnsettled);
+    }
+    const ledger = ledgerOf(stored);
+    if (ledger !== undefined) data.ledger.import(ledger);
+    this.#change(data, later);
+    data.isImported = true;
+  }
+
+  #codeFor(record: string | undefined): OpenOptions["code"] {
+    const { code, given } = this.#options;
+    return { ...code, attrs: attrsInRecord(code.definition, record, given, code.attrs) };
+  }
+
+  #create(meta: Meta): KeyedData {
+    const { stores, agent } = this.#options;
+    const data = new KeyedData(
+      stores.create(agent),
+      meta,
+      this.#codeFor(meta.attrs),
+      this.#options,
+    );
+    data.isNamed = false;
+    return data;
+  }
+
+  #open(name: string): KeyedData {
+    const { stores, code } = this.#options;
+    try {
+      const store = stores.open(name);
+      const meta = readMeta(store, name);
+      const data = new KeyedData(store, meta, this.#codeFor(meta.attrs), this.#options);
+      const [{ newest }, { version }] = [meta.versions, code.definition];
+      // Its box has gone back to the old code before the group has raised its version.
+      if (newest > version) {
+        data.stop(storeError(name, `it has entities of version ${newest}, expected ${version}`));
+      }
+      return data;
+    } catch (error) {
+      if (!isStoreError(error)) throw error;
+      // It keeps its name, and so its file, until a copy has replaced it.
+      const data = new KeyedData(new MapStore(name), blankMeta(1), code, this.#options);
+      data.stop(error);
+      return data;
+    }
+  }
+}
