@@ -85,6 +85,7 @@ export function takeAudit(step: Step, call: AuditCall | undefined): void {
 export function reportStamp(step: Step): { readonly report?: Report } {
   const { audit: { own, wasAsked }, durable } = step.state;
   let report = codeReport(step);
+  if (step.store?.position) report = { ...report, records: step.store.position };
   const isRestarted = !wasAsked && durable.starts > 1 && !step.consensus.isBehind(step);
   if (isRestarted) report = { ...report, restarted: true };
   else if (typeof own?.sum === "number" && !own.isKnown) {
@@ -98,6 +99,9 @@ export function reportStamp(step: Step): { readonly report?: Report } {
 export function takeReport(step: Step, report: Report | undefined): void {
   const { state: { audit }, ctx } = step;
   takeCodeReport(step, report);
+  if (report?.records !== undefined) {
+    step.store?.data.log?.pins.set(`member ${ctx.from}`, report.records);
+  }
   if (report?.digest !== undefined) takeSum(step, ctx.from, report.digest);
   if (report?.restarted !== true) return;
   // It has executed its log again, perhaps with other code.

@@ -33,6 +33,9 @@ const waitMs = { least: 200, most: 3200 };
 /** How soon it asks again if its store is behind, or a source could not go on. */
 const pauseMs = 20;
 
+/** How often in a row the store of a copy may refuse a transaction, as on a full disk. */
+const refusalsMax = 10;
+
 /** How often it notes its progress. */
 const progressMs = 5000;
 
@@ -94,6 +97,11 @@ export function beginCopy(
 export function onCopyTimer(step: Step, store: ReplicaStore): void {
   const { copying } = upkeepOf(step);
   if (copying === undefined) return;
+  if ((store.incoming?.refusals ?? 0) >= refusalsMax) {
+    // No snapshot of the box could end before it has room.
+    store.incoming?.stop(store.incoming.refusal);
+    store.dropCopy();
+  }
   if (copying.isAsking) {
     // The members may have changed.
     if (copying.why !== "differs") {
@@ -133,7 +141,8 @@ export function onGetRows(step: Step, message: GroupMessage<"getRows">): void {
   // With rows that were upgraded ahead of the group, a box with the group's code could no longer run the agent.
   const isAhead = versions.newest > Math.max(message.version, group?.version ?? 1);
   if (isAhead && consensus.follows(step)) return;
-  const { readers } = upkeepOf(step);
+  const { readers, copying } = upkeepOf(step);
+  if (copying?.why === "differs") return;
   const sender = readers.getOrInsertComputed(ctx.from, () => new ChunkSender());
   ctx.setTimer("store", readerMs, "readers");
   const name = `${ctx.self} ${state.durable.starts} ${message.id} ${store.position}`;
@@ -223,7 +232,7 @@ function takeChunk(
 
 /** A source lacks the records since the bookmark. Unless another one has them, the copy begins again. */
 function onRefusal(step: Step, store: ReplicaStore, copying: Copying): void {
-  if (copying.needsRows && ++copying.refusals <= copying.sources.length) {
+  if (++copying.refusals < copying.sources.length + Number(copying.needsRows)) {
     return askNextSource(step, copying);
   }
   Object.assign(copying, { needsRows: true, refusals: 0 });

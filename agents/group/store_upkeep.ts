@@ -14,6 +14,9 @@ import { upkeepOf } from "./store_state.ts";
 /** How often a replica names its unsettled entities, and how often it says that none is left. */
 const settleMs = { some: 20, none: 250 };
 
+/** How soon a snapshot that has failed is tried again, if a copy waits for it. */
+const snapshotMs = 2000;
+
 const keysAtOnce = 128;
 
 /** Runs after each handler. */
@@ -29,6 +32,8 @@ export function keepUpStore(step: Step): void {
   if (upkeep.copying === undefined && (damage ?? store.incoming) !== undefined) {
     beginCopy(step, damage === undefined ? "behind" : "damaged", sourcesOf(step));
   }
+  if (store.data.snapshot === "failed") setTimer(step, "snapshot", snapshotMs);
+  if (!store.canServe && hasRowsAhead(step, store)) beginCopy(step, "damaged", sourcesOf(step));
   if (group === undefined || !hasGroupsCode(step, store)) return;
   if (!group.isSettled) upkeep.hasUpgraded = true;
   if (group.unsettled > 0) setTimer(step, "settle", settleMs.some);
@@ -36,10 +41,17 @@ export function keepUpStore(step: Step): void {
   if (sweepOf(step, store).hasMore) setTimer(step, "sweep", 0);
 }
 
+/** Whether it has copied rows of newer code than the group's, for want of others, and could have others now. */
+function hasRowsAhead(step: Step, { data }: ReplicaStore): boolean {
+  const { consensus, machine } = step;
+  return upkeepOf(step).copying === undefined && data.group?.version === (machine.version ?? 1) &&
+    consensus.follows(step) && !consensus.isBehind(step);
+}
+
 const hasGroupsCode = ({ machine }: Step, { canServe, data }: ReplicaStore): boolean =>
   canServe && !data.isArriving && data.group?.version === (machine.version ?? 1);
 
-function setTimer(step: Step, key: "settle" | "sweep", ms: number): void {
+function setTimer(step: Step, key: "settle" | "sweep" | "snapshot", ms: number): void {
   const { timers } = upkeepOf(step);
   if (!timers.has(key)) step.ctx.setTimer("store", ms, key);
   timers.add(key);
@@ -51,6 +63,7 @@ export function onStoreTimer(step: Step, key = ""): void {
   if (key === "copy") return onCopyTimer(step, store);
   if (key === "readers") return forgetReaders(step, store);
   upkeepOf(step).timers.delete(key);
+  if (key === "snapshot") return void (store.data.snapshot = "wanted");
   if (!hasGroupsCode(step, store)) return;
   if (key === "settle") return store.reading(() => nameUnsettled(step, store));
   const sweep = sweepOf(step, store);
@@ -96,13 +109,17 @@ export function onUnsettled(step: Step, message: GroupMessage<"unsettled">): voi
   if (keys.length > 0 || isOver) ctx.sendTo(follower.agent, message);
 }
 
+const noSnapshot =
+  "Its copy of the entities counts only after a snapshot, and the box cannot write one. Its log says why";
+
 /** What `ovid status` shows of the store. */
 export function storeStatus(step: Step): AgentStatus {
   const { store } = step;
   if (store === undefined) return {};
   const { damage, refusal, group, sweep } = store.data;
   const { copying } = upkeepOf(step);
-  const fault = damage ?? refusal ?? store.incoming?.refusal;
+  const fault = damage ?? refusal ?? store.incoming?.refusal ??
+    (store.data.snapshot === "failed" ? noSnapshot : undefined);
   const copied = `${store.incoming?.entities.size ?? 0} of ${copying?.entities}`;
   return {
     ...fault !== undefined && { [storeFaultField]: fault },

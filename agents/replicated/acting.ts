@@ -14,6 +14,7 @@ import { internalsOf, passTo } from "../../core/host/context.ts";
 import type { Batch, Fault } from "../../core/envelope.ts";
 import { isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
+import { waitingMailMax } from "../../core/host/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { doorOn } from "../../core/parts.ts";
 import { jsonLength, lengths, listedLength } from "../../core/data/lengths.ts";
@@ -39,6 +40,8 @@ export const lookMs = 40;
 /** How soon it looks again whether the store has caught up. */
 export const behindMs = 5;
 
+const resumedAtOnce = 128;
+
 /** How many doors are remembered. */
 const doorsMax = 10_000;
 
@@ -48,7 +51,30 @@ export function takeMail(step: ActorStep, mail: Mail): void {
   if (state.status !== "acting") return sendBack(mail, ctx);
   const { door, from } = mail;
   if (state.way?.agent !== from || state.way.door !== door) learnWay(step, from, door);
-  stepAgent(step, mail);
+  if (state.waiting === undefined && !state.overlay?.isBehind) return stepAgent(step, mail);
+  if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
+  if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
+}
+
+/** Lets the agent take some of the mail that has waited for the store. */
+export function resumeMail(step: ActorStep): void {
+  const { state, ctx } = step;
+  for (
+    let count = 0;
+    count < resumedAtOnce && state.status === "acting" && !state.overlay?.isBehind;
+    count++
+  ) {
+    const mail = state.waiting?.shift();
+    if (mail === undefined) return state.waiting = undefined;
+    stepAgent(step, mail);
+  }
+  if (state.status === "acting") ctx.setTimer("resume", state.overlay?.isBehind ? behindMs : 0);
+}
+
+/** Returns that mail, after all that the agent has taken. */
+export function returnWaiting({ state, ctx }: ActorStep): void {
+  for (const mail of state.waiting ?? []) sendBack(mail, ctx);
+  if (state.waiting !== undefined) state.waiting = undefined;
 }
 
 /** A client gets its mail through the door that it has used last. */
@@ -311,9 +337,11 @@ export function resign(step: ActorStep): void {
 }
 
 /** Returns the mail of steps that the group was not asked to commit, so that another actor gets it. */
-export function giveBack({ state, ctx }: ActorStep): void {
+export function giveBack(step: ActorStep): void {
+  const { state, ctx } = step;
   assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
   for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
+  returnWaiting(step);
 }
 
 function sendBack({ door, from, message, number, term }: Mail, ctx: ActorContext): void {

@@ -14,6 +14,7 @@ import {
   onGatheringEnd,
   onUnsettled,
   resign,
+  resumeMail,
   stepAgent,
   takeMail,
 } from "./acting.ts";
@@ -95,8 +96,9 @@ export function actorOf(
         followReplica(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
-      wake: (state: Actor, ctx) =>
-        (state.status === "arriving" ? commitPieces : stepAgent)(stepOf(state, ctx)),
+      wake: (state: Actor, ctx) => stepAgent(stepOf(state, ctx)),
+      resume: (state: Actor, ctx) =>
+        (state.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
       commit: (state: Actor, ctx) => onGatheringEnd(stepOf(state, ctx)),
       prepare: (state: Actor, ctx) => prepareMore(state, ctx),
       pull: (state: Actor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),

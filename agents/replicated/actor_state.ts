@@ -105,6 +105,8 @@ export interface Actor {
   /** The subscribers of the agent. They outlast a host if no other actor has run the agent since, as after a fault. */
   readonly audiences: Map<AgentId, Audience>;
   held: Held[];
+  /** The mail that waits while the store is behind, oldest first. */
+  waiting?: Mail[] | undefined;
   /** Whether the held steps wait for more mail, which the box is about to deliver. */
   gathers: boolean;
   /** The steps that the group is asked to commit, and by which request. This actor may have resigned meanwhile. */
@@ -157,7 +159,7 @@ export const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
 
 const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol, ...handoverProtocol };
 
-const timers = ["look", "wake", "commit", "prepare", "pull"] as const;
+const timers = ["look", "wake", "resume", "commit", "prepare", "pull"] as const;
 
 export const parts = { attrs, protocol, timers } as const;
 

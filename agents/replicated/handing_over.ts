@@ -16,7 +16,7 @@ import { readJson } from "../../core/data/json.ts";
 import { isLedgerRecord } from "../../core/host/ledger.ts";
 import { readRecord } from "../../core/host/stored_state.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
-import { behindMs, commitHeld, hasData, resign } from "./acting.ts";
+import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./acting.ts";
 import {
   type ActorStep,
   type Arrived,
@@ -59,6 +59,7 @@ export function followHandover(step: ActorStep): void {
     const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
     if (!closes) return reportTask(ctx, grid);
     state.status = "closing";
+    returnWaiting(step);
     return commitHeld(step);
   }
   const intakeStep = intakeStepOf(step);
@@ -185,7 +186,7 @@ export function commitPieces(step: ActorStep): void {
   const { waiting, committing } = arriving;
   if (waiting.length === 0) return;
   const isRows = typeof waiting[0]?.content === "string";
-  if (isRows && storeOf(step)?.data.isBehind) return step.ctx.setTimer("wake", behindMs);
+  if (isRows && storeOf(step)?.data.isBehind) return step.ctx.setTimer("resume", behindMs);
   let room = isRows ? stepLengthMax : lengths.operation / 2;
   const fits = ({ content }: Arrived) =>
     (typeof content === "string") === isRows && (room -= jsonLength(content) + 1) >= 0;

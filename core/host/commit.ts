@@ -183,7 +183,7 @@ export class CommitPath {
   /** A snapshot has replaced the journal before it, or has failed. */
   compacted(isDone: boolean): void {
     this.#compacting = false;
-    this.#noteSnapshot("begun", "none");
+    this.#noteSnapshot("begun", isDone ? "none" : "failed");
     this.#retryBytes = isDone ? 0 : Math.max(1, 2 * this.#duties.journal.bytesSinceSnapshot);
     this.#goOn();
   }
@@ -279,7 +279,7 @@ export class CommitPath {
     }
   }
 
-  #noteSnapshot(before: "wanted" | "begun", after: "begun" | "none"): void {
+  #noteSnapshot(before: "wanted" | "begun", after: "begun" | "none" | "failed"): void {
     for (const data of this.#duties.flushing?.stored().keys() ?? none) {
       if (data.snapshot === before) data.snapshot = after;
     }

@@ -239,10 +239,11 @@ export class AgentInstance {
     }
     const options = replicaOptionsOf(this, storage);
     const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
+    // First, since a replay would leave rows of this code in the store.
+    store?.requireFit(options?.code);
     const isPlain = store === undefined && checkpointOf(image) === undefined;
     const read = isPlain ? image : yield* withReplicaStore(image, this, store);
     const stored = yield* replay(definition, quick, read, attrs, entry.attrs);
-    store?.requireFit(options?.code);
     return { image, stored };
   }
 

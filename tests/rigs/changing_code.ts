@@ -25,7 +25,12 @@ export class ChangingCode {
   readonly #install: (code: AgentDefinition) => void;
   readonly #statuses = new Map<string, AgentStatus>();
 
-  constructor(agents: object, code: AgentDefinition, types: { asks: string[]; answers: string[] }) {
+  constructor(
+    agents: object,
+    code: AgentDefinition,
+    types: { asks: string[]; answers: string[] },
+    seed = 1n,
+  ) {
     const all = { ...agents, ann: { type: "asker", box: "127.0.0.1:4" } };
     const { grid, problems } = parseGrid(JSON.stringify({ agents: all }), "grid.json");
     assert(grid !== undefined, JSON.stringify(problems));
@@ -45,7 +50,7 @@ export class ChangingCode {
       grid: first,
       laterGrid: grid,
       definitions,
-      seed: 1n,
+      seed,
       allowFaults: true,
     });
     this.world.observe((event) => event.kind === "note" && void this.notes.push(event.note));
@@ -95,11 +100,11 @@ export class ChangingCode {
   }
 
   /** Starts a box with some code, after a crash if it runs, and lets it catch up. */
-  start(box: string, code: AgentDefinition): void {
+  start(box: string, code: AgentDefinition, ms = 1000): void {
     if (this.world.isUp(box)) this.world.crash(box);
     this.#install(code);
     this.world.start(box);
-    this.world.runFor(1000);
+    this.world.runFor(ms);
   }
 
   /** Sends a message once, and returns the answer. */

@@ -5,6 +5,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { defineAgent } from "ovid";
 import { defineInvariant } from "ovid/sim";
 import { z } from "zod";
+import { vrClient } from "../../agents/group/client.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import type { StoreRules } from "../../core/host/store/rules.ts";
@@ -12,6 +14,7 @@ import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
+import { keyAfter } from "../../core/store.ts";
 
 const till = defineAgent({
   type: "till",
@@ -45,9 +48,16 @@ const once = defineInvariant({
   },
 });
 
+const oneBox = { box: "127.0.0.1:1" };
+const threeBoxes = { boxes: ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] };
+
 /** The first of these seeds that fails, with its failure. */
-function firstCaught(storeRules: Partial<StoreRules>, seeds: Iterable<bigint>) {
-  const { grid } = parseGrid(JSON.stringify({ it: { type: "./it.ts", box: "127.0.0.1:1" } }), "");
+function firstCaught(
+  storeRules: Partial<StoreRules>,
+  seeds: Iterable<bigint>,
+  home: object = oneBox,
+) {
+  const { grid } = parseGrid(JSON.stringify({ it: { type: "./it.ts", ...home } }), "");
   assert(grid !== undefined);
   const messages = [{
     message: { type: "bill", key: "{key}", bill: "{value}" },
@@ -56,8 +66,10 @@ function firstCaught(storeRules: Partial<StoreRules>, seeds: Iterable<bigint>) {
   const scenario = gridScenario({
     name: "till",
     grid,
-    definitions: new Map([["./it.ts", till]]),
-    simulation: simulationSchema.parse({ workload: { type: "mail", to: "it", messages } }),
+    definitions: withParts(new Map([["./it.ts", till], ["vr_client", vrClient]]), grid),
+    simulation: simulationSchema.parse({
+      workload: { type: "mail", to: "it", messages, ...home !== oneBox && { keys: [5, 30] } },
+    }),
     invariants: [{ name: "once", invariant: once }],
   });
   for (const seed of seeds) {
@@ -66,11 +78,14 @@ function firstCaught(storeRules: Partial<StoreRules>, seeds: Iterable<bigint>) {
   }
 }
 
+const differs = /differs from|different states|have the receipts/;
+
 const canaries: readonly [
   what: string,
   rules: Partial<StoreRules>,
   failure: RegExp,
   seed: number,
+  home?: object,
 ][] = [
   ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 17],
   [
@@ -83,18 +98,33 @@ const canaries: readonly [
     25,
   ],
   ["a changed entity evicted", { mayForget: () => true }, /have the receipts/, 2],
+  [
+    "a record applied again after a scan",
+    { positionAfterScan: (before) => before },
+    differs,
+    6,
+    threeBoxes,
+  ],
+  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 3, threeBoxes],
+  ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 3, threeBoxes],
 ];
 
-for (const [what, rules, failure, recorded] of canaries) {
+for (const [what, rules, failure, recorded, home] of canaries) {
   Deno.test(`canary: ${what} is noticed within 200 seeds`, () => {
-    const caught = firstCaught(rules, canarySeeds(recorded, 200));
+    const caught = firstCaught(rules, canarySeeds(recorded, 200), home);
     assert(caught !== undefined, "nothing was noticed");
     assertMatch(caught.failure, failure);
-    assertEquals(firstCaught({}, [caught.seed]), undefined);
+    assertEquals(firstCaught({}, [caught.seed], home), undefined);
   });
 }
 
 Deno.test("with the rules as they are, no seed loses or doubles a bill", () => {
   const seeds = Array.from({ length: searchSize(10, 2000) }, (_, index) => BigInt(index + 1));
   assertEquals(firstCaught({}, seeds), undefined);
+  for (const consensus of ["vr", "paxos"]) {
+    assertEquals(
+      firstCaught({}, seeds.slice(0, seeds.length / 2), { ...threeBoxes, consensus }),
+      undefined,
+    );
+  }
 });

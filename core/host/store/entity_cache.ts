@@ -4,7 +4,7 @@
 import { digestOf } from "../../data/digest.ts";
 import type { Entities } from "../../entities.ts";
 import { messageOf } from "../../error.ts";
-import { isStoreError, keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
 import {
   applyToEntity,
   digestOfRow,
@@ -21,6 +21,9 @@ import { SortedMap } from "./sorted_map.ts";
 
 /** What an entity takes in memory beside its text, in characters. */
 const overhead = 200;
+
+/** The row of an entity that was damaged, and has missed records since. */
+const lostRow = '{"lost":true}';
 
 interface Entry {
   readonly key: string;
@@ -43,6 +46,8 @@ interface Entry {
 
 export interface CacheOptions {
   readonly rows: Rows;
+  /** That of the store. */
+  readonly name: string;
   /** How many entities it may have. */
   readonly entitiesMax: number;
   readonly rules: StoreRules;
@@ -196,6 +201,14 @@ export class EntityCache {
   /** Takes an object with the state that an entity has after all of its records. */
   reload(key: string, state: unknown): void {
     this.#use(key).state = state;
+  }
+
+  /** Makes sure that the row of an entity is never read again, unless the cache depends on it. Returns whether it has. */
+  lose(key: string): boolean {
+    const rowKey = rowKeyOf(key);
+    if (this.#find(key, rowKey) !== undefined) return false;
+    this.#rows.set("entity", rowKey, lostRow);
+    return true;
   }
 
   forgetObserver(): void {
@@ -370,7 +383,12 @@ export class EntityCache {
   }
 
   #rowOf(rowKey: string): string | undefined {
-    return this.#rows.get("entity", rowKey);
+    const row = this.#rows.get("entity", rowKey);
+    if (row !== lostRow) return row;
+    throw storeError(
+      this.#options.name,
+      `the row ${JSON.stringify(rowKey)} of table entity was damaged`,
+    );
   }
 
   #add(entry: Entry, text: string, exists: boolean): void {

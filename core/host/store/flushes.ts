@@ -176,7 +176,7 @@ export class Flushes {
 
   #write(data: KeyedData, flush: Flush, transactions: readonly (readonly Change[])[]): void {
     const [first, ...rest] = transactions;
-    if (first === undefined) return this.#end(data, flush);
+    if (first === undefined || data.isStopped) return this.#end(data, flush);
     this.#duties.write(data.store, first, (why) => {
       if (why instanceof Error) return this.#fail(data, flush, why);
       if (why !== undefined && why !== data.refusal) {

@@ -44,6 +44,7 @@ export interface Meta extends LedgerSummary {
   /** Only in the store of a replica. */
   readonly group?: GroupSummary;
   readonly bookmark?: string;
+  readonly damage?: string | undefined;
 }
 
 /** That of a replica's store which has nothing, in a group with this version. */
@@ -130,7 +131,7 @@ export class KeyedData {
   /** Set while they are a copy of another replica's, and are not whole. */
   bookmark: string | undefined;
   /** Whether they have changes that the journal lacks, and so need a snapshot. */
-  snapshot: "none" | "wanted" | "begun" = "none";
+  snapshot: "none" | "wanted" | "begun" | "failed" = "none";
   /** How far the upgrade of all entities is. */
   sweep:
     | { readonly isUpgrading: boolean; readonly count: number; readonly failures: number }
@@ -142,7 +143,7 @@ export class KeyedData {
   /** How many flushes have begun, and how many the store has. */
   begun = 0;
   flushed = 0;
-  /** The latest damage that was found in the store, and how often any was. */
+  /** The latest damage that was found in the store, and how often any has cut some work short. */
   damage: string | undefined;
   damages = 0;
   /** Set if the data of a replica cannot follow its log. Nothing is written any more, and a copy must replace them. */
@@ -170,6 +171,7 @@ export class KeyedData {
     const hasDigests = this.group !== undefined;
     this.entities = new EntityCache(code, {
       rows,
+      name: store.name,
       rules,
       entitiesMax: limits.entities,
       hasDigests,
@@ -186,6 +188,7 @@ export class KeyedData {
     this.isArriving = meta?.isArriving ?? false;
     this.sources = { ...meta?.sources };
     this.bookmark = meta?.bookmark;
+    this.damage = meta?.damage;
     this.isNamed = meta !== undefined;
     this.#raiseVersion();
   }
@@ -282,8 +285,15 @@ export class KeyedData {
   replay(text: string, present: { readonly given: unknown; readonly read: unknown }): void {
     const { entities } = this;
     const { definition, quick } = entities.code;
-    if (!isLedgerRecord(text)) this.#replayToEntity(text);
-    else if (isAttrsRecord(text)) {
+    if (!isLedgerRecord(text)) {
+      try {
+        this.#replayToEntity(text);
+      } catch (error) {
+        // A replica goes on with its other entities. Another one may need them for its own repair.
+        if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
+        this.damage = messageOf(error);
+      }
+    } else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);
       if (text !== this.attrs) entities.recode({ definition, quick, attrs });
       this.attrs = text;
@@ -303,10 +313,11 @@ export class KeyedData {
     else {
       const record = readRecord(definition, quick, readJson(text)) as EntityRecord;
       const [key] = record;
-      if (record.length === 1 || this.#canLoad(key)) entities.apply(record, text);
+      const isApplied = record.length === 1 || this.#canLoad(key);
+      if (isApplied) entities.apply(record, text);
       else entities.keep(key, text);
       if (record.length === 1) group?.mark(key, false);
-      else if (group !== undefined && group.version !== definition.version) {
+      else if (group !== undefined && (group.version !== definition.version || !isApplied)) {
         group.mark(key, true);
         this.#noteVersion(definition.version);
       }
@@ -421,6 +432,7 @@ export class KeyedData {
       isArriving,
       ...isArriving && { sources },
       ...group && { group: group.summary },
+      ...group && this.damage !== undefined && { damage: this.damage },
       ...bookmark !== undefined && { bookmark },
     };
   }

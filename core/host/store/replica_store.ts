@@ -102,7 +102,7 @@ export class ReplicaStore {
   }
 
   /**
-   * The journal has been read, or the agent has other code.
+   * Tries some code on the entities, and changes nothing.
    *
    * @throws {Error} if the code can read none of the first entities.
    */
@@ -186,7 +186,7 @@ export class ReplicaStore {
    */
   beginAudit(): Generator<number, number | null> {
     const { data, data: { entities, ledger: { queues } } } = this;
-    const isComparable = !data.isStopped && data.group?.unsettled === 0;
+    const isComparable = data.damage === undefined && data.group?.unsettled === 0;
     return this.#audit(
       data,
       isComparable ? entities.beginAudit() : undefined,
@@ -211,7 +211,7 @@ export class ReplicaStore {
   /** The first line of a copy: all that has no rows, or whose rows have a limit. */
   get head(): string {
     const { data, data: { ledger: { ledger, generations } } } = this;
-    return encodeData({ ...data.summary, ledger, generations });
+    return encodeData({ ...data.summary, damage: undefined, ledger, generations });
   }
 
   /** Adds a chunk to the copy. Without a copy, it must be the first one. */
@@ -221,7 +221,7 @@ export class ReplicaStore {
     data.bookmark = bookmark;
     data.position = parseBookmark(bookmark).position;
     data.touch();
-    if (data.isStopped) this.dropCopy();
+    if (data.damage !== undefined) this.dropCopy();
   }
 
   /** Lets a copy that has all rows replace the data, unless it lacks records that are gone here. Returns whether it has. */

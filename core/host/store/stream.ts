@@ -8,7 +8,7 @@
 // and its latest records. A copy therefore goes on after a crash of the target, or with another replica as its source.
 
 import { firstStringOf, readJson } from "../../data/json.ts";
-import { keyAfter, rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
+import { isStoreError, keyAfter, rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
 import { isLedgerRecord } from "../ledger.ts";
 import { isAttrsRecord } from "../recorded_attrs.ts";
 import { formatRowRecord, isEntityRow, parseEntityRow } from "../row_records.ts";
@@ -88,7 +88,13 @@ export function readChunk(
     length += record.length;
   }
   if (bookmark.table < copiedTables.length) {
-    scanRows(data, bookmark, options, records);
+    try {
+      scanRows(data, bookmark, options, records);
+    } catch (error) {
+      if (!isStoreError(error) || bookmark.from === after.from) throw error;
+      // Another replica may be able to go on from the damaged row.
+      data.damaged(error);
+    }
     bookmark.position = rules.positionAfterScan(after.position, log.end);
   }
   return { records, bookmark, hasMore: bookmark.table < copiedTables.length };
