@@ -202,7 +202,7 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
       },
       cacheMb: {
         description:
-          "For an agent with keyedBy on one box: how many megabytes of its entities, as text, are kept in memory. Default: 32.",
+          "For an agent with keyedBy: how many megabytes of its entities, as text, each of its boxes keeps in memory. Default: 32.",
         type: "integer",
         minimum: 0,
         maximum: gridLimits.cacheMbMax,

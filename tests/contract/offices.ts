@@ -43,7 +43,8 @@ const fillers = new Map(Array.from({ length: 100 }, (_, at) => [shardOf(`${at}`,
 const askerBox = "127.0.0.1:4";
 
 function programOf(home: object, version: number, more = {}) {
-  const agents = { probe: { type: "probe", ...home }, ...more };
+  // The cache then has one entity.
+  const agents = { probe: { type: "probe", ...home, cacheMb: 0 }, ...more };
   const { grid, problems } = parseGrid(JSON.stringify({ agents }), "grid.json");
   assert(grid !== undefined, JSON.stringify(problems));
   for (const { type, attrs } of grid.agents.values()) {

@@ -6,6 +6,9 @@ import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import { a, b, c, passChange } from "../rigs/change.ts";
 import { ChangingCode } from "../rigs/changing_code.ts";
+import { ownOf } from "../../core/host/ledger.ts";
+import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
+import { wholeOf } from "../../core/host/store/view.ts";
 
 function counter(isKeyed: boolean) {
   const tell = ({ durable }, { key }, ctx) =>
@@ -100,7 +103,9 @@ for (const consensus of ["vr", "paxos"]) {
     for (const [name, cents] of balances) assertEquals(add(name, 0), cents);
     grid.world.runFor(1000);
     for (const { agent } of grid.statuses()) {
-      const { durable } = Object(grid.world.stateOf(agent)).application.state;
+      const durable = ownOf(
+        wholeOf(replicaStoreOf(Object(grid.world.stateOf(agent)).durable)?.data),
+      );
       assertEquals(new Map(Array.from(durable, ([name, { cents }]) => [name, cents])), balances);
     }
     assertEquals([grid.statuses().length, grid.world.failures], [3, []]);
