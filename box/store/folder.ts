@@ -26,6 +26,13 @@ import { Writer } from "./writer.ts";
 /** The name of the file of a store. */
 export const storePattern = /^store-[\w-]+\.sqlite$/;
 
+/** How the names of an agent's stores begin. */
+export const storePrefixOf = (agent: AgentId): string =>
+  `store-${agent.replace(/\W/g, "_").slice(0, 60)}-`;
+
+export const drawStoreName = (agent: AgentId): string =>
+  `${storePrefixOf(agent)}${crypto.randomUUID().slice(0, 8)}.sqlite`;
+
 /** The store that a file belongs to; undefined for other files. */
 export function storeOfFile(file: string): string | undefined {
   const name = file.replace(/-(wal|shm|journal)$/, "");
@@ -118,9 +125,7 @@ export class StoreFolder implements Stores {
   }
 
   create(agent: AgentId): Store {
-    const name = `store-${agent.replace(/\W/g, "_").slice(0, 60)}-${
-      crypto.randomUUID().slice(0, 8)
-    }.sqlite`;
+    const name = drawStoreName(agent);
     return this.#open.getOrInsert(name, new FileStore(this.#folder, name, true));
   }
 

@@ -74,6 +74,18 @@ export function checkpointOf(image: DurableImage | undefined): Checkpoint | unde
   return image?.snapshot && parseCheckpoint(firstOf(piecesOf(image)));
 }
 
+/** The text of a snapshot with a checkpoint, in which that names only this store. */
+export function* piecesNaming(image: DurableImage, name: string): Generator<string, void> {
+  const head = `{"${checkpointField}":${
+    JSON.stringify({ name, position: checkpointOf(image)?.position })
+  }`;
+  let isFirst = true;
+  for (const piece of piecesOf(image)) {
+    yield isFirst ? piece.replace(checkpointPattern, () => head) : piece;
+    isFirst &&= piece === "";
+  }
+}
+
 /** Lets an image with a checkpoint have its store. It is changed in place. */
 export function withStores(image: DurableImage, stores: DurableImage["stores"]): DurableImage {
   return stores !== undefined && checkpointOf(image) ? Object.assign(image, { stores }) : image;

@@ -73,7 +73,7 @@ export interface Versions {
   sweptTo: string;
 }
 
-const metaKey = "state";
+export const metaKey = "state";
 
 /** @throws {OvidError} `store.corrupt` unless the store is the one of this name, in a format that this build reads. */
 export function readMeta(store: StoreReader, name: string): Meta {

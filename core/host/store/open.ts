@@ -94,10 +94,14 @@ function countStored({ name, position }: Checkpoint, stored: number, count: numb
   throw storeError(name, `it ${why}: it has the agent's first ${stored} records, ${expected}`);
 }
 
-/** @throws {OvidError} `store.corrupt` unless the store of an image has a state that its records go on from. */
-export function requireInStep(image: DurableImage, store: StoreReader): void {
-  const checkpoint = checkpointOf(image);
-  if (checkpoint === undefined) return;
+/**
+ * @param name That of the store, if it is the incoming one of a replica.
+ * @throws {OvidError} `store.corrupt` unless the store of an image has a state that its records go on from.
+ */
+export function requireInStep(image: DurableImage, store: StoreReader, name?: string): void {
+  const found = checkpointOf(image);
+  if (found === undefined) return;
+  const checkpoint = { ...found, name: name ?? found.name };
   const { position, group } = readMeta(store, checkpoint.name);
   // The records of a replica are those of its protocol, and its store may be ahead of them.
   countStored(checkpoint, position, group === undefined ? countRecords(image) : Infinity);
