@@ -12,10 +12,12 @@ import { findNaN, misread } from "../core/host/stored_state.ts";
 import { validate } from "../core/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
-import { journalOf } from "./replicated/journal.ts";
+import { type Journal, journalOf } from "./replicated/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";
+
+const storedIn = ({ state }: GroupApplication) => (state as unknown as Journal).stored;
 
 /**
  * Executes the whole log of a replica that was rebuilt, and returns the state; undefined for other agents. Entries that
@@ -28,18 +30,23 @@ export function replayLog(instance: AgentInstance): GroupApplication | undefined
   if (record !== vr.recordSchema && record !== paxos.recordSchema) return undefined;
   const { durable } = instance.state as { readonly durable: vr.Durable | paxos.Durable };
   executeWholeLog(durable, (each) => instance.apply(each));
-  return durable.checkpoint.application;
+  const { application } = durable.checkpoint;
+  // A store that lacks records which the log no longer has counts as damaged.
+  instance.replicaStore?.apply(storedIn(application)?.position ?? 0, []);
+  return application;
 }
 
 /**
- * Builds an agent's durable state from that of its journal, as the actor that takes over would.
+ * Builds an agent's durable state from that of its journal, as the actor that takes over would. Nothing is built of a store.
  *
  * @throws {Error} if the agent's code cannot read it.
  */
 export function requireRunnable(
   agent: AgentDefinition,
-  { state }: GroupApplication,
+  application: GroupApplication,
 ): void {
+  if (storedIn(application) !== undefined) return;
+  const { state } = application;
   const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
   const checked = validate(agent.attrs, (state as { readonly attrs: Json }).attrs);
   if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;

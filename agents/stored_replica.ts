@@ -9,7 +9,10 @@ import type { DurableImage } from "../core/envelope.ts";
 import { assert } from "../core/error.ts";
 import type { AgentEntry } from "../core/grid.ts";
 import { Host } from "../core/host/host.ts";
+import { piecesOf, recordsOf } from "../core/host/image.ts";
 import type { AgentId } from "../core/id.ts";
+import type { Stores } from "../core/store.ts";
+import { logOnly } from "./group/offline.ts";
 import type { Member } from "./group/protocol.ts";
 import { isBlank } from "./group/replica.ts";
 import { type Durable as PaxosDurable, logEnd } from "./paxos/state.ts";
@@ -22,11 +25,18 @@ type Durable = VrDurable | PaxosDurable;
 /** The snapshot of a replica that has never taken part is shorter than this. */
 const blankLengthMax = 256 * 1024;
 
-function durableOf(entry: AgentEntry, definitions: Definitions, image?: DurableImage): Durable {
+function durableOf(
+  entry: AgentEntry,
+  definitions: Definitions,
+  image?: DurableImage,
+  stores?: Stores,
+): Durable {
   const { id, box } = entry;
   const grid = { file: "", agents: new Map([[id, entry]]), boxes: [box], plugins: new Map() };
-  const host = new Host({ box, grid, definitions, seed: 0n });
-  finish(host.rebuild(id, image));
+  const host = new Host({ box, grid, definitions, seed: 0n, storage: stores && { stores } });
+  const skipsStore = stores === undefined &&
+    definitions.get(entry.type)?.["~replicaOf"] !== undefined;
+  finish(host.rebuild(id, skipsStore ? image && logOnly(image) : image));
   return fieldsOf(host.inspect(id)?.state)["durable"] as Durable;
 }
 
@@ -34,10 +44,10 @@ function durableOf(entry: AgentEntry, definitions: Definitions, image?: DurableI
 export function hasTakenPart(entry: AgentEntry, definitions: Definitions, images: Images): boolean {
   const image = images.get(entry.id);
   if (image === undefined) return false;
-  const length = image.snapshot?.durable.reduce((sum, piece) => sum + piece.length, 0) ?? 0;
-  if (length > blankLengthMax) return true;
+  let length = 0;
+  for (const piece of piecesOf(image)) if ((length += piece.length) > blankLengthMax) return true;
   try {
-    if (image.records.some((record) => JSON.parse(record).kind !== "start")) return true;
+    if (recordsOf(image).some((record) => JSON.parse(record).kind !== "start")) return true;
     return !isBlank(durableOf(entry, definitions, image));
   } catch {
     // Data that cannot be read are data all the same. The start of the replica says what is wrong.
@@ -55,35 +65,59 @@ export interface Survivor {
   readonly durable: Durable;
 }
 
-/** Executes all of a replica's log into its checkpoint, by `apply` of its definition. Returns the position after it. */
-export function executeWholeLog(durable: Durable, apply: (record: object) => void): number {
+/**
+ * Executes all of a replica's log into its checkpoint, by `apply` of its definition. Returns the position after it.
+ *
+ * @param until Where to stop instead. The log must be known to be committed so far.
+ */
+export function executeWholeLog(
+  durable: Durable,
+  apply: (record: object) => void,
+  until?: number,
+): number {
   if ("lastNormal" in durable) {
-    const op = opNumber(durable);
+    const op = until ?? opNumber(durable);
     apply({ kind: "checkpoint", op, keep: 0 });
     return op;
   }
-  let slot = logEnd(durable);
-  while (durable.accepted.has(slot + 1)) slot++;
+  let slot = until ?? logEnd(durable);
+  while (until === undefined && durable.accepted.has(slot + 1)) slot++;
   apply({ kind: "decided", to: slot });
   apply({ kind: "checkpoint", slot, keep: 0 });
   return slot;
 }
 
-function survivorOf(entry: AgentEntry, definitions: Definitions, image?: DurableImage): Survivor {
+export interface SurvivorOptions {
+  /** Without them, a replica of an agent with `keyedBy` only counts its records. */
+  readonly stores?: Stores;
+  /** See {@linkcode executeWholeLog}. */
+  readonly until?: number | undefined;
+}
+
+export function survivorOf(
+  entry: AgentEntry,
+  definitions: Definitions,
+  image: DurableImage | undefined,
+  { stores, until }: SurvivorOptions = {},
+): Survivor {
   const { id, type } = entry;
-  const durable = durableOf(entry, definitions, image);
+  const durable = durableOf(entry, definitions, image, stores);
   const apply = (record: object) => definitions.get(type)?.apply?.(durable, record);
   if ("lastNormal" in durable) {
     const { complete, epoch, lastNormal, replicas: members } = durable;
-    const position = executeWholeLog(durable, apply);
+    const position = executeWholeLog(durable, apply, until);
     const rank = [Number(complete), epoch, lastNormal, position];
     return { id, position, members, rank, durable };
   }
   const decided = logEnd(durable);
-  const position = executeWholeLog(durable, apply);
+  const position = executeWholeLog(durable, apply, until);
   const { members } = durable.checkpoint.application.configuration;
   const rank = [decided, durable.promise.ballot.round, position];
   return { id, position, members, rank, durable };
+}
+
+export function isLater({ rank }: Pick<Survivor, "rank">, other?: Pick<Survivor, "rank">): boolean {
+  return (rank.map((each, at) => each - (other?.rank[at] ?? -1)).find(Boolean) ?? 0) > 0;
 }
 
 /** The one of `replicas` that has the latest data; undefined if none has any. */
@@ -95,13 +129,12 @@ export function latestOf(
   let latest: Survivor | undefined;
   for (const entry of replicas.filter((each) => hasTakenPart(each, definitions, images))) {
     const next = survivorOf(entry, definitions, images.get(entry.id));
-    const lead = next.rank.map((each, at) => each - (latest?.rank[at] ?? -1)).find(Boolean) ?? 0;
-    if (lead > 0) latest = next;
+    if (isLater(next, latest)) latest = next;
   }
   return latest;
 }
 
-/** The data with which `founders` begin a group that has the state of a survivor. */
+/** The data with which `founders` begin a group that has the state of a survivor. For stores, see replicated/refounded.ts. */
 export function foundedOn(
   { durable: old, position }: Survivor,
   founders: readonly AgentEntry[],

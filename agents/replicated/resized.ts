@@ -1,7 +1,9 @@
 // The data of an agent on several boxes, for another number of them. The old replicas run here, in virtual time, until they
-// agree on the state of the agent. Then the new ones do, and begin with that state.
+// agree on the state of the agent. Then the new ones do, and begin with that state. An agent with `keyedBy` takes
+// the way of refounded.ts.
 
 import type { DurableImage } from "../../core/envelope.ts";
+import { assert } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { replicaName, type ReplicaPart, replicaPartOf } from "../../core/parts.ts";
@@ -30,6 +32,8 @@ export function formerReplicas(
 export function resizedJournal(
   { next, ...options }: OfflineOptions & { readonly next: readonly AgentEntry[] },
 ): Map<AgentId, DurableImage> {
+  const isKeyed = next.some(({ type }) => options.definitions.get(type)?.["~replicaOf"]);
+  assert(!isKeyed, "the log has the whole state of the agent");
   const { snapshot } = journalResult.parse(new OfflineGroup(options).apply({ kind: "read" }));
   const replicas = next.map((entry) => ({
     ...entry,

@@ -3,10 +3,11 @@
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { ClientLink } from "../../client/link.ts";
-import { OvidError } from "../../core/error.ts";
-import { checkpointOf } from "../../core/host/image.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import type { Grid } from "../../core/grid.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { makeBackupSchema } from "../backup.ts";
 import { exists } from "../if_there.ts";
@@ -15,13 +16,14 @@ import { markerOf } from "../journal/markers.ts";
 import { readData } from "../journal/recovery.ts";
 import { replaceFile } from "../journal/replace_file.ts";
 import { StoreCopy } from "../store/copy.ts";
-import { storePattern, viewStore } from "../store/folder.ts";
+import { storePattern, storePrefixOf, viewStore } from "../store/folder.ts";
 import { addressesOf, type ReachOptions } from "./addresses.ts";
 import { markerName, writeSums } from "./checksums.ts";
 import { inDraft } from "./draft.ts";
 import { gridError } from "./error.ts";
 import { describeFileError } from "./files.ts";
 import { fileNameOf } from "./folders.ts";
+import { requireNoLoss, storeInUse } from "./image_store.ts";
 import { type CheckedGrid, checkGridFile } from "./load.ts";
 import { megabytes, type OnProgress, sometimes } from "./progress.ts";
 import { withGridSecret } from "./secret.ts";
@@ -88,7 +90,25 @@ export async function backupGrid(
     });
     signal?.throwIfAborted();
     await Deno.rename(draft, target);
+  }).catch((error) => {
+    throw replicaDamageIn(error, checked.grid) ?? error;
   });
+}
+
+/** The error for the damaged store of a replica, which the others can replace. A box sends only the text of its failure. */
+function replicaDamageIn(error: unknown, { agents }: Grid): Error | undefined {
+  const [damage, path] = /Cannot read the store "(.*?)": .*/s.exec(messageOf(error)) ?? [];
+  if (path === undefined) return undefined;
+  const [replica, other] = agents.values().filter(({ id, type }) =>
+    roleOf(type) === "replica" && basename(path).startsWith(storePrefixOf(id))
+  );
+  // Long names are cut, and may be equal then.
+  if (replica === undefined || other !== undefined) return undefined;
+  return gridError(
+    "backup.failed",
+    `Cannot back up ${replica.box}: the store of replica ${replica.id} is damaged. Unless it is copying the entities ` +
+      `from the other replicas already, stop its box, move the file away, and start the box. Then try again. ${damage}`,
+  );
 }
 
 /** The running grid has other boxes than its file has. */
@@ -269,13 +289,12 @@ class Copy implements AsyncDisposable {
 /** Reads a copy as a box would, and makes it durable. */
 async function verifyCopy(journal: string): Promise<void> {
   for (const image of (await readData(realFiles, journal)).values()) {
-    const name = checkpointOf(image)?.name;
-    const view = name === undefined ? undefined : viewStore(journal, name);
-    try {
-      if (view !== undefined) requireInStep(image, view);
-    } finally {
-      view?.close();
-    }
+    const name = storeInUse(image);
+    if (name === undefined) continue;
+    using open = new DisposableStack();
+    const view = open.adopt(viewStore(journal, name), (view) => view.close());
+    requireInStep(image, view, name);
+    requireNoLoss(view, name);
   }
   for (const name of await realFiles.list(journal)) {
     const file = await realFiles.open(join(journal, name), "existing");

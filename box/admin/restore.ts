@@ -32,10 +32,11 @@ import { inDraft } from "./draft.ts";
 import { gridError, type GridErrorCode } from "./error.ts";
 import { describeFileError } from "./files.ts";
 import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
+import type { ReadStoreOptions } from "./image_store.ts";
 import { journalsIn, recordsIn } from "./journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import type { OnProgress } from "./progress.ts";
-import { fitGroups, groupName, groupsOf } from "./restore_groups.ts";
+import { findDamage, fitGroups, groupName, groupsOf } from "./restore_groups.ts";
 import { readSecret } from "./secret.ts";
 import { drawSeed } from "./seed.ts";
 import { versionOf } from "./versions.ts";
@@ -91,7 +92,10 @@ export async function restoreGrid(
 ): Promise<RestoredGrid> {
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
   requireNoData(loaded.path, loaded.grid);
-  const { images, warnings } = await readBackup(backup, loaded, fromSurvivor);
+  const { images, warnings } = await readBackup(backup, loaded, fromSurvivor, {
+    signal,
+    onProgress,
+  });
   const all = new Map([...images, ...restoreGobby(loaded, images)]);
   const { begun = [], unborn = [] } = Object.groupBy(
     groupsOf(loaded),
@@ -177,6 +181,7 @@ async function readBackup(
   backup: string,
   runnable: LoadedGrid,
   goesOn: boolean,
+  reading: ReadStoreOptions,
 ): Promise<{ images: Map<AgentId, DurableImage>; warnings: string[] }> {
   const { grid, definitions, nameOption } = runnable;
   const images = new Map<AgentId, DurableImage>();
@@ -242,6 +247,7 @@ async function readBackup(
   }
   warnings.push(...fitGroups(runnable, images, {
     goesOn,
+    damaged: await findDamage(images, reading),
     option: nameOption("fromSurvivor"),
     refuse: (why) => refuse(why, "restore.no_majority"),
   }));

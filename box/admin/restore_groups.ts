@@ -3,9 +3,11 @@
 
 import { NoMajority, OfflineGroup, type OfflineOptions } from "../../agents/group/offline.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
+import { agreedDonor, latestDonor, refounded } from "../../agents/replicated/refounded.ts";
 import { formerReplicas, resizedJournal } from "../../agents/replicated/resized.ts";
-import { foundedOn, hasTakenPart, latestOf } from "../../agents/stored_replica.ts";
+import { foundedOn, hasTakenPart, latestOf, type Survivor } from "../../agents/stored_replica.ts";
 import type { DurableImage } from "../../core/envelope.ts";
+import { messageOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -16,15 +18,20 @@ import {
   roleOf,
   wholeType,
 } from "../../core/parts.ts";
+import { isStoreError } from "../../core/store.ts";
 import { foundersOf } from "../journal/founders.ts";
+import { drawStoreName } from "../store/folder.ts";
+import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
 import type { RunnableGrid } from "./load.ts";
 import { drawSeed } from "./seed.ts";
 
 type Runnable = Pick<RunnableGrid, "grid" | "definitions">;
 type Images = Map<AgentId, DurableImage>;
 
-/** What to do about a group that lacks the data of a majority. */
+/** What to do about a group that lacks the data of a majority, or has a damaged store. */
 export interface Minority {
+  /** The result of {@linkcode findDamage}. */
+  readonly damaged: ReadonlyMap<AgentId, string>;
   /** Whether it goes on from the latest replica. */
   readonly goesOn: boolean;
   /** The name of the option that lets it. */
@@ -46,6 +53,23 @@ export function groupName(replicas: readonly AgentEntry[]): string {
   return groupOf(ids[0] ?? "") || ids.join(", ");
 }
 
+/** Reads the store of each replica. Returns what is wrong with those that are damaged. */
+export async function findDamage(
+  images: Images,
+  options: ReadStoreOptions,
+): Promise<Map<AgentId, string>> {
+  const damaged = new Map<AgentId, string>();
+  for (const [id, image] of images) {
+    const name = replicaPartOf(id) && storeInUse(image);
+    if (name === undefined) continue;
+    await readStore(image, name, options).catch((error) => {
+      if (!isStoreError(error)) throw error;
+      damaged.set(id, messageOf(error));
+    });
+  }
+  return damaged;
+}
+
 /** Changes `images` so that each group that has data can serve. Returns a warning for each that may have lost some. */
 export function fitGroups(runnable: Runnable, images: Images, minority: Minority): string[] {
   return groupsOf(runnable).flatMap((next) => fitGroup(runnable, next, images, minority));
@@ -63,45 +87,89 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
     agents: new Map([...grid.agents, ...agents]),
   });
   const options = { replicas, definitions, images, wallNow: Date.now(), seed: drawSeed() };
+  const [{ id, type }] = next as [AgentEntry];
   const replace = (by: Images) => {
     for (const { id } of replicas) images.delete(id);
     for (const [id, image] of by) images.set(id, image);
   };
   const present = replicas.filter((entry) => hasTakenPart(entry, definitions, images));
   const latest = latestOf(present, definitions, images);
-  const warnings: string[] = [];
   const isWhole = latest?.members.every(({ agent }) => present.some(({ id }) => id === agent));
-  let hasShrunk = latest?.members.some(({ agent }) => !grid.agents.has(agent)) ?? false;
+  const isMinority = latest !== undefined && !isWhole && !canAgree(options);
+  if (isMinority && !minority.goesOn) throw minorityError(next, present, minority);
+  const hasShrunk = !isMinority && roleOf(type) === "replica" &&
+    latest?.members.some(({ agent }) => !grid.agents.has(agent));
+  const isResized = former !== undefined || hasShrunk;
+  const warnings: string[] = [];
   if (latest === undefined) replace(new Map());
-  else if (!isWhole && !canAgree(options)) {
-    const has = present.map(({ id }) => id).join(", ");
-    if (!minority.goesOn) {
-      throw minority.refuse(
-        `it lacks the data of a majority of the replicas of ${
-          JSON.stringify(groupName(next))
-        }, and has only those of ${has}. ` +
-          `Add the folders of the other boxes. If they are lost for good, ${minority.option} goes on without them, ` +
-          "and loses what only they had",
-      );
+  else if (definitions.get(type)?.["~replicaOf"] === undefined) {
+    if (isMinority) {
+      replace(foundedOn(latest, foundersIn(replicas), definitions));
+      warnings.push(describeLoss(next, latest));
     }
-    const founders = foundersOf(replicas);
-    replace(foundedOn(latest, replicas.filter(({ id }) => founders.has(id)), definitions));
-    hasShrunk = false;
-    warnings.push(
-      `${
-        JSON.stringify(groupName(next))
-      } goes on from ${latest.id}, at position ${latest.position}: changes that had not reached that ` +
-        "replica are lost, even if they were acknowledged, and its last ones count, even if they were not",
-    );
+    if (isResized) replace(resizedJournal({ ...options, next }));
+  } else if (isMinority || isResized || replicas.some(({ id }) => minority.damaged.has(id))) {
+    const { donor, remarks } = chooseDonor(next, { ...options, ...minority, isMinority });
+    replace(refounded(donor, { ...options, replicas: foundersIn(next), nameStore: drawStoreName }));
+    warnings.push(...remarks);
   }
-  const [{ id, type }] = next as [AgentEntry];
-  if (former === undefined && !(hasShrunk && roleOf(type) === "replica")) return warnings;
-  const resized = latest === undefined ? new Map() : resizedJournal({ ...options, next });
-  for (const each of [...images.keys()]) {
+  for (const each of isResized ? [...images.keys()] : []) {
     if (!grid.agents.has(each) && keepsDataOf(each, groupOf(id))) images.delete(each);
   }
-  replace(resized);
   return warnings;
+}
+
+function foundersIn(replicas: readonly AgentEntry[]): AgentEntry[] {
+  const founders = foundersOf(replicas);
+  return replicas.filter(({ id }) => founders.has(id));
+}
+
+const quoted = (group: readonly AgentEntry[]): string => JSON.stringify(groupName(group));
+
+function minorityError(
+  group: readonly AgentEntry[],
+  present: readonly AgentEntry[],
+  { refuse, option }: Minority,
+): Error {
+  const has = present.map(({ id }) => id).join(", ");
+  return refuse(
+    `it lacks the data of a majority of the replicas of ${quoted(group)}, ` +
+      `and has only those of ${has}. ` +
+      `Add the folders of the other boxes. If they are lost for good, ${option} goes on without them, ` +
+      "and loses what only they had",
+  );
+}
+
+function describeLoss(
+  group: readonly AgentEntry[],
+  { id, position }: Pick<Survivor, "id" | "position">,
+): string {
+  return `${quoted(group)} goes on from ${id}, at position ${position}: ` +
+    "changes that had not reached that replica are lost, even if they were acknowledged, " +
+    "and its last ones count, even if they were not";
+}
+
+/** The replica whose entities a group gets, and the warnings about that. */
+function chooseDonor(
+  group: readonly AgentEntry[],
+  options: OfflineOptions & Minority & { readonly isMinority: boolean },
+) {
+  const { replicas, damaged, goesOn, option, refuse } = options;
+  const damages = replicas.filter(({ id }) => damaged.has(id));
+  const agreed = options.isMinority ? undefined : agreedDonor(options);
+  const donor = agreed ?? latestDonor(options);
+  if (donor === undefined || (agreed === undefined && !goesOn)) {
+    const lack = `no replica of ${quoted(group)} has an intact store`;
+    const why = donor === undefined
+      ? lack
+      : `${lack} with its latest changes; ${option} goes on from ${donor.id}, and loses them`;
+    throw refuse([why, ...damages.map(({ id }) => damaged.get(id))].join(". "));
+  }
+  const remarks = damages.map(({ id }) =>
+    `the store of replica ${id} is damaged, so all get that of ${donor.id}. ${damaged.get(id)}`
+  );
+  if (agreed === undefined) remarks.push(describeLoss(group, donor));
+  return { donor, remarks };
 }
 
 /** The replicas in the backup of an agent that had another number of boxes, or another consensus. */

@@ -2,27 +2,20 @@
 
 import type { Append, DurableImage } from "../../core/envelope.ts";
 import { assert } from "../../core/error.ts";
-import { checkpointOf, piecesOf, recordsOf } from "../../core/host/image.ts";
-import { requireInStep } from "../../core/host/store/open.ts";
+import { piecesNaming, piecesOf, recordsOf } from "../../core/host/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import { openJournal } from "../journal/journal.ts";
-import { linesOf, StoreCopy } from "../store/copy.ts";
-import { inStretches } from "../turns.ts";
-import { megabytes, type OnProgress, sometimes } from "./progress.ts";
+import { StoreCopy } from "../store/copy.ts";
+import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
 
 /** How many characters of records are written at once. */
 const stretchLength = 4 * 1024 * 1024;
-
-interface WriteOptions {
-  readonly onProgress?: OnProgress | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
 
 /** Resolves when all of them are on the disk, in the journal `folder`. */
 export async function writeImages(
   folder: string,
   images: ReadonlyMap<AgentId, DurableImage>,
-  options: WriteOptions = {},
+  options: ReadStoreOptions = {},
 ): Promise<void> {
   const { journal, journal: { stores } } = await openJournal(folder);
   try {
@@ -30,8 +23,10 @@ export async function writeImages(
     const parts = new Map<AgentId, { version: number; durable: Iterable<string> }>();
     for (const [agent, image] of images) {
       if (image.snapshot === undefined) continue;
-      parts.set(agent, { version: image.snapshot.version, durable: piecesOf(image) });
-      const name = checkpointOf(image)?.name;
+      // A replica begins an unfinished copy again.
+      const name = storeInUse(image);
+      const durable = name === undefined ? piecesOf(image) : piecesNaming(image, name);
+      parts.set(agent, { version: image.snapshot.version, durable });
       if (name === undefined) continue;
       await copyStore(folder, name, image, options);
       names.add(name);
@@ -61,21 +56,10 @@ async function copyStore(
   folder: string,
   name: string,
   image: DurableImage,
-  { onProgress, signal }: WriteOptions,
+  options: ReadStoreOptions,
 ): Promise<void> {
-  assert(image.stores !== undefined, "an image with a checkpoint has its store");
   using open = new DisposableStack();
-  const view = open.adopt(image.stores.view(name), (view) => view.close());
-  requireInStep(image, view);
   const copy = open.adopt(new StoreCopy(folder, name), (copy) => copy.close());
-  const [tell, pause] = [sometimes(onProgress), inStretches()];
-  let length = 0;
-  for (const line of linesOf(view)) {
-    copy.write(line);
-    length += line.length;
-    tell(() => `copied ${megabytes(length)} of ${name}`);
-    await pause();
-    signal?.throwIfAborted();
-  }
+  await readStore(image, name, { ...options, copy });
   copy.finish();
 }

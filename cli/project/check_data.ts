@@ -75,13 +75,17 @@ export async function checkData(
         if (definition.durable === undefined && !hasLedger(image)) continue;
         const verdict = { box, agent: entry.id, records: countRecords(image) };
         try {
-          const read = storageToCheck(journal, image, { isRunning: isLocked(journal), open });
+          const read = storageToCheck(journal, image, {
+            isRunning: isLocked(journal),
+            isReplica: definition.replica !== undefined,
+            open,
+          });
           const instance = new AgentInstance(entry, definition, () => 0, read.storage);
           finish(instance.rebuild(read.image));
+          checkLog(instance, definitions);
           checkRows(instance, onProgress);
           const { fieldWithNaN } = instance;
           if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${verdict.records} records`);
-          checkLog(instance, definitions);
           verdicts.push(verdict);
         } catch (error) {
           verdicts.push({ ...verdict, fault: messageOf(error) });

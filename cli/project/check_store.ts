@@ -1,5 +1,6 @@
-// `ovid check --data` for an agent with `keyedBy`: it tries each entity, in bounded memory, and writes nothing.
+// `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in bounded memory, and writes nothing.
 
+import { finish } from "../../core/data/capture.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/image.ts";
@@ -8,7 +9,8 @@ import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { readMeta } from "../../core/host/store/keyed_data.ts";
 import { MapStore } from "../../core/host/store/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
-import { keysIn, storeError, tables } from "../../core/store.ts";
+import { findNaN, misread } from "../../core/host/stored_state.ts";
+import { keysIn, storeError, type StoreView, tables } from "../../core/store.ts";
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 
@@ -23,23 +25,33 @@ const limits = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
 export function storageToCheck(
   journal: string,
   image: DurableImage,
-  { isRunning, open }: { readonly isRunning: boolean; readonly open: DisposableStack },
+  { isRunning, isReplica, open }: {
+    readonly isReplica: boolean;
+    readonly isRunning: boolean;
+    readonly open: DisposableStack;
+  },
 ): { readonly storage: Storage; readonly image: DurableImage } {
   const checkpoint = checkpointOf(image);
-  const view = checkpoint &&
-    open.adopt(viewStore(journal, checkpoint.name), (view) => view.close());
-  view?.verify();
+  const views = new Map<string, StoreView>();
+  const viewOf = (name: string) =>
+    views.getOrInsertComputed(name, () => {
+      const view = open.adopt(viewStore(journal, name), (view) => view.close());
+      view.verify();
+      return view;
+    });
   const refuse = (): never => {
     throw new Error("Broken belief: a check writes to no store");
   };
   const stores = {
     create: (agent: string) => new MapStore(agent),
-    open: (name: string) =>
-      view === undefined ? refuse() : Object.assign(view, { name, commit: refuse }),
+    open: (name: string) => Object.assign(viewOf(name), { name, commit: refuse }),
     view: refuse,
   };
   const storage = { stores, limits };
-  if (checkpoint === undefined || view === undefined || !isRunning) return { storage, image };
+  // A replica chooses among its stores, and skips the records that they have.
+  if (checkpoint === undefined || isReplica) return { storage, image };
+  const view = viewOf(checkpoint.name);
+  if (!isRunning) return { storage, image };
   const { name, position } = readMeta(view, checkpoint.name);
   if (position <= checkpoint.position + countRecords(image)) return { storage, image };
   const durable = [JSON.stringify(checkpointOfData({ store: { name }, position }))];
@@ -51,11 +63,13 @@ export function storageToCheck(
 
 /** @throws {Error} if the code cannot read an entity, or the store is damaged. */
 export function checkRows(
-  { ownData: data, entry }: AgentInstance,
+  { stores: [data], replicaStore, entry }: AgentInstance,
   onProgress: OnProgress | undefined,
 ): void {
   if (data === undefined) return;
-  const { entities, rows, store } = data;
+  const { entities, rows, store, damage } = data;
+  // A replica starts all the same, to copy the store of another one.
+  if (replicaStore !== undefined && damage !== undefined) throw new Error(damage);
   const tell = sometimes(onProgress);
   let [count, failures, first] = [0, 0, ""];
   for (const key of entityKeysIn(entities)) {
@@ -72,6 +86,10 @@ export function checkRows(
       `Cannot read ${failures} of ${count} entities of agent ${entry.id}. The first: ${first}`,
     );
   }
+  // Its start has not tried the entities that only its log had.
+  replicaStore?.requireFit();
+  const field = replicaStore && finish(findNaN(entities.changedStates));
+  if (field !== undefined) throw misread(field, "its log");
   if (count !== entities.size) {
     throw storeError(store.name, `it has ${count} entities, expected ${entities.size}`);
   }

@@ -3,6 +3,7 @@
 
 import { dirname, join } from "@std/path";
 import type { DurableImage } from "../../../core/envelope.ts";
+import { isEmpty } from "../../../core/host/image.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { entryOfData } from "../../../core/parts.ts";
 import type { BoxLog } from "../../box_options.ts";
@@ -45,7 +46,7 @@ export async function setAside(
   const images = new Map<AgentId, DurableImage>();
   for (const agent of agents) {
     const image = await journal.read(agent);
-    if (image.snapshot !== undefined || image.records.length > 0) images.set(agent, image);
+    if (!isEmpty(image)) images.set(agent, image);
   }
   if (images.size === 0) return;
   const aside = join(homeOf(folder), fileNameOf(new Date().toISOString()));
