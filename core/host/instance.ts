@@ -51,6 +51,7 @@ import {
   hasRows,
   openOptionsOf,
   replicaOptionsOf,
+  requireNoStore,
   type Storage,
   withReplicaStore,
 } from "./store/storage.ts";
@@ -241,8 +242,8 @@ export class AgentInstance {
     const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
     // First, since a replay would leave rows of this code in the store.
     store?.requireFit(options?.code);
-    const isPlain = store === undefined && checkpointOf(image) === undefined;
-    const read = isPlain ? image : yield* withReplicaStore(image, this, store);
+    if (store === undefined) requireNoStore(image, definition);
+    const read = store === undefined ? image : yield* withReplicaStore(image, this, store);
     const stored = yield* replay(definition, quick, read, attrs, entry.attrs);
     return { image, stored };
   }

@@ -79,6 +79,16 @@ export function replicaOptionsOf(
   return { ...openOptionsOf({ ...owner, definition, attrs }, quick, storage), given };
 }
 
+/** Refuses data that name a store, for a replica that has none. Its next snapshot would drop the name, and so the entities. */
+export function requireNoStore(image: DurableImage | undefined, definition: AgentDefinition): void {
+  const name = checkpointOf(image)?.name;
+  if (name === undefined) return;
+  const why = definition["~replicaOf"] === undefined
+    ? "its code has no keyedBy"
+    : "the journal of its box has no stores. Give the box the journal of openJournal(), not a wrapper";
+  throw new TypeError(`its entities are in the store "${name}", and ${why}`);
+}
+
 /** The image of a replica as one whose state is read, and has its store. Pauses. */
 export function* withReplicaStore(
   image: DurableImage | undefined,
