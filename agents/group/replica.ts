@@ -34,6 +34,7 @@ import {
   isMember,
   othersOf,
   type Step,
+  storedPosition,
 } from "./step.ts";
 import {
   isFitToLead,
@@ -204,7 +205,13 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       stepDown: open(onStepDown),
-      follow: open(({ state, ctx }: Step<S, C, R>) => {
+      follow: open((step: Step<S, C, R>) => {
+        const { state, ctx } = step;
+        if (step.store === undefined && storedPosition(step) !== undefined) {
+          ctx.fail(
+            "its group keeps its entities in stores, and the journal of this box has no stores",
+          );
+        }
         state.follower = { agent: ctx.from, told: undefined };
         state.versions.hasNoActor = false;
       }),

@@ -5,12 +5,10 @@
 // to the store, which takes each from the first.
 
 import type { Data, Json } from "../../core/data/data.ts";
-import { encodeData } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { formatAttrsRecord } from "../../core/host/recorded_attrs.ts";
 import { arrivedRecord, formatRowRecord, isArriving } from "../../core/host/row_records.ts";
 import type { Beginning, ReplicaStore } from "../../core/host/store/replica_store.ts";
-import { wholeOf } from "../../core/host/store/view.ts";
 import type { Infer } from "../../core/schema.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
@@ -138,7 +136,7 @@ function takeRows(execution: Execution, pieces: readonly string[]): void {
 }
 
 function applyOther(execution: Execution, operation: Operation): Json {
-  const { state, store, inMemory } = execution;
+  const { state, inMemory } = execution;
   const { term, version, agreed = 1, adopted = false, closed, arrival } = state;
   if (operation.kind === "copy") {
     const stored = storedIn(state).isArriving ? "arriving" : version > 0 ? "filled" : "blank";
@@ -151,15 +149,8 @@ function applyOther(execution: Execution, operation: Operation): Json {
       ...arrival && { awaits: true },
     };
   }
-  if (operation.kind === "read") {
-    if (version === 0 || !store?.canServe) return { term };
-    const durable = [encodeData(wholeOf(store.data))];
-    return {
-      term,
-      snapshot: { version: store.data.entities.code.definition.version, durable },
-      adopted,
-    };
-  }
+  // Any client may ask that, and no step could hold all entities.
+  if (operation.kind === "read") return { term };
   const result = inMemory(operation);
   if (operation.kind === "take") {
     storedIn(state).rest = "";
