@@ -37,7 +37,8 @@ export function replayLog(instance: AgentInstance): GroupApplication | undefined
 }
 
 /**
- * Builds an agent's durable state from that of its journal, as the actor that takes over would. Nothing is built of a store.
+ * Builds an agent's durable state from that of its journal, as the executor that takes over would. Nothing is built of
+ * a store.
  *
  * @throws {Error} if the agent's code cannot read it.
  */

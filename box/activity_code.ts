@@ -6,7 +6,7 @@ import { roleOf, wholeType } from "../core/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { type ActivityCode, hasActivity } from "./devices/activities.ts";
 
-/** An agent that declares activities, or an actor of one. */
+/** An agent that declares activities, or an executor of one. */
 export interface ActivityUser {
   readonly entry: AgentEntry;
   /** Its name in the grid file. */
@@ -16,7 +16,7 @@ export interface ActivityUser {
   readonly declared: readonly string[];
 }
 
-/** The code for the activities of an agent or an actor. */
+/** The code for the activities of an agent or an executor. */
 export function activitiesOf(
   agent: AgentId,
   { grid, activities = {} }: Pick<BoxOptions, "grid" | "activities">,
@@ -30,7 +30,7 @@ export function activityUsers(
   definitions: BoxOptions["definitions"],
 ): ActivityUser[] {
   return [...entries].flatMap((entry) => {
-    if ((roleOf(entry.type) ?? "actor") !== "actor") return [];
+    if ((roleOf(entry.type) ?? "executor") !== "executor") return [];
     const type = wholeType(entry.type);
     const declared = Object.keys(definitions.get(type)?.activities ?? {});
     return declared.length === 0 ? [] : [{ entry, name: ownNameOf(entry), type, declared }];

@@ -5,13 +5,13 @@
 import type { AnyMessage } from "../core/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import { whereaboutsOf, whereaboutsType } from "../core/doors.ts";
+import { whereaboutsOf, whereaboutsType } from "../core/proxies.ts";
 import { takesSubscribers } from "../core/events.ts";
 import type { AgentEntry } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import { movedType, type Moves } from "../core/moves.ts";
-import { doorOn, wholeType } from "../core/parts.ts";
+import { proxyOn, wholeType } from "../core/parts.ts";
 import { type Served, servedBy } from "../core/served.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { movesFor } from "./moves.ts";
@@ -40,7 +40,7 @@ export function welcomeFollower(
   const moves = movesFor(hello, options);
   const { follows } = fieldsOf(hello);
   if (typeof follows !== "string") return { ...moves && { moves } };
-  const entry = agents.get(follows as AgentId) ?? agents.get(doorOn(box, follows as AgentId));
+  const entry = agents.get(follows as AgentId) ?? agents.get(proxyOn(box, follows as AgentId));
   const definition = entry && definitions.get(wholeType(entry.type));
   const serves = definition && servedBy(definition);
   const subscribes = entry !== undefined && takesSubscribers(definition ?? {});
@@ -52,41 +52,43 @@ export function welcomeFollower(
 export class Follower {
   readonly #hello: Json | undefined;
   readonly #parts: FollowerOptions;
-  /** The door of the agent that it follows, if that has one here. */
-  #door: AgentEntry | undefined;
+  /** The proxy of the agent that it follows, if that has one here. */
+  #proxy: AgentEntry | undefined;
   #silentUntil = -Infinity;
 
   constructor(hello: Json | undefined, parts: FollowerOptions) {
     this.#hello = hello;
     this.#parts = parts;
-    this.#findDoor();
+    this.#findProxy();
   }
 
   /** Call this before each message to the client. */
   guide(): void {
-    const door = this.#door;
-    if (door === undefined) return;
+    const proxy = this.#proxy;
+    if (proxy === undefined) return;
     const { options, host, now, tell } = this.#parts;
     if (now() < this.#silentUntil) return;
     this.#silentUntil = now() + tellMs;
     const { box, grid } = options();
-    const state = host.stateOf(door.id);
-    const known = state && whereaboutsOf(door, state, grid);
+    const state = host.stateOf(proxy.id);
+    const known = state && whereaboutsOf(proxy, state, grid);
     if (known?.boxes.some((each) => each !== box)) tell({ type: whereaboutsType, ...known });
   }
 
   /** The box runs another grid now. */
   follow(): void {
     const { options, tell } = this.#parts;
-    this.#findDoor();
+    this.#findProxy();
     this.#silentUntil = -Infinity;
     const welcome = welcomeFollower(this.#hello, options());
     if (welcome.moves !== undefined) tell({ type: movedType, ...welcome });
   }
 
-  #findDoor(): void {
+  #findProxy(): void {
     const { box, grid } = this.#parts.options();
     const { follows } = fieldsOf(this.#hello);
-    if (typeof follows === "string") this.#door = grid.agents.get(doorOn(box, follows as AgentId));
+    if (typeof follows === "string") {
+      this.#proxy = grid.agents.get(proxyOn(box, follows as AgentId));
+    }
   }
 }

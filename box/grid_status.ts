@@ -4,7 +4,7 @@
 import { z } from "zod";
 import { boxesOfChange, isFinished, waitedFor } from "../core/change.ts";
 import { jsonLength, lengths } from "../core/data/lengths.ts";
-import { nameOfDoor } from "../core/parts.ts";
+import { nameOfProxy } from "../core/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 
 /** Makes the schema of the field `grid` of a status. */
@@ -63,7 +63,7 @@ export function gridStatusOf({ stewardship }: BoxOptions): GridStatus | undefine
   return { ...grid, version: number - 1, boxes: boxesOfChange(progress.change), change };
 }
 
-/** Adds the agents, for a client whose grid file may be another one. One door stands for all of an agent. */
+/** Adds the agents, for a client whose grid file may be another one. One proxy stands for all of an agent. */
 export function withAgents<S extends { readonly grid?: GridStatus | undefined }>(
   status: S,
   { grid }: BoxOptions,
@@ -71,8 +71,8 @@ export function withAgents<S extends { readonly grid?: GridStatus | undefined }>
   if (status.grid === undefined) return status;
   const byName = new Map(
     Array.from(grid.agents.values(), ({ id, type, box }) => {
-      const name = nameOfDoor(box, id);
-      return [name === undefined ? id : `${name} door`, { id, type, box }];
+      const name = nameOfProxy(box, id);
+      return [name === undefined ? id : `${name} proxy`, { id, type, box }];
     }),
   );
   const agents = [...byName.values()];

@@ -10,7 +10,7 @@ import { subscribeType, takesSubscribers } from "../core/events.ts";
 import { failureSender, failureType } from "../core/failure.ts";
 import { type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
-import { courierOf, doorOn } from "../core/parts.ts";
+import { exporterOf, proxyOn } from "../core/parts.ts";
 import type { Guest } from "./box_options.ts";
 
 /** Receives the mail for a guest. */
@@ -81,7 +81,7 @@ export class Guests {
   /** Whether an agent speaks under this name. An agent on several boxes has the name itself on each box. */
   #isAgents(id: AgentId): boolean {
     const { grid: { agents }, box } = this.#options;
-    return agents.has(id) || agents.has(doorOn(box, id)) || this.#isPart(id);
+    return agents.has(id) || agents.has(proxyOn(box, id)) || this.#isPart(id);
   }
 
   /**
@@ -92,9 +92,9 @@ export class Guests {
     const { grid: { agents }, box } = this.#options;
     const words = id.split("/");
     const above = words.slice(1).map((_, index) => words.slice(0, index + 1).join("/") as AgentId);
-    // While it leaves a single box, it has parts before it has doors.
+    // While it leaves a single box, it has parts before it has proxies.
     return above.some((name) =>
-      agents.has(doorOn(box, name)) || agents.get(courierOf(name))?.handover !== undefined
+      agents.has(proxyOn(box, name)) || agents.get(exporterOf(name))?.handover !== undefined
     );
   }
 
@@ -139,7 +139,7 @@ export class Guests {
     const known = this.#agents.get(name);
     if (known !== undefined) return known;
     const { grid: { agents }, box } = this.#options;
-    const entry = agents.get(name) ?? agents.get(doorOn(box, name));
+    const entry = agents.get(name) ?? agents.get(proxyOn(box, name));
     if (entry?.box !== box) return undefined;
     const receiver = { type: entry.type, isPart: this.#isPart(name) };
     this.#agents.set(name, receiver);

@@ -7,7 +7,7 @@ import { fieldsOf } from "../core/data/record.ts";
 import { type AgentEntry, type Grid, isOn } from "../core/grid.ts";
 import type { AgentId } from "../core/id.ts";
 import type { Moves } from "../core/moves.ts";
-import { groupOf, isPartOf, nameOfDoor, roleOf } from "../core/parts.ts";
+import { groupOf, isPartOf, nameOfProxy, roleOf } from "../core/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 
 /** Undefined if the client follows nothing, or the grid has never been changed. */
@@ -29,9 +29,9 @@ export function movesFor(hello: Json | undefined, options: BoxOptions): Moves | 
 /** One agent on each box that has the agent `name`, or can run it. */
 function homesOf(name: AgentId, { agents }: Grid): AgentEntry[] {
   const all = [...agents.values()];
-  const hasDoors = all.some(({ id, box }) => nameOfDoor(box, id) === name);
+  const hasProxies = all.some(({ id, box }) => nameOfProxy(box, id) === name);
   const homes = all.filter(({ id, type }) =>
-    id === name || hasDoors && isPartOf(id, name) && roleOf(type) !== "door"
+    id === name || hasProxies && isPartOf(id, name) && roleOf(type) !== "proxy"
   );
   return [...new Map(homes.map((entry) => [entry.box, entry])).values()];
 }

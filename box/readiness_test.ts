@@ -35,12 +35,12 @@ Deno.test("readinessOf() does not keep the first box of a group waiting for the 
   });
 });
 
-Deno.test("readinessOf() waits for an actor, unless the box with its old data is down", () => {
-  const actor = { agent: "till/1", says: needing("its data") };
+Deno.test("readinessOf() waits for an executor, unless the box with its old data is down", () => {
+  const executor = { agent: "till/1", says: needing("its data") };
   const words = ["agent till/1 (it needs its data)"];
   const former = { box: "127.0.0.1:4" };
-  assertEquals(judge([replica(), actor], [3], former), { awaits: words, lacks: [] });
-  assertEquals(judge([replica(), actor], [4], former), { awaits: [], lacks: ["till"] });
+  assertEquals(judge([replica(), executor], [3], former), { awaits: words, lacks: [] });
+  assertEquals(judge([replica(), executor], [4], former), { awaits: [], lacks: ["till"] });
 });
 
 Deno.test("readinessOf() never excuses an agent that has failed or says that it is not ready", () => {

@@ -124,9 +124,9 @@ export function statusOf(
       const failure = failures.get(each.agent);
       return { ...each, says, failure, members: each.says["members"] as AgentId[] | undefined };
     }
-    const isActor = roleOf(grid.agents.get(each.agent)?.type ?? "") === "actor";
-    // An actor fails because its agent has.
-    const cause = isActor ? failures.get(agentOfGroup(groupOf(each.agent))) : undefined;
+    const isExecutor = roleOf(grid.agents.get(each.agent)?.type ?? "") === "executor";
+    // An executor fails because its agent has.
+    const cause = isExecutor ? failures.get(agentOfGroup(groupOf(each.agent))) : undefined;
     return { ...each, failure: cause ?? failures.get(each.agent) };
   });
   // Boxes that have left stay linked, but are not expected.
@@ -134,9 +134,10 @@ export function statusOf(
   const down = new Set(links.filter(({ up }) => !up).map(({ peer }) => peer));
   const { awaits, lacks } = readinessOf(conditions, grid, down);
   const statuses = conditions.map(({ agent, life, says: { [awaitsField]: needs, ...says } }) => {
-    // What a running actor says is what its agent says, or one shard of it.
-    const isActor = life === "running" && roleOf(grid.agents.get(agent)?.type ?? "") === "actor";
-    const name = isActor ? groupOf(agent) : agent;
+    // What a running executor says is what its agent says, or one shard of it.
+    const isExecutor = life === "running" &&
+      roleOf(grid.agents.get(agent)?.type ?? "") === "executor";
+    const name = isExecutor ? groupOf(agent) : agent;
     if (needs === undefined) return { agent: name, life, says };
     return { agent: name, life, says: { ...says, ready: false }, needs: String(needs) };
   });

@@ -12,7 +12,7 @@ import type {
   Received,
 } from "../core/agent.ts";
 import { copyJson } from "../core/data/data.ts";
-import { type Whereabouts, whereaboutsType } from "../core/doors.ts";
+import { type Whereabouts, whereaboutsType } from "../core/proxies.ts";
 import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { readJson } from "../core/data/json.ts";

@@ -56,7 +56,7 @@ async function start(clock: TestClock, more = {}) {
   return {
     seen,
     join: async (key: string) => (await client.ask({ type: "join", key })).place,
-    /** Whether a message has gone from a door to an actor on another box. */
+    /** Whether a message has gone from a proxy to an executor on another box. */
     hasDetour: () =>
       seen.some(({ from, to, message }) =>
         message.type === "ovid.mail" && from !== "queue" &&

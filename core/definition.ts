@@ -92,11 +92,11 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    */
   readonly "~isIdle"?: true;
   /**
-   * Set for an heir: the definition of the agent whose data it takes.
+   * Set for an importer: the definition of the agent whose data it takes.
    *
    * @internal
    */
-  readonly "~heirOf"?: AgentDefinition;
+  readonly "~importerOf"?: AgentDefinition;
   /**
    * Set for the replicas of an agent with `keyedBy`, which have a store each: that agent, and its attrs in the grid.
    *

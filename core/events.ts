@@ -49,7 +49,7 @@ type Address = {
   readonly session: string;
   /** Grows with each message of a session. */
   readonly number: number;
-  /** The shard, and how many the subscriber believes there are. A door that knows better corrects both. */
+  /** The shard, and how many the subscriber believes there are. A proxy that knows better corrects both. */
   readonly shard: number;
   readonly shards: number;
 };

@@ -3,7 +3,7 @@
 import type { Json } from "./data/data.ts";
 import type { Handover } from "./handover.ts";
 import type { AgentId, BoxId, VirtualId } from "./id.ts";
-import { doorOn, formerOf, groupOf, heirOf, nameOfDoor, roleOf, wholeType } from "./parts.ts";
+import { formerOf, groupOf, importerOf, nameOfProxy, proxyOn, roleOf, wholeType } from "./parts.ts";
 
 /** One agent behind a virtual destination, and the port at which text reaches it. */
 export interface Target {
@@ -93,8 +93,8 @@ export function byPresentNames<T>(
   box?: BoxId,
 ): Map<AgentId, T> {
   function presentName(id: AgentId): AgentId {
-    const heir = agents.get(heirOf(id));
-    if (heir?.handover !== undefined && heir.box === box) return heir.id;
+    const importer = agents.get(importerOf(id));
+    if (importer?.handover !== undefined && importer.box === box) return importer.id;
     return roleOf(agents.get(formerOf(id))?.type ?? "") === "former" ? formerOf(id) : id;
   }
   return new Map(Array.from(entries, ([id, value]) => [presentName(id), value]));
@@ -102,23 +102,23 @@ export function byPresentNames<T>(
 
 /** The name under which an agent's records are written. */
 export function diskNameOf({ id, type }: AgentEntry): AgentId {
-  return roleOf(type) === "heir" ? groupOf(id) as AgentId : id;
+  return roleOf(type) === "importer" ? groupOf(id) as AgentId : id;
 }
 
-/** The name that an agent has in its grid file. For an actor, that of the agent that it runs. */
+/** The name that an agent has in its grid file. For an executor, that of the agent that it runs. */
 export function ownNameOf({ id, type, attrs }: AgentEntry): AgentId {
-  return roleOf(type) === "actor" ? attrs.name as AgentId : id;
+  return roleOf(type) === "executor" ? attrs.name as AgentId : id;
 }
 
 /** Whether mail to `name` from `box` itself reaches an agent of that box. */
 export function isOn(box: BoxId, name: AgentId, { agents }: Grid): boolean {
-  return (agents.get(name) ?? agents.get(doorOn(box, name)))?.box === box;
+  return (agents.get(name) ?? agents.get(proxyOn(box, name)))?.box === box;
 }
 
 /** What lives on one box. An agent on several boxes has several parts there, `tickets/1` for one, and is named once. */
 export function namesOn(grid: Grid, box: BoxId): string[] {
   const ids = agentsOf(grid, box).map(({ id }) => id).filter((id) =>
-    nameOfDoor(box, id) === undefined
+    nameOfProxy(box, id) === undefined
   );
   const parts = Map.groupBy(ids, groupOf);
   return [...parts].flatMap(([name, ids]) => name === "" || ids.length === 1 ? ids : [name]);
@@ -134,7 +134,7 @@ export function typeOf(id: AgentId, { agents, boxes }: Grid): string | undefined
   const own = agents.get(id);
   if (own !== undefined) return own.type;
   for (const box of boxes) {
-    const door = agents.get(doorOn(box, id));
-    if (door !== undefined) return wholeType(door.type);
+    const proxy = agents.get(proxyOn(box, id));
+    if (proxy !== undefined) return wholeType(proxy.type);
   }
 }

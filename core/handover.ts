@@ -3,7 +3,7 @@
 // (host/store/stream.ts), and otherwise as one text (host/arrival.ts):
 //
 //   copying   The sources serve. The targets pull the state as it was at one moment, and the records that follow.
-//   closing   Each source closes for good, and only then marks the end of its texts. Doors hold the mail meanwhile.
+//   closing   Each source closes for good, and only then marks the end of its texts. Proxies hold the mail meanwhile.
 //             A target opens once it has stored all of its texts to their ends.
 //
 // So no record of a source is missing in a target, and no moment has both places open. A crash on either side only makes
@@ -15,9 +15,9 @@ import type { AgentId } from "./id.ts";
 export interface Handover {
   /** The agent's name in the grid file. */
   readonly name: AgentId;
-  /** For each source, in the order of its shards, the agents that may supply its data: actors, or a courier. */
+  /** For each source, in the order of its shards, the agents that may supply its data: executors, or an exporter. */
   readonly sources: readonly (readonly AgentId[])[];
-  /** For each target, the agents that may take its data: actors, or an heir. */
+  /** For each target, the agents that may take its data: executors, or an importer. */
   readonly targets: readonly (readonly AgentId[])[];
   /** The numbers of shards before and after; left out for a place without `shard`. */
   readonly from?: number;

@@ -2,14 +2,14 @@
 // disks and on the wire, so they never change.
 //
 //   votes/topic/2of4             a group: the agent itself, or as here one of its shards
-//   GROUP/1      TYPE#actor      can run the agent
+//   GROUP/1      TYPE#actor      an executor: can run the agent
 //   GROUP/r1of3  TYPE#vr         a replica of its journal, in a group with three founders; p1of3 and #paxos for Paxos
-//   GROUP/c1     vr_client       the actor's client of the replicas
+//   GROUP/c1     vr_client       the executor's client of the replicas
 //   GROUP/u1     vr_client#usher while the group changes its boxes: takes it to its new members
-//   votes/at/BOX TYPE#door       has the agent's name on that box
+//   votes/at/BOX TYPE#door       a proxy: has the agent's name on that box
 //   votes/old    TYPE#former     has its data from when it lived on one box
-//   votes/out    TYPE#courier    during a handover: supplies the data of the single box that it leaves
-//   votes/new    TYPE#heir       during a handover: takes them on the single box that it goes to
+//   votes/out    TYPE#courier    an exporter, during a handover: supplies the data of the single box that it leaves
+//   votes/new    TYPE#heir       an importer, during a handover: takes them on the single box that it goes to
 
 import type { AgentId, BoxId } from "./id.ts";
 import type { Sharding } from "./shard.ts";
@@ -18,7 +18,7 @@ import type { Sharding } from "./shard.ts";
 export type Consensus = "vr" | "paxos";
 
 /** What a part does. */
-export type Role = "actor" | "replica" | "door" | "former" | "courier" | "heir" | "usher";
+export type Role = "executor" | "replica" | "proxy" | "former" | "exporter" | "importer" | "usher";
 
 /** A replica of a journal, as its name describes it. */
 export interface ReplicaPart {
@@ -30,20 +30,36 @@ export interface ReplicaPart {
   readonly founders: number;
 }
 
+type Kind = Exclude<Role, "replica"> | Consensus;
+
+/** How the type of each kind of part ends. Some suffixes are earlier names of their parts. */
+const suffixes: { readonly [kind in Kind]: string } = {
+  executor: "#actor",
+  proxy: "#door",
+  exporter: "#courier",
+  importer: "#heir",
+  former: "#former",
+  usher: "#usher",
+  vr: "#vr",
+  paxos: "#paxos",
+};
+const kinds: ReadonlyMap<string | undefined, Kind> = new Map(
+  Object.entries(suffixes).map(([kind, suffix]) => [suffix, kind as Kind]),
+);
+
 const typePattern = /#(actor|door|former|courier|heir|usher|vr|paxos)$/;
 const replicaPattern = /^(.+)\/([rp])(\d+)of(\d+)$/;
 const shardPattern = /\/[^/]+\/\d+of\d+$/;
 
 /** The type of a part, from that of its agent. */
-export const partType = (type: string, kind: Exclude<Role, "replica"> | Consensus): string =>
-  `${type}#${kind}`;
+export const partType = (type: string, kind: Kind): string => type + suffixes[kind];
 
 /** The type of the agent that a part belongs to; any other type as it is. */
 export const wholeType = (type: string): string => type.replace(typePattern, "");
 
 /** What parts of a type do; undefined for other types. */
 export function roleOf(type: string): Role | undefined {
-  const kind = typePattern.exec(type)?.[1] as Exclude<Role, "replica"> | Consensus | undefined;
+  const kind = kinds.get(typePattern.exec(type)?.[0]);
   return kind === "vr" || kind === "paxos" ? "replica" : kind;
 }
 
@@ -54,11 +70,11 @@ export function consensusOfType(type: string): Consensus | undefined {
 }
 
 /** The agent that has the name `name` on `box` alone: `tickets/at/127.0.0.1:5000` is called `tickets` there. */
-export const doorOn = (box: BoxId, name: AgentId): AgentId => `${name}/at/${box}` as AgentId;
+export const proxyOn = (box: BoxId, name: AgentId): AgentId => `${name}/at/${box}` as AgentId;
 
-/** The name that a door on `box` stands for; undefined for other agents. */
-export function nameOfDoor(box: BoxId, id: AgentId): AgentId | undefined {
-  const end = doorOn(box, "" as AgentId);
+/** The name that a proxy on `box` stands for; undefined for other agents. */
+export function nameOfProxy(box: BoxId, id: AgentId): AgentId | undefined {
+  const end = proxyOn(box, "" as AgentId);
   return id.endsWith(end) ? id.slice(0, -end.length) as AgentId : undefined;
 }
 
@@ -66,10 +82,10 @@ export function nameOfDoor(box: BoxId, id: AgentId): AgentId | undefined {
 export const formerOf = (name: AgentId): AgentId => `${name}/old` as AgentId;
 
 /** The part that supplies the data of an agent that leaves a single box. */
-export const courierOf = (name: AgentId): AgentId => `${name}/out` as AgentId;
+export const exporterOf = (name: AgentId): AgentId => `${name}/out` as AgentId;
 
 /** The part that takes the data of an agent on the single box that it goes to. It stores them under the agent's name. */
-export const heirOf = (name: AgentId): AgentId => `${name}/new` as AgentId;
+export const importerOf = (name: AgentId): AgentId => `${name}/new` as AgentId;
 
 /** The group of a shard. Its name says how the agent is divided, so that it never loads the data of another division. */
 export function shardName(agent: string, { by, into }: Sharding, shard: number): string {
@@ -87,11 +103,11 @@ export function shardIn(group: string, agent: string): Sharding & { shard: numbe
   return by === undefined ? undefined : { by, into: Number(into), shard: Number(number) - 1 };
 }
 
-/** The actor on the box with this index, from 0. */
-export const actorName = (group: string, index: number): AgentId =>
+/** The executor on the box with this index, from 0. */
+export const executorName = (group: string, index: number): AgentId =>
   `${group}/${index + 1}` as AgentId;
 
-/** The client of that actor. */
+/** The client of that executor. */
 export const clientName = (group: string, index: number): AgentId =>
   `${group}/c${index + 1}` as AgentId;
 
@@ -115,7 +131,7 @@ export function replicaPartOf(id: string): ReplicaPart | undefined {
   return { group, consensus, index: Number(number) - 1, founders: Number(founders) };
 }
 
-/** The group of an actor, a replica or a client; the service of one of its agents. Empty for other agents. */
+/** The group of an executor, a replica or a client; the service of one of its agents. Empty for other agents. */
 export const groupOf = (id: string): string => id.slice(0, Math.max(0, id.lastIndexOf("/")));
 
 /** The agent of a group, which may be one of its shards. */

@@ -19,11 +19,18 @@ Deno.test("the name of a replica is read as it was built, and no other name is",
   }
 });
 
+Deno.test("partType() keeps the suffixes that are on disks and on the wire", () => {
+  const roles = ["executor", "proxy", "exporter", "importer"] as const;
+  const types = ["a#actor", "a#door", "a#courier", "a#heir"];
+  assertEquals(roles.map((role) => partType("a", role)), types);
+  assertEquals(types.map(roleOf), [...roles]);
+});
+
 Deno.test("the type of a part says its role, its protocol, and the type of its agent", () => {
-  const types = ["actor", "door", "former", "vr", "paxos"].map((kind) =>
+  const types = ["executor", "proxy", "former", "vr", "paxos"].map((kind) =>
     partType("./a#b.ts", kind)
   );
-  assertEquals(types.map(roleOf), ["actor", "door", "former", "replica", "replica"]);
+  assertEquals(types.map(roleOf), ["executor", "proxy", "former", "replica", "replica"]);
   assertEquals(types.map(consensusOfType), [undefined, undefined, undefined, "vr", "paxos"]);
   assertEquals(new Set(types.map(wholeType)), new Set(["./a#b.ts"]));
   assertEquals([roleOf("./a#b.ts"), wholeType("./a#b.ts")], [undefined, "./a#b.ts"]);

@@ -210,7 +210,7 @@ function takeAnswer(subscriber: Subscriber, answer: Subscribed, ports: Subscribe
 
 /**
  * The agent has another number of shards than the subscriber believed. Their new feeds tell the topics that have started of
- * the gap. The door has passed the messages so far to each shard, but only those of a single source had all topics.
+ * the gap. The proxy has passed the messages so far to each shard, but only those of a single source had all topics.
  */
 function divide(subscriber: Subscriber, shards: number, ports: SubscriberPorts): void {
   const { sources: before, sent: latest } = subscriber;

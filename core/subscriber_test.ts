@@ -118,7 +118,7 @@ Deno.test("a subscriber passes on a refusal, and ignores an answer that makes no
 Deno.test("a subscriber follows to another number of shards, and tells each topic once of the gap", () => {
   const keys = ["a", "b", "c", "d", "e"];
   const it = start(...keys);
-  /** The shards answer all messages so far, which a door passes on. */
+  /** The shards answer all messages so far, which a proxy passes on. */
   const answerAll = (shards: number) => {
     for (let wish; (wish = it.sent.shift()) !== undefined;) {
       for (let shard = 0; shard < shards; shard++) {

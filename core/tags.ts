@@ -1,5 +1,5 @@
 // The identity of a request, and the address of its answer. They travel beside the fields of a message, under names
-// that no protocol has, so that links, doors and sandboxes carry them unchanged. No schema and no handler of a request
+// that no protocol has, so that links, proxies and sandboxes carry them unchanged. No schema and no handler of a request
 // sees them.
 
 import type { AnyMessage } from "./agent.ts";

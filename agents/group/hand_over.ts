@@ -25,7 +25,7 @@ export function onStop(step: Step): void {
 
 /** Has another replica lead, if one was heard lately. This one stays a member. */
 export function onStepDown(step: Step): void {
-  step.state.versions.hasNoActor = true;
+  step.state.versions.hasNoExecutor = true;
   const successor = step.consensus.leads(step) ? successorOf(step) : undefined;
   if (successor !== undefined) step.consensus.handOver(step, successor);
 }

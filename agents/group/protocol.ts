@@ -181,7 +181,7 @@ export type AuditCall = z.infer<typeof auditCall>;
 export const memberReport = z.object({
   /** The version of its code; default 1. */
   version: count.optional(),
-  /** It cannot run its agent: its box stops, its actor has failed, or its code is older than its data. */
+  /** It cannot run its agent: its box stops, its executor has failed, or its code is older than its data. */
   unfit: z.boolean().optional(),
   /** It could, but its store is damaged or full. */
   impaired: z.boolean().optional(),

@@ -21,7 +21,7 @@ import { isSlow } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
 import { patienceOf } from "./leader.ts";
-import { noteMisled, onCatchUp, onReview, tellMisled } from "./newcomer.ts";
+import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
@@ -213,7 +213,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
           );
         }
         state.follower = { agent: ctx.from, told: undefined };
-        state.versions.hasNoActor = false;
+        state.versions.hasNoExecutor = false;
       }),
     },
   };

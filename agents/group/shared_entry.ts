@@ -52,7 +52,7 @@ export function share(
   first: Json,
   more: readonly Json[],
 ): { readonly content: Entry["shared"]; readonly length: number } | undefined {
-  // An actor gathers its records itself, and versions.ts looks for their versions only in `apply`.
+  // An executor gathers its records itself, and versions.ts looks for their versions only in `apply`.
   if (step.machine.journal !== undefined) return undefined;
   askMembers(step);
   if (!mayShare(step)) return undefined;

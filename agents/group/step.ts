@@ -48,7 +48,7 @@ export interface Versions {
   /** Whether it has noted that its code is older than its data. */
   isNoted: boolean;
   /** Whether the agent beside it has failed for good. */
-  hasNoActor: boolean;
+  hasNoExecutor: boolean;
 }
 
 /** What a replica knows of the comparison of states: see audit.ts. */
@@ -141,11 +141,11 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */
   toRedirect: Set<AgentId> | undefined;
 
-  /** While the group changes its boxes: the next epoch, who leads until then, and who from then on. See newcomer.ts. */
+  /** While the group changes its boxes: the next epoch, who leads until then, and who from then on. See learner.ts. */
   succession:
     | { readonly epoch: number; readonly leader: AgentId; readonly successor: AgentId }
     | undefined;
-  /** Only at a newcomer: the replica that it asks next, and when it took the last answer. */
+  /** Only at a learner: the replica that it asks next, and when it took the last answer. */
   putOff: { readonly agent: AgentId; readonly takenAt: number; isResting: boolean } | undefined;
   /** The agents that this replica has told that the group does not name it. */
   readonly misled: Set<AgentId>;
@@ -215,7 +215,7 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
       ledAt: undefined,
       handsOverAt: 0,
       isNoted: false,
-      hasNoActor: false,
+      hasNoExecutor: false,
     },
     sharing: { asksAt: 0, answers: new Map() },
     audit: {

@@ -86,7 +86,7 @@ const heldLengthMin = 16 * 1024 * 1024;
  * Requests wait while a box works on a part, and it may get one for each shard of an agent at once. So the parts of a journal
  * are short for a replica that is no member yet.
  */
-const newcomerPartLength = 48 * 1024;
+const learnerPartLength = 48 * 1024;
 
 /** How many parts to encode for one request at most, so that no step takes long. */
 const partsAtOnceMax = 4;
@@ -210,8 +210,8 @@ function lengthsFor(
   isGentle: boolean,
 ): { readonly size: number; readonly logLength: number } {
   if (!isGentle) return { size: most, logLength: most };
-  const size = Math.min(most, newcomerPartLength);
-  // A newcomer must fetch the log faster than it grows.
+  const size = Math.min(most, learnerPartLength);
+  // A learner must fetch the log faster than it grows.
   const grown = executedLength - (readers.get(reader)?.executedLength ?? executedLength);
   return { size, logLength: Math.min(most, Math.max(size, 3 * grown)) };
 }

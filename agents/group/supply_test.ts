@@ -201,7 +201,7 @@ Deno.test("partOfCheckpoint() offers no text of a state that is not plain data, 
   assertEquals(isEncoding(supply), false);
 });
 
-Deno.test("supplyAfter() gives a newcomer short parts, which are never joined with long ones", () => {
+Deno.test("supplyAfter() gives a learner short parts, which are never joined with long ones", () => {
   const checkpoint = { op: 5, application: ["x".repeat(lengths.part)] };
   const partFor = (isMember: boolean, machine: object) => {
     const step = {
@@ -219,7 +219,7 @@ Deno.test("supplyAfter() gives a newcomer short parts, which are never joined wi
   assertEquals(partFor(false, {}), { length: lengths.part, source: undefined });
 });
 
-Deno.test("supplyAfter() gives a newcomer more of the log when that grows fast", () => {
+Deno.test("supplyAfter() gives a learner more of the log when that grows fast", () => {
   const supply = newSupply();
   const step = {
     lengths,

@@ -37,7 +37,7 @@ const storesValidMs = 1000;
 /** The version of this replica's code. */
 const codeVersion = ({ version = 1 }: AnyMachine): number => version;
 
-/** The group's version after what was executed. A journal that no actor has used takes that of the first. */
+/** The group's version after what was executed. A journal that no executor has used takes that of the first. */
 function groupVersion(step: Step): number {
   const { machine } = step;
   const { state, version = 1 } = applicationOf(step);
@@ -71,7 +71,7 @@ export function withholdsCheckpoint(step: Step, after: number): boolean {
 
 /** Whether the agent cannot run beside this replica, whatever the other members do. */
 function isUnable(step: Step): boolean {
-  return step.state.versions.hasNoActor || isOutdated(step) ||
+  return step.state.versions.hasNoExecutor || isOutdated(step) ||
     (storedPosition(step) !== undefined && !step.store?.canServe);
 }
 
@@ -211,7 +211,7 @@ function giveWay(step: Step): void {
 }
 
 /**
- * What to tell the actor beside this replica. The entities move to stores once all members could have one, which those of
+ * What to tell the executor beside this replica. The entities move to stores once all members could have one, which those of
  * an earlier release cannot. A new group does not wait for members that are down.
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
@@ -234,7 +234,7 @@ export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
 }
 
 /**
- * The actor may run newer code than the group's once all members have that. It
+ * The executor may run newer code than the group's once all members have that. It
  * `waits` for a reason to do so if some members lack the code, but none of those can run the agent.
  */
 function leadingByVersion(step: Step): Omit<GroupMessage<"leading">, "type"> {

@@ -56,7 +56,7 @@ export interface Machine<S, Op, Result> {
  * @internal
  */
 export interface JournalVersions<S, Op> {
-  /** The group's version; undefined before the first actor has begun. */
+  /** The group's version; undefined before the first executor has begun. */
   agreed(state: S): number | undefined;
   /** The newest version of anything in the state. */
   held(state: S): number;

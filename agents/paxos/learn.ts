@@ -4,7 +4,7 @@
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
-import { agentAfterRest, isNewcomer, putsOffAsking } from "../group/newcomer.ts";
+import { agentAfterRest, isLearner, putsOffAsking } from "../group/learner.ts";
 import { applicationOf, isMember } from "../group/step.ts";
 import { hasRowsFor } from "../group/store_copy.ts";
 import { supplyAfter } from "../group/supply.ts";
@@ -96,7 +96,7 @@ function askForDecisions(step: Step, learning: Learning, agent: AgentId): void {
   } as const;
   learning.askedAt = ctx.now;
   if (fetched === undefined) return ctx.sendTo(agent, question);
-  for (const offset of partsToAsk(fetched, learning, agent, isNewcomer(step))) {
+  for (const offset of partsToAsk(fetched, learning, agent, isLearner(step))) {
     ctx.sendTo(agent, { ...question, part: { slot: fetched.op, offset } });
   }
 }
@@ -168,7 +168,7 @@ export function onDecisions(step: Step, message: Paxos<"decisions">): void {
   askForDecisions(step, learning, ctx.from);
 }
 
-/** A newcomer asks the question that it has put off. */
+/** A joining replica asks the question that it has put off. */
 export function onFetch(step: Step): void {
   const { learning } = step.state;
   const agent = agentAfterRest(step);

@@ -5,7 +5,7 @@
 import { copyJson } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
-import { successionOf } from "../group/newcomer.ts";
+import { successionOf } from "../group/learner.ts";
 import { urgeMembers } from "../group/replica.ts";
 import { applicationOf, isMember, isOneOf, quorumOf } from "../group/step.ts";
 import { bottom } from "./ballot.ts";
@@ -35,7 +35,7 @@ export function enterConfiguration(step: Step): void {
   else beginPatience(step);
 }
 
-/** A newcomer is behind when its configuration begins. If it is to lead, it does so as soon as it has caught up. */
+/** A joining replica is behind when its configuration begins. If it is to lead, it does so as soon as it has caught up. */
 export function leadIfSuccessor(step: Step): void {
   const { state: { succession, ballot, learning }, ctx } = step;
   if (succession?.successor !== ctx.self || ballot.round > 0 || learning !== undefined) return;

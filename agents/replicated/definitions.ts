@@ -8,43 +8,43 @@ import { consensusOfType, groupOf, partType, roleOf, wholeType } from "../../cor
 import { makePaxosMember } from "../paxos/member.ts";
 import { usher } from "../usher/usher.ts";
 import { makeVrReplica } from "../vr/replica.ts";
-import { actorOf } from "./actor.ts";
-import { doorOf, type DoorRules } from "./door.ts";
+import { executorOf } from "./executor.ts";
+import { proxyOf, type ProxyRules } from "./proxy.ts";
 import { formerDataOf } from "./former.ts";
-import { courierFor, heirFor } from "./handover/single_box.ts";
+import { exporterFor, importerFor } from "./handover/single_box.ts";
 import { journalOf } from "./journal.ts";
-import type { ActorRules } from "./rules.ts";
+import type { ExecutorRules } from "./rules.ts";
 import { storedJournalOf } from "./stored_journal.ts";
 
 /** The definitions, with those of the parts that the grid has. */
 export function withParts(
   definitions: ReadonlyMap<string, AgentDefinition>,
   grid: Grid,
-  rules?: ActorRules & DoorRules,
+  rules?: ExecutorRules & ProxyRules,
 ): ReadonlyMap<string, AgentDefinition> {
   const all = new Map(definitions);
   for (const { type } of grid.agents.values()) {
     const inner = definitions.get(wholeType(type));
     const part = roleOf(type);
     if (part === undefined || inner === undefined || all.has(type)) continue;
-    if (part === "door") all.set(type, doorOf(inner, rules));
+    if (part === "proxy") all.set(type, proxyOf(inner, rules));
     else if (part === "former") all.set(type, formerDataOf(inner));
-    else if (part === "courier") all.set(type, courierFor(inner, grid));
-    else if (part === "heir") all.set(type, heirFor(inner, grid, rules));
+    else if (part === "exporter") all.set(type, exporterFor(inner, grid));
+    else if (part === "importer") all.set(type, importerFor(inner, grid, rules));
     else if (part === "usher") all.set(type, usher);
-    else if (part === "actor") all.set(type, actorOf(inner, grid, definitions, rules));
+    else if (part === "executor") all.set(type, executorOf(inner, grid, definitions, rules));
     else {
       const make = consensusOfType(type) === "vr" ? makeVrReplica : makePaxosMember;
-      const actors = [...grid.agents.values()]
-        .filter((entry) => entry.type === partType(wholeType(type), "actor"));
-      const journal = journalOf(inner, rules, actors.map(({ attrs }) => attrs["agent"]));
+      const executors = [...grid.agents.values()]
+        .filter((entry) => entry.type === partType(wholeType(type), "executor"));
+      const journal = journalOf(inner, rules, executors.map(({ attrs }) => attrs["agent"]));
       const isKeyed = inner["~entity"] !== undefined;
       const replica = make({
         machines: new Map([["journal", isKeyed ? storedJournalOf(journal, rules) : journal]]),
       });
       const agentOf = (replica: AgentId) => ({
         definition: inner,
-        attrs: actors.find(({ id }) => groupOf(id) === groupOf(replica))?.attrs["agent"] ?? {},
+        attrs: executors.find(({ id }) => groupOf(id) === groupOf(replica))?.attrs["agent"] ?? {},
       });
       all.set(type, isKeyed ? Object.freeze({ ...replica, "~replicaOf": agentOf }) : replica);
     }

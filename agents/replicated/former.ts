@@ -1,4 +1,4 @@
-// The data of an agent from when it lived on one box. They stay there, and nothing changes them any more: the first actor
+// The data of an agent from when it lived on one box. They stay there, and nothing changes them any more: the first executor
 // that runs the agent on its new boxes fetches them from here.
 
 import type { Context } from "../../core/agent.ts";

@@ -1,12 +1,12 @@
-// What an actor does in a handover.
+// What an executor does in a handover.
 //
 //   as a source   It supplies the state and the records of its term. To close, it takes no more mail, commits what it has
-//                 held, and then an entry after which the journal takes no record. An actor that takes over a closed
+//                 held, and then an entry after which the journal takes no record. An executor that takes over a closed
 //                 journal builds the state only to supply it.
 //   as a target   It commits the pieces to the journal, from where rows go to the stores. It reads a text itself too. So
 //                 when the last piece is committed, it has the state at hand, and need not copy it from its replica.
 //
-// An actor that is cut off may supply records that are never committed. But it never closes, so its text never ends.
+// An executor that is cut off may supply records that are never committed. But it never closes, so its text never ends.
 
 import { jsonLength, lengths } from "../../core/data/lengths.ts";
 import { assert } from "../../core/error.ts";
@@ -16,14 +16,14 @@ import { readJson } from "../../core/data/json.ts";
 import { isLedgerRecord } from "../../core/host/ledger.ts";
 import { readRecord } from "../../core/host/stored_state.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
-import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./acting.ts";
+import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./execution.ts";
 import {
-  type ActorStep,
   type Arrived,
+  type ExecutorStep,
   storeOf,
   submitToGroup,
   versionField,
-} from "./actor_state.ts";
+} from "./executor_state.ts";
 import {
   beginIntake,
   hasCaughtUp,
@@ -43,17 +43,17 @@ import { stepLengthMax } from "./protocol.ts";
 /** After so long without an answer from a source, a target lets another of its boxes try. The link may be broken. */
 const silenceMsMax = 5000;
 
-/** The handover in which this actor is on that side, if any. */
+/** The handover in which this executor is on that side, if any. */
 function handoverAs(
   side: "sources" | "targets",
-  { grid, ctx }: ActorStep,
+  { grid, ctx }: ExecutorStep,
 ): Handover | undefined {
   const handover = grid.agents.get(ctx.self)?.handover;
   return handover && placeOf(handover[side], ctx.self) !== undefined ? handover : undefined;
 }
 
-/** Does what the present stage asks of this actor. It is called again and again, since mail may be lost. */
-export function followHandover(step: ActorStep): void {
+/** Does what the present stage asks of this executor. It is called again and again, since mail may be lost. */
+export function followHandover(step: ExecutorStep): void {
   const { state, ctx, grid } = step;
   if (state.status === "acting") {
     const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
@@ -68,7 +68,7 @@ export function followHandover(step: ActorStep): void {
   if (hasCaughtUp(intakeStep)) reportTask(ctx, grid);
 }
 
-export function onPull(step: ActorStep, message: Pull): void {
+export function onPull(step: ExecutorStep, message: Pull): void {
   const { state, ctx, inner: definition } = step;
   const { status, host, isClosed = false } = state;
   const handover = handoverAs("sources", step);
@@ -81,22 +81,22 @@ export function onPull(step: ActorStep, message: Pull): void {
   answerPull(state, { instance, definition, handover, isClosed }, message, ctx);
 }
 
-/** The handover that brings data to this actor's group, if any. */
-export function incoming(step: ActorStep): Handover | undefined {
+/** The handover that brings data to this executor's group, if any. */
+export function incoming(step: ExecutorStep): Handover | undefined {
   const handover = handoverAs("targets", step);
   return handover?.sources.length === 0 ? undefined : handover;
 }
 
 /**
- * The journal awaits its data, and this actor has the latest term. It may know of no handover:
+ * The journal awaits its data, and this executor has the latest term. It may know of no handover:
  *
  * 1. Its box loses its disk during the change, and starts again from the new grid file.
  * 2. Its replica joins the group and leads it, before the box hears of the change.
- * 3. If the actor took the journal for empty, the agent would open without its data.
+ * 3. If the executor took the journal for empty, the agent would open without its data.
  *
  * @param adoption Stands for a handover if the data come from the agent's former box.
  */
-export function beginArrival(step: ActorStep, adoption?: Handover): void {
+export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
   const { state, ctx } = step;
   const handover = adoption ?? incoming(step);
   if (handover === undefined) return giveWay(step);
@@ -116,26 +116,26 @@ export function beginArrival(step: ActorStep, adoption?: Handover): void {
   };
 }
 
-function intakeStepOf(step: ActorStep): IntakeStep | undefined {
+function intakeStepOf(step: ExecutorStep): IntakeStep | undefined {
   const { state: { arriving }, ctx } = step;
   const handover = arriving?.adoption ?? handoverAs("targets", step);
   return arriving && handover && { intake: arriving.intake, ctx, handover };
 }
 
-export function onPullTimer(step: ActorStep, source: number): void {
+export function onPullTimer(step: ExecutorStep, source: number): void {
   const intakeStep = intakeStepOf(step);
   if (intakeStep === undefined) return;
   if (silenceMs(intakeStep) < silenceMsMax) pull(intakeStep, source);
   else giveWay(step);
 }
 
-function giveWay(step: ActorStep): void {
+function giveWay(step: ExecutorStep): void {
   resign(step);
   step.ctx.sendTo(step.ctx.attrs.replica, { type: "stepDown" });
 }
 
-/** A source has answered. Returns whether this actor has asked. */
-export function onPart(step: ActorStep, part: Part): boolean {
+/** A source has answered. Returns whether this executor has asked. */
+export function onPart(step: ExecutorStep, part: Part): boolean {
   const { state: { arriving }, ctx, grid, inner, rules } = step;
   const intakeStep = intakeStepOf(step);
   if (arriving === undefined || intakeStep === undefined) return false;
@@ -166,7 +166,7 @@ export function onPart(step: ActorStep, part: Part): boolean {
 }
 
 /** The group has committed the pieces that it was asked to. Returns the arrival if they were the last. */
-export function onPiecesCommitted(step: ActorStep): Arrival | undefined {
+export function onPiecesCommitted(step: ExecutorStep): Arrival | undefined {
   const { arriving } = step.state;
   assert(arriving !== undefined, "pieces are committed while the data arrive");
   const { intake, arrival, committing } = arriving;
@@ -180,7 +180,7 @@ export function onPiecesCommitted(step: ActorStep): Arrival | undefined {
 }
 
 /** Asks the group to commit as many of the waiting pieces as one operation holds. */
-export function commitPieces(step: ActorStep): void {
+export function commitPieces(step: ExecutorStep): void {
   const { arriving, term } = step.state;
   if (arriving === undefined || arriving.committing.length > 0) return;
   const { waiting, committing } = arriving;

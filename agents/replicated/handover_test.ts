@@ -199,7 +199,7 @@ for (const { from, to, old, next } of moves) {
     assertEquals(boxes.answers.splice(0), [1, 2, 3, 4], "the old place serves during the copy");
     const closedAt = boxes.now;
     boxes.enter(2);
-    // These wait at a door, also while that is replaced, or goes.
+    // These wait at a proxy, also while that is replaced, or goes.
     for (const number of [5, 2, 6]) boxes.put(next, number);
     const requireAnswers = () => {
       boxes.until(() => boxes.answers.length === 3);
@@ -258,7 +258,7 @@ Deno.test("a box that lags behind cannot make a closed group write, and its mail
   boxes.finish(0, 1);
   boxes.enter(2, [a, c]);
   boxes.run(20);
-  // Its door finds no actor, and asks one after the other to take over.
+  // Its proxy finds no executor, and asks one after the other to take over.
   boxes.put(b, 2);
   boxes.run(3000);
   assertEquals(boxes.answers, [1]);

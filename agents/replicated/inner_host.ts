@@ -1,5 +1,5 @@
-// The host in which an actor runs its agent. To the agent it looks like the box of the grid: the same names, routes,
-// clients and checks. All other agents are elsewhere, so that whatever it sends them comes back to the actor.
+// The host in which an executor runs its agent. To the agent it looks like the box of the grid: the same names, routes,
+// clients and checks. All other agents are elsewhere, so that whatever it sends them comes back to the executor.
 
 import { internalsOf } from "../../core/host/context.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -9,19 +9,19 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf, shardIn, wholeType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { askingShardOf } from "../../core/tags.ts";
-import type { ActorStep } from "./actor_state.ts";
+import type { ExecutorStep } from "./executor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
 
 const here = "here" as BoxId;
 const elsewhere = "elsewhere" as BoxId;
 
-/** The grid as the actor's agent sees it. */
-function innerGridOf({ ctx, grid }: ActorStep): Grid {
+/** The grid as the executor's agent sees it. */
+function innerGridOf({ ctx, grid }: ExecutorStep): Grid {
   const { name } = ctx.attrs;
   const agents = new Map<AgentId, AgentEntry>();
   for (const entry of grid.agents.values()) {
     agents.set(entry.id, { ...entry, box: elsewhere });
-    if (roleOf(entry.type) !== "actor") continue;
+    if (roleOf(entry.type) !== "executor") continue;
     // Another agent on several boxes is no client, though no entry has its name.
     const id = entry.attrs["name"] as AgentId;
     agents.set(id, { ...entry, id, type: wholeType(entry.type), box: elsewhere });
@@ -32,16 +32,16 @@ function innerGridOf({ ctx, grid }: ActorStep): Grid {
   return { file: "", agents, boxes: [], plugins: new Map() };
 }
 
-const innerDefinitionsOf = ({ definitions, inner }: ActorStep) =>
+const innerDefinitionsOf = ({ definitions, inner }: ExecutorStep) =>
   new Map([...definitions, ["own", inner]]);
 
-/** Lets the agent go by the actor's present grid. */
-export function rerouteAgent(step: ActorStep): void {
+/** Lets the agent go by the executor's present grid. */
+export function rerouteAgent(step: ExecutorStep): void {
   step.state.host?.reroute(innerGridOf(step), innerDefinitionsOf(step));
 }
 
-/** A host with the actor's agent, which is not built yet. */
-export function newInnerHost(step: ActorStep): Host {
+/** A host with the executor's agent, which is not built yet. */
+export function newInnerHost(step: ExecutorStep): Host {
   const { state, ctx } = step;
   const host: Host = new Host({
     box: here,
@@ -60,8 +60,8 @@ export function newInnerHost(step: ActorStep): Host {
   return host;
 }
 
-/** The shard of an actor, and which of the messages that its agent sends to its own name are for another one. */
-function shardingOf({ ctx, rules }: ActorStep): Pick<HostOptions, "shard" | "leavesBox"> {
+/** The shard of an executor, and which of the messages that its agent sends to its own name are for another one. */
+function shardingOf({ ctx, rules }: ExecutorStep): Pick<HostOptions, "shard" | "leavesBox"> {
   const own = shardIn(groupOf(ctx.self), ctx.attrs.name);
   if (own === undefined) return {};
   const { by, into, shard } = own;

@@ -27,12 +27,12 @@ import { upgraded } from "../../core/host/stored_state.ts";
 import { type Infer, validate } from "../../core/schema.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
 import { journalOperation, journalResult } from "./protocol.ts";
-import { type ActorRules, actorRules } from "./rules.ts";
+import { type ExecutorRules, executorRules } from "./rules.ts";
 
 export interface Journal {
-  /** How often an actor has begun to run the agent. Only the records of the latest are committed. */
+  /** How often an executor has begun to run the agent. Only the records of the latest are committed. */
   term: number;
-  /** The attrs of the latest actor, with which its records are applied. */
+  /** The attrs of the latest executor, with which its records are applied. */
   attrs: Json;
   /** The version of the durable state; 0 before the first record. */
   version: number;
@@ -43,7 +43,7 @@ export interface Journal {
   arrival?: Arrival;
   /** Whether the durable state began with data of either kind. */
   adopted?: boolean;
-  /** Whether the agent has left for another place. Actors may still take over, to supply the state. */
+  /** Whether the agent has left for another place. Executors may still take over, to supply the state. */
   closed?: boolean;
   /** The group's version, which never falls; left out for 1. */
   agreed?: number;
@@ -65,7 +65,7 @@ interface Backlog {
 
 type Operation<K> = Extract<Infer<typeof journalOperation>, { kind: K }>;
 
-export type JournalRules = Pick<ActorRules, "isLatest"> & Partial<ActorRules>;
+export type JournalRules = Pick<ExecutorRules, "isLatest"> & Partial<ExecutorRules>;
 
 /** The version of the code of a type, for its journal. An agent without durable state has nothing to upgrade. */
 export function versionOf({ durable, version }: AgentDefinition): number {
@@ -105,7 +105,7 @@ interface Code {
  */
 export function journalOf(
   definition: AgentDefinition,
-  { isLatest, mayWrite = actorRules.mayWrite }: JournalRules = actorRules,
+  { isLatest, mayWrite = executorRules.mayWrite }: JournalRules = executorRules,
   present: readonly unknown[] = [],
 ): AnyMachine {
   const version = versionOf(definition);
@@ -124,7 +124,7 @@ export function journalOf(
 
   return defineMachine({
     name: "journal",
-    doc: "The durable state of an agent, and which of its actors may change it.",
+    doc: "The durable state of an agent, and which of its executors may change it.",
     version,
     operation: journalOperation,
     result: journalResult,
@@ -253,7 +253,7 @@ function keepForLater(state: Journal, records: readonly string[], version: numbe
   if (backlog.length > backlogLengthMax) throw backlogError(heldVersion(state), version);
 }
 
-/** Takes a part of the state of the next version. Each actor sends its parts in order, from the first. */
+/** Takes a part of the state of the next version. Each executor sends its parts in order, from the first. */
 function takeUpgrade(
   state: Journal,
   { version, offset, text, isLast }: Operation<"upgrade">,
@@ -289,7 +289,7 @@ function moveTo(slice: number, durable: Data, last: Cursor | undefined): Cursor 
   return cursor;
 }
 
-/** Takes a part of the data from before. Another actor may have begun to do so, and each begins anew. */
+/** Takes a part of the data from before. Another executor may have begun to do so, and each begins anew. */
 function adoptOldPart(
   state: Journal,
   { offset, length, version, text }: Operation<"adopt">,
@@ -302,7 +302,7 @@ function adoptOldPart(
   delete state.old;
 }
 
-/** Takes what a handover brings. Each actor begins anew, so that it has the same arrival as the journal. */
+/** Takes what a handover brings. Each executor begins anew, so that it has the same arrival as the journal. */
 function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code): void {
   const { definition, version, quick } = code;
   const { arrival } = state;

@@ -59,7 +59,7 @@ Deno.test("a journal on several boxes refuses records that new code would misrea
   assertThrows(() => run(renamed, state, take, append({ amount: 5 })), TypeError, "record.cents");
 });
 
-Deno.test("a journal on several boxes takes records of the latest actor alone", () => {
+Deno.test("a journal on several boxes takes records of the latest executor alone", () => {
   const definition = defineAgent(till);
   const state = journalOf(definition).initial();
   assertEquals(run(definition, state, take), undefined);
@@ -114,7 +114,7 @@ Deno.test("a journal on several boxes takes old data in parts, and only while it
     }
   );
   assertEquals(run(definition, state, take, adopt(0, 3), adopt(2), adopt(4)), undefined);
-  // Another actor begins anew.
+  // Another executor begins anew.
   const adopted = { version: 1, durable: { total: 5 } };
   assertEquals(run(definition, state, adopt(0, 2), adopt(2)), adopted);
   assertEquals(run(definition, state, append({ amount: 1 }), adopt(0)), {
@@ -180,7 +180,7 @@ Deno.test("a journal applies the records that have waited for new code with the 
   });
 });
 
-Deno.test("a journal gives apply() the attrs of the term, as the actor does", () => {
+Deno.test("a journal gives apply() the attrs of the term, as the executor does", () => {
   const charging = defineAgent({
     ...till,
     attrs: z.object({ fee: z.number() }),

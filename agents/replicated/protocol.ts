@@ -1,5 +1,5 @@
-// The messages between the parts of an agent that lives on several boxes. A door, one on every box of the grid, has the
-// agent's name there: it takes the mail for the agent, and hands out what the agent sends. An actor, one on each of the
+// The messages between the parts of an agent that lives on several boxes. A proxy, one on every box of the grid, has the
+// agent's name there: it takes the mail for the agent, and hands out what the agent sends. An executor, one on each of the
 // agent's own boxes, can run the agent; one of them does. The journal keeps the records.
 
 import { z } from "zod";
@@ -19,8 +19,8 @@ const message = z.looseObject({ type: z.string() }) as unknown as z.ZodType<
 >;
 
 /**
- * A message on its way through a door: who has sent it, its place in the order of arrival, and the term of the actor that
- * it was passed on to. Boxes of the version before do not number it.
+ * A message on its way through a proxy: who has sent it, its place in the order of arrival, and the term of the
+ * executor that it was passed on to. Boxes of the version before do not number it.
  */
 const mail = {
   from: agentSchema,
@@ -29,29 +29,35 @@ const mail = {
   term: count.optional(),
 };
 
-/** The messages between doors and actors. Their names must differ from those of all agents. */
-export const doorProtocol = {
-  /** A door asks an actor whether it runs the agent, and tells it the latest term that it knows of. */
+/**
+ * The messages between proxies and executors. Their names must differ from those of all agents. The field `door` names a
+ * proxy; older boxes know it by that name.
+ */
+export const proxyProtocol = {
+  /** A proxy asks an executor whether it runs the agent, and tells it the latest term that it knows of. */
   "ovid.who": z.object({ door: agentSchema, term: count }),
-  /** A door reaches no actor that runs the agent, and asks this one to do it. */
+  /** A proxy reaches no executor that runs the agent, and asks this one to do it. */
   "ovid.lead": z.object({ door: agentSchema }),
-  /** An actor is taking over, or copying a large state. Doors and the other actors wait for it, until it says that it acts. */
+  /**
+   * An executor is taking over, or copying a large state. Proxies and the other executors wait for it, until it says
+   * that it acts.
+   */
   "ovid.busy": z.object({ term: count }),
-  /** An actor runs the agent, for the given term. */
+  /** An executor runs the agent, for the given term. */
   "ovid.acting": z.object({ term: count }),
-  /** A message for the agent, which came to a door. */
+  /** A message for the agent, which came to a proxy. */
   "ovid.mail": z.object({ door: agentSchema, ...mail }),
-  /** A message of which nothing was committed: another actor should have it. */
+  /** A message of which nothing was committed: another executor should have it. */
   "ovid.back": z.object(mail),
-  /** A message from the agent, for an agent or a client on the door's box. */
+  /** A message from the agent, for an agent or a client on the proxy's box. */
   "ovid.hand": z.object({ term: count, to: agentSchema, message }),
 };
 
-/** The messages by which an actor fetches the data of an agent that has lived on one box. */
+/** The messages by which an executor fetches the data of an agent that has lived on one box. */
 export const formerProtocol = {
   /** Asks for the text of the durable state, from an offset on. */
   "ovid.old": z.object({ offset: count, takesRows: z.boolean().optional() }),
-  /** The answer of a store to an actor that takes rows. It pulls them as in a handover. */
+  /** The answer of a store to an executor that takes rows. It pulls them as in a handover. */
   "ovid.oldRows": z.object({}),
   /** A part of that text, the length of all of it, and the version that it is of. */
   "ovid.oldPart": z.object({ offset: count, length: count, version: count, text: z.string() }),
@@ -63,17 +69,17 @@ export const oldPartLength: number = Math.floor(lengths.operation * 0.4);
 /** How many characters the records of one handler may have, as JSON within JSON. The rest of the operation is short. */
 export const stepLengthMax: number = lengths.operation - 200;
 
-/** The version of the actor's code; left out for 1. Earlier releases left it out for all. */
+/** The version of the executor's code; left out for 1. Earlier releases left it out for all. */
 const version = count.optional();
 
 /** The operations of a journal. */
 export const journalOperation = z.discriminatedUnion("kind", [
   /**
-   * An actor begins to run the agent, and so ends the term of every other. `awaits` says that a handover brings the data:
-   * until then no actor may run the agent.
+   * An executor begins to run the agent, and so ends the term of every other. `awaits` says that a handover brings the data:
+   * until then no executor may run the agent.
    */
   z.object({ kind: z.literal("take"), attrs: json, version, awaits: z.boolean().optional() }),
-  /** Commits records, as JSON, unless another actor has taken over. */
+  /** Commits records, as JSON, unless another executor has taken over. */
   z.object({ kind: z.literal("append"), term: count, records: z.array(z.string()), version }),
   /** A part of the text of the state with which a new version begins. The last one raises the group's version. */
   z.object({
@@ -92,7 +98,7 @@ export const journalOperation = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("store"), term: count, version }),
   /** Like `arrive`, for rows that go to such stores. They come in bundles. */
   z.object({ kind: z.literal("rows"), term: count, records: z.array(z.string()), version }),
-  /** Ends the agent's life in this group, unless another actor has taken over. Nothing is written after it, in any term. */
+  /** Ends the agent's life in this group, unless another executor has taken over. Nothing is written after it, in any term. */
   z.object({ kind: z.literal("close"), term: count }),
   /** Asks for the current term. */
   z.object({ kind: z.literal("confirm") }),

@@ -1,21 +1,21 @@
-// The rules of an actor that depend only on their arguments.
+// The rules of an executor that depend only on their arguments.
 
 import { handoverRules } from "./handover/rules.ts";
 
-/** The rules of an actor. A test can break one to check that the error is noticed. */
-export type ActorRules = typeof actorRules;
+/** The rules of an executor. A test can break one to check that the error is noticed. */
+export type ExecutorRules = typeof executorRules;
 
-/** See {@linkcode ActorRules}. */
-export const actorRules = {
+/** See {@linkcode ExecutorRules}. */
+export const executorRules = {
   /** Whether the mail of a step may leave, by whether the group has committed the step, and how much it appended. */
   mayLeave: (isCommitted: boolean, _appends: number) => isCommitted,
-  /** Whether another actor may have a message, by whether it is certain that nothing of it was committed. */
+  /** Whether another executor may have a message, by whether it is certain that nothing of it was committed. */
   mayReturn: (isCertain: boolean) => isCertain,
-  /** Whether an actor may go on, and append records, by its own term and that of the group. */
+  /** Whether an executor may go on, and append records, by its own term and that of the group. */
   isLatest: (own: number, latest: number | undefined) => own === latest,
   /** Whether a message that the agent sends to its own name leaves its shard, by that shard and the message's. */
   leavesShard: (own: number, target: number) => own !== target,
-  /** Whether an actor keeps the agent's subscribers, by its last term and the one that it begins. */
+  /** Whether an executor keeps the agent's subscribers, by its last term and the one that it begins. */
   keepsFeeds: (last: number, next: number) => next === last + 1,
   ...handoverRules,
 };

@@ -14,7 +14,7 @@ import type { AnyMachine } from "../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
 import type { Journal, JournalRules } from "./journal.ts";
 import type { journalOperation } from "./protocol.ts";
-import { actorRules } from "./rules.ts";
+import { executorRules } from "./rules.ts";
 
 type Operation = Infer<typeof journalOperation>;
 
@@ -34,10 +34,10 @@ const journalIn = (state: Data) => state as unknown as Journal;
 /** @param machine The journal of journal.ts, for the same agent and the same rules. */
 export function storedJournalOf(
   machine: AnyMachine,
-  rules: JournalRules = actorRules,
+  rules: JournalRules = executorRules,
   store?: ReplicaStore,
 ): AnyMachine {
-  const { isLatest, mayWrite = actorRules.mayWrite } = rules;
+  const { isLatest, mayWrite = executorRules.mayWrite } = rules;
   const bound = new WeakMap<ReplicaStore, AnyMachine>();
   assert(machine.journal !== undefined, "only a journal has a store");
   return {

@@ -1,6 +1,6 @@
-// How an actor begins to run the agent, once the replica on its box leads:
+// How an executor begins to run the agent, once the replica on its box leads:
 //
-//   taking      It ends the term of every other actor, by an entry of the log.
+//   taking      It ends the term of every other executor, by an entry of the log.
 //   reading     It copies the state from the replica beside it, slice by slice.
 //   adopting    Only once: it gives the group the data that the agent had on a single box.
 //   arriving    Only once, in a handover: it gives the group the data of the agent's old place.
@@ -20,11 +20,11 @@ import { storedAfter } from "../../core/host/arrival.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
-import { doorOn, groupOf, roleOf } from "../../core/parts.ts";
+import { groupOf, proxyOn, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
-import { giveBack, hasData, holdUntilCommitted, lookMs, resign, stepAgent } from "./acting.ts";
+import { giveBack, hasData, holdUntilCommitted, lookMs, resign, stepAgent } from "./execution.ts";
 import {
-  type ActorStep,
+  type ExecutorStep,
   nothingCopied,
   replicaOf,
   replicasOf,
@@ -32,20 +32,20 @@ import {
   submitToGroup,
   tellReplicas,
   versionField,
-} from "./actor_state.ts";
+} from "./executor_state.ts";
 import { beginArrival, followHandover, incoming, onPiecesCommitted } from "./handing_over.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
 import { versionOf } from "./journal.ts";
 import { type formerProtocol, type journalResult, parseResult } from "./protocol.ts";
 import { beginText, nextPart } from "./state_text.ts";
 
-/** How often an actor reminds the replica on its box, which may have restarted, to say when it leads. */
+/** How often an executor reminds the replica on its box, which may have restarted, to say when it leads. */
 export const followMs = 1000;
 
 /** How long a new place serves the mail that has waited, before it lets the change go on and keep all boxes busy. */
 const settleMs = 250;
 
-/** How often an actor that should run the agent asks the group to make its replica the leader. */
+/** How often an executor that should run the agent asks the group to make its replica the leader. */
 const leadMs = 10_000;
 
 /** How long new code waits for boxes with the old code that are down, unless a message needs the agent sooner. */
@@ -55,21 +55,21 @@ const upgradeMs = 10_000;
 const readMs = 5;
 const readsMax = 100;
 
-/** How often an actor says that it is taking over a large state. The others then wait up to `followMs`. */
+/** How often an executor says that it is taking over a large state. The others then wait up to `followMs`. */
 const busyMs = 50;
 
-/** How often the rebuilding of the agent may pause before the actor lets its box do other work. */
+/** How often the rebuilding of the agent may pause before the executor lets its box do other work. */
 const pausesAtOnce = 4;
 
 /** Asks the replica on this box to say when it leads. */
-export function followReplica({ ctx }: ActorStep): void {
+export function followReplica({ ctx }: ExecutorStep): void {
   tellReplicas(ctx, "follow");
   ctx.setTimer("look", untilTick(ctx.now, followMs));
 }
 
 /** The replica on this box says whether it leads. */
 export function onLeading(
-  step: ActorStep,
+  step: ExecutorStep,
   { leads, waits, stores }: GroupMessage<"leading">,
 ): void {
   const { state, ctx } = step;
@@ -90,13 +90,13 @@ export function onLeading(
 }
 
 /**
- * Asks the replica on this box for the term, which costs no traffic. Otherwise no actor might run an idle agent:
+ * Asks the replica on this box for the term, which costs no traffic. Otherwise no executor might run an idle agent:
  *
- * 1. Actor A is cut off. B takes over, and the agent sets an alarm.
- * 2. B's box dies, and the replica beside A leads again. So no other actor takes over.
+ * 1. Executor A is cut off. B takes over, and the agent sets an alarm.
+ * 2. B's box dies, and the replica beside A leads again. So no other executor takes over.
  * 3. A has nothing to commit, and never hears that its term is over. The alarm waits for the next message.
  */
-function checkTerm(step: ActorStep): void {
+function checkTerm(step: ExecutorStep): void {
   step.ctx.sendTo(replicaOf(step), {
     type: "look",
     id: step.state.request,
@@ -105,16 +105,16 @@ function checkTerm(step: ActorStep): void {
 }
 
 /** Brings the agent back to the box that it belongs to, so that the shards of an agent do not gather on one. */
-function claimLead({ state, ctx, grid }: ActorStep): void {
+function claimLead({ state, ctx, grid }: ExecutorStep): void {
   if (!ctx.attrs.preferred || ctx.now < state.ledAt + leadMs) return;
-  // With another actor on either side, a handover would copy the data again.
+  // With another executor on either side, a handover would copy the data again.
   if (grid.agents.get(ctx.self)?.handover !== undefined) return;
   state.ledAt = ctx.now;
   tellReplicas(ctx, "lead");
 }
 
 /** Begins a term. */
-export function takeOver(step: ActorStep): void {
+export function takeOver(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.status === "idle" && state.host === undefined, "a term begins without an agent");
   state.status = "taking";
@@ -124,13 +124,13 @@ export function takeOver(step: ActorStep): void {
 }
 
 /** The group has answered the latest operation of a takeover; `latest` is its term, if known. */
-export function onTakeoverResult(step: ActorStep, latest: number | undefined): void {
+export function onTakeoverResult(step: ExecutorStep, latest: number | undefined): void {
   const { state, rules } = step;
   if (state.status === "taking" && latest !== undefined) {
-    // The client answers in order, so an answer to what this actor wanted to commit before is lost.
+    // The client answers in order, so an answer to what this executor wanted to commit before is lost.
     state.committing = undefined;
     giveBack(step);
-    // Their feeds would go on without a gap, though the actor of a term between may have published events.
+    // Their feeds would go on without a gap, though the executor of a term between may have published events.
     if (!rules.keepsFeeds(state.term, latest)) state.audiences.clear();
     state.term = latest;
     state.reads = 0;
@@ -148,7 +148,7 @@ export function onTakeoverResult(step: ActorStep, latest: number | undefined): v
 }
 
 /** Goes on with a takeover that has paused, or whose question was not answered. Returns whether there is one. */
-export function continueTakeover(step: ActorStep): boolean {
+export function continueTakeover(step: ExecutorStep): boolean {
   const { status } = step.state;
   if (status === "reading") readSlice(step);
   else if (status === "building") buildAgent(step);
@@ -157,7 +157,7 @@ export function continueTakeover(step: ActorStep): boolean {
   return true;
 }
 
-function readSlice(step: ActorStep): void {
+function readSlice(step: ExecutorStep): void {
   const { state, ctx } = step;
   const replica = replicaOf(step);
   // Another replica may have the keys of the same state in another order.
@@ -172,7 +172,7 @@ function readSlice(step: ActorStep): void {
 }
 
 /** The replica on this box has answered with a slice of the state, or with the term alone. */
-export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">): void {
+export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked">): void {
   const { state, ctx, inner } = step;
   if (state.status === "acting" && parseResult(result).term > state.term) return resign(step);
   if (id !== state.request || state.status !== "reading") return;
@@ -193,7 +193,7 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   }
   if (fetchesData(step, found)) return;
   if (stored !== undefined) return runOnStore(step);
-  // Only this actor can change the state in its term, and it has not begun, so all slices are of one state.
+  // Only this executor can change the state in its term, and it has not begun, so all slices are of one state.
   if (slice === undefined) return beginBuilding(step, undefined);
   const { copy } = state.copied;
   for (const each of slice.steps) takeStep(copy, each);
@@ -208,9 +208,9 @@ export function onSlice(step: ActorStep, { id, result }: GroupMessage<"looked">)
   beginBuilding(step, { version: slice.version, copy });
 }
 
-/** Whether the journal lacks the data of the agent's old place. The actor then fetches them, or resigns. */
+/** Whether the journal lacks the data of the agent's old place. The executor then fetches them, or resigns. */
 function fetchesData(
-  step: ActorStep,
+  step: ExecutorStep,
   { slice, stored, adopted, awaits }: Infer<typeof journalResult>,
 ): boolean {
   const { ctx, ctx: { attrs: { name, former } } } = step;
@@ -232,14 +232,14 @@ function fetchesData(
   return true;
 }
 
-function beginStores(step: ActorStep): void {
+function beginStores(step: ExecutorStep): void {
   const { state, ctx, inner: { version } } = step;
   state.status = "upgrading";
   if (state.agreed < version) ctx.note("agent.upgraded", { version });
   submitToGroup(step, { kind: "store", term: state.term, ...versionField(step) });
 }
 
-function runOnStore(step: ActorStep): void {
+function runOnStore(step: ExecutorStep): void {
   const { state, ctx, rules } = step;
   const overlay = state.overlay = storeOf(step)?.beginTerm(state.term);
   assert(overlay !== undefined, "the replica that has just answered has a store");
@@ -250,7 +250,7 @@ function runOnStore(step: ActorStep): void {
 }
 
 /** The group has committed more of what a handover brings. */
-function openIfArrived(step: ActorStep): void {
+function openIfArrived(step: ExecutorStep): void {
   const { state, inner } = step;
   const arrival = onPiecesCommitted(step);
   if (arrival === undefined) return;
@@ -259,8 +259,8 @@ function openIfArrived(step: ActorStep): void {
   beginBuilding(step, { version: inner.version, copy: [[storedAfter(arrival, inner)]] });
 }
 
-/** The journal is closed, and this actor has the agent's last state. The new place repeats its activities. */
-function stayClosed(step: ActorStep): void {
+/** The journal is closed, and this executor has the agent's last state. The new place repeats its activities. */
+function stayClosed(step: ExecutorStep): void {
   const { state, ctx, inner, rules } = step;
   state.isClosed = true;
   state.status = rules.mayWrite(state.isClosed) ? "acting" : "closed";
@@ -269,7 +269,7 @@ function stayClosed(step: ActorStep): void {
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */
-function fetchOld({ state, ctx }: ActorStep): void {
+function fetchOld({ state, ctx }: ExecutorStep): void {
   if (ctx.attrs.former === undefined) return;
   if (state.status !== "adopting") state.adopted = { length: 0, of: 0 };
   state.status = "adopting";
@@ -282,7 +282,7 @@ function fetchOld({ state, ctx }: ActorStep): void {
 }
 
 /** Those data are in a store. */
-export function onOldRows(step: ActorStep): void {
+export function onOldRows(step: ExecutorStep): void {
   const { state, ctx: { from, self, attrs: { name, former } } } = step;
   if (from !== former || state.status !== "adopting") return;
   beginArrival(step, { name, sources: [[former]], targets: [[self]], isClosing: true });
@@ -290,7 +290,7 @@ export function onOldRows(step: ActorStep): void {
 
 /** A part of those data has come. */
 export function onOldPart(
-  step: ActorStep,
+  step: ExecutorStep,
   { offset, length, version, text }: Infer<typeof formerProtocol["ovid.oldPart"]>,
 ): void {
   const { state, ctx } = step;
@@ -307,7 +307,7 @@ interface Copied {
   readonly copy: Copy;
 }
 
-function beginBuilding(step: ActorStep, copied: Copied | undefined): void {
+function beginBuilding(step: ExecutorStep, copied: Copied | undefined): void {
   step.state.status = "building";
   step.state.building = rebuilt(newInnerHost(step), step.ctx.attrs.name, copied);
   buildAgent(step);
@@ -320,9 +320,9 @@ function* rebuilt(host: Host, name: AgentId, copied?: Copied): Generator<void, H
 }
 
 /** Builds the agent a little further, and starts it once it is whole. */
-function buildAgent(step: ActorStep): void {
+function buildAgent(step: ExecutorStep): void {
   const { state, ctx, inner } = step;
-  assert(state.building !== undefined, "an actor builds the agent once in a term");
+  assert(state.building !== undefined, "an executor builds the agent once in a term");
   for (let pauses = 0; state.host === undefined && pauses < pausesAtOnce; pauses++) {
     const next = state.building.next();
     if (next.done) state.host = next.value;
@@ -339,9 +339,12 @@ function buildAgent(step: ActorStep): void {
 }
 
 /** Gives the group the next part of the upgraded state, or starts the agent once the group has all of it. */
-function sendUpgrade(step: ActorStep): void {
+function sendUpgrade(step: ExecutorStep): void {
   const { state: { text, host, term }, ctx, inner: { version } } = step;
-  assert(text !== undefined && host !== undefined, "an actor upgrades an agent that it has built");
+  assert(
+    text !== undefined && host !== undefined,
+    "an executor upgrades an agent that it has built",
+  );
   const part = nextPart(text);
   if (part === undefined) {
     ctx.note("agent.upgraded", { version });
@@ -351,14 +354,14 @@ function sendUpgrade(step: ActorStep): void {
   sayBusy(step);
 }
 
-function startAgent(step: ActorStep, host: Host): void {
+function startAgent(step: ExecutorStep, host: Host): void {
   const { state, ctx } = step;
   assert(
     state.held.length === 0 && state.committing === undefined,
     "no step of an earlier term is committed in this one",
   );
   assert(state.agreed <= step.inner.version, "old code never runs on newer data");
-  // Another replica may have begun to lead meanwhile, and its actor would soon take over.
+  // Another replica may have begun to lead meanwhile, and its executor would soon take over.
   if (state.busyAt !== undefined) tellReplicas(ctx, "lead");
   state.text = undefined;
   state.status = "acting";
@@ -370,44 +373,44 @@ function startAgent(step: ActorStep, host: Host): void {
 }
 
 /**
- * Goes on in the next step of the box, and asks the other actors to wait. Otherwise no actor might ever finish:
+ * Goes on in the next step of the box, and asks the other executors to wait. Otherwise no executor might ever finish:
  *
- * 1. Actor A copies a large state, which delays the heartbeats of the replica beside it.
+ * 1. Executor A copies a large state, which delays the heartbeats of the replica beside it.
  * 2. The replica beside B is elected. B takes over, which ends A's term, and begins to copy.
  * 3. The same happens to B.
  */
-function pauseTakeover(step: ActorStep): void {
+function pauseTakeover(step: ExecutorStep): void {
   step.ctx.setTimer("look", 0);
   sayBusy(step);
 }
 
-export function sayBusy(step: ActorStep): void {
+export function sayBusy(step: ExecutorStep): void {
   const { state, ctx } = step;
   if (state.busyAt !== undefined && ctx.now < state.busyAt + busyMs) return;
   state.busyAt = ctx.now;
   announceTerm(step, "ovid.busy");
 }
 
-/** Tells the doors, and the other actors too if this one has asked them to wait. */
-function announceTerm({ state, ctx, grid }: ActorStep, type: "ovid.busy" | "ovid.acting"): void {
+/** Tells the proxies, and the other executors too if this one has asked them to wait. */
+function announceTerm({ state, ctx, grid }: ExecutorStep, type: "ovid.busy" | "ovid.acting"): void {
   const rivals = state.busyAt === undefined ? [] : rivalsIn(grid, ctx.self);
-  const doors = grid.boxes.map((box) => doorOn(box, ctx.attrs.name));
-  for (const to of [...doors.filter((door) => grid.agents.has(door)), ...rivals]) {
+  const proxies = grid.boxes.map((box) => proxyOn(box, ctx.attrs.name));
+  for (const to of [...proxies.filter((proxy) => grid.agents.has(proxy)), ...rivals]) {
     ctx.sendTo(to, { type, term: state.term });
   }
 }
 
-/** Another actor says that it is busy, and should be left alone for `waitMs`, or that it has finished. */
-export function hearRival(step: ActorStep, term: number, waitMs: number): void {
+/** Another executor says that it is busy, and should be left alone for `waitMs`, or that it has finished. */
+export function hearRival(step: ExecutorStep, term: number, waitMs: number): void {
   const { state, ctx, grid } = step;
   if (!rivalsIn(grid, ctx.self).includes(ctx.from)) return;
   state.waitsUntil = ctx.now + waitMs;
   if (state.status === "building" && term > state.term) resign(step);
 }
 
-/** The other actors of the same agent, or of the same shard. */
+/** The other executors of the same agent, or of the same shard. */
 function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
   const isRival = ({ id, type }: AgentEntry) =>
-    id !== self && groupOf(id) === groupOf(self) && roleOf(type) === "actor";
+    id !== self && groupOf(id) === groupOf(self) && roleOf(type) === "executor";
   return [...agents.values()].filter(isRival).map(({ id }) => id);
 }

@@ -161,7 +161,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(grid.noted("agent.upgraded").length, 1);
   });
 
-  Deno.test(`${consensus}: a large state reaches the new version whole, though its actor dies on the way`, () => {
+  Deno.test(`${consensus}: a large state reaches the new version whole, though its executor dies on the way`, () => {
     const { grid, sell, journals } = open();
     const notes = Array.from({ length: 20 }, (_, index) => `${index}"😀`.repeat(10_000));
     for (const note of notes) sell(1, { note });

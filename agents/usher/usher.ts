@@ -6,7 +6,7 @@
 
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { usherType } from "../../core/parts.ts";
-import { waitsToBeTakenIn } from "../group/newcomer.ts";
+import { waitsToBeTakenIn } from "../group/learner.ts";
 import { callRoll, onPresent, onReply } from "./chief.ts";
 import { parts } from "./protocol.ts";
 

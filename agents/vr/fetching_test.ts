@@ -139,7 +139,7 @@ Deno.test("what has arrived by PREPARE meanwhile is not taken from a checkpoint 
 const next = ["r0", "r1", "r3"];
 
 /** r3, which is new in epoch 1 and lacks everything before. */
-function newcomer(): Replica {
+function learner(): Replica {
   const agent = replica("r3", patient);
   agent.deliver("r0", startEpoch(1, next, { op: 5 }));
   assertEquals(asked(agent), ["r0 epoch 0 after 0"]);
@@ -147,7 +147,7 @@ function newcomer(): Replica {
 }
 
 Deno.test("a replica that is new in an epoch begins it with the log that the epoch before has committed", () => {
-  const agent = newcomer();
+  const agent = learner();
   agent.deliver("r0", prepare(openings(1), { epoch: 1 }));
   agent.deliver("r1", commit(9, { epoch: 1, view: 1 }));
   assertEquals([agent.sent, agent.appended], [[], []]);
@@ -163,7 +163,7 @@ Deno.test("a replica that is new in an epoch begins it with the log that the epo
 });
 
 Deno.test("a replica that is new in an epoch can begin with the log of a later view", () => {
-  const agent = newcomer();
+  const agent = learner();
   const state = { epoch: 1, view: 1, op: 9, commit: 9 };
   agent.deliver("r1", newState({ ...state, view: 2, lastNormal: 1 }));
   assertEquals(asked(agent), []);
@@ -175,7 +175,7 @@ Deno.test("a replica that is new in an epoch can begin with the log of a later v
 });
 
 Deno.test("a replica that is new in an epoch asks for its beginning again if no member has the later log", () => {
-  const agent = newcomer();
+  const agent = learner();
   agent.deliver("r1", newState({ epoch: 1, view: 1, lastNormal: 1, op: 9 }));
   agent.advance(200);
   const questions = ["r0", "r1"].map((to) => `${to} view 1 after 0`);
@@ -185,10 +185,10 @@ Deno.test("a replica that is new in an epoch asks for its beginning again if no 
 });
 
 Deno.test("a checkpoint from after the start of an epoch is not what the epoch begins with", () => {
-  const agent = newcomer();
+  const agent = learner();
   agent.deliver("r0", newState({ epoch: 1, want: "epoch", op: 5, ...part(5) }));
   assertEquals(parts(agent)[0], "r0 5 from 100, after 0");
-  const later = newcomer();
+  const later = learner();
   for (const more of [{}, part(6)]) {
     later.deliver("r1", newState({ epoch: 1, view: 1, lastNormal: 1, op: 9, ...more }));
   }
@@ -200,7 +200,7 @@ Deno.test("a checkpoint from after the start of an epoch is not what the epoch b
 });
 
 Deno.test("a checkpoint that no replica has any more is given up for another one", () => {
-  const agent = newcomer();
+  const agent = learner();
   const state = { epoch: 1, view: 1, lastNormal: 1, op: 9 };
   for (const more of [{}, part(6)]) agent.deliver("r1", newState({ ...state, ...more }));
   // r1 is gone, and r0 has a later checkpoint.

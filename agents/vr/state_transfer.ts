@@ -4,7 +4,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
-import { agentAfterRest, isNewcomer, putsOffAsking, successionOf } from "../group/newcomer.ts";
+import { agentAfterRest, isLearner, putsOffAsking, successionOf } from "../group/learner.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { isMember, othersOf } from "../group/step.ts";
 import { hasRowsFor } from "../group/store_copy.ts";
@@ -99,7 +99,7 @@ export function askForState(step: Step, agent?: AgentId): void {
   } as const;
   if (fetched === undefined) ctx.sendTo(asked, question);
   else {
-    for (const offset of partsToAsk(fetched, transfer, asked, isNewcomer(step))) {
+    for (const offset of partsToAsk(fetched, transfer, asked, isLearner(step))) {
       ctx.sendTo(asked, { ...question, part: { op: fetched.op, offset } });
     }
   }
@@ -279,7 +279,7 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
   else askForState(step, ctx.from);
 }
 
-/** A newcomer asks the question that it has put off. */
+/** A learner asks the question that it has put off. */
 export function onFetch(step: Step): void {
   const agent = agentAfterRest(step);
   if (agent !== undefined) askForState(step, agent);

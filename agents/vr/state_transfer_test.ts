@@ -187,7 +187,7 @@ const founders = ["r0", "r1", "r2"];
 const membersOf = (agents: readonly string[]) => agents.map((agent) => ({ agent, incarnation: 0 }));
 
 /** What a replica of three asks for, once it has learned of an epoch in which it is the last one. */
-function newcomer() {
+function learner() {
   const attrs = { replicas: founders, machine: "kv", bootstrap: true, leaseMs: 0, resendMs: 40 };
   const agent = rig(vrReplica, { id: "r3", attrs, peers: founders });
   const [replicas, old] = [["r0", "r1", "r3"], founders].map(membersOf);
@@ -201,7 +201,7 @@ function newcomer() {
 }
 
 Deno.test("a replica that is new in an epoch takes the log of a later view, as long as that view lasts", () => {
-  const { agent, asked, laterLog } = newcomer();
+  const { agent, asked, laterLog } = learner();
   assertEquals(asked(), ["epoch 0"]);
   agent.deliver("r1", laterLog);
   assertEquals(asked(), ["view 1"]);
@@ -212,7 +212,7 @@ Deno.test("a replica that is new in an epoch takes the log of a later view, as l
 });
 
 Deno.test("a replica that is new in an epoch does not wait for ever for the log of a view that is over", () => {
-  const { agent, asked, laterLog } = newcomer();
+  const { agent, asked, laterLog } = learner();
   agent.deliver("r1", laterLog);
   asked();
   const wants: string[] = [];

@@ -219,10 +219,10 @@ function loaderOptions(
   };
 }
 
-/** The agent that an actor runs; any other entry as it is. */
+/** The agent that an executor runs; any other entry as it is. */
 function ownerIn(entry: DraftEntry): DraftEntry {
   const { type = "", attrs } = entry;
-  if (roleOf(type) !== "actor") return entry;
+  if (roleOf(type) !== "executor") return entry;
   return { ...entry, type: wholeType(type), attrs: fieldsOf(attrs?.agent) as DraftEntry["attrs"] };
 }
 

@@ -12,9 +12,9 @@ import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { keepsData } from "../../core/keeps_data.ts";
 import {
   agentOfGroup,
-  doorOn,
   entryOfData,
   groupOf,
+  proxyOn,
   replicaPartOf,
   roleOf,
   wholeType,
@@ -177,7 +177,7 @@ function namesake({ type, of }: Writer, left: readonly string[], manifest: Manif
 export function isNamed(id: AgentId, { agents, boxes }: Grid): boolean {
   const name = entryOfData(id) as AgentId;
   return isSteward(id) || agents.has(id) || agents.has(name) ||
-    boxes.some((box) => agents.has(doorOn(box, name)));
+    boxes.some((box) => agents.has(proxyOn(box, name)));
 }
 
 /** The agents that have data here though the grid no longer names them. */

@@ -11,7 +11,7 @@ import { failureSender } from "../../core/failure.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
 import { readMoves } from "../../core/moves.ts";
-import { doorOn } from "../../core/parts.ts";
+import { proxyOn } from "../../core/parts.ts";
 import { describeMismatch } from "../../core/schema.ts";
 import { readServed } from "../../core/served.ts";
 import { validateIdempotencyKey } from "../../core/tags.ts";
@@ -62,10 +62,10 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const agents = [...grid.agents.values()];
     const written = [...draft.agents.values()].find(({ id }) => id === name);
     // An agent on several boxes has its name on each of them.
-    const doors = (written?.boxes ?? []).flatMap((box) =>
-      grid.agents.get(doorOn(box, agentId(name))) ?? []
+    const proxies = (written?.boxes ?? []).flatMap((box) =>
+      grid.agents.get(proxyOn(box, agentId(name))) ?? []
     );
-    const [first, ...others] = [...agents.filter(({ id }) => id === name), ...doors];
+    const [first, ...others] = [...agents.filter(({ id }) => id === name), ...proxies];
     if (first === undefined) {
       throw new UsageError(unknownWord(`agent ${name}`, name, agents.map(({ id }) => id)));
     }

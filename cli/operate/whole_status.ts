@@ -31,7 +31,7 @@ export class WholeStatus {
   /** Whether {@linkcode rows} stands for what is reported under this name. */
   covers(agent: string): boolean {
     const entry = this.#entry(agent);
-    // What an actor runs has no entry. Other parts report only trouble, which keeps its row.
+    // What an executor runs has no entry. Other parts report only trouble, which keeps its row.
     if (entry === undefined) return this.#whole.names.has(this.#whole.nameOf(agent));
     return roleOf(entry.type) === "replica";
   }
@@ -51,7 +51,7 @@ export class WholeStatus {
       const [leader] = statuses.filter(({ agent, says }) => says.leader === agent)
         .sort((a, b) => Number(b.says.position) - Number(a.says.position));
       const followed = statuses.map(({ says }) => says.leader).find((id) => typeof id === "string");
-      // The actor beside the leader runs the agent. Another one may believe that it still does.
+      // The executor beside the leader runs the agent. Another one may believe that it still does.
       const box = leader?.box ?? this.#entry(followed ?? "")?.box;
       const own = this.#reported.find((each) => each.agent === group && each.box === box);
       const version = leader?.says.groupVersion ?? leader?.says.version;
@@ -103,7 +103,7 @@ export class WholeStatus {
       if (!this.#whole.isPart(id)) return all;
       const role = roleOf(entry.type);
       if (role === "replica") return `the replica of ${describeGroup(groupOf(id))} on ${entry.box}`;
-      return role === "actor" ? agent + describeGroup(groupOf(id)) : all;
+      return role === "executor" ? agent + describeGroup(groupOf(id)) : all;
     });
   }
 

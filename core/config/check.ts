@@ -242,9 +242,9 @@ function checkSharding(
   }
 }
 
-/** The names of the activities of a type, or of the type that an actor runs; undefined if its code is not known. */
+/** The names of the activities of a type, or of the type that an executor runs; undefined if its code is not known. */
 export function declaredActivities(type: string, lookUp: LookUp): string[] | undefined {
-  const shape = lookUp(roleOf(type) === "actor" ? wholeType(type) : type);
+  const shape = lookUp(roleOf(type) === "executor" ? wholeType(type) : type);
   // The stand-in for a plugin that was not loaded has no handlers.
   if (shape === undefined || "error" in shape || shape.on === undefined) return undefined;
   return Object.keys(shape.activities ?? {});

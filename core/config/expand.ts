@@ -1,11 +1,11 @@
 // Expands the entries of a grid file that stand for several agents: services, and agents on several boxes. What `locks`
 // becomes is called `locks/...`, and no other agent can have such a name.
 
-import { doorsOf } from "../doors.ts";
+import { proxiesOf } from "../proxies.ts";
 import { messageOf } from "../error.ts";
 import type { AgentEntry, Grid } from "../grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../id.ts";
-import { actorName, clientName, formerOf, partType, replicaName, shardName } from "../parts.ts";
+import { clientName, executorName, formerOf, partType, replicaName, shardName } from "../parts.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { gridLimits } from "./form.ts";
 import { readJson } from "./json.ts";
@@ -91,11 +91,11 @@ export function expandAgents(
     ),
   );
   const boxes = new Set(Array.from(expanded.values(), ({ box }) => box));
-  const doors = doorsOf(expanded, [...boxes].flatMap((box) => box ?? []));
-  return new Map<AgentId, DraftEntry>([...expanded, ...doors]);
+  const proxies = proxiesOf(expanded, [...boxes].flatMap((box) => box ?? []));
+  return new Map<AgentId, DraftEntry>([...expanded, ...proxies]);
 }
 
-/** An agent on several boxes: on each an actor that can run it, a replica of its journal, and the replicas' client. */
+/** An agent on several boxes: on each an executor that can run it, a replica of its journal, and the replicas' client. */
 function replicate(
   entry: DraftEntry,
   boxes: readonly BoxId[],
@@ -116,14 +116,14 @@ function replicate(
     ? []
     : [{ id, type: partType(type, "former"), box: former, attrs, routes: new Map() }];
   const parts = boxes.flatMap((box, index): DraftEntry[] => {
-    const id = actorName(group, index);
+    const id = executorName(group, index);
     const client = clientName(group, index);
     const replica = agentId(names[index] ?? "");
     const journal = { replicas: founders, machine: "journal" };
     const asker = { replicas, replica, ...count < boxes.length ? { joins: true } : {} };
     // Otherwise all shards would gather on the box that has run longest.
     const preferred = first !== undefined && index === first % boxes.length;
-    const actor = {
+    const executor = {
       name,
       client,
       replica,
@@ -132,7 +132,7 @@ function replicate(
       ...former === undefined ? {} : { former: formerOf(name) },
     };
     return [
-      { id, type: partType(type, "actor"), box, attrs: actor, routes, ...code },
+      { id, type: partType(type, "executor"), box, attrs: executor, routes, ...code },
       { id: client, type: "vr_client", box, attrs: asker, routes: new Map() },
       {
         id: replica,

@@ -89,7 +89,7 @@ Deno.test("parseGrid: boxes are an array of different addresses, in the place of
   }
 });
 
-Deno.test("parseGrid: an agent on several boxes has an actor, a client and a journal on each, and a door everywhere", () => {
+Deno.test("parseGrid: an agent on several boxes has an executor, a client and a journal on each, and a proxy everywhere", () => {
   const user = { type: "dummy", box: "127.0.0.1:5004", routes: { to: { one: 0 } } };
   const one = { type: "dummy", boxes, attrs: { a: 1 }, routes: { back: { user: 0 } } };
   assertEquals(problemsOf({ one, user }), []);
@@ -100,14 +100,14 @@ Deno.test("parseGrid: an agent on several boxes has an actor, a client and a jou
     "user",
     ...[...boxes, user.box].map((box) => `one/at/${box}`),
   ]);
-  const actor = grid.agents.get(agentId("one/2"));
-  assertEquals(actor?.attrs, {
+  const executor = grid.agents.get(agentId("one/2"));
+  assertEquals(executor?.attrs, {
     name: "one",
     client: "one/c2",
     replica: "one/r2of3",
     agent: { a: 1 },
   });
-  assertEquals(actor?.routes.size, 1);
+  assertEquals(executor?.routes.size, 1);
 });
 
 Deno.test("parseGrid: an agent that gets more boxes keeps the replicas that it began with", () => {
@@ -133,18 +133,18 @@ Deno.test("parseGrid: an agent that gets more boxes keeps the replicas that it b
   assert(alone?.includes('one.founders stands without "boxes"'), alone);
 });
 
-Deno.test("parseGrid: each shard of an agent is led by another box at first, and one door leads to all", () => {
+Deno.test("parseGrid: each shard of an agent is led by another box at first, and one proxy leads to all", () => {
   const one = { type: "dummy", boxes, shard: { by: "key", into: 4 } };
   const { grid } = parseGrid(JSON.stringify({ one }), "g.json");
   const leaders = [1, 2, 3, 4].map((number) =>
     Object(grid?.agents.get(agentId(`one/key/${number}of4/c1`))?.attrs.replicas)[0]
   );
   assertEquals(leaders, [1, 2, 3, 1].map((box, index) => `one/key/${index + 1}of4/r${box}of3`));
-  const door = grid?.agents.get(agentId(`one/at/${boxes[0]}`));
-  const actors = [1, 2, 3, 4].map((number) =>
+  const proxy = grid?.agents.get(agentId(`one/at/${boxes[0]}`));
+  const executors = [1, 2, 3, 4].map((number) =>
     [1, 2, 3].map((box) => `one/key/${number}of4/${box}`)
   );
-  assertEquals(door?.attrs, { actors, by: "key" });
+  assertEquals(proxy?.attrs, { actors: executors, by: "key" });
 });
 
 Deno.test("checkGrid: every message says by a field which shard it is for", () => {

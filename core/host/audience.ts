@@ -57,7 +57,7 @@ export function publishedOf({ instance, scope }: EventStep, given: AnyMessage): 
   const event = copyJson(given);
   instance.requireOwn(event, "publish");
   const published = scope?.key === undefined ? { event } : { key: scope.key, event };
-  // A door wraps it once more.
+  // A proxy wraps it once more.
   const problem = validateSize([published], lengths.part);
   if (problem === undefined) return published;
   throw new RangeError(`Cannot publish ${event.type}: ${problem.replace("operation", "event")}`);
@@ -79,7 +79,7 @@ export function sendEvent(step: EventStep, published: Published): void {
 /** The handler of `ovid.subscribe`, which every agent has. */
 export function takeSubscription(_state: object, message: unknown, context: unknown): void {
   const [given, step] = [message as Subscribe, context as EventStep];
-  // An agent on one box has no door that could tell a subscriber that its shards are gone.
+  // An agent on one box has no proxy that could tell a subscriber that its shards are gone.
   const wish = step.shard === undefined ? { ...given, shard: 0, shards: 1 } : given;
   const { from, now } = step;
   const audience = step.audiences.getOrInsertComputed(

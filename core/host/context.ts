@@ -47,7 +47,7 @@ export interface HostingContext {
   neighbour(agent: AgentId): AgentInstance | undefined;
   /** Whether this host keeps the data of agents with `keyedBy` in stores. */
   readonly hasStores: boolean;
-  /** For an heir: stores a record of row_records.ts. The first one of an arrival replaces all that it had. */
+  /** For an importer: stores a record of row_records.ts. The first one of an arrival replaces all that it had. */
   appendArrived(record: string): void;
   /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
   relay(from: AgentId, to: AgentId, message: AnyMessage): void;

@@ -32,7 +32,7 @@ export function takeFault(
   data?.rollBack();
   if (data !== undefined && isStoreError(error)) data.damaged(error);
   // With a store, all that the handler has changed is taken back, and the other entities go on.
-  const goesOn = data !== undefined && definition["~heirOf"] === undefined;
+  const goesOn = data !== undefined && definition["~importerOf"] === undefined;
   if (!goesOn) instance.taint();
   else instance.recordedAttrs.isCurrent = false;
   const entity = goesOn ? scope?.key : undefined;

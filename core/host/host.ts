@@ -20,7 +20,7 @@ import type { Batch, DurableImage, Envelope, Input, MailInput } from "../envelop
 import { assert } from "../error.ts";
 import { agentsOf, type Grid, typeOf } from "../grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { doorOn } from "../parts.ts";
+import { proxyOn } from "../parts.ts";
 import type { SnapshotContent } from "./journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
@@ -570,7 +570,7 @@ export class Host {
   #running(agent: AgentId): RecordingContext | undefined {
     if (agent !== this.#last) {
       this.#lastContext = this.#contexts.get(agent) ??
-        this.#contexts.get(doorOn(this.box, agent));
+        this.#contexts.get(proxyOn(this.box, agent));
       this.#last = agent;
     }
     const context = this.#lastContext;

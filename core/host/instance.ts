@@ -224,13 +224,15 @@ export class AgentInstance {
   *#read(image: DurableImage | undefined) {
     const { definition, entry, storage, attrs } = this;
     const quick = this.#quick;
-    const isHeir = this.diskName !== entry.id;
-    // Only an heir writes under another name, and the arrival is its own state.
-    if (!isHeir) image = yield* afterArrival(image, definition, quick);
-    if (storage !== undefined && (isHeir ? hasRows(image) : definition["~entity"] !== undefined)) {
+    const isImporter = this.diskName !== entry.id;
+    // Only an importer writes under another name, and the arrival is its own state.
+    if (!isImporter) image = yield* afterArrival(image, definition, quick);
+    if (
+      storage !== undefined && (isImporter ? hasRows(image) : definition["~entity"] !== undefined)
+    ) {
       const data = yield* openData(image, openOptionsOf(this, quick, storage));
-      if (data.isArriving && !isHeir) throw partlyArrived();
-      return { image, data, stored: isHeir ? definition.durable?.(attrs) : undefined };
+      if (data.isArriving && !isImporter) throw partlyArrived();
+      return { image, data, stored: isImporter ? definition.durable?.(attrs) : undefined };
     }
     if (definition.replica === undefined) {
       return {

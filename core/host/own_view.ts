@@ -1,4 +1,4 @@
-// What a page shows of an agent whose state is not simply its own: one with a ledger, or one that an actor runs.
+// What a page shows of an agent whose state is not simply its own: one with a ledger, or one that an executor runs.
 
 import { Host } from "./host.ts";
 import type { AgentInstance } from "./instance.ts";
@@ -8,7 +8,7 @@ import { type Ledger, ledgerField, type Work } from "./ledger.ts";
 
 /** An agent as its author knows it. */
 export interface OwnView {
-  /** The term of its actor, if it has one: of two actors in a group, the one with the higher term runs the agent. */
+  /** The term of its executor, if it has one: of two executors in a group, the one with the higher term runs the agent. */
   readonly term: number;
   readonly state: object;
   /** Its oldest alarms, activities and durable questions. */
@@ -21,15 +21,15 @@ export type Pending = { readonly text: string; readonly dueAt?: number };
 const pendingMax = 10;
 
 /**
- * Undefined for a state that is neither that of an actor that runs its agent, nor has fields of its host.
+ * Undefined for a state that is neither that of an executor that runs its agent, nor has fields of its host.
  *
- * @param show What is shown of the agent that an actor runs.
+ * @param show What is shown of the agent that an executor runs.
  */
 export function ownViewOf(
   whole: object = {},
   show = ({ state }: AgentInstance): object => state,
 ): OwnView | undefined {
-  // An agent's state may have any fields, but only that of an actor has a host.
+  // An agent's state may have any fields, but only that of an executor has a host.
   const host = "host" in whole && whole.host instanceof Host ? whole.host : undefined;
   const inner = host && agentIn(whole);
   const instance = inner && host?.instanceOf(inner.id);

@@ -3,7 +3,7 @@
 //   same type and attrs    goes on undisturbed, also with other routes, or other `~liveAttrs`
 //   other type or attrs    starts again with its durable state
 //   new on this box        starts without data; a "former" part takes those of the agent that it stands for, and
-//                          an agent those of its heir
+//                          an agent those of its importer
 //   no longer on this box  ends, as if the box had been killed
 
 import { finish } from "../data/capture.ts";
@@ -13,7 +13,7 @@ import type { DurableImage } from "../envelope.ts";
 import { assert } from "../error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../grid.ts";
 import type { AgentId } from "../id.ts";
-import { heirOf } from "../parts.ts";
+import { importerOf } from "../parts.ts";
 import type { Random } from "../random.ts";
 import { AgentInstance, attrsOf, type Binding } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
@@ -61,8 +61,8 @@ export function succession(
     const { id } = entry;
     const definition = definitionFor(entry, definitions);
     const live = definition["~liveAttrs"] ?? [];
-    const heir = running.get(heirOf(id));
-    const before = running.get(id) ?? (heir?.diskName === id ? heir : predecessors.get(id));
+    const importer = running.get(importerOf(id));
+    const before = running.get(id) ?? (importer?.diskName === id ? importer : predecessors.get(id));
     assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
     if (before === undefined) {
       const instance = new AgentInstance(entry, definition, randomOf(id), storage);

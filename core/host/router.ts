@@ -3,7 +3,7 @@
 
 import type { Grid, Target } from "../grid.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
-import { nameOfDoor } from "../parts.ts";
+import { nameOfProxy } from "../parts.ts";
 
 const noTargets: readonly Target[] = [];
 
@@ -11,13 +11,13 @@ const noTargets: readonly Target[] = [];
 export class Router {
   readonly #routes = new Map<AgentId, ReadonlyMap<string, readonly Target[]>>();
   readonly #boxes = new Map<AgentId, BoxId>();
-  /** The doors of this box, with the names that they have there. */
+  /** The proxies of this box, with the names that they have there. */
   readonly #names = new Map<AgentId, AgentId>();
   /** The last agent looked up: agents often write to the same one many times in a row. */
   #last: AgentId | undefined;
   #lastBox: BoxId | undefined;
 
-  /** @param here The box whose agents ask. Its doors have the names of the agents that they stand for. */
+  /** @param here The box whose agents ask. Its proxies have the names of the agents that they stand for. */
   constructor(grid: Grid, here?: BoxId) {
     this.follow(grid, here);
   }
@@ -32,7 +32,7 @@ export class Router {
     }
     if (here === undefined) return;
     for (const { id, box } of grid.agents.values()) {
-      const name = nameOfDoor(here, id);
+      const name = nameOfProxy(here, id);
       if (box !== here || name === undefined || this.#boxes.has(name)) continue;
       this.#boxes.set(name, here);
       this.#names.set(id, name);

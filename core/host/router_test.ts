@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { agentsOf } from "../grid.ts";
 import { agentId, virtualId } from "../id.ts";
-import { doorOn } from "../parts.ts";
+import { proxyOn } from "../parts.ts";
 import { Router } from "./router.ts";
 import { boxA, boxB, makeGrid } from "../../tests/rigs/hosts.ts";
 
@@ -49,15 +49,15 @@ Deno.test("agentsOf() gives the agents of a box in the grid's order", () => {
   assertEquals(agentsOf(grid, boxB).map(({ id }) => id), [two, agentId("three")]);
 });
 
-Deno.test("router: a door has the name of its agent on its own box alone", () => {
+Deno.test("router: a proxy has the name of its agent on its own box alone", () => {
   const name = agentId("t");
-  const [door, other] = [doorOn(boxA, name), doorOn(boxB, name)];
-  const agents = { [door]: { type: "door" }, [other]: { type: "door", box: boxB } };
-  const doors = makeGrid(agents);
-  const here = new Router(doors, boxA);
-  assertEquals([here.boxOf(name), here.nameOf(door), here.nameOf(other)], [boxA, name, other]);
-  assertEquals(new Router(doors).boxOf(name), undefined);
+  const [proxy, other] = [proxyOn(boxA, name), proxyOn(boxB, name)];
+  const agents = { [proxy]: { type: "proxy" }, [other]: { type: "proxy", box: boxB } };
+  const proxies = makeGrid(agents);
+  const here = new Router(proxies, boxA);
+  assertEquals([here.boxOf(name), here.nameOf(proxy), here.nameOf(other)], [boxA, name, other]);
+  assertEquals(new Router(proxies).boxOf(name), undefined);
   // An agent that has the name itself keeps it.
   const taken = new Router(makeGrid({ ...agents, t: { type: "t", box: boxB } }), boxA);
-  assertEquals([taken.boxOf(name), taken.nameOf(door)], [boxB, door]);
+  assertEquals([taken.boxOf(name), taken.nameOf(proxy)], [boxB, proxy]);
 });

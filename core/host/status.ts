@@ -31,7 +31,7 @@ export function statusOf(step: EventStep): AgentStatus {
 function addedBy(step: EventStep): AgentStatus {
   const { definition, state, data } = step.instance;
   const pending = pendingStatusOf(step);
-  // An heir shows how many have come.
+  // An importer shows how many have come.
   const entities = data?.entities ?? (definition.keyedBy && fieldsOf(state).durable as Entities);
   const subscribers = countSubscribers(step);
   const { sweep, damage, refusal } = data === undefined ? {} : baseOf(data);

@@ -6,14 +6,14 @@ import type { Envelope } from "../envelope.ts";
 import { eventProtocol, eventType } from "../events.ts";
 import { failureType } from "../failure.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { nameOfDoor } from "../parts.ts";
+import { nameOfProxy } from "../parts.ts";
 import { validate } from "../schema.ts";
 import { withoutTags } from "../tags.ts";
 import type { Host } from "./host.ts";
 
 /**
- * Where mail is watched. A message to an agent with `boxes` is delivered to a door on the sender's box, and then crosses
- * to an actor inside another message. A tracer sees all `deliveries`, and a simulation only the `crossings` between
+ * Where mail is watched. A message to an agent with `boxes` is delivered to a proxy on the sender's box, and then crosses
+ * to an executor inside another message. A tracer sees all `deliveries`, and a simulation only the `crossings` between
  * boxes. Each counts one of the two hops, so that it shows each message once.
  */
 export type Vantage = "deliveries" | "crossings";
@@ -25,9 +25,9 @@ export class WholeAgents {
 
   /** @param agents The agents of a grid after its expansion, such as `grid.agents.values()`. */
   constructor(agents: Iterable<{ readonly id: string; readonly box: string }>) {
-    // Each has a door on every box, and no other agent has.
+    // Each has a proxy on every box, and no other agent has.
     this.names = new Set(
-      [...agents].flatMap(({ id, box }) => nameOfDoor(box as BoxId, id as AgentId) ?? []),
+      [...agents].flatMap(({ id, box }) => nameOfProxy(box as BoxId, id as AgentId) ?? []),
     );
   }
 
@@ -39,14 +39,14 @@ export class WholeAgents {
     return id as AgentId;
   }
 
-  /** Whether an agent is an actor, a replica, a client or a door of another one. */
+  /** Whether an agent is an executor, a replica, a client or a proxy of another one. */
   isPart(id: string): boolean {
     return this.nameOf(id) !== id;
   }
 
   /**
    * A message as its sender and receiver know it: between their own names, unwrapped and without tags. An event is
-   * shown as it was published. Undefined for Ovid's own mail (consensus, heartbeats, doors, receipts, subscriptions), and
+   * shown as it was published. Undefined for Ovid's own mail (consensus, heartbeats, proxies, receipts, subscriptions), and
    * for the hop that does not count.
    */
   ownMail(envelope: Envelope, vantage: Vantage): Envelope | undefined {
@@ -80,8 +80,8 @@ export function isInternalType(type: string): boolean {
   return type.startsWith("ovid.") && type !== failureType;
 }
 
-/** What this file reads of the state of an actor. */
-interface ActorState {
+/** What this file reads of the state of an executor. */
+interface ExecutorState {
   readonly status?: string;
   readonly host?: Host | undefined;
   readonly term?: number;
@@ -89,10 +89,10 @@ interface ActorState {
 }
 
 /**
- * The agent that an actor runs, if the state is that of an actor that runs one. An actor that is cut off may not know
- * yet that another has taken over: of two in a group, the one with the higher `term` counts.
+ * The agent that an executor runs, if the state is that of an executor that runs one. An executor that is cut off may
+ * not know yet that another has taken over: of two in a group, the one with the higher `term` counts.
  */
-export function agentIn(state: ActorState) {
+export function agentIn(state: ExecutorState) {
   const { status, host, term = 0, committing } = state;
   const [id] = status === "acting" && host !== undefined ? host.agents : [];
   const inspected = id && host?.inspect(id);
@@ -102,7 +102,7 @@ export function agentIn(state: ActorState) {
 
 /**
  * The state of an agent as its handlers know it, without the ledger and what else its host keeps in it. With `keyedBy`, `durable` maps each key to the
- * state of its entity. For an actor, pass the state that {@linkcode agentIn} finds.
+ * state of its entity. For an executor, pass the state that {@linkcode agentIn} finds.
  */
 export function ownState(state: object): object {
   const fields = Object.entries(state);

@@ -53,7 +53,7 @@ Deno.test("WholeAgents.ownMail() shows an event as it was published, and hides o
   assertEquals(own("votes", "ann", { ...message, event: null }, "deliveries"), undefined);
 });
 
-Deno.test("ownState() leaves out the ledger, and agentIn() an actor that runs nothing", () => {
+Deno.test("ownState() leaves out the ledger, and agentIn() an executor that runs nothing", () => {
   assertEquals(ownState({ durable: 1, [ledgerField]: newLedger() }), { durable: 1 });
   assertEquals(agentIn({ status: "idle" }), undefined);
 });

@@ -15,7 +15,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
-import { doorOn, groupOf, nameOfDoor, roleOf } from "../../core/parts.ts";
+import { groupOf, nameOfProxy, proxyOn, roleOf } from "../../core/parts.ts";
 import type { Course, Images, Setting } from "../world/staging.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
@@ -125,11 +125,11 @@ export class Plans {
       ]));
   }
 
-  /** Since which stage the group of an actor, or any other agent on its box, has been there without a break. */
+  /** Since which stage the group of an executor, or any other agent on its box, has been there without a break. */
   sinceOf(entry: AgentEntry, order: number): number {
     const isSame = ({ id, type, box }: AgentEntry) =>
       type === entry.type &&
-      (roleOf(type) === "actor"
+      (roleOf(type) === "executor"
         ? groupOf(id) === groupOf(entry.id)
         : id === entry.id && box === entry.box);
     const before = (order: number) => order === this.rival?.order ? 0 : order - 1;
@@ -207,7 +207,7 @@ export class RunCourse implements Course {
     };
   }
 
-  /** Their boxes have the same doors as all others. */
+  /** Their boxes have the same proxies as all others. */
   #withClients(grid: Grid): Grid {
     const { agents: clients, boxes } = this.#clients;
     const agents = new Map<AgentId, AgentEntry>(grid.agents);
@@ -217,11 +217,11 @@ export class RunCourse implements Course {
       }
       agents.set(id, entry);
     }
-    for (const door of grid.agents.values()) {
-      const name = nameOfDoor(door.box, door.id);
+    for (const proxy of grid.agents.values()) {
+      const name = nameOfProxy(proxy.box, proxy.id);
       if (name === undefined) continue;
       for (const box of boxes) {
-        agents.set(doorOn(box, name), { ...door, id: doorOn(box, name), box });
+        agents.set(proxyOn(box, name), { ...proxy, id: proxyOn(box, name), box });
       }
     }
     return { ...grid, agents, boxes: [...grid.boxes, ...boxes].sort(compareBytes) };

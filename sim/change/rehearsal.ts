@@ -97,7 +97,7 @@ function whyNoClients(running: GridSimulation, old: Rehearsed, next: Rehearsed) 
   const hasSpares = (["kill", "powerCut"] as const).every((kind) => spares.includes(kind));
   // Only an agent that may be killed promises to do without its memory.
   const fragile = [...old.grid.agents.values()].find((entry) =>
-    roleOf(entry.type) !== "door" && restarts(entry, next.grid) &&
+    roleOf(entry.type) !== "proxy" && restarts(entry, next.grid) &&
     (hasSpares || !victims.includes(entry.box))
   );
   if (fragile !== undefined) {

@@ -194,7 +194,7 @@ function playOf(
 function holdsNothing(box: BoxId, grid: Grid, plans: Plans): boolean {
   return agentsOf(grid, box).every(({ type }) => {
     const definition = plans.definitionsFor(grid).get(type);
-    return roleOf(type) === "door" ||
+    return roleOf(type) === "proxy" ||
       (!keepsData(definition) && !definition?.devices?.includes("file"));
   });
 }

@@ -80,7 +80,7 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
     (_, client) =>
       Array.from({ length: requests }, (_, turn) => workload.asks?.(client, turn, sizes) ?? []),
   );
-  const several = [...own.agents.values()].find(({ type }) => roleOf(type) === "actor");
+  const several = [...own.agents.values()].find(({ type }) => roleOf(type) === "executor");
   if (several !== undefined) {
     refuse(`${several.attrs.name} has "boxes", expected agents on one box each`);
   }

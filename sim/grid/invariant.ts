@@ -161,7 +161,7 @@ export class InvariantWatch {
   readonly #violated: (what: string, mismatch?: Mismatch) => never;
   readonly #kept: readonly (NamedInvariant & { readonly memory: unknown })[];
   readonly #readOnly = new ReadOnly();
-  /** The latest term of each agent on several boxes, by shard. An actor of an earlier one may not know that it is over. */
+  /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
   readonly #terms = new Map<string, number>();
   /** By agent: the latest {@linkcode sinceOf} of a place in which it has run. */
   readonly #places = new Map<string, number>();
@@ -294,7 +294,7 @@ export class InvariantWatch {
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
       // The data that an agent has left on its old box have its type, but never change.
-      if (roleOf(type) === "former" || roleOf(type) === "heir") continue;
+      if (roleOf(type) === "former" || roleOf(type) === "importer") continue;
       const view = this.#agent(id, box, guard);
       if (view !== undefined) views.push([view, this.sinceOf(entry)]);
     }
@@ -307,16 +307,16 @@ export class InvariantWatch {
     );
   }
 
-  /** The agents that live on several boxes, by their own names, as the latest actor of each shard has them. */
+  /** The agents that live on several boxes, by their own names, as the latest executor of each shard has them. */
   #replicated(guard: Guard): Placed[] {
     const views = new Map<string, Placed>();
     for (const entry of this.#grid.agents.values()) {
-      const { id: actor, type, box } = entry;
-      const state = roleOf(type) === "actor" ? this.#world.inspect(actor)?.state : undefined;
+      const { id: executor, type, box } = entry;
+      const state = roleOf(type) === "executor" ? this.#world.inspect(executor)?.state : undefined;
       const running = state && agentIn(state);
       if (running === undefined) continue;
       const since = this.sinceOf(entry);
-      const shard = `${groupOf(actor)} ${since}`;
+      const shard = `${groupOf(executor)} ${since}`;
       if ((this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, definition, isCommitted: synced } = running;
       const shown = guard(this.shown(definition, running.state), definition);

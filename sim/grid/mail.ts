@@ -20,7 +20,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import { failureType } from "../../core/failure.ts";
 import type { Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { doorOn } from "../../core/parts.ts";
+import { proxyOn } from "../../core/parts.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
 
@@ -382,7 +382,7 @@ class MailClient implements Client {
     const { staging, grid: { agents } } = this.#stage.world;
     return [this.#settings.to].flat().filter((name) =>
       staging === undefined ||
-      [agentId(name), doorOn(boxId(this.box), agentId(name))].some((id) => agents.has(id))
+      [agentId(name), proxyOn(boxId(this.box), agentId(name))].some((id) => agents.has(id))
     );
   }
 

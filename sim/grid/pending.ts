@@ -164,16 +164,16 @@ export class PendingWatch {
 
   #runners(): Runner[] {
     const runners = new Map<string, Runner>();
-    const actors = new Map<string, number>();
+    const executors = new Map<string, number>();
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
-      const isActor = roleOf(type) === "actor";
-      if (!isActor && roleOf(type) !== undefined) continue;
+      const isExecutor = roleOf(type) === "executor";
+      if (!isExecutor && roleOf(type) !== undefined) continue;
       if (this.#core?.includes(box) === false) continue;
-      const name = isActor ? groupOf(id) : ownNameOf(entry);
+      const name = isExecutor ? groupOf(id) : ownNameOf(entry);
       const state = this.#world.stateOf(id);
-      if (isActor) actors.set(name, (actors.get(name) ?? 0) + 1);
-      const runner = state && (isActor ? actingIn(state) : {
+      if (isExecutor) executors.set(name, (executors.get(name) ?? 0) + 1);
+      const runner = state && (isExecutor ? actingIn(state) : {
         term: 0,
         isCommitted: true,
         state,
@@ -185,7 +185,7 @@ export class PendingWatch {
     }
     for (const name of this.#services) {
       // It has ended, or is left without a quorum.
-      if (this.#core && !runners.has(name) && !this.#canRun(name, actors)) {
+      if (this.#core && !runners.has(name) && !this.#canRun(name, executors)) {
         this.#services.delete(name);
       }
     }
@@ -194,7 +194,7 @@ export class PendingWatch {
 
   #canRun(name: string, inCore: ReadonlyMap<string, number>): boolean {
     const all = [...this.#grid.agents.values()]
-      .filter(({ id, type }) => roleOf(type) === "actor" && groupOf(id) === name);
+      .filter(({ id, type }) => roleOf(type) === "executor" && groupOf(id) === name);
     if (all.length > 0) return isMajority(inCore.get(name) ?? 0, all.length);
     // A change has removed it.
     if (!this.#grid.agents.has(name as AgentId)) return false;
@@ -204,9 +204,9 @@ export class PendingWatch {
   }
 }
 
-function actingIn(actor: object): Omit<Runner, "name" | "box"> | undefined {
-  const agent = agentIn(actor);
-  return agent && { ...agent, timers: () => (fieldsOf(actor).host as Host).timers };
+function actingIn(executor: object): Omit<Runner, "name" | "box"> | undefined {
+  const agent = agentIn(executor);
+  return agent && { ...agent, timers: () => (fieldsOf(executor).host as Host).timers };
 }
 
 /** A run may end with an alarm that is set, but not with one whose handler throws. */

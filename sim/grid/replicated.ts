@@ -292,7 +292,7 @@ export function sparableDisks(
 function plainAgents({ agents }: Grid, homes: readonly Home[]): AgentEntry[] {
   return [...agents.values()].filter(({ id, type }) =>
     roleOf(type) === "former" ||
-    roleOf(type) !== "door" && !homes.some(({ agent }) => isPartOf(id, agent))
+    roleOf(type) !== "proxy" && !homes.some(({ agent }) => isPartOf(id, agent))
   );
 }
 

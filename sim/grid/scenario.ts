@@ -4,7 +4,7 @@
 import { asNew } from "../../agents/new_group.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { doorsOf } from "../../core/doors.ts";
+import { proxiesOf } from "../../core/proxies.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
@@ -142,7 +142,7 @@ export function withAskers(grid: Grid, { agents }: Workload, sizes: Sizes<string
     all.set(id, entry);
   }
   const boxes = [...grid.boxes, ...askers.boxes].sort(compareBytes);
-  return { ...grid, agents: new Map([...all, ...doorsOf(all, askers.boxes)]), boxes };
+  return { ...grid, agents: new Map([...all, ...proxiesOf(all, askers.boxes)]), boxes };
 }
 
 /** Which boxes faults hit: only the grid's own boxes fail on their own; clients keep running. */
@@ -173,7 +173,7 @@ function homesOf(name: string, { agents }: Grid): BoxId[] {
   const own = agents.get(agentId(name));
   if (own !== undefined) return [own.box];
   return [...agents.values()].filter(({ id, type }) =>
-    isPartOf(id, name) && roleOf(type) !== "door"
+    isPartOf(id, name) && roleOf(type) !== "proxy"
   ).map(({ box }) => box);
 }
 

@@ -54,8 +54,8 @@ export function findMismatches(old: Program, next: Program): string[] {
 /** The agents of a grid; one that lives on several boxes by its own name. */
 function placesIn({ grid, definitions }: Program): Map<string, Placed> {
   const entries = [...grid.agents.values()];
-  const actors = entries.filter(({ type }) => roleOf(type) === "actor");
-  const homes = Map.groupBy(actors, ({ attrs }) => String(attrs.name));
+  const executors = entries.filter(({ type }) => roleOf(type) === "executor");
+  const homes = Map.groupBy(executors, ({ attrs }) => String(attrs.name));
   const places = new Map<string, Placed>();
   for (const { id, type, box } of entries) {
     if ([...homes.keys()].some((name) => isPartOf(id, name))) continue;

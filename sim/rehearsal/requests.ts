@@ -64,7 +64,7 @@ export function deafToNovelties(
   next: AgentDefinition,
   isClient: (agent: string) => boolean,
 ): AgentDefinition {
-  // An actor that loses the lead hands back a message if a timer has done something in the same step.
+  // An executor that loses the lead hands back a message if a timer has done something in the same step.
   const isFinal = Object.keys(old.onTimer ?? {}).length === 0;
   const on = Object.entries(old.on).map(([type, handler]) => {
     const guarded = (state: object, message: AnyMessage, ctx: Noting) => {

@@ -6,7 +6,7 @@ import { copyData, type Data } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { doorOn, partType, roleOf, wholeType } from "../../core/parts.ts";
+import { partType, proxyOn, roleOf, wholeType } from "../../core/parts.ts";
 import { type Schema, validate } from "../../core/schema.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
 import {
@@ -65,9 +65,9 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
     ...next,
     workload,
     shown: asUpgraded(next, old),
-    definitions: withOpenDoors(next.definitions, next, old),
+    definitions: withOpenProxies(next.definitions, next, old),
   });
-  const oldTypes = withOpenDoors(oldDefinitions(next, old), old, next);
+  const oldTypes = withOpenProxies(oldDefinitions(next, old), old, next);
   for (const definition of workload.definitions ?? []) oldTypes.set(definition.type, definition);
   const hasReplicas = groupsIn(next).length > 0;
   const boxes = upgradedBoxes(next, old);
@@ -108,7 +108,7 @@ function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
   };
   const boxes = next.grid.boxes.filter((box) =>
     victims?.includes(box) ||
-    !agentsOf(next.grid, box).every((agent) => roleOf(agent.type) === "door" || isSame(agent))
+    !agentsOf(next.grid, box).every((agent) => roleOf(agent.type) === "proxy" || isSame(agent))
   );
   return boxes.length > 0 ? boxes : next.grid.boxes;
 }
@@ -167,7 +167,7 @@ function successions(next: Program, old: Program) {
 function oldDefinitions(next: Program, old: Program): Program["definitions"] {
   const { agents, boxes } = old.grid;
   const isClient = (id: string) =>
-    !agents.has(agentId(id)) && !boxes.some((box) => agents.has(doorOn(box, agentId(id))));
+    !agents.has(agentId(id)) && !boxes.some((box) => agents.has(proxyOn(box, agentId(id))));
   const types = new Map<string, AgentDefinition>();
   for (const { type, before, after } of successions(next, old)) {
     types.set(type, before === after ? before : deafToNovelties(before, after, isClient));
@@ -176,26 +176,26 @@ function oldDefinitions(next: Program, old: Program): Program["definitions"] {
 }
 
 /**
- * A simulated agent may send only what its protocol has. But a door passes on what an actor has sent, which may run the
+ * A simulated agent may send only what its protocol has. But a proxy passes on what an executor has sent, which may run the
  * other code.
  */
-function withOpenDoors(
+function withOpenProxies(
   definitions: Program["definitions"],
   own: Program,
   other: Program,
 ): Map<string, AgentDefinition> {
   const all = new Map(definitions);
   for (const { type, after } of successions(other, own)) {
-    const door = definitions.get(partType(type, "door"));
-    if (door === undefined) continue;
+    const proxy = definitions.get(partType(type, "proxy"));
+    if (proxy === undefined) continue;
     const either = Object.entries(after.protocol).map(([name, second]) => {
-      const first = door.protocol[name] ?? second;
+      const first = proxy.protocol[name] ?? second;
       const accept: Schema<unknown>["~standard"]["validate"] = (message) =>
         (validate(first, message).ok ? first : second)["~standard"].validate(message);
       return [name, { "~standard": { version: 1, vendor: "ovid", validate: accept } }];
     });
-    const protocol = { ...door.protocol, ...Object.fromEntries(either) };
-    all.set(partType(type, "door"), { ...door, protocol });
+    const protocol = { ...proxy.protocol, ...Object.fromEntries(either) };
+    all.set(partType(type, "proxy"), { ...proxy, protocol });
   }
   return all;
 }

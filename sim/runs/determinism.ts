@@ -80,7 +80,7 @@ function hashOf(event: WorldEvent, words: HashWords): string {
 function describeDifference({ step, first, second }: Difference): Partial<Result> {
   const line = (event: WorldEvent | undefined) =>
     event === undefined ? "(the end)" : formatEvent(event);
-  const who = actorOf(first) ?? actorOf(second) ?? "the world";
+  const who = executorOf(first) ?? executorOf(second) ?? "the world";
   return {
     verdict: "determinism",
     failure: `Two runs differ at step ${step}, by ${who}\n${cause}`,
@@ -90,7 +90,7 @@ function describeDifference({ step, first, second }: Difference): Partial<Result
 }
 
 /** Who caused an event. */
-function actorOf(event: WorldEvent | undefined): string | undefined {
+function executorOf(event: WorldEvent | undefined): string | undefined {
   if (event === undefined) return undefined;
   if (event.kind === "mail") return `agent "${event.envelope.from}"`;
   if (!("box" in event)) return `the link "${event.from}" -> "${event.to}"`;

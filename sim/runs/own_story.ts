@@ -8,7 +8,7 @@ import type { Envelope } from "../../core/envelope.ts";
 import { isLedgerRecord, parseLedgerRecord } from "../../core/host/ledger.ts";
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { describeGroup, groupOf, nameOfDoor, roleOf } from "../../core/parts.ts";
+import { describeGroup, groupOf, nameOfProxy, roleOf } from "../../core/parts.ts";
 import { askerType } from "../world/plain_grid.ts";
 import { answerField, requestField } from "../../core/tags.ts";
 import { agentOf, type BoxEvent, type Mail, type WorldEvent } from "../world/event.ts";
@@ -64,11 +64,11 @@ export class OwnEvents {
   readonly #whole: WholeAgents;
   readonly #events: WorldEvent[] = [];
   readonly #stages = new Set<unknown>();
-  /** The actor that has run each agent or shard in the latest term. */
-  readonly #actors = new Map<string, { readonly actor: AgentId; readonly term: number }>();
+  /** The executor that has run each agent or shard in the latest term. */
+  readonly #executors = new Map<string, { readonly executor: AgentId; readonly term: number }>();
   /** The messages that have been told, with their fates. Their hosts take no copy of a tagged one. */
   readonly #told = { tagged: new Set<string>(), plain: new Set<string>() };
-  /** The remarks on records whose commit has not been confirmed, and the latest request of each actor. */
+  /** The remarks on records whose commit has not been confirmed, and the latest request of each executor. */
   readonly #doubts = new Map<WorldEvent, "open" | "settled">();
   readonly #commits = new Map<AgentId, { id: unknown; term: unknown; doubt: WorldEvent }>();
 
@@ -128,10 +128,10 @@ export class OwnEvents {
     const { grid, nowUs: atUs } = this.#world;
     const sender = grid.agents.get(envelope.from);
     this.#addMove(envelope.to, box);
-    // A door has the name of its agent on its own box. Mail from other boxes is an event already.
+    // A proxy has the name of its agent on its own box. Mail from other boxes is an event already.
     if (sender !== undefined && sender.box !== box) return;
     this.#addMove(envelope.from, box);
-    if (roleOf(sender?.type ?? "") === "actor") this.#addRecords(box, envelope);
+    if (roleOf(sender?.type ?? "") === "executor") this.#addRecords(box, envelope);
     if (!this.#whole.isPart(envelope.to)) return;
     if (envelope.message.type === "result") this.#settle(envelope);
     const mail = { kind: "mail", from: box, to: box, envelope, sentAtUs: atUs, atUs } as const;
@@ -141,8 +141,8 @@ export class OwnEvents {
   #addMail(mail: Mail): void {
     const envelope = this.#whole.ownMail(mail.envelope, "crossings");
     if (envelope === undefined) return;
-    // Between two agents with `boxes`, a message leaves by one door and enters by another.
-    const isLeaving = nameOfDoor(mail.to, mail.envelope.to) !== undefined;
+    // Between two agents with `boxes`, a message leaves through one proxy and enters through another.
+    const isLeaving = nameOfProxy(mail.to, mail.envelope.to) !== undefined;
     if (isLeaving && this.#whole.names.has(envelope.to)) return;
     if (!this.#options.tellsCopies && this.#isCopy(envelope, mail)) return;
     const [from, to] = [this.#shortName(envelope.from), this.#shortName(envelope.to)];
@@ -166,7 +166,7 @@ export class OwnEvents {
     return this.#world.grid.agents.get(agent)?.type === askerType;
   }
 
-  /** The records of an agent are first seen when its actor asks the group to commit them. */
+  /** The records of an agent are first seen when its executor asks the group to commit them. */
   #addRecords(box: BoxId, { from, message }: Envelope): void {
     const { records, term } = fieldsOf(fieldsOf(message.command).operation);
     const told = Array.isArray(records) ? records.filter(isWorthTelling) : [];
@@ -178,7 +178,7 @@ export class OwnEvents {
     this.#commits.set(from, { id: message.id, term, doubt });
   }
 
-  /** The group tells an actor its latest term. The records are committed if that is theirs. */
+  /** The group tells an executor its latest term. The records are committed if that is theirs. */
   #settle({ to, message: { id, outcome } }: Envelope): void {
     const commit = this.#commits.get(to);
     const { term } = fieldsOf(fieldsOf(outcome).result);
@@ -186,15 +186,17 @@ export class OwnEvents {
     this.#doubts.set(commit.doubt, "settled");
   }
 
-  /** Says so if this actor runs its agent, and another one did before. */
-  #addMove(actor: AgentId, box: BoxId): void {
-    if (roleOf(this.#world.grid.agents.get(actor)?.type ?? "") !== "actor") return;
-    const { term = 0 } = agentIn(this.#world.stateOf(actor) ?? {}) ?? {};
-    const group = groupOf(actor);
-    const before = this.#actors.get(group) ?? { actor, term: 0 };
+  /** Says so if this executor runs its agent, and another one did before. */
+  #addMove(executor: AgentId, box: BoxId): void {
+    if (roleOf(this.#world.grid.agents.get(executor)?.type ?? "") !== "executor") return;
+    const { term = 0 } = agentIn(this.#world.stateOf(executor) ?? {}) ?? {};
+    const group = groupOf(executor);
+    const before = this.#executors.get(group) ?? { executor, term: 0 };
     if (term <= before.term) return;
-    this.#actors.set(group, { actor, term });
-    if (before.actor !== actor) this.#remark(box, `${describeGroup(group)} now runs on ${box}`);
+    this.#executors.set(group, { executor, term });
+    if (before.executor !== executor) {
+      this.#remark(box, `${describeGroup(group)} now runs on ${box}`);
+    }
   }
 
   #ownBoxEvent(event: BoxEvent): BoxEvent | undefined {
@@ -214,7 +216,7 @@ export class OwnEvents {
         return { ...event, agent: whole.nameOf(event.agent) };
       case "output": {
         const { agent, output } = event.output;
-        // An actor says so whenever it resigns.
+        // An executor says so whenever it resigns.
         if (output.output.type === "cancelAll" || this.#isAsker(agent)) return undefined;
         return { ...event, output: { agent: whole.nameOf(agent), output } };
       }
@@ -225,10 +227,10 @@ export class OwnEvents {
     }
   }
 
-  /** Of the notes of parts, only those of actors are about the agent, or about its activities. */
+  /** Of the notes of parts, only those of executors are about the agent, or about its activities. */
   #activityNote(event: BoxEvent & { readonly kind: "note" }): BoxEvent | undefined {
     const { agent = "" as AgentId } = event.note;
-    if (roleOf(this.#world.grid.agents.get(agent)?.type ?? "") !== "actor") return undefined;
+    if (roleOf(this.#world.grid.agents.get(agent)?.type ?? "") !== "executor") return undefined;
     return { ...event, note: { ...event.note, agent: this.#whole.nameOf(agent) } };
   }
 }

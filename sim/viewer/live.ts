@@ -83,7 +83,7 @@ export class LiveTrace {
   readonly #states = { changes: new Map<string, Json>(), ownChanges: new Map<string, Json>() };
   /** The number of each message since the trace began, by its id. */
   readonly #mails = new Map<string, number>();
-  /** The last message that an actor gave to a door, and the box of that actor. */
+  /** The last message that an executor gave to a proxy, and the box of that executor. */
   #handed: { readonly id: string; readonly box: string | undefined } | undefined;
 
   /** @param beganAt When it begins, in milliseconds since 1970. */
@@ -216,15 +216,15 @@ export class LiveTrace {
 
   /** The box that runs the agent with `boxes`, or the shard of it, that a message is for. */
   #runnerOf(agent: string, message: AnyMessage): string | undefined {
-    const actors = Object.keys(this.#head.actors?.[agent] ?? {});
-    const shards = [...Map.groupBy(actors, groupOf)];
+    const executors = Object.keys(this.#head.actors?.[agent] ?? {});
+    const shards = [...Map.groupBy(executors, groupOf)];
     const by = fieldIn(shards[0]?.[0] ?? "", agent);
     const shard = by === undefined
       ? 0
       : askingShardOf(message) ?? shardOf(message[by], shards.length);
-    const termOf = (actor: string) =>
-      Number(fieldsOf(this.#states.ownChanges.get(actor)).term ?? 0);
-    const [runner = ""] = (shards[shard]?.[1] ?? []).filter((actor) => termOf(actor) > 0)
+    const termOf = (executor: string) =>
+      Number(fieldsOf(this.#states.ownChanges.get(executor)).term ?? 0);
+    const [runner = ""] = (shards[shard]?.[1] ?? []).filter((executor) => termOf(executor) > 0)
       .sort((a, b) => termOf(b) - termOf(a));
     return this.#homes.get(runner);
   }

@@ -85,7 +85,7 @@ Deno.test("LiveTrace: a state that comes after the last event is news, but only 
 
 /** A grid with "votes" in two shards on both boxes, without its internals. */
 function votesRig() {
-  const actors = {
+  const executors = {
     "votes/topic/1of2/1": a,
     "votes/topic/1of2/2": b,
     "votes/topic/2of2/1": a,
@@ -96,7 +96,10 @@ function votesRig() {
     `votes/topic/1of2/r${index}of2`,
     `votes/at/${box}`,
   ];
-  const homes = { boxes: { [a]: [...on(a, 1), "web"], [b]: on(b, 2) }, actors: { votes: actors } };
+  const homes = {
+    boxes: { [a]: [...on(a, 1), "web"], [b]: on(b, 2) },
+    actors: { votes: executors },
+  };
   const live = new LiveTrace("grid.json", homes, 0, true);
   const mail = (box: string, from: string, to: string, message: { type: string }) =>
     live.add({
@@ -109,9 +112,9 @@ function votesRig() {
       body: JSON.stringify(message),
       id: "",
     });
-  const runs = (actor: keyof typeof actors, term: number, state: unknown) => {
+  const runs = (executor: keyof typeof executors, term: number, state: unknown) => {
     const own = JSON.stringify({ term, state, pending: [] });
-    live.add({ kind: "state", at: 1, box: actors[actor], agent: actor, state: "{}", own });
+    live.add({ kind: "state", at: 1, box: executors[executor], agent: executor, state: "{}", own });
   };
   const running = () => {
     const run = live.read();
@@ -151,11 +154,11 @@ Deno.test("LiveTrace: without internals, an event is shown as it was published",
   assertEquals(live.read().events.at(-1)?.text, 'votes -> web  counted {"count":1}');
 });
 
-Deno.test("runningAt(): each shard has the state of its latest actor, and none while its box is down", () => {
+Deno.test("runningAt(): each shard has the state of its latest executor, and none while its box is down", () => {
   const { live, runs, running } = votesRig();
   runs("votes/topic/2of2/2", 1, { count: 2 });
   runs("votes/topic/1of2/2", 4, { count: 7 });
-  // This actor is cut off, and does not know that its term is over.
+  // This executor is cut off, and does not know that its term is over.
   runs("votes/topic/1of2/1", 3, { count: 5 });
   assertEquals(running(), [[b, { count: 7 }], [b, { count: 2 }]]);
   live.add({ kind: "down", at: 1, box: a, why: "closed" });

@@ -13,8 +13,8 @@ export const hasInternals = ({ head, events }: Trace): boolean =>
   head.actors !== undefined || events.some(({ ownChanges }) => ownChanges !== undefined);
 
 /** The agent with `boxes` that a part belongs to. */
-const wholeOf = ({ actors = {} }: TraceHead, id: string) =>
-  Object.keys(actors).find((name) => isPartOf(id, name));
+const wholeOf = ({ actors: executors = {} }: TraceHead, id: string) =>
+  Object.keys(executors).find((name) => isPartOf(id, name));
 
 /** The head of a trace without internals: each box has the agents that the grid file gives it. */
 export function ownHead(head: TraceHead): TraceHead {
@@ -103,8 +103,8 @@ export interface Running {
 
 /** Where an agent runs at a moment, and its state: one entry for each shard, and none if it is not running. */
 export function runningAt(run: Run, agent: string, cursor: number): Running[] {
-  const { actors = {}, hidesInternals } = run.head;
-  const places = hidesInternals && Object.hasOwn(actors, agent) ? actors[agent] : undefined;
+  const { actors: executors = {}, hidesInternals } = run.head;
+  const places = hidesInternals && Object.hasOwn(executors, agent) ? executors[agent] : undefined;
   const views = (places ? Object.keys(places) : hidesInternals ? [agent] : []).flatMap((id) => {
     const moment = run.ownStates.at(id, cursor);
     if (moment === undefined || moment.state === null) return [];
@@ -122,7 +122,7 @@ export function runningAt(run: Run, agent: string, cursor: number): Running[] {
     const changed = index === cursor ? changes.map(([path]) => path) : [];
     return state === null ? [] : [{ group: agent, state, pending: [], changed }];
   }
-  // An actor that is cut off may not know yet that another has taken over.
+  // An executor that is cut off may not know yet that another has taken over.
   const latest = new Map(views.sort((a, b) => a.term - b.term).map((view) => [view.group, view]));
   return [...latest.values()].sort((a, b) =>
     a.group.localeCompare(b.group, "en", { numeric: true })
@@ -130,6 +130,6 @@ export function runningAt(run: Run, agent: string, cursor: number): Running[] {
 }
 
 /** How many shards an agent with `boxes` has; 1 if it is not divided, and 0 for other agents. */
-export function shardCountOf({ actors = {} }: TraceHead, agent: string): number {
-  return new Set(Object.keys(fieldsOf(actors[agent])).map(groupOf)).size;
+export function shardCountOf({ actors: executors = {} }: TraceHead, agent: string): number {
+  return new Set(Object.keys(fieldsOf(executors[agent])).map(groupOf)).size;
 }

@@ -72,8 +72,8 @@ export function readRun(trace: Trace, command: string): Run {
 }
 
 /** The boxes of an agent are linked, even if all that they send each other is hidden. */
-export function replicaLinks({ actors = {} }: Homes): (readonly [string, string])[] {
-  return Object.values(actors).flatMap((places) => {
+export function replicaLinks({ actors: executors = {} }: Homes): (readonly [string, string])[] {
+  return Object.values(executors).flatMap((places) => {
     const boxes = [...new Set(Object.values(places))].sort();
     return boxes.flatMap((a, index) => boxes.slice(index + 1).map((b) => [a, b] as const));
   });

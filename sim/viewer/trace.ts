@@ -46,7 +46,7 @@ export interface TraceHead {
   /** The agents of each box. */
   readonly boxes: { readonly [box: string]: readonly string[] };
   /** For each agent with `boxes`, the parts that can run it, and their boxes. Missing if there is no such agent. */
-  readonly actors?: { readonly [agent: string]: { readonly [actor: string]: string } };
+  readonly actors?: { readonly [agent: string]: { readonly [executor: string]: string } };
   /** Set in the trace that a page derives from this one; see own.ts. */
   readonly hidesInternals?: true;
   /** In such a trace, the boxes at which somebody types, which its events no longer tell. */
@@ -97,7 +97,7 @@ export interface TraceEvent {
   readonly cause?: number;
   /** How the states of agents on its box have changed since the event before. */
   readonly changes?: StateChanges;
-  /** The same for the agents that actors run, and for those with a ledger: each as an `OwnView`. */
+  /** The same for the agents that executors run, and for those with a ledger: each as an `OwnView`. */
   readonly ownChanges?: StateChanges;
   /** If an agent has `boxes`: what the agents of the grid file did in this step, under their own names. */
   readonly own?: readonly TraceEvent[];
@@ -191,13 +191,13 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
 /** Where the agents of a grid live. */
 export function homesOf({ agents }: Pick<Grid, "agents">): Homes {
   const boxes: { [box: string]: string[] } = Object.create(null);
-  const actors: { [agent: string]: { [actor: string]: string } } = Object.create(null);
+  const executors: { [agent: string]: { [executor: string]: string } } = Object.create(null);
   for (const entry of agents.values()) {
     const { id, box, type } = entry;
     (boxes[box] ??= []).push(id);
-    if (roleOf(type) === "actor") (actors[ownNameOf(entry)] ??= {})[id] = box;
+    if (roleOf(type) === "executor") (executors[ownNameOf(entry)] ??= {})[id] = box;
   }
-  return Object.keys(actors).length === 0 ? { boxes } : { boxes, actors };
+  return Object.keys(executors).length === 0 ? { boxes } : { boxes, actors: executors };
 }
 
 const callLine = ({ client, operation, result, invokeUs, returnUs }: Call): TraceCall => ({

@@ -59,7 +59,7 @@ export function ownAgentsOf(
   definitions: ReadonlyMap<string, AgentDefinition>,
 ): Map<string, AgentDefinition> {
   return new Map([...agents.values()].flatMap((entry) => {
-    const isOwn = (roleOf(entry.type) ?? "actor") === "actor";
+    const isOwn = (roleOf(entry.type) ?? "executor") === "executor";
     const definition = isOwn ? definitions.get(wholeType(entry.type)) : undefined;
     return definition === undefined ? [] : [[ownNameOf(entry), definition] as const];
   }));

@@ -18,7 +18,10 @@ import { Overlay } from "../../core/host/store/overlay.ts";
 /** In a few pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };
 
-/** The durable states, with their ledgers, of the running agents of a host, and of those that its actors run. Replicas are left out. */
+/**
+ * The durable states, with their ledgers, of the running agents of a host, and of those that its executors run.
+ * Replicas are left out.
+ */
 export function durableStatesIn(host: Host): [AgentId, object][] {
   return host.agents.flatMap((id): [AgentId, object][] => {
     const own = host.inspect(id);
@@ -27,7 +30,7 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
     if (host.instanceOf(id)?.data !== undefined || fieldsOf(own.state).overlay instanceof Overlay) {
       return [];
     }
-    const agent = roleOf(own.definition.type) === "actor" ? agentIn(own.state) : { id, ...own };
+    const agent = roleOf(own.definition.type) === "executor" ? agentIn(own.state) : { id, ...own };
     const durable = agent && storedIn(agent.state);
     return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];
   });

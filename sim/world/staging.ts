@@ -82,7 +82,7 @@ export class Staging {
     const [sender, receiver] = [this.#settings.get(from), this.#settings.get(to)];
     if (sender === undefined || !receiver?.grid.boxes.includes(from)) return false;
     const late = this.#late.get(to);
-    // The box of a client has no steward. A real client has its doors on a box that has one.
+    // The box of a client has no steward. A real client has its proxies on a box that has one.
     const isOfClient = !sender.grid.agents.has(stewardOn(from)) ||
       !receiver.grid.agents.has(stewardOn(to));
     if (isOfClient) late?.hear(from, sender.number, this.#changedAtUs.get(from) ?? 0);

@@ -92,7 +92,7 @@ export class ChangingCode {
     }
   }
 
-  /** Stops a box gracefully, and waits until no door sends to it any more. */
+  /** Stops a box gracefully, and waits until no proxy sends to it any more. */
   stop(box: string): void {
     this.world.stop(box);
     this.world.runUntil(() => !this.world.isUp(box), { what: "the box to stop" });

@@ -21,7 +21,7 @@ function requireMembers(world: World, { agents }: Grid): void {
   }
 }
 
-/** Replicas keep so little of their logs that a newcomer needs a checkpoint, which has several parts. */
+/** Replicas keep so little of their logs that a learner needs a checkpoint, which has several parts. */
 export const shortLogs: NonNullable<Trial["broken"]> = {
   withParts: (definitions, grid) =>
     new Map(Array.from(withParts(definitions, grid), ([type, definition]) => {

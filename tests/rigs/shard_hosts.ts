@@ -1,4 +1,5 @@
-// Agents with `keyedBy` as bare hosts, one for each shard. The test is the network, the doors and the handover between them.
+// Agents with `keyedBy` as bare hosts, one for each shard. The test is the network, the proxies and the handover
+// between them.
 
 import type { ActivityEvent, ActivityStart } from "../../core/activity.ts";
 import type { AnyMessage } from "../../core/agent.ts";
@@ -60,7 +61,7 @@ export class ShardHosts {
     return this.states.map(ledgerOf);
   }
 
-  /** Delivers a message as a door would. */
+  /** Delivers a message as a proxy would. */
   deliver(from: string, message: AnyMessage): void {
     const shard = this.#shards[this.#shardOf(message)];
     const envelope = { from: agentId(from), to: this.name, message };

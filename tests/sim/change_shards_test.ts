@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { doorRules } from "../../agents/replicated/door.ts";
-import { actorRules } from "../../agents/replicated/rules.ts";
+import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { executorRules } from "../../agents/replicated/rules.ts";
 import { failChange, passChange } from "../rigs/change.ts";
 import { shardChanges, shards, trials } from "./shards_trials.ts";
 
@@ -12,7 +12,7 @@ for (const [what, trial] of [...shardChanges].filter((_, index) => index % 3 ===
 }
 
 Deno.test("canary: a message that goes by the old shard map is noticed", () => {
-  const rules = { ...actorRules, ...doorRules, shardAfterChange: (old: number) => old };
+  const rules = { ...executorRules, ...proxyRules, shardAfterChange: (old: number) => old };
   const { verdict, seed } = failChange({
     ...trials["a counter"]([shards(2), shards(4)]),
     broken: { withParts: (definitions, grid) => withParts(definitions, grid, rules) },

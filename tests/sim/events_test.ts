@@ -4,8 +4,8 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { vrClient } from "../../agents/group/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { doorRules } from "../../agents/replicated/door.ts";
-import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
+import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/define.ts";
@@ -24,7 +24,7 @@ const homes = {
 };
 
 interface Break {
-  readonly rules?: Partial<ActorRules>;
+  readonly rules?: Partial<ExecutorRules>;
   readonly tamper?: Tamper;
   readonly sendBeforeSync?: boolean;
 }
@@ -36,7 +36,7 @@ function scenarioOf(home: object, { rules, tamper, sendBeforeSync }: Break = {})
   const scenario = gridScenario({
     name: "events",
     grid,
-    definitions: withParts(types, grid, { ...actorRules, ...doorRules, ...rules }),
+    definitions: withParts(types, grid, { ...executorRules, ...proxyRules, ...rules }),
     simulation: simulationSchema.parse({ workload: "./events.ts" }),
     workload: listening(tamper),
     invariants: [],

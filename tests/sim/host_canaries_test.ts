@@ -7,8 +7,8 @@ import { defineInvariant, defineStandIn } from "ovid/sim";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { doorRules } from "../../agents/replicated/door.ts";
-import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
+import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -65,12 +65,12 @@ const once = defineInvariant({
 interface Breakage {
   readonly isOnOneBox?: true;
   readonly sendBeforeSync?: true;
-  readonly rules?: Partial<ActorRules>;
+  readonly rules?: Partial<ExecutorRules>;
   /** The records of the ledger that never reach the group. */
   readonly drops?: (record: LedgerRecord) => boolean;
 }
 
-/** The client by which an actor commits its records, except that it leaves some out. */
+/** The client by which an executor commits its records, except that it leaves some out. */
 function forgetful(drops: NonNullable<Breakage["drops"]>): AgentDefinition {
   const { on } = vrClient as AgentDefinition;
   const isKept = (text: string) => !isLedgerRecord(text) || !drops(parseLedgerRecord(text));
@@ -100,7 +100,7 @@ function firstCaught(
   const scenario = gridScenario({
     name: "till",
     grid,
-    definitions: withParts(types, grid, { ...actorRules, ...doorRules, ...rules }),
+    definitions: withParts(types, grid, { ...executorRules, ...proxyRules, ...rules }),
     simulation: simulationSchema.parse({ workload: { type: "mail", to: "it", messages } }),
     invariants: [{ name: "once", invariant: once }],
     standIns: { it: bank },

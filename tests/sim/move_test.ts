@@ -3,8 +3,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { doorRules } from "../../agents/replicated/door.ts";
-import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
+import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import type { Plan } from "../../core/config/change/plan.ts";
 import { defineAgent } from "../../core/define.ts";
 import order from "../../examples/shop/order.ts";
@@ -108,8 +108,8 @@ Deno.test("an agent that writes by itself loses nothing that it has told of", as
   );
 });
 
-function broken(trial: Trial, rules: Partial<ActorRules>): Trial {
-  const all = { ...actorRules, ...doorRules, ...rules };
+function broken(trial: Trial, rules: Partial<ExecutorRules>): Trial {
+  const all = { ...executorRules, ...proxyRules, ...rules };
   return { ...trial, broken: { withParts: (types, grid) => withParts(types, grid, all) } };
 }
 

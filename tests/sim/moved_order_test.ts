@@ -100,7 +100,7 @@ Deno.test("a request from before an agent moved does not follow later ones of th
   assertEquals(all(), [0, 2, 3, 1e6]);
 });
 
-Deno.test("an agent does not stay with a replica whose actor has failed, when that leads again", () => {
+Deno.test("an agent does not stay with a replica whose executor has failed, when that leads again", () => {
   const { world, put } = listing(1n);
   put(-2, "bob");
   world.runFor(1000);

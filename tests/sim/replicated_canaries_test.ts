@@ -5,8 +5,8 @@ import { assert, assertEquals } from "@std/assert";
 import { defineAgent } from "ovid";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client.ts";
-import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
-import { type DoorRules, doorRules } from "../../agents/replicated/door.ts";
+import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
+import { type ProxyRules, proxyRules } from "../../agents/replicated/proxy.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
@@ -104,7 +104,7 @@ const ringsOnce = defineInvariant({
   },
 });
 
-type Rules = ActorRules & DoorRules;
+type Rules = ExecutorRules & ProxyRules;
 
 /** An agent, and what its grid would say of it on one box. */
 interface Trial {
@@ -112,7 +112,7 @@ interface Trial {
   readonly messages: readonly unknown[];
   readonly model?: string;
   readonly invariant?: Invariant;
-  /** How long an actor waits until it does not know whether its records are committed; default 10 s. */
+  /** How long an executor waits until it does not know whether its records are committed; default 10 s. */
   readonly deadlineMs?: number;
   readonly shard?: Sharding;
 }
@@ -187,7 +187,7 @@ function firstCaught(
     definitions: withParts(
       new Map([["./it.ts", agent], [vrClient.type, vrClient]]),
       grid,
-      { ...actorRules, ...doorRules, ...rules },
+      { ...executorRules, ...proxyRules, ...rules },
     ),
     simulation: simulationSchema.parse({
       workload: { type: "mail", to: "it", messages },
@@ -213,11 +213,11 @@ const canaries: readonly [what: string, trial: Trial, rules: Partial<Rules>, see
   ["a read at a deposed leader", reads, {
     mayLeave: (isCommitted, appends) => isCommitted || appends === 0,
   }, 70],
-  ["a request that is executed by two actors", { ...additions, deadlineMs: 200 }, {
+  ["a request that is executed by two executors", { ...additions, deadlineMs: 200 }, {
     mayReturn: () => true,
   }, 2],
   ["a shard map that differs between boxes", keys, {
-    shardOf: (value, into, door) => shardOf(`${value}${door}`, into),
+    shardOf: (value, into, proxy) => shardOf(`${value}${proxy}`, into),
   }],
   ["a timer that survives its leader", alarms, { isLatest: () => true }, 48],
 ];

@@ -177,7 +177,7 @@ Deno.test("each box in turn loses its disk and joins again by itself; no additio
   add("in the end");
 });
 
-Deno.test("an invariant does not see an actor that was replaced without knowing it", () => {
+Deno.test("an invariant does not see an executor that was replaced without knowing it", () => {
   const { boxes, grid, world, add } = counting();
   const acting = () =>
     boxes.filter((_, index) =>
@@ -192,7 +192,7 @@ Deno.test("an invariant does not see an actor that was replaced without knowing 
   const [first = ""] = acting();
   for (const box of [...boxes, "127.0.0.1:4"]) if (box !== first) world.cut(first, box);
   world.runFor(1000);
-  add("from the next actor");
+  add("from the next executor");
   const [second = "", ...others] = acting().filter((box) => box !== first);
   assertEquals([acting().includes(first), others], [true, []]);
   watch.checkAlways();

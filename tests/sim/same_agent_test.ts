@@ -4,8 +4,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { doorRules } from "../../agents/replicated/door.ts";
-import { type ActorRules, actorRules } from "../../agents/replicated/rules.ts";
+import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
@@ -71,7 +71,11 @@ const homes = {
   shard: { boxes, shard: { by: "key", into: 3 } },
 };
 
-function scenarioOf(home: object, messages: object[], broken: Partial<ActorRules> = {}): Scenario {
+function scenarioOf(
+  home: object,
+  messages: object[],
+  broken: Partial<ExecutorRules> = {},
+): Scenario {
   const { grid } = parseGrid(JSON.stringify({ agents: { it: { type: "./it.ts", ...home } } }), "");
   assert(grid !== undefined);
   const own = new Map<string, AgentDefinition>([["./it.ts", store], [vrClient.type, vrClient]]);
@@ -80,7 +84,7 @@ function scenarioOf(home: object, messages: object[], broken: Partial<ActorRules
     model: "kv",
     faults: { spares: ["duplicate"] },
   });
-  const definitions = withParts(own, grid, { ...actorRules, ...doorRules, ...broken });
+  const definitions = withParts(own, grid, { ...executorRules, ...proxyRules, ...broken });
   return gridScenario({ name: "store", grid, definitions, simulation, invariants: [] });
 }
 

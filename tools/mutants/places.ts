@@ -49,7 +49,7 @@ export const testsElsewhere: { readonly [folder: string]: readonly string[] } = 
     "tests/contract",
   ],
   "agents/replicated": [
-    ...inSim("stale_actor", "moved_order", "replicated", "move"),
+    ...inSim("stale_executor", "moved_order", "replicated", "move"),
     "tests/long/moved_agent_test.ts",
     "tests/contract",
   ],

@@ -7,7 +7,7 @@
 // So the server abstains while its replica waits to be taken in again. Only the present group can end that wait, and
 // its boxes tell of the change. One more lease gives the server's box the time to follow them.
 
-import { waitsToBeTakenIn } from "../../group/newcomer.ts";
+import { waitsToBeTakenIn } from "../../group/learner.ts";
 import { startAcceptor } from "../../lease/acceptor.ts";
 import type { ServerMessage } from "../protocol.ts";
 import type { ServerContext, ServerStep } from "./state.ts";

@@ -1,8 +1,8 @@
 // A handover on a single box. The agent itself knows nothing of it:
 //
-//   as a source   A courier beside it reads its state and its records. The agent closes when the box enters the stage in
+//   as a source   An exporter beside it reads its state and its records. The agent closes when the box enters the stage in
 //                 which a "former" part has its data, and the box does that only once the stage is on its disk.
-//   as a target   An heir stores the pieces under the agent's name. The agent begins with them in the next stage.
+//   as a target   An importer stores the pieces under the agent's name. The agent begins with them in the next stage.
 
 import { z } from "zod";
 import { awaitsField, type ContextOf } from "../../../core/agent.ts";
@@ -37,19 +37,19 @@ import type { RowSupplies } from "./rows.ts";
 import { type HandoverRules, handoverRules } from "./rules.ts";
 import { answerPull, prepareMore, type Supply } from "./supply.ts";
 
-/** How often an heir repeats that its task is done. */
+/** How often an importer repeats that its task is done. */
 const reportMs = 1000;
 
-function handoverIn({ agents }: Grid, { self }: Pick<HeirContext, "self">): Handover {
+function handoverIn({ agents }: Grid, { self }: Pick<ImporterContext, "self">): Handover {
   const handover = agents.get(self)?.handover;
-  assert(handover !== undefined, "couriers and heirs live only during a handover");
+  assert(handover !== undefined, "exporters and importers live only during a handover");
   return handover;
 }
 
-/** The courier for agents of a type. */
-export function courierFor(inner: AgentDefinition, grid: Grid): AgentDefinition {
+/** The exporter for agents of a type. */
+export function exporterFor(inner: AgentDefinition, grid: Grid): AgentDefinition {
   return defineAgent({
-    type: partType(inner.type, "courier"),
+    type: partType(inner.type, "exporter"),
     doc: `Supplies the data of a ${inner.type} that leaves its box.`,
     protocol: handoverProtocol,
     fromClients: [],
@@ -69,51 +69,56 @@ export function courierFor(inner: AgentDefinition, grid: Grid): AgentDefinition 
   });
 }
 
-const heirParts = {
+const importerParts = {
   protocol: handoverProtocol,
   timers: ["pull", "report"],
   record: z.object({ [arrivalField]: pieceSchema }),
 } as const;
 
-type HeirContext = ContextOf<typeof heirParts>;
+type ImporterContext = ContextOf<typeof importerParts>;
 
-interface Heir {
+interface Importer {
   readonly durable: { readonly [arrivalField]: Readonly<Arrival> };
   intake: Intake;
   /** Whether it has reported the task of this stage. */
   hasReported: boolean;
 }
 
-/** The heir for agents of a type. It has their name and version, since what it writes are their data. */
-export function heirFor(
+/** The importer for agents of a type. It has their name and version, since what it writes are their data. */
+export function importerFor(
   inner: AgentDefinition,
   grid: Grid,
   rules: HandoverRules = handoverRules,
 ): AgentDefinition {
   const quick = new QuickChecks();
-  const dataOf = (ctx: HeirContext) => internalsOf(ctx).neighbour(ctx.self)?.ownData;
-  const stepOf = ({ intake }: Heir, ctx: HeirContext): IntakeStep => (
+  const dataOf = (ctx: ImporterContext) => internalsOf(ctx).neighbour(ctx.self)?.ownData;
+  const stepOf = ({ intake }: Importer, ctx: ImporterContext): IntakeStep => (
     { intake, ctx, handover: handoverIn(grid, ctx) }
   );
-  function hasAll(state: Heir, ctx: HeirContext): boolean {
+  function hasAll(state: Importer, ctx: ImporterContext): boolean {
     const data = dataOf(ctx);
     return data === undefined ? hasArrived(state.durable[arrivalField]) : !data.isArriving;
   }
-  function store({ intake: { rows } }: Heir, part: Part, piece: Piece, ctx: HeirContext): void {
+  function store(
+    { intake: { rows } }: Importer,
+    part: Part,
+    piece: Piece,
+    ctx: ImporterContext,
+  ): void {
     if (rows === undefined) {
       if (dataOf(ctx) !== undefined) internalsOf(ctx).appendArrived(discardRecord);
       ctx.append({ [arrivalField]: piece });
     }
     for (const record of rows?.take(part, piece) ?? []) internalsOf(ctx).appendArrived(record);
   }
-  function report(state: Heir, ctx: HeirContext): void {
+  function report(state: Importer, ctx: ImporterContext): void {
     state.hasReported = hasAll(state, ctx) || hasCaughtUp(stepOf(state, ctx));
     if (!state.hasReported) return;
     reportTask(ctx, grid);
     ctx.setTimer("report", reportMs);
   }
   return defineAgent({
-    ...heirParts,
+    ...importerParts,
     type: inner.type,
     version: inner.version,
     doc: `Takes the data of a ${inner.type} that comes to this box.`,
@@ -123,10 +128,10 @@ export function heirFor(
       takePiece(durable[arrivalField], record[arrivalField], inner, quick),
     // Each share knows its own version.
     upgrade: (durable) => durable as { [arrivalField]: Arrival },
-    init: (): Omit<Heir, "durable"> => ({ intake: { inflows: [] }, hasReported: false }),
+    init: (): Omit<Importer, "durable"> => ({ intake: { inflows: [] }, hasReported: false }),
     start(state, ctx) {
       // Once it may have reported that it has everything, the sources may be gone.
-      if (hasAll(state as Heir, ctx)) return report(state as Heir, ctx);
+      if (hasAll(state as Importer, ctx)) return report(state as Importer, ctx);
       const takesRows = inner.keyedBy !== undefined && internalsOf(ctx).hasStores;
       state.intake = beginIntake(
         handoverIn(grid, ctx),
@@ -136,23 +141,23 @@ export function heirFor(
     },
     on: {
       "ovid.part"(state, part, ctx) {
-        state.intake = intakeAfter(stepOf(state as Heir, ctx), part);
-        const step = stepOf(state as Heir, ctx);
+        state.intake = intakeAfter(stepOf(state as Importer, ctx), part);
+        const step = stepOf(state as Importer, ctx);
         const piece = takePart(step, part, inner.version, rules);
         if (piece !== undefined) {
-          store(state as Heir, part, piece, ctx);
+          store(state as Importer, part, piece, ctx);
           onStored(step, piece);
         }
-        if (!state.hasReported) report(state as Heir, ctx);
+        if (!state.hasReported) report(state as Importer, ctx);
       },
     },
     onTimer: {
-      pull: (state, ctx, source) => pull(stepOf(state as Heir, ctx), Number(source)),
-      report: (state, ctx) => report(state as Heir, ctx),
+      pull: (state, ctx, source) => pull(stepOf(state as Importer, ctx), Number(source)),
+      report: (state, ctx) => report(state as Importer, ctx),
     },
     ...{
-      "~heirOf": inner,
-      "~regrid"(state: Heir, ctx: HeirContext) {
+      "~importerOf": inner,
+      "~regrid"(state: Importer, ctx: ImporterContext) {
         pullNow(stepOf(state, ctx));
         report(state, ctx);
       },

@@ -50,7 +50,7 @@ export function answerPull(
   ctx: SupplyContext,
 ): void {
   const { instance, definition, handover } = source;
-  // A target opens only in a stage in which doors lead to it.
+  // A target opens only in a stage in which proxies lead to it.
   const isClosed = source.isClosed && pull.isClosing;
   const target = placeOf(handover.targets, ctx.from);
   if (target === undefined || instance.tainted) return;

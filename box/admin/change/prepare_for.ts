@@ -75,10 +75,11 @@ export async function prepareFor(
 /** Tries the `init` of each agent, which may throw for its new attrs. */
 function requireStartable({ grid, types }: LoadedGrid, box: BoxId): void {
   for (const entry of agentsOf(grid, box)) {
-    const isActor = roleOf(entry.type) === "actor";
-    const { definition, sandboxed } = types.get(isActor ? wholeType(entry.type) : entry.type) ?? {};
-    if (definition === undefined || sandboxed || (!isActor && roleOf(entry.type))) continue;
-    const whole = isActor
+    const isExecutor = roleOf(entry.type) === "executor";
+    const { definition, sandboxed } = types.get(isExecutor ? wholeType(entry.type) : entry.type) ??
+      {};
+    if (definition === undefined || sandboxed || (!isExecutor && roleOf(entry.type))) continue;
+    const whole = isExecutor
       ? { ...entry, id: agentOfGroup(groupOf(entry.id)), attrs: entry.attrs.agent }
       : entry;
     try {

@@ -4,7 +4,7 @@ import { digestOf } from "../../data/digest.ts";
 import type { AgentDefinition } from "../../define.ts";
 import type { Grid } from "../../grid.ts";
 import type { AgentId } from "../../id.ts";
-import { doorOn, isPartOf, roleOf } from "../../parts.ts";
+import { isPartOf, proxyOn, roleOf } from "../../parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInServices } from "../service.ts";
 import { planMove, withoutFormer } from "./handover.ts";
@@ -96,9 +96,13 @@ function placedOf({ draft: { agents, services = builtInServices }, grid }: Writt
     const { id: name } = entry;
     const own = grid.agents.get(name);
     if (own !== undefined) return [name, { entry, agents: [own] }];
-    const parts = all.filter(({ id, type }) => isPartOf(id, name) && roleOf(type) !== "door");
-    const door = entry.box && grid.agents.get(doorOn(entry.box, name));
-    return [name, { entry, agents: parts, door: door && { type: door.type, attrs: door.attrs } }];
+    const parts = all.filter(({ id, type }) => isPartOf(id, name) && roleOf(type) !== "proxy");
+    const proxy = entry.box && grid.agents.get(proxyOn(entry.box, name));
+    return [name, {
+      entry,
+      agents: parts,
+      proxy: proxy && { type: proxy.type, attrs: proxy.attrs },
+    }];
   }));
 }
 

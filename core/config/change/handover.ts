@@ -1,7 +1,7 @@
 // Plans how an entry gets to another place with its data: see ../../handover.ts. The old and the new place run side by
 // side for two legs, so their agents must have different names:
 //
-//            single box as source   group as source   single box as target   group as target   doors lead to
+//            single box as source   group as source   single box as target   group as target   proxies lead to
 //   copy     NAME and NAME/out      acts              NAME/new               is founded        the source
 //   close    NAME/old and NAME/out  closes            NAME/new               opens             the target
 
@@ -10,7 +10,7 @@ import type { AgentDefinition } from "../../define.ts";
 import type { AgentEntry } from "../../grid.ts";
 import { type Handover, taskOfTarget } from "../../handover.ts";
 import type { AgentId } from "../../id.ts";
-import { courierOf, formerOf, groupOf, heirOf, partType, roleOf } from "../../parts.ts";
+import { exporterOf, formerOf, groupOf, importerOf, partType, roleOf } from "../../parts.ts";
 import type { DraftEntry } from "../draft.ts";
 import { plural } from "../wording.ts";
 import type { Leg, Passage, Placed, Placement, Planner, Refusal, Relocation } from "./passage.ts";
@@ -40,8 +40,8 @@ export function handoverOf(relocation: Relocation): Passage | Refusal {
   const isPlain = (before.entry.boxes ?? after.entry.boxes) === undefined;
   if (single !== undefined && isPlain && definition !== undefined && !mayStore(definition)) {
     // Nothing must be fetched, so its old box may be gone for good.
-    const door = { type: partType(single.type, "door"), attrs: { actors: [[]] } };
-    const leg = { words: `stop ${name}`, agents: [], door, tasks: [entering(single.box)] };
+    const proxy = { type: partType(single.type, "proxy"), attrs: { actors: [[]] } };
+    const leg = { words: `stop ${name}`, agents: [], proxy, tasks: [entering(single.box)] };
     return { words: [`move ${name} ${way}`], legs: [{ ...leg, pauses: true }] };
   }
   const legs = [legOf(relocation, false), legOf(relocation, true)];
@@ -62,7 +62,7 @@ export function withoutFormer(
   const leg = {
     words: `see that ${name} has the data of its former box`,
     agents: before.agents.map((each) => takesPart(each) ? { ...each, handover } : each),
-    door: before.door,
+    proxy: before.proxy,
     tasks: [taskOfTarget(handover, 0)],
   };
   const agents = before.agents.filter(({ type }) => roleOf(type) !== "former")
@@ -133,7 +133,7 @@ function legOf({ before, after }: Relocation, isClosing: boolean): Leg {
       ? `close the old place of ${name}, and open the new one`
       : `copy the data of ${name} to its new place`,
     agents: [...old, ...next].map((entry) => takesPart(entry) ? { ...entry, handover } : entry),
-    door: isClosing ? doorWhileClosing(before, after) : before.door,
+    proxy: isClosing ? proxyWhileClosing(before, after) : before.proxy,
     tasks: handover.targets.map((_, target) => taskOfTarget(handover, target)),
     founds: next.map(({ id }) => id),
     ...isClosing && { pauses: true },
@@ -142,7 +142,7 @@ function legOf({ before, after }: Relocation, isClosing: boolean): Leg {
 
 function takesPart({ type }: AgentEntry): boolean {
   const role = roleOf(type);
-  return role === "actor" || role === "courier" || role === "heir";
+  return role === "executor" || role === "exporter" || role === "importer";
 }
 
 function placesIn(agents: readonly AgentEntry[]): AgentId[][] {
@@ -154,14 +154,14 @@ function sourceAgents({ entry, agents }: Placed, isClosing: boolean): readonly A
   if (entry.boxes !== undefined) return agents;
   return agents.flatMap((own) => [
     isClosing ? { ...partOf(own, formerOf, "former"), attrs: own.attrs } : own,
-    partOf(own, courierOf, "courier"),
+    partOf(own, exporterOf, "exporter"),
   ]);
 }
 
 function targetAgents({ entry, agents }: Placed): readonly AgentEntry[] {
   // With "box" beside "boxes", the source itself is the former part.
   if (entry.boxes !== undefined) return agents.filter(({ type }) => roleOf(type) !== "former");
-  return agents.map((own) => partOf(own, heirOf, "heir"));
+  return agents.map((own) => partOf(own, importerOf, "importer"));
 }
 
 function partOf(
@@ -172,9 +172,9 @@ function partOf(
   return { id: nameOf(id), type: partType(type, role), box, attrs: {}, routes: new Map() };
 }
 
-/** For a single box as the target it has no actors, and holds the mail until the agent is there. */
-function doorWhileClosing(before: Placed, after: Placed): Placement["door"] {
-  const type = partType(after.entry.type ?? "", "door");
+/** For a single box as the target it has no executors, and holds the mail until the agent is there. */
+function proxyWhileClosing(before: Placed, after: Placed): Placement["proxy"] {
+  const type = partType(after.entry.type ?? "", "proxy");
   const leaving = placesIn(before.agents).flat();
-  return { type, attrs: { actors: [[]], ...after.door?.attrs, leaving } };
+  return { type, attrs: { actors: [[]], ...after.proxy?.attrs, leaving } };
 }

@@ -1,19 +1,19 @@
 // Plans other `boxes` for an agent that has them, and keeps its `consensus` and `shard`. Each of its groups shifts as
 // stations.ts says, all at the same time.
 //
-// Old and new actors run side by side, and doors know both. So the agent moves as it does whenever another replica
-// leads: the new actor ends the term of the old one, which returns its mail to the doors. If the box on which it runs
+// Old and new executors run side by side, and proxies know both. So the agent moves as it does whenever another replica
+// leads: the new executor ends the term of the old one, which returns its mail to the proxies. If the box on which it runs
 // keeps its place in the list, it does not move at all.
 
 import { digestOf } from "../../data/digest.ts";
-import { doorsOf } from "../../doors.ts";
+import { proxiesOf } from "../../proxies.ts";
 import { assert } from "../../error.ts";
 import type { AgentEntry } from "../../grid.ts";
 import type { AgentId } from "../../id.ts";
 import {
-  actorName,
   clientName,
   describeGroup,
+  executorName,
   groupOf,
   replicaName,
   replicaPartOf,
@@ -51,11 +51,13 @@ export const planMembers: Planner = ({ before, after, definition }) => {
 
 /** By group. */
 function stationsOf({ agents }: Placed): Map<string, Station[]> {
-  const stations = agents.filter(({ type }) => roleOf(type) === "actor").map((front): Station => {
-    const client = named(agents, front.attrs["client"]);
-    const replica = named(agents, front.attrs["replica"]);
-    return { box: front.box, front, client, replica, isMember: true };
-  });
+  const stations = agents.filter(({ type }) => roleOf(type) === "executor").map(
+    (front): Station => {
+      const client = named(agents, front.attrs["client"]);
+      const replica = named(agents, front.attrs["replica"]);
+      return { box: front.box, front, client, replica, isMember: true };
+    },
+  );
   return Map.groupBy(stations, ({ front }) => groupOf(front.id));
 }
 
@@ -66,7 +68,10 @@ function renumbered(station: Station, index: number, [old]: readonly Station[]):
   const [client, replica] = [clientName(part.group, index), replicaName({ ...part, index })];
   return {
     ...station,
-    front: { ...withAttrs(station.front, { client, replica }), id: actorName(part.group, index) },
+    front: {
+      ...withAttrs(station.front, { client, replica }),
+      id: executorName(part.group, index),
+    },
     client: { ...station.client, id: client },
     replica: { ...old.replica, id: replica, box: station.box },
   };
@@ -76,24 +81,24 @@ function legOf(name: AgentId, index: number, shifts: Shift[], former: AgentEntry
   const taskOf = ({ group }: Shift) =>
     `${index === 0 ? "reconfigure" : "renumber"} ${describeGroup(group)}`;
   const agents = shifts.flatMap((shift) => [
-    ...actorsOf(shift),
+    ...executorsOf(shift),
     ...keepersOf(shift),
     ...ushersOf(shift, { task: taskOf(shift) }),
   ]);
   const anyBox = agents.slice(0, 1).map(({ box }) => box);
-  const [[, door] = []] = doorsOf(new Map(agents.map((each) => [each.id, each])), anyBox);
+  const [[, proxy] = []] = proxiesOf(new Map(agents.map((each) => [each.id, each])), anyBox);
   return {
     words: index === 0
       ? `copy ${name} to its new replicas, and let them take over`
       : `give the replicas of ${name} their final names`,
     tasks: shifts.map(taskOf),
     agents: [...agents, ...former],
-    door: door && { type: door.type, attrs: door.attrs },
+    proxy: proxy && { type: proxy.type, attrs: proxy.attrs },
   };
 }
 
-/** An actor that stays follows both its old replica and its new one. */
-function actorsOf({ from, to }: Shift): AgentEntry[] {
+/** An executor that stays follows both its old replica and its new one. */
+function executorsOf({ from, to }: Shift): AgentEntry[] {
   const leaving = from.filter(({ front }) => !to.some((station) => station.front.id === front.id));
   const coming = to.map(({ front, replica }) => {
     const formerReplica = from.find((station) => station.front.id === front.id)?.replica.id ??
@@ -102,5 +107,5 @@ function actorsOf({ from, to }: Shift): AgentEntry[] {
   });
   // The ushers choose who leads, and each further move of the agent is a pause.
   return [...leaving.map(({ front }) => front), ...coming]
-    .map((actor) => withAttrs(actor, { preferred: false }));
+    .map((executor) => withAttrs(executor, { preferred: false }));
 }

@@ -7,10 +7,10 @@ import type { DraftEntry } from "../draft.ts";
 
 /** The agents that stand for one entry of a grid file, at one time. */
 export interface Placement {
-  /** Without doors. */
+  /** Without proxies. */
   readonly agents: readonly AgentEntry[];
-  /** The door that every box has for it, except one on which an agent has its name. */
-  readonly door?: Pick<AgentEntry, "type" | "attrs"> | undefined;
+  /** The proxy that every box has for it, except one on which an agent has its name. */
+  readonly proxy?: Pick<AgentEntry, "type" | "attrs"> | undefined;
 }
 
 /** An entry of a grid file, with what it is expanded to. Gobby counts as one. */

@@ -10,7 +10,7 @@ import type { AgentDefinition } from "../../define.ts";
 import { assert } from "../../error.ts";
 import type { AgentEntry, Grid } from "../../grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
-import { doorOn, formerOf, groupOf, heirOf } from "../../parts.ts";
+import { formerOf, groupOf, importerOf, proxyOn } from "../../parts.ts";
 import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
 import { withPresentServers } from "./gobby.ts";
 import type { Passage, Placement, Refusal } from "./passage.ts";
@@ -97,14 +97,14 @@ function agentsOf(
   boxes: readonly BoxId[],
 ): Map<AgentId, AgentEntry> {
   const agents = [...placements.values()].flatMap(({ agents }) => agents);
-  const doors = [...placements].flatMap(([name, { agents, door }]) =>
+  const proxies = [...placements].flatMap(([name, { agents, proxy }]) =>
     boxes.flatMap((box): AgentEntry[] =>
-      door === undefined || agents.some((each) => each.id === name && each.box === box)
+      proxy === undefined || agents.some((each) => each.id === name && each.box === box)
         ? []
-        : [{ ...door, id: doorOn(box, name), box, routes: new Map() }]
+        : [{ ...proxy, id: proxyOn(box, name), box, routes: new Map() }]
     )
   );
-  return new Map([...agents, ...doors].map((entry) => [entry.id, entry]));
+  return new Map([...agents, ...proxies].map((entry) => [entry.id, entry]));
 }
 
 /** A box that skips a stage would keep data that the others have discarded. */
@@ -115,7 +115,7 @@ function assertNoneReturns(grids: readonly Grid[]): void {
       const place = `${id} on ${box}`;
       const isBack = (lastSeen.get(place) ?? index) < index - 1;
       assert(
-        !isBack || id.endsWith(doorOn(box, "" as AgentId)),
+        !isBack || id.endsWith(proxyOn(box, "" as AgentId)),
         `${place} never leaves and returns`,
       );
       lastSeen.set(place, index);
@@ -146,5 +146,5 @@ export function discardedIn({ from, stages }: Plan, stage: number, box: BoxId): 
     .flatMap(({ id }) =>
       id.endsWith(formerOf("" as AgentId)) ? [id, id.slice(0, -4) as AgentId] : id
     );
-  return [...new Set(ids)].filter((id) => ![id, formerOf(id), heirOf(id)].some(isHere));
+  return [...new Set(ids)].filter((id) => ![id, formerOf(id), importerOf(id)].some(isHere));
 }

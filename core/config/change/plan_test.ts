@@ -90,7 +90,7 @@ Deno.test("no stage waits for a box that leaves, which may be lost", () => {
   assertEquals(stages.map(({ tasks }) => tasks), [staying, staying, []]);
 });
 
-Deno.test("every box of a stage has a door to each agent on several boxes", () => {
+Deno.test("every box of a stage has a proxy to each agent on several boxes", () => {
   const [{ grid }] = planOf({ x: across([a, b]) }, { x: across([a, b]), y: across([c]) }).stages;
   assertEquals(
     [...grid.agents.keys()].filter((id) => id.includes("/at/")),

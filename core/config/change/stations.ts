@@ -1,5 +1,5 @@
 // How a group gets to other boxes by its own reconfiguration. On each box the group has a station: a replica, the
-// replicas' client, and the agent that uses them, which is an actor or one of Gobby's servers.
+// replicas' client, and the agent that uses them, which is an executor or one of Gobby's servers.
 //
 // In a shift, the old stations and the new ones run side by side, and ushers (agents/usher/) take the group from the
 // former to the latter. Stations are named by their place in the list of boxes, and no name can be on two boxes at

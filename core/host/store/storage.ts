@@ -41,9 +41,9 @@ interface Owner {
   readonly attrs: unknown;
 }
 
-/** An heir reads the entities that it takes with the code of their agent. */
+/** An importer reads the entities that it takes with the code of their agent. */
 export function codeOf({ definition, attrs }: Owner, quick: QuickChecks): EntityCode {
-  return { definition: definition["~heirOf"] ?? definition, quick, attrs };
+  return { definition: definition["~importerOf"] ?? definition, quick, attrs };
 }
 
 /** The shards of an agent share its cache. */
@@ -55,13 +55,13 @@ export function cacheMbOf({ id, type, cacheMb = cacheMbDefault }: AgentEntry): n
 export function openOptionsOf(owner: Owner, quick: QuickChecks, storage: Storage): OpenOptions {
   const { entry, diskName: agent, definition } = owner;
   const { stores, limits = storeLimits, rules = storeRules } = storage;
-  // The attrs of an heir say nothing of those of its agent.
-  const given = definition["~heirOf"] === undefined ? entry.attrs : undefined;
+  // The attrs of an importer say nothing of those of its agent.
+  const given = definition["~importerOf"] === undefined ? entry.attrs : undefined;
   const cacheMb = cacheMbOf(entry);
   return { agent, stores, limits, rules, cacheMb, given, code: codeOf(owner, quick) };
 }
 
-/** Whether the data of an heir are rows. Otherwise they are pieces of a text, or nothing. */
+/** Whether the data of an importer are rows. Otherwise they are pieces of a text, or nothing. */
 export const hasRows = (image: DurableImage | undefined): boolean =>
   checkpointOf(image) !== undefined || isArriving(firstOf(recordsOf(image)));
 

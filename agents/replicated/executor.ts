@@ -1,12 +1,12 @@
-// An actor of an agent that lives on several boxes. There is one on each of them, and the one beside the group's leader
-// runs the agent. This file is the wiring: takeover.ts says how an actor begins, and acting.ts how it runs the agent.
+// An executor of an agent that lives on several boxes. There is one on each of them, and the one beside the group's leader
+// runs the agent. This file is the wiring: takeover.ts says how an executor begins, and execution.ts how it runs the agent.
 
 import type { ActivityEvent } from "../../core/activity.ts";
 import { type AgentStatus, awaitsField } from "../../core/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
-import { doorOn, isPartOf, partType } from "../../core/parts.ts";
+import { isPartOf, partType, proxyOn } from "../../core/parts.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import {
   onAttemptEnd,
@@ -17,21 +17,21 @@ import {
   resumeMail,
   stepAgent,
   takeMail,
-} from "./acting.ts";
+} from "./execution.ts";
 import {
-  type Actor,
-  type ActorContext,
-  type ActorStep,
-  newActor,
+  type Executor,
+  type ExecutorContext,
+  type ExecutorStep,
+  newExecutor,
   parts,
   submitToGroup,
   tellReplicas,
-} from "./actor_state.ts";
+} from "./executor_state.ts";
 import { commitPieces, followHandover, onPart, onPull, onPullTimer } from "./handing_over.ts";
 import { prepareMore } from "./handover/supply.ts";
 import { rerouteAgent } from "./inner_host.ts";
 import { parseResult } from "./protocol.ts";
-import { type ActorRules, actorRules } from "./rules.ts";
+import { type ExecutorRules, executorRules } from "./rules.ts";
 import {
   continueTakeover,
   followMs,
@@ -46,25 +46,25 @@ import {
   takeOver,
 } from "./takeover.ts";
 
-/** The actor for agents of a type, in a grid that has these definitions. */
-export function actorOf(
+/** The executor for agents of a type, in a grid that has these definitions. */
+export function executorOf(
   inner: AgentDefinition,
   grid: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,
-  rules: ActorRules = actorRules,
+  rules: ExecutorRules = executorRules,
 ): AgentDefinition {
-  const stepOf = (state: Actor, ctx: ActorContext): ActorStep => (
+  const stepOf = (state: Executor, ctx: ExecutorContext): ExecutorStep => (
     { state, ctx, inner, grid, definitions, rules }
   );
   return defineAgent({
     ...parts,
-    type: partType(inner.type, "actor"),
+    type: partType(inner.type, "executor"),
     doc: `Runs a ${inner.type} that lives on several boxes, while its box leads.`,
-    init: newActor,
-    start(state: Actor, ctx) {
+    init: newExecutor,
+    start(state: Executor, ctx) {
       state.ledAt = ctx.now;
       followReplica(stepOf(state, ctx));
-      // The client opens its session now, and not when this actor has to take over.
+      // The client opens its session now, and not when this executor has to take over.
       submitToGroup(stepOf(state, ctx), { kind: "confirm" });
     },
     on: {
@@ -80,8 +80,8 @@ export function actorOf(
       },
       "ovid.busy": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, followMs),
       "ovid.acting": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, 0),
-      "ovid.who": (state, { door, term }, ctx) => onWho(stepOf(state, ctx), door, term),
-      "ovid.lead": (state, { door }, ctx) => onLead(stepOf(state, ctx), door),
+      "ovid.who": (state, { door: proxy, term }, ctx) => onWho(stepOf(state, ctx), proxy, term),
+      "ovid.lead": (state, { door: proxy }, ctx) => onLead(stepOf(state, ctx), proxy),
       "ovid.mail"(state, mail, ctx) {
         const { name } = ctx.attrs;
         if (ctx.from === name || isPartOf(ctx.from, name)) {
@@ -90,26 +90,26 @@ export function actorOf(
       },
     },
     onTimer: {
-      look(state: Actor, ctx) {
+      look(state: Executor, ctx) {
         if (state.status === "failed") ctx.fail(`${ctx.attrs.name} has failed`);
         if (continueTakeover(stepOf(state, ctx))) return;
         followReplica(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
-      wake: (state: Actor, ctx) => stepAgent(stepOf(state, ctx)),
-      resume: (state: Actor, ctx) =>
+      wake: (state: Executor, ctx) => stepAgent(stepOf(state, ctx)),
+      resume: (state: Executor, ctx) =>
         (state.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
-      commit: (state: Actor, ctx) => onGatheringEnd(stepOf(state, ctx)),
-      prepare: (state: Actor, ctx) => prepareMore(state, ctx),
-      pull: (state: Actor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
+      commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),
+      prepare: (state: Executor, ctx) => prepareMore(state, ctx),
+      pull: (state: Executor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
     },
     ...inner.activities && {
-      "~activity": (state: Actor, event: ActivityEvent, ctx: ActorContext) =>
+      "~activity": (state: Executor, event: ActivityEvent, ctx: ExecutorContext) =>
         onAttemptEnd(stepOf(state, ctx), event),
     },
     ...{
       "~liveAttrs": ["former", "replica", "formerReplica", "preferred"],
-      "~regrid"(state: Actor, ctx: ActorContext) {
+      "~regrid"(state: Executor, ctx: ExecutorContext) {
         tellReplicas(ctx, "follow");
         rerouteAgent(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
@@ -119,7 +119,7 @@ export function actorOf(
   });
 }
 
-function onResult(step: ActorStep, { id, outcome }: GroupMessage<"result">): void {
+function onResult(step: ExecutorStep, { id, outcome }: GroupMessage<"result">): void {
   const { state, rules } = step;
   const result = outcome.kind === "applied" ? parseResult(outcome.result) : undefined;
   const term = result?.term;
@@ -129,30 +129,32 @@ function onResult(step: ActorStep, { id, outcome }: GroupMessage<"result">): voi
   else if (id === state.request) onTakeoverResult(step, term);
 }
 
-/** A door has messages for the agent, and asks who runs it. */
-function onWho(step: ActorStep, door: AgentId, term: number): void {
+/** A proxy has messages for the agent, and asks who runs it. */
+function onWho(step: ExecutorStep, proxy: AgentId, term: number): void {
   const { state, ctx } = step;
   const isFree = state.status === "idle" && ctx.now >= state.waitsUntil;
   if (isFree && state.hesitatesSince !== undefined) return takeOver(step);
-  // A door that has waited for the election, or waits for a handover, must not ask for another one now.
-  if (state.status === "taking") return ctx.sendTo(door, { type: "ovid.busy", term });
-  if (state.status === "arriving") return ctx.sendTo(door, { type: "ovid.busy", term: state.term });
+  // A proxy that has waited for the election, or waits for a handover, must not ask for another one now.
+  if (state.status === "taking") return ctx.sendTo(proxy, { type: "ovid.busy", term });
+  if (state.status === "arriving") {
+    return ctx.sendTo(proxy, { type: "ovid.busy", term: state.term });
+  }
   if (state.status !== "acting") return;
-  // An actor whose agent is idle does not ask the group, and would never notice that another one has taken over.
+  // An executor whose agent is idle does not ask the group, and would never notice that another one has taken over.
   if (term > state.term) return resign(step);
-  ctx.sendTo(door, { type: "ovid.acting", term: state.term });
+  ctx.sendTo(proxy, { type: "ovid.acting", term: state.term });
 }
 
-/** A door reaches no actor that runs the agent, and asks this one to. */
-function onLead({ state, ctx, grid }: ActorStep, door: AgentId): void {
-  // On the same box it would reach no more than the door does.
+/** A proxy reaches no executor that runs the agent, and asks this one to. */
+function onLead({ state, ctx, grid }: ExecutorStep, proxy: AgentId): void {
+  // On the same box it would reach no more than the proxy does.
   const box = grid.agents.get(ctx.self)?.box;
-  if (state.status !== "idle" || (box && doorOn(box, ctx.attrs.name)) === door) return;
+  if (state.status !== "idle" || (box && proxyOn(box, ctx.attrs.name)) === proxy) return;
   tellReplicas(ctx, "lead");
 }
 
-/** What an actor needs while it is on its way to running the agent. */
-const awaitedIn: { readonly [status in Actor["status"]]?: string } = {
+/** What an executor needs while it is on its way to running the agent. */
+const awaitedIn: { readonly [status in Executor["status"]]?: string } = {
   taking: "to begin its term",
   reading: "to copy its state",
   adopting: "the data from its former box",
@@ -163,8 +165,8 @@ const awaitedIn: { readonly [status in Actor["status"]]?: string } = {
   failing: "to start again on another box",
 };
 
-/** What the agent says of itself, if this actor runs it; or why no actor runs it yet. */
-function statusOfAgent({ status, host, waitsUntil }: Actor, now: number): AgentStatus {
+/** What the agent says of itself, if this executor runs it; or why no executor runs it yet. */
+function statusOfAgent({ status, host, waitsUntil }: Executor, now: number): AgentStatus {
   const isWaiting = status === "idle" && now < waitsUntil;
   const awaits = isWaiting ? "another box to finish taking over" : awaitedIn[status];
   if (awaits !== undefined) return { [awaitsField]: awaits };

@@ -1,7 +1,7 @@
 // A spare that is about to become a member. It fetches the data while the old members still serve, so that the
 // reconfiguration leaves it only the end of the log to fetch. The usher of its box tells it where: see ../usher/.
 //
-// Safety does not depend on any of this: a newcomer executes only what is committed, and votes for nothing.
+// Safety does not depend on any of this: a learner executes only what is committed, and votes for nothing.
 
 import type { AgentId } from "../../core/id.ts";
 import type { GroupMessage } from "./protocol.ts";
@@ -45,21 +45,21 @@ export function successionOf(step: Step): Step["state"]["succession"] {
   return succession?.epoch === step.consensus.stamp(step).epoch ? succession : undefined;
 }
 
-/** Nothing waits for a newcomer, and all newcomers of all shards fetch at once. So each takes one part at a time. */
-export function isNewcomer(step: Step): boolean {
+/** Nothing waits for a learner, and all learners of all shards fetch at once. So each takes one part at a time. */
+export function isLearner(step: Step): boolean {
   return step.state.succession !== undefined && !step.consensus.takesPart(step);
 }
 
-/** After each part a newcomer rests for as long as its box has worked on it, within these limits. */
+/** After each part a learner rests for as long as its box has worked on it, within these limits. */
 const restMs = { least: 5, most: 200 } as const;
 
 /**
- * Whether this replica puts off its next question to `agent` until it has rested. A newcomer may share a box with the
+ * Whether this replica puts off its next question to `agent` until it has rested. A learner may share a box with the
  * leader. That box would otherwise be busy until all data are copied, and read no socket meanwhile.
  */
 export function putsOffAsking(step: Step, agent: AgentId): boolean {
   const { state, ctx } = step;
-  if (!isNewcomer(step)) return false;
+  if (!isLearner(step)) return false;
   if (state.putOff === undefined) ctx.setTimer("fetch", 0);
   state.putOff = { takenAt: ctx.now, isResting: false, ...state.putOff, agent };
   return true;
@@ -89,7 +89,7 @@ export function noteMisled(step: Step): void {
 /**
  * Tells those agents when the group names this replica after all, but with another incarnation. Otherwise:
  *
- * 1. A newcomer's box dies, and the group goes on to name it without knowing its incarnation.
+ * 1. A learner's box dies, and the group goes on to name it without knowing its incarnation.
  * 2. The box returns. Its client asks the replica, which knows only the old members, and takes it for a spare.
  * 3. The replica learns of the new epoch, but its client no longer asks, so the group never takes it in.
  */

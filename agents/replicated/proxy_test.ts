@@ -1,11 +1,11 @@
-// The door of an agent on three boxes. The test plays its actors.
+// The proxy of an agent on three boxes. The test plays its executors.
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import { shardOf } from "../../core/shard.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";
-import { doorOf } from "./door.ts";
+import { proxyOf } from "./proxy.ts";
 
 const till = defineAgent({
   type: "till",
@@ -15,11 +15,11 @@ const till = defineAgent({
 
 const id = "till/at/127.0.0.1:4";
 
-function door(attrs: { actors: string[][]; by?: string } = { actors: [["1", "2", "3"]] }): Rig {
-  return rig(doorOf(till), { id, attrs, peers: [...attrs.actors.flat(), "ann", "bob", "eve"] });
+function proxy(attrs: { actors: string[][]; by?: string } = { actors: [["1", "2", "3"]] }): Rig {
+  return rig(proxyOf(till), { id, attrs, peers: [...attrs.actors.flat(), "ann", "bob", "eve"] });
 }
 
-/** What the door has sent since the last call; an amount for an addition that it has passed on. */
+/** What the proxy has sent since the last call; an amount for an addition that it has passed on. */
 function told(agent: Rig): string[] {
   return agent.take().sent.map(({ to, message }) => {
     const amount = Reflect.get(Object(message["message"]), "amount");
@@ -29,12 +29,12 @@ function told(agent: Rig): string[] {
 }
 
 const add = (agent: Rig, amount: number) => agent.deliver("ann", { type: "add", amount });
-const acting = (agent: Rig, actor: string, term: number) =>
-  agent.deliver(actor, { type: "ovid.acting", term });
-const who = (term: number) => ["1", "2", "3"].map((actor) => `${actor} who ${term}`);
+const acting = (agent: Rig, executor: string, term: number) =>
+  agent.deliver(executor, { type: "ovid.acting", term });
+const who = (term: number) => ["1", "2", "3"].map((executor) => `${executor} who ${term}`);
 
-Deno.test("a door asks who runs the agent, passes mail on in order, and asks again after 50 ms", () => {
-  const agent = door();
+Deno.test("a proxy asks who runs the agent, passes mail on in order, and asks again after 50 ms", () => {
+  const agent = proxy();
   add(agent, 1);
   add(agent, 2);
   agent.advance(0);
@@ -59,15 +59,15 @@ Deno.test("a door asks who runs the agent, passes mail on in order, and asks aga
   assertEquals(told(agent), []);
 });
 
-/** Has an actor send a total, and returns what the door sends. */
-function hand(agent: Rig, actor: string, term: number, to: string): string[] {
+/** Has an executor send a total, and returns what the proxy sends. */
+function hand(agent: Rig, executor: string, term: number, to: string): string[] {
   const message = { type: "total", total: term };
-  agent.deliver(actor, { type: "ovid.hand", term, to, message });
+  agent.deliver(executor, { type: "ovid.hand", term, to, message });
   return told(agent);
 }
 
-Deno.test("a door passes mail on to the latest actor, though others say that they run the agent", () => {
-  const agent = door();
+Deno.test("a proxy passes mail on to the latest executor, though others say that they run the agent", () => {
+  const agent = proxy();
   acting(agent, "2", 5);
   acting(agent, "1", 4);
   acting(agent, "ann", 6);
@@ -76,8 +76,8 @@ Deno.test("a door passes mail on to the latest actor, though others say that the
   assertEquals(told(agent), ["2 1"]);
 });
 
-Deno.test("a late answer of an earlier actor reaches only those who have not heard from a later one", () => {
-  const agent = door();
+Deno.test("a late answer of an earlier executor reaches only those who have not heard from a later one", () => {
+  const agent = proxy();
   assertEquals(hand(agent, "2", 5, "ann"), ["ann total"]);
   assertEquals(hand(agent, "1", 4, "ann"), []);
   assertEquals(hand(agent, "1", 4, "bob"), ["bob total"]);
@@ -85,8 +85,8 @@ Deno.test("a late answer of an earlier actor reaches only those who have not hea
   assertEquals(hand(agent, "1", 4, "bob"), ["bob total"]);
 });
 
-Deno.test("a door that has forgotten who has heard from a later actor gives them nothing late", () => {
-  const agent = door();
+Deno.test("a proxy that has forgotten who has heard from a later executor gives them nothing late", () => {
+  const agent = proxy();
   hand(agent, "2", 5, "ann");
   for (let index = 1; index < 10_000; index++) hand(agent, "1", 4, `client${index}`);
   assertEquals(hand(agent, "1", 4, "bob"), ["bob total"]);
@@ -94,8 +94,8 @@ Deno.test("a door that has forgotten who has heard from a later actor gives them
   assertEquals(hand(agent, "2", 5, "ann"), ["ann total"]);
 });
 
-Deno.test("a door keeps mail that an actor returns until another one runs the agent", () => {
-  const agent = door();
+Deno.test("a proxy keeps mail that an executor returns until another one runs the agent", () => {
+  const agent = proxy();
   acting(agent, "1", 4);
   const message = { type: "add", amount: 1 };
   agent.deliver("ann", { type: "ovid.back", from: "ann", message });
@@ -106,8 +106,8 @@ Deno.test("a door keeps mail that an actor returns until another one runs the ag
   assertEquals(told(agent), ["3 1", "3 2"]);
 });
 
-Deno.test("a door keeps each sender's mail in order, and drops what comes back too late", () => {
-  const agent = door();
+Deno.test("a proxy keeps each sender's mail in order, and drops what comes back too late", () => {
+  const agent = proxy();
   acting(agent, "1", 4);
   add(agent, 1);
   add(agent, 2);
@@ -127,8 +127,8 @@ Deno.test("a door keeps each sender's mail in order, and drops what comes back t
   assertEquals(told(agent), []);
 });
 
-Deno.test("a door whose boxes do not run the agent asks the others in turn to do it, ever less often", () => {
-  const agent = door();
+Deno.test("a proxy whose boxes do not run the agent asks the others in turn to do it, ever less often", () => {
+  const agent = proxy();
   const asked = (untilMs: number) => {
     const found: [number, string][] = [];
     for (; agent.now <= untilMs; agent.advance(50)) {
@@ -147,8 +147,8 @@ Deno.test("a door whose boxes do not run the agent asks the others in turn to do
   assertEquals(asked(begin + 1000), [[begin + 300, "1 lead"], [begin + 900, "3 lead"]]);
 });
 
-Deno.test("a door asks no other actor while the latest one is taking over a large state", () => {
-  const agent = door();
+Deno.test("a proxy asks no other executor while the latest one is taking over a large state", () => {
+  const agent = proxy();
   acting(agent, "1", 4);
   agent.advance(50);
   add(agent, 1);
@@ -162,8 +162,8 @@ Deno.test("a door asks no other actor while the latest one is taking over a larg
   assertEquals([leadsDespite(5), leadsDespite(3)], [false, true]);
 });
 
-Deno.test("a door asks no other box to run an agent that has a single one", () => {
-  const agent = door({ actors: [["1"]] });
+Deno.test("a proxy asks no other box to run an agent that has a single one", () => {
+  const agent = proxy({ actors: [["1"]] });
   acting(agent, "1", 1);
   agent.advance(50);
   add(agent, 1);
@@ -171,9 +171,9 @@ Deno.test("a door asks no other box to run an agent that has a single one", () =
   assertEquals(new Set(told(agent)), new Set(["1 who 1"]));
 });
 
-Deno.test("a door keeps 20,000 messages, and fewer if they are long", () => {
+Deno.test("a proxy keeps 20,000 messages, and fewer if they are long", () => {
   for (const [padding, kept] of [["", 20_000], ["x".repeat(1 << 16), 1255]] as const) {
-    const agent = door();
+    const agent = proxy();
     for (let amount = 1; amount <= kept + 1; amount++) {
       agent.deliver("ann", { type: "add", amount, padding });
     }
@@ -184,8 +184,8 @@ Deno.test("a door keeps 20,000 messages, and fewer if they are long", () => {
   }
 });
 
-Deno.test("a door passes each message to the shard that it belongs to", () => {
-  const agent = door({ actors: [["a1", "a2"], ["b1", "b2"]], by: "amount" });
+Deno.test("a proxy passes each message to the shard that it belongs to", () => {
+  const agent = proxy({ actors: [["a1", "a2"], ["b1", "b2"]], by: "amount" });
   const amounts = [1, 2, 3, 4, 5, 6];
   const belongs = (shard: number) => amounts.filter((amount) => shardOf(amount, 2) === shard);
   for (const amount of belongs(1)) add(agent, amount);

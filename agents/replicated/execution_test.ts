@@ -1,4 +1,4 @@
-// An actor in a host, which can give it several messages in one step. The test plays the group and the doors.
+// An executor in a host, which can give it several messages in one step. The test plays the group and the proxies.
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
@@ -7,7 +7,7 @@ import { defineAgent } from "../../core/define.ts";
 import { groupOf, roleOf } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { mail, makeHost } from "../../tests/rigs/hosts.ts";
-import { actorOf } from "./actor.ts";
+import { executorOf } from "./executor.ts";
 
 const diary = defineAgent({
   type: "diary",
@@ -22,16 +22,16 @@ const diary = defineAgent({
 });
 
 const boxes = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
-const door = `diary/at/${boxes[0]}`;
-const fromDoor = (message) => ({ type: "ovid.mail", door, from: "guest", message });
+const proxy = `diary/at/${boxes[0]}`;
+const fromProxy = (message) => ({ type: "ovid.mail", door: proxy, from: "guest", message });
 
-/** Lets the first actor run the agent. Returns a function that gives it messages of a door, and returns what it sends. */
+/** Lets the first executor run the agent. Returns a function that gives it messages of a proxy, and returns what it sends. */
 function acting(more = {}) {
   const agents = { diary: { type: "diary", boxes, ...more } };
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
-  const { id, attrs } = grid.agents.values().find(({ type }) => roleOf(type) === "actor");
-  const actor = actorOf(diary, grid, new Map());
-  const host = makeHost({ [id]: { type: actor.type, attrs } }, [actor], {
+  const { id, attrs } = grid.agents.values().find(({ type }) => roleOf(type) === "executor");
+  const executor = executorOf(diary, grid, new Map());
+  const host = makeHost({ [id]: { type: executor.type, attrs } }, [executor], {
     isGuest: (other) => other !== id,
   });
   host.boot(0);
@@ -45,20 +45,24 @@ function acting(more = {}) {
   const result = { term: 1 };
   deliver(client, { type: "result", id: take.id, outcome: { kind: "applied", result } });
   deliver(replica, { type: "looked", id: take.id + 1, result });
-  return (...messages) => deliver(door, ...messages);
+  return (...messages) => deliver(proxy, ...messages);
 }
 
 const recordsIn = (sent) => sent.flatMap(({ command }) => command?.operation?.records ?? []);
 
-Deno.test("an actor commits a step that has waited for more mail, when another message came instead", () => {
-  const sent = acting()(fromDoor({ type: "write", key: "a" }), { type: "ovid.who", door, term: 1 });
+Deno.test("an executor commits a step that has waited for more mail, when another message came instead", () => {
+  const sent = acting()(fromProxy({ type: "write", key: "a" }), {
+    type: "ovid.who",
+    door: proxy,
+    term: 1,
+  });
   assertEquals(recordsIn(sent), ['"a"']);
 });
 
 Deno.test("a shard handles a message to its own name only if the key is its own", () => {
   const appended = (shard: number) => {
     const key = [..."abcdefgh"].find((each) => shardOf(each, 2) === shard);
-    const sent = acting({ shard: { by: "key", into: 2 } })(fromDoor({ type: "pass", key }));
+    const sent = acting({ shard: { by: "key", into: 2 } })(fromProxy({ type: "pass", key }));
     return recordsIn(sent).length;
   };
   assertEquals([appended(0), appended(1)], [1, 0]);

@@ -1,4 +1,4 @@
-// An actor that has missed a whole term must notice that without any message, or the alarms of that term never fire.
+// An executor that has missed a whole term must notice that without any message, or the alarms of that term never fire.
 
 import { assert, assertEquals } from "@std/assert";
 import { defineAgent } from "ovid";
@@ -45,8 +45,8 @@ Deno.test("an alarm fires though the box of an earlier term leads again", () => 
     seed: 1n,
   });
   const terms = () =>
-    [1, 2, 3].map((at) => world.stateOf(`clock/${at}`)).map((actor) =>
-      actor?.status === "acting" ? actor.term : undefined
+    [1, 2, 3].map((at) => world.stateOf(`clock/${at}`)).map((executor) =>
+      executor?.status === "acting" ? executor.term : undefined
     );
   world.start();
   world.runFor(500);

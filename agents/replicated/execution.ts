@@ -1,12 +1,12 @@
-// An actor while it runs the agent. It holds back what the agent sends until the group has committed what it appended.
-// A step that appends nothing asks the group whether this actor still runs the agent. So whatever leaves follows from
-// committed records alone, and another actor can go on from them at any time, as after a `kill -9`.
+// An executor while it runs the agent. It holds back what the agent sends until the group has committed what it appended.
+// A step that appends nothing asks the group whether this executor still runs the agent. So whatever leaves follows from
+// committed records alone, and another executor can go on from them at any time, as after a `kill -9`.
 //
 // Why even a step without records must ask:
 //
-// 1. Actor A runs the agent, and is cut off from the group.
+// 1. Executor A runs the agent, and is cut off from the group.
 // 2. B takes over, commits a write, and tells its client.
-// 3. That client reads through a door that still knows A. If A answered at once, the write would seem undone.
+// 3. That client reads through a proxy that still knows A. If A answered at once, the write would seem undone.
 
 import { assert } from "../../core/error.ts";
 import type { ActivityEvent } from "../../core/activity.ts";
@@ -16,13 +16,13 @@ import { isOn } from "../../core/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
 import { waitingMailMax } from "../../core/host/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { doorOn } from "../../core/parts.ts";
+import { proxyOn } from "../../core/parts.ts";
 import { jsonLength, lengths, listedLength } from "../../core/data/lengths.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import {
-  type Actor,
-  type ActorContext,
-  type ActorStep,
+  type Executor,
+  type ExecutorContext,
+  type ExecutorStep,
   type Held,
   type Mail,
   nothingCopied,
@@ -30,11 +30,11 @@ import {
   submitToGroup,
   tellReplicas,
   versionField,
-} from "./actor_state.ts";
+} from "./executor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
 import { bundle } from "./bundle.ts";
 
-/** How long an actor that gave up waits before it may run the agent again. */
+/** How long an executor that gave up waits before it may run the agent again. */
 export const lookMs = 40;
 
 /** How soon it looks again whether the store has caught up. */
@@ -42,22 +42,22 @@ export const behindMs = 5;
 
 const resumedAtOnce = 128;
 
-/** How many doors are remembered. */
-const doorsMax = 10_000;
+/** How many proxies are remembered. */
+const proxiesMax = 10_000;
 
-/** A message for the agent has come through a door. */
-export function takeMail(step: ActorStep, mail: Mail): void {
+/** A message for the agent has come through a proxy. */
+export function takeMail(step: ExecutorStep, mail: Mail): void {
   const { state, ctx } = step;
   if (state.status !== "acting") return sendBack(mail, ctx);
-  const { door, from } = mail;
-  if (state.way?.agent !== from || state.way.door !== door) learnWay(step, from, door);
+  const { door: proxy, from } = mail;
+  if (state.way?.agent !== from || state.way.door !== proxy) learnWay(step, from, proxy);
   if (state.waiting === undefined && !state.overlay?.isBehind) return stepAgent(step, mail);
   if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
   if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
 }
 
 /** Lets the agent take some of the mail that has waited for the store. */
-export function resumeMail(step: ActorStep): void {
+export function resumeMail(step: ExecutorStep): void {
   const { state, ctx } = step;
   for (
     let count = 0;
@@ -72,25 +72,25 @@ export function resumeMail(step: ActorStep): void {
 }
 
 /** Returns that mail, after all that the agent has taken. */
-export function returnWaiting({ state, ctx }: ActorStep): void {
+export function returnWaiting({ state, ctx }: ExecutorStep): void {
   for (const mail of state.waiting ?? []) sendBack(mail, ctx);
   if (state.waiting !== undefined) state.waiting = undefined;
 }
 
-/** A client gets its mail through the door that it has used last. */
-function learnWay(step: ActorStep, from: AgentId, door: AgentId): void {
+/** A client gets its mail through the proxy that it has used last. */
+function learnWay(step: ExecutorStep, from: AgentId, proxy: AgentId): void {
   const { state } = step;
   if (boxTowards(step, from) !== undefined) return;
-  state.way = { agent: from, door };
-  state.doors.delete(from);
-  state.doors.set(from, door);
-  if (state.doors.size <= doorsMax) return;
-  const [oldest] = state.doors.keys();
-  if (oldest !== undefined) state.doors.delete(oldest);
+  state.way = { agent: from, door: proxy };
+  state.proxies.delete(from);
+  state.proxies.set(from, proxy);
+  if (state.proxies.size <= proxiesMax) return;
+  const [oldest] = state.proxies.keys();
+  if (oldest !== undefined) state.proxies.delete(oldest);
 }
 
 /** Lets the agent take a message, and fires its timers. */
-export function stepAgent(step: ActorStep, mail?: Mail): void {
+export function stepAgent(step: ExecutorStep, mail?: Mail): void {
   const { state, ctx } = step;
   if (state.status !== "acting" || state.host === undefined) return;
   if (!hasData(step, mail)) return;
@@ -106,8 +106,8 @@ export function stepAgent(step: ActorStep, mail?: Mail): void {
   else holdUntilCommitted(step, batch, mail);
 }
 
-/** Whether the agent still has its data. If the store of its replica has gone another way, the actor resigns. */
-export function hasData(step: ActorStep, mail?: Mail): boolean {
+/** Whether the agent still has its data. If the store of its replica has gone another way, the executor resigns. */
+export function hasData(step: ExecutorStep, mail?: Mail): boolean {
   const { overlay } = step.state;
   if (overlay === undefined) return true;
   if (!overlay.isOver && !overlay.base.isStopped && storeOf(step)?.data === overlay.base) {
@@ -118,21 +118,24 @@ export function hasData(step: ActorStep, mail?: Mail): boolean {
 }
 
 /** Resigns, and returns some mail after all earlier mail. */
-function giveUp(step: ActorStep, mail: Mail | undefined): void {
+function giveUp(step: ExecutorStep, mail: Mail | undefined): void {
   step.state.held.push({ records: [], sends: [], length: 0, mail });
   resign(step);
 }
 
 /** A replica needs some entities after an upgrade: see core/host/store/group_version.ts. */
-export function onUnsettled(step: ActorStep, { keys, position }: GroupMessage<"unsettled">): void {
+export function onUnsettled(
+  step: ExecutorStep,
+  { keys, position }: GroupMessage<"unsettled">,
+): void {
   const { status, overlay } = step.state;
   if (status !== "acting" || overlay === undefined || !hasData(step) || overlay.isBehind) return;
   storeOf(step)?.reading(() => overlay.settle(keys, position));
   stepAgent(step);
 }
 
-/** An attempt of an activity has ended. If this actor no longer runs the agent, the next one repeats it. */
-export function onAttemptEnd(step: ActorStep, event: ActivityEvent): void {
+/** An attempt of an activity has ended. If this executor no longer runs the agent, the next one repeats it. */
+export function onAttemptEnd(step: ExecutorStep, event: ActivityEvent): void {
   const { state, ctx } = step;
   if (state.status !== "acting" || state.host === undefined || !hasData(step)) return;
   state.wallNow = ctx.wallNow;
@@ -145,9 +148,9 @@ export function onAttemptEnd(step: ActorStep, event: ActivityEvent): void {
 }
 
 /** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
-export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): void {
+export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail): void {
   const { state, ctx, rules } = step;
-  assert(state.status === "acting", "only the actor that runs the agent has steps of it");
+  assert(state.status === "acting", "only the executor that runs the agent has steps of it");
   const { appends, sends, outputs, notes, wakeAt, busy } = batch;
   let [fault] = batch.faults;
   if (state.overlay?.settling.length) holdBundle(state, state.overlay.settling.splice(0));
@@ -177,13 +180,13 @@ export function holdUntilCommitted(step: ActorStep, batch: Batch, mail?: Mail): 
   else if (state.overlay !== undefined && state.host?.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
   if (mail === undefined || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
-  // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a door.
+  // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a proxy.
   if (!state.gathers) ctx.setTimer("commit", 0);
   state.gathers = true;
 }
 
 /** The mail that the held steps have waited for has not come. */
-export function onGatheringEnd(step: ActorStep): void {
+export function onGatheringEnd(step: ExecutorStep): void {
   step.state.gathers = false;
   if (step.state.status === "acting") commitHeld(step);
 }
@@ -192,7 +195,7 @@ export function onGatheringEnd(step: ActorStep): void {
  * Holds the records of a batch that no operation could hold, each handler's on their own. Its mail goes with the first,
  * since it must not be returned once any of them is committed. Returns the records of the last.
  */
-function holdApart({ state }: ActorStep, { appends }: Batch, mail: Mail | undefined): string[] {
+function holdApart({ state }: ExecutorStep, { appends }: Batch, mail: Mail | undefined): string[] {
   let records: string[] = [];
   for (const { record, begins } of appends) {
     if (begins) {
@@ -205,7 +208,7 @@ function holdApart({ state }: ActorStep, { appends }: Batch, mail: Mail | undefi
 }
 
 /** Holds records that take effect together with the last of their pieces. Until then their mail can be returned. */
-function holdBundle({ held }: Actor, records: readonly string[], mail?: Mail): void {
+function holdBundle({ held }: Executor, records: readonly string[], mail?: Mail): void {
   const pieces = bundle(records);
   for (const [index, piece] of pieces.entries()) {
     const isLast = index === pieces.length - 1;
@@ -222,7 +225,7 @@ function holdBundle({ held }: Actor, records: readonly string[], mail?: Mail): v
  * The agent threw. As on a single box, the steps before take effect, and it then starts again from its records, unless
  * that happens too often.
  */
-function takeFault(step: ActorStep, fault: Fault): void {
+function takeFault(step: ExecutorStep, fault: Fault): void {
   const { state, ctx } = step;
   if (!fault.isOfSender) {
     state.faultsAt = [...state.faultsAt.filter((at) => at > ctx.now - faultWindowMs), ctx.now];
@@ -235,7 +238,7 @@ function takeFault(step: ActorStep, fault: Fault): void {
 }
 
 /** Asks the group to commit all steps that wait, as far as one operation can hold them. */
-export function commitHeld(step: ActorStep): void {
+export function commitHeld(step: ExecutorStep): void {
   const { state, ctx } = step;
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
@@ -244,7 +247,7 @@ export function commitHeld(step: ActorStep): void {
     return submitToGroup(step, { kind: "close", term: state.term });
   }
   if (state.held.length === 0) return state.status === "acting" ? undefined : resign(step);
-  assert(hasOpenTerm(state), "an actor that has resigned commits nothing more");
+  assert(hasOpenTerm(state), "an executor that has resigned commits nothing more");
   let length = 0;
   const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
   const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
@@ -257,7 +260,7 @@ export function commitHeld(step: ActorStep): void {
 }
 
 /** Whether the agent runs here, or has thrown or closes, and may have left steps that are still to be committed. */
-function hasOpenTerm({ status }: Actor): boolean {
+function hasOpenTerm({ status }: Executor): boolean {
   return status === "acting" || status === "faulted" || status === "failing" ||
     status === "closing";
 }
@@ -266,11 +269,11 @@ function hasOpenTerm({ status }: Actor): boolean {
  * The group has answered whether it has committed the steps that it was asked to; `latest` is its term, if known. With
  * a later term they are not committed, and their mail goes back. Without a term it must not:
  *
- * 1. The group commits the step in which the agent took m, but the actor does not learn the result.
- * 2. The actor resigns, and returns m to the door.
- * 3. The next actor goes on from the records of that step, and takes m a second time.
+ * 1. The group commits the step in which the agent took m, but the executor does not learn the result.
+ * 2. The executor resigns, and returns m to the proxy.
+ * 3. The next executor goes on from the records of that step, and takes m a second time.
  */
-export function onCommitResult(step: ActorStep, latest: number | undefined): void {
+export function onCommitResult(step: ExecutorStep, latest: number | undefined): void {
   const { state, rules } = step;
   assert(state.committing !== undefined, "a commit is answered once");
   const { term, steps } = state.committing;
@@ -283,43 +286,43 @@ export function onCommitResult(step: ActorStep, latest: number | undefined): voi
   else resign(step);
 }
 
-/** Sends what followed from committed records, through the doors of its receivers' boxes, and starts its activities. */
-function releaseStep(step: ActorStep, term: number, { sends, outputs }: Held): void {
+/** Sends what followed from committed records, through the proxies of its receivers' boxes, and starts its activities. */
+function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held): void {
   const { state, ctx } = step;
-  // An actor that has resigned would never hear how they end.
+  // An executor that has resigned would never hear how they end.
   if (outputs !== undefined && state.status === "acting" && state.term === term) {
     for (const { output: { device, output } } of outputs) {
       if (device === "activity") internalsOf(ctx).commandActivity(output);
     }
   }
   for (const { to, message } of sends) {
-    const door = state.way?.agent === to ? state.way.door : doorTowards(step, to);
-    if (door !== undefined) passTo(ctx, door, { type: "ovid.hand", term, to, message });
+    const proxy = state.way?.agent === to ? state.way.door : proxyTowards(step, to);
+    if (proxy !== undefined) passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
   }
 }
 
 /**
- * The box with the door that leads to an agent of the grid; undefined for clients. An agent on several boxes has a door
+ * The box with the proxy that leads to an agent of the grid; undefined for clients. An agent on several boxes has a proxy
  * on this one too, which finds it wherever it runs; the box that its own mail came through may be gone for good.
  */
-function boxTowards({ ctx, grid }: ActorStep, id: AgentId): BoxId | undefined {
+function boxTowards({ ctx, grid }: ExecutorStep, id: AgentId): BoxId | undefined {
   const own = grid.agents.get(ctx.self)?.box;
   return own !== undefined && isOn(own, id, grid) ? own : grid.agents.get(id)?.box;
 }
 
-function doorTowards(step: ActorStep, to: AgentId): AgentId | undefined {
+function proxyTowards(step: ExecutorStep, to: AgentId): AgentId | undefined {
   const { state, ctx, grid } = step;
   const box = boxTowards(step, to);
-  if (box !== undefined) return doorOn(box, ctx.attrs.name);
+  if (box !== undefined) return proxyOn(box, ctx.attrs.name);
   const own = grid.agents.get(ctx.self)?.box;
-  return state.doors.get(to) ?? (own && doorOn(own, ctx.attrs.name));
+  return state.proxies.get(to) ?? (own && proxyOn(own, ctx.attrs.name));
 }
 
-/** Another actor goes on, or this one later, from what is committed. */
-export function resign(step: ActorStep): void {
+/** Another executor goes on, or this one later, from what is committed. */
+export function resign(step: ExecutorStep): void {
   const { state, ctx } = step;
   const isFinal = state.status === "failing";
-  // After a fault this actor most likely goes on, and takes over the attempts that still run.
+  // After a fault this executor most likely goes on, and takes over the attempts that still run.
   const cancels = step.inner.activities !== undefined && state.status !== "faulted";
   state.status = isFinal ? "failed" : "idle";
   state.host = state.building = state.text = undefined;
@@ -331,19 +334,19 @@ export function resign(step: ActorStep): void {
   // What the group is committing comes first.
   if (state.committing === undefined) giveBack(step);
   state.request++;
-  // Another box may do better. This actor fails in its next step, since nothing that it sends now would leave then.
+  // Another box may do better. This executor fails in its next step, since nothing that it sends now would leave then.
   if (isFinal) tellReplicas(ctx, "stepDown");
   ctx.setTimer("look", isFinal ? 0 : lookMs);
 }
 
-/** Returns the mail of steps that the group was not asked to commit, so that another actor gets it. */
-export function giveBack(step: ActorStep): void {
+/** Returns the mail of steps that the group was not asked to commit, so that another executor gets it. */
+export function giveBack(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
   for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
   returnWaiting(step);
 }
 
-function sendBack({ door, from, message, number, term }: Mail, ctx: ActorContext): void {
-  ctx.sendTo(door, { type: "ovid.back", from, message, number, term });
+function sendBack({ door: proxy, from, message, number, term }: Mail, ctx: ExecutorContext): void {
+  ctx.sendTo(proxy, { type: "ovid.back", from, message, number, term });
 }

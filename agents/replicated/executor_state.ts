@@ -1,4 +1,4 @@
-// What an actor knows, and what each of its functions works with.
+// What an executor knows, and what each of its functions works with.
 
 import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
@@ -23,8 +23,8 @@ import { handoverProtocol } from "./handover/protocol.ts";
 import type { RowSupplies } from "./handover/rows.ts";
 import type { Supply } from "./handover/supply.ts";
 import { versionOf } from "./journal.ts";
-import { doorProtocol, formerProtocol } from "./protocol.ts";
-import type { ActorRules } from "./rules.ts";
+import { formerProtocol, proxyProtocol } from "./protocol.ts";
+import type { ExecutorRules } from "./rules.ts";
 import type { StateText } from "./state_text.ts";
 
 const attrs = z.strictObject({
@@ -37,7 +37,7 @@ const attrs = z.strictObject({
   former: agentIdAttr.optional()
     .describe("Who has the agent's data from when it lived on one box"),
   preferred: z.boolean().default(false)
-    .describe("Whether this actor is to run the agent whenever its box is up"),
+    .describe("Whether this executor is to run the agent whenever its box is up"),
 });
 
 /** A step of the agent: what it appended, and what may leave once that is committed. */
@@ -47,7 +47,7 @@ export interface Held {
   /** The commands for its activities, if it has any. */
   readonly outputs?: readonly Output[];
   readonly length: number;
-  /** The message that the agent took in this step, and the door that it came through. */
+  /** The message that the agent took in this step, and the proxy that it came through. */
   readonly mail: Mail | undefined;
 }
 
@@ -55,16 +55,16 @@ export interface Mail {
   readonly door: AgentId;
   readonly from: AgentId;
   readonly message: AnyMessage;
-  /** These belong to the door. */
+  /** These belong to the proxy. */
   readonly number?: number | undefined;
   readonly term?: number | undefined;
 }
 
-export interface Actor {
+export interface Executor {
   /**
-   * `idle`: another actor runs the agent, or none. From `taking` to `upgrading`: this one begins to; see takeover.ts.
+   * `idle`: another executor runs the agent, or none. From `taking` to `upgrading`: this one begins to; see takeover.ts.
    * `faulted`: the agent has thrown, and its earlier steps are being committed. `failing`: the same, but it has failed
-   * for good. `failed`: this actor is about to, as well. `arriving`, `closing`, `closed`: see handing_over.ts.
+   * for good. `failed`: this executor is about to, as well. `arriving`, `closing`, `closed`: see handing_over.ts.
    */
   status:
     | "idle"
@@ -85,7 +85,7 @@ export interface Actor {
   agreed: number;
   /** The state for the group, while it is `upgrading`. */
   text: StateText | undefined;
-  /** Since when this actor could run the agent, but only by upgrading it without some of its boxes. */
+  /** Since when this executor could run the agent, but only by upgrading it without some of its boxes. */
   hesitatesSince: number | undefined;
   /** The copy of the durable state so far, and how many slices it has. The box does other work between two slices. */
   copied: { readonly copy: Copy; slices: number; from?: AgentId };
@@ -93,40 +93,40 @@ export interface Actor {
   followsFormer?: boolean;
   /** Builds the agent from that copy, with pauses, and returns its host. */
   building: Generator<void, Host> | undefined;
-  /** When this actor last sent `ovid.busy`; undefined if it has not in this term. */
+  /** When this executor last sent `ovid.busy`; undefined if it has not in this term. */
   busyAt: number | undefined;
-  /** Until when another actor counts as busy. */
+  /** Until when another executor counts as busy. */
   waitsUntil: number;
   host: Host | undefined;
   /** What the agent in that host runs on, if its entities are in stores. */
   overlay?: Overlay | undefined;
   /** For an agent with `keyedBy`: whether its entities are in stores, or can move there by what the replica has said. */
   stores?: "used" | "possible" | undefined;
-  /** The subscribers of the agent. They outlast a host if no other actor has run the agent since, as after a fault. */
+  /** The subscribers of the agent. They outlast a host if no other executor has run the agent since, as after a fault. */
   readonly audiences: Map<AgentId, Audience>;
   held: Held[];
   /** The mail that waits while the store is behind, oldest first. */
   waiting?: Mail[] | undefined;
   /** Whether the held steps wait for more mail, which the box is about to deliver. */
   gathers: boolean;
-  /** The steps that the group is asked to commit, and by which request. This actor may have resigned meanwhile. */
+  /** The steps that the group is asked to commit, and by which request. This executor may have resigned meanwhile. */
   committing:
     | { readonly request: number; readonly term: number; readonly steps: Held[] }
     | undefined;
   /** The number of the latest request to the group or the replica; answers to earlier ones do not count. */
   request: number;
-  /** Through which door each client's mail came. */
-  readonly doors: Map<AgentId, AgentId>;
-  /** The latest entry of `doors`, which is quicker to find: mail comes in runs. */
+  /** Through which proxy each client's mail came. */
+  readonly proxies: Map<AgentId, AgentId>;
+  /** The latest entry of `proxies`, which is quicker to find: mail comes in runs. */
   way: { readonly agent: AgentId; readonly door: AgentId } | undefined;
   faultsAt: number[];
   /** The time of day in the current step. */
   wallNow: number;
-  /** How often this actor has asked the replica on its box for the same slice of the state. */
+  /** How often this executor has asked the replica on its box for the same slice of the state. */
   reads: number;
   /** How much of the old data the group has, and how much there is. */
   adopted: { length: number; of: number };
-  /** When this actor last asked the group to make its replica the leader. */
+  /** When this executor last asked the group to make its replica the leader. */
   ledAt: number;
   /** Whether the journal is known to be closed. */
   isClosed?: boolean;
@@ -136,7 +136,7 @@ export interface Actor {
   arriving?: Arriving | undefined;
 }
 
-/** What an actor has while it is `arriving`. */
+/** What an executor has while it is `arriving`. */
 interface Arriving {
   intake: Intake;
   /** Set if the data come from the agent's former box, for which the grid has no handover. */
@@ -155,29 +155,29 @@ export interface Arrived {
   readonly completes?: { readonly piece: Piece; readonly intake: Intake } | undefined;
 }
 
-export const nothingCopied = (): Actor["copied"] => ({ copy: [[]], slices: 0 });
+export const nothingCopied = (): Executor["copied"] => ({ copy: [[]], slices: 0 });
 
-const protocol = { ...groupProtocol, ...doorProtocol, ...formerProtocol, ...handoverProtocol };
+const protocol = { ...groupProtocol, ...proxyProtocol, ...formerProtocol, ...handoverProtocol };
 
 const timers = ["look", "wake", "resume", "commit", "prepare", "pull"] as const;
 
 export const parts = { attrs, protocol, timers } as const;
 
-export type ActorContext = ContextOf<typeof parts>;
+export type ExecutorContext = ContextOf<typeof parts>;
 
-/** One step of an actor. */
-export interface ActorStep {
-  readonly state: Actor;
-  readonly ctx: ActorContext;
+/** One step of an executor. */
+export interface ExecutorStep {
+  readonly state: Executor;
+  readonly ctx: ExecutorContext;
   /** The type of the agent that it runs. */
   readonly inner: AgentDefinition;
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
-  readonly rules: ActorRules;
+  readonly rules: ExecutorRules;
 }
 
-/** An actor that has just started. */
-export function newActor(): Actor {
+/** An executor that has just started. */
+export function newExecutor(): Executor {
   return {
     status: "idle",
     term: 0,
@@ -194,7 +194,7 @@ export function newActor(): Actor {
     gathers: false,
     committing: undefined,
     request: 0,
-    doors: new Map(),
+    proxies: new Map(),
     way: undefined,
     faultsAt: [],
     wallNow: 0,
@@ -204,29 +204,29 @@ export function newActor(): Actor {
   };
 }
 
-/** The replicas on the actor's box. */
-export function replicasOf({ attrs: { replica, formerReplica } }: ActorContext): AgentId[] {
+/** The replicas on the executor's box. */
+export function replicasOf({ attrs: { replica, formerReplica } }: ExecutorContext): AgentId[] {
   return formerReplica === undefined ? [replica] : [formerReplica, replica];
 }
 
-/** The one of them that the actor goes by. */
-export function replicaOf({ state, ctx: { attrs } }: ActorStep): AgentId {
+/** The one of them that the executor goes by. */
+export function replicaOf({ state, ctx: { attrs } }: ExecutorStep): AgentId {
   return (state.followsFormer ? attrs.formerReplica : undefined) ?? attrs.replica;
 }
 
-/** The store of that replica. What the actor sends then waits for the replica's records. */
-export function storeOf(step: ActorStep): ReplicaStore | undefined {
+/** The store of that replica. What the executor sends then waits for the replica's records. */
+export function storeOf(step: ExecutorStep): ReplicaStore | undefined {
   const replica = internalsOf(step.ctx).neighbour(replicaOf(step));
   return replica?.status === "running" ? replica.replicaStore : undefined;
 }
 
-/** Sends a request to each replica on the actor's box. */
-export function tellReplicas(ctx: ActorContext, type: "follow" | "lead" | "stepDown"): void {
+/** Sends a request to each replica on the executor's box. */
+export function tellReplicas(ctx: ExecutorContext, type: "follow" | "lead" | "stepDown"): void {
   for (const replica of replicasOf(ctx)) ctx.sendTo(replica, { type });
 }
 
 /** Asks the group to execute an operation of the journal. */
-export function submitToGroup({ state, ctx }: ActorStep, operation: Json): void {
+export function submitToGroup({ state, ctx }: ExecutorStep, operation: Json): void {
   const command = { kind: "apply", operation } as const;
   // Before a term, the client may not know the leader, so it asks all replicas. The answer to `take` names the leader.
   const urgent = state.status === "idle" || state.status === "taking";
@@ -234,7 +234,7 @@ export function submitToGroup({ state, ctx }: ActorStep, operation: Json): void 
 }
 
 /** The field by which an operation names the version of the code that wrote it. */
-export function versionField({ inner }: ActorStep): { readonly version?: number } {
+export function versionField({ inner }: ExecutorStep): { readonly version?: number } {
   const version = versionOf(inner);
   return version === 1 ? {} : { version };
 }

@@ -1,4 +1,4 @@
-// One actor of an agent on three boxes. The test plays the group, the doors, and the actor's replica.
+// One executor of an agent on three boxes. The test plays the group, the proxies, and the executor's replica.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
@@ -9,7 +9,7 @@ import { type AgentDefinition, defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";
-import { actorOf } from "./actor.ts";
+import { executorOf } from "./executor.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 
 const till = defineAgent({
@@ -59,10 +59,13 @@ const till = defineAgent({
 });
 
 const boxes = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
-const door = (port: number) => `till/at/127.0.0.1:${port}`;
+const proxy = (port: number) => `till/at/127.0.0.1:${port}`;
 
-/** The first actor. Ann lives on a fourth box, the clock on the same boxes as the agent, and guests on none. */
-function actor(attrs: { readonly [name: string]: Json } = {}, inner: AgentDefinition = till): Rig {
+/** The first executor. Ann lives on a fourth box, the clock on the same boxes as the agent, and guests on none. */
+function executor(
+  attrs: { readonly [name: string]: Json } = {},
+  inner: AgentDefinition = till,
+): Rig {
   const agents = {
     till: { type: "till", boxes },
     ann: { type: "dummy", box: "127.0.0.1:4" },
@@ -70,15 +73,15 @@ function actor(attrs: { readonly [name: string]: Json } = {}, inner: AgentDefini
   };
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
   const own = grid?.agents.get(agentId("till/1"));
-  if (grid === undefined || own === undefined) throw new Error("expected an actor");
-  return rig(actorOf(inner, grid, new Map()), {
+  if (grid === undefined || own === undefined) throw new Error("expected an executor");
+  return rig(executorOf(inner, grid, new Map()), {
     id: own.id,
     attrs: { ...own.attrs, ...attrs },
     peers: [...grid.agents.keys(), "till", "till/old", "guest"],
   });
 }
 
-/** What the actor has sent since the last call: `r1 look {...}` for a message to its replica. */
+/** What the executor has sent since the last call: `r1 look {...}` for a message to its replica. */
 function told(agent: Rig): string[] {
   return agent.take().sent.map(({ to, message: { type, ...rest } }) => {
     const name = to.replace("till/", "").replace("of3", "").replace("127.0.0.1:", "");
@@ -106,7 +109,7 @@ const looked = (agent: Rig, id: number, result: Json) =>
 /** The only slice of a state. */
 const sliceOf = (total: number) => ({ version: 1, steps: [[{ total }]], isLast: true });
 
-/** Makes an idle actor run the agent in a term. The latest request has the number that is returned. */
+/** Makes an idle executor run the agent in a term. The latest request has the number that is returned. */
 function act(agent: Rig, term = 4, total?: number): number {
   agent.take();
   lead(agent);
@@ -117,9 +120,9 @@ function act(agent: Rig, term = 4, total?: number): number {
   return id + 1;
 }
 
-/** Sends the agent a message through the door of a box. */
+/** Sends the agent a message through the proxy of a box. */
 function mail(agent: Rig, message: AnyMessage, from = "ann", port = 2): void {
-  agent.deliver(door(port), { type: "ovid.mail", door: door(port), from, message });
+  agent.deliver(proxy(port), { type: "ovid.mail", door: proxy(port), from, message });
 }
 
 const add = (amount: number, note?: string) => ({ type: "add", amount, ...note && { note } });
@@ -137,9 +140,9 @@ const append = (id: number, ...amounts: number[]) =>
     })
   }`;
 
-Deno.test("an actor says what it needs until it runs the agent", () => {
-  const agent = actor();
-  const { status } = actorOf(till, { agents: new Map() } as never, new Map());
+Deno.test("an executor says what it needs until it runs the agent", () => {
+  const agent = executor();
+  const { status } = executorOf(till, { agents: new Map() } as never, new Map());
   const needs = () => status?.(agent.state, { now: agent.now })["ovid.awaits"];
   assertEquals(needs(), undefined);
   agent.take();
@@ -152,8 +155,8 @@ Deno.test("an actor says what it needs until it runs the agent", () => {
   assertEquals(needs(), undefined);
 });
 
-Deno.test("an actor runs the agent once its replica leads and has executed the beginning of its term", () => {
-  const agent = actor();
+Deno.test("an executor runs the agent once its replica leads and has executed the beginning of its term", () => {
+  const agent = executor();
   assertEquals(told(agent), ["r1 follow {}", 'c1 #1 {"kind":"confirm"}']);
   answer(agent, 1, 3);
   agent.deliver("till/r2of3", { type: "leading", leads: true });
@@ -184,7 +187,7 @@ Deno.test("an actor runs the agent once its replica leads and has executed the b
   assertEquals(told(agent), [], "a copy of the answer");
 });
 
-/** Makes an idle actor begin term 4, and gives it the first slice of a state. Returns the number of that request. */
+/** Makes an idle executor begin term 4, and gives it the first slice of a state. Returns the number of that request. */
 function beginCopy(agent: Rig): number {
   agent.take();
   lead(agent);
@@ -197,8 +200,8 @@ function beginCopy(agent: Rig): number {
 
 const lastSlice = { version: 1, steps: [[["total", 7]], null], isLast: true };
 
-Deno.test("an actor copies a large state one slice a step, says so, and then wants its replica to lead", () => {
-  const agent = actor();
+Deno.test("an executor copies a large state one slice a step, says so, and then wants its replica to lead", () => {
+  const agent = executor();
   const id = beginCopy(agent);
   const others = ["at/1", "at/2", "at/3", "at/4", "2", "3"];
   const operation = { kind: "copy", term: 4, slice: 1 };
@@ -212,8 +215,8 @@ Deno.test("an actor copies a large state one slice a step, says so, and then wan
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
 });
 
-Deno.test("an actor drops its half of a copy when another one has begun a term", () => {
-  const agent = actor();
+Deno.test("an executor drops its half of a copy when another one has begun a term", () => {
+  const agent = executor();
   const id = beginCopy(agent);
   agent.advance(0);
   looked(agent, id + 2, { term: 5 });
@@ -221,8 +224,8 @@ Deno.test("an actor drops its half of a copy when another one has begun a term",
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 9 } });
 });
 
-Deno.test("an actor does not take over within a second after another one of its agent was busy", () => {
-  const agent = actor();
+Deno.test("an executor does not take over within a second after another one of its agent was busy", () => {
+  const agent = executor();
   const takesAfter = (from: string, ms: number) => {
     agent.deliver(from, { type: "ovid.busy", term: 4 });
     agent.advance(ms);
@@ -233,8 +236,8 @@ Deno.test("an actor does not take over within a second after another one of its 
   assertEquals(takesAfter("clock/2", 1), true);
 });
 
-Deno.test("an actor that waits for a busy one goes on when the wait ends, or when that one acts", () => {
-  const agent = actor();
+Deno.test("an executor that waits for a busy one goes on when the wait ends, or when that one acts", () => {
+  const agent = executor();
   agent.advance(500);
   agent.deliver("till/2", { type: "ovid.busy", term: 4 });
   lead(agent);
@@ -249,11 +252,11 @@ Deno.test("an actor that waits for a busy one goes on when the wait ends, or whe
   assertEquals(told(agent), ['c1 #2 {"kind":"take","attrs":{}}']);
 });
 
-Deno.test("an actor pauses with the agent's prepare, and gives up if a later actor is busy meanwhile", () => {
+Deno.test("an executor pauses with the agent's prepare, and gives up if a later executor is busy meanwhile", () => {
   // Code without types may yield values.
   const prepare = () => Array.from({ length: 100 }, () => 1 as never);
   for (const term of [3, 5]) {
-    const agent = actor({}, { ...till, prepare });
+    const agent = executor({}, { ...till, prepare });
     act(agent, 4, 7);
     assertEquals(agentIn(agent.state), undefined);
     agent.deliver("till/2", { type: "ovid.busy", term });
@@ -262,8 +265,8 @@ Deno.test("an actor pauses with the agent's prepare, and gives up if a later act
   }
 });
 
-Deno.test("an actor follows its replica again if it cannot run the agent", () => {
-  const agent = actor();
+Deno.test("an executor follows its replica again if it cannot run the agent", () => {
+  const agent = executor();
   const follows = (ms: number) => {
     agent.take();
     agent.advance(ms - 1);
@@ -291,8 +294,8 @@ Deno.test("an actor follows its replica again if it cannot run the agent", () =>
   follows(40);
 });
 
-Deno.test("an actor hands out what the agent sends once the group has committed what it follows from", () => {
-  const agent = actor();
+Deno.test("an executor hands out what the agent sends once the group has committed what it follows from", () => {
+  const agent = executor();
   const id = act(agent, 4, 10);
   mail(agent, add(1));
   assertEquals(told(agent), [append(id + 1, 1)]);
@@ -309,15 +312,15 @@ Deno.test("an actor hands out what the agent sends once the group has committed 
   assertEquals(told(agent), [13, 13, 16].map((total) => hand(4, "ann", total)));
   const { term, state, isCommitted } = agentIn(agent.state) ?? {};
   assertEquals([term, state, isCommitted], [4, { durable: { total: 16 } }, true]);
-  // Another actor may run the agent by now, so that even an answer without records has to wait.
+  // Another executor may run the agent by now, so that even an answer without records has to wait.
   mail(agent, get);
   assertEquals(told(agent), [`c1 ${id + 3} {"kind":"confirm"}`]);
   answer(agent, id + 3, 4);
   assertEquals(told(agent), [hand(4, "ann", 16)]);
 });
 
-Deno.test("an actor asks the group for as much at once as one operation can hold", () => {
-  const agent = actor();
+Deno.test("an executor asks the group for as much at once as one operation can hold", () => {
+  const agent = executor();
   let id = act(agent);
   const half = lengths.operation / 2;
   const sizes = [1, half * 0.4, half * 0.4, half * 0.4, half * 1.2, half * 0.4];
@@ -332,8 +335,8 @@ Deno.test("an actor asks the group for as much at once as one operation can hold
   assertEquals(counts, [1, 2, 1, 1, 1]);
 });
 
-Deno.test("an actor answers through the door of the receiver's box, or the one that a client came through", () => {
-  const agent = actor();
+Deno.test("an executor answers through the proxy of the receiver's box, or the one that a client came through", () => {
+  const agent = executor();
   let id = act(agent);
   const answered = (from: string, port: number) => {
     mail(agent, get, from, port);
@@ -343,7 +346,7 @@ Deno.test("an actor answers through the door of the receiver's box, or the one t
   assertEquals(answered("ann", 2), hand(4, "ann", 0));
   assertEquals(answered("guest", 2), hand(2, "guest", 0));
   assertEquals(answered("guest", 3), hand(3, "guest", 0));
-  // An agent on several boxes may run anywhere, and this box has a door to it.
+  // An agent on several boxes may run anywhere, and this box has a proxy to it.
   assertEquals(answered("clock", 3), hand(1, "clock", 0));
   mail(agent, { type: "ring", to: "stranger" });
   agent.advance(30);
@@ -351,8 +354,8 @@ Deno.test("an actor answers through the door of the receiver's box, or the one t
   assertEquals(told(agent).at(-1), hand(1, "stranger", agent.now));
 });
 
-Deno.test("an actor remembers the doors of the latest 10,000 clients", () => {
-  const agent = actor();
+Deno.test("an executor remembers the proxies of the latest 10,000 clients", () => {
+  const agent = executor();
   let id = act(agent);
   const pass = (client: number, port: number) =>
     mail(agent, { type: "ring", to: "ann" }, `guest${client}`, port);
@@ -366,26 +369,26 @@ Deno.test("an actor remembers the doors of the latest 10,000 clients", () => {
     answer(agent, ++id, 4);
     return agent.take().sent.at(-1)?.to;
   };
-  assertEquals([0, 1, 2, 10_000].map(portOf), [3, 1, 2, 2].map(door));
+  assertEquals([0, 1, 2, 10_000].map(portOf), [3, 1, 2, 2].map(proxy));
 });
 
-Deno.test("an actor takes mail from the agent's doors alone, and returns it unless it runs the agent", () => {
-  const agent = actor();
+Deno.test("an executor takes mail from the agent's proxies alone, and returns it unless it runs the agent", () => {
+  const agent = executor();
   agent.take();
   mail(agent, add(1));
   assertEquals(told(agent), [back(2, "ann", add(1))]);
   const id = act(agent);
-  const message = { type: "ovid.mail", door: door(2), from: "ann", message: add(1) };
+  const message = { type: "ovid.mail", door: proxy(2), from: "ann", message: add(1) };
   agent.deliver("ann", message);
   assertEquals(told(agent), []);
-  // The door on the same box has the agent's name.
+  // The proxy on the same box has the agent's name.
   agent.deliver("till", message);
   assertEquals(told(agent), [append(id + 1, 1)]);
 });
 
-Deno.test("a deposed actor returns the mail of which nothing was committed", () => {
+Deno.test("a deposed executor returns the mail of which nothing was committed", () => {
   for (const term of [undefined, 5]) {
-    const agent = actor();
+    const agent = executor();
     const id = act(agent);
     mail(agent, add(1));
     mail(agent, add(2), "guest", 3);
@@ -408,9 +411,9 @@ Deno.test("a deposed actor returns the mail of which nothing was committed", () 
   }
 });
 
-Deno.test("an actor learns from a door that it was replaced", () => {
-  const agent = actor();
-  const who = (term: number) => agent.deliver(door(4), { type: "ovid.who", door: door(4), term });
+Deno.test("an executor learns from a proxy that it was replaced", () => {
+  const agent = executor();
+  const who = (term: number) => agent.deliver(proxy(4), { type: "ovid.who", door: proxy(4), term });
   agent.take();
   who(0);
   assertEquals(told(agent), []);
@@ -423,14 +426,14 @@ Deno.test("an actor learns from a door that it was replaced", () => {
   assertEquals(told(agent), []);
 });
 
-Deno.test("an actor that was replaced still answers what the group commits, and returns the rest", () => {
+Deno.test("an executor that was replaced still answers what the group commits, and returns the rest", () => {
   for (const term of [4, 5]) {
-    const agent = actor();
+    const agent = executor();
     const id = act(agent);
     mail(agent, add(1));
     mail(agent, add(2));
     agent.take();
-    agent.deliver(door(4), { type: "ovid.who", door: door(4), term: 5 });
+    agent.deliver(proxy(4), { type: "ovid.who", door: proxy(4), term: 5 });
     assertEquals(told(agent), []);
     answer(agent, id + 1, term);
     const first = term === 4 ? hand(4, "ann", 1) : back(2, "ann", add(1));
@@ -440,20 +443,21 @@ Deno.test("an actor that was replaced still answers what the group commits, and 
   }
 });
 
-Deno.test("an actor commits again in a later term though an answer of the group was lost", () => {
-  const agent = actor();
+Deno.test("an executor commits again in a later term though an answer of the group was lost", () => {
+  const agent = executor();
   act(agent);
   mail(agent, add(1));
   mail(agent, add(2));
-  agent.deliver(door(4), { type: "ovid.who", door: door(4), term: 5 });
+  agent.deliver(proxy(4), { type: "ovid.who", door: proxy(4), term: 5 });
   const id = act(agent, 6);
   mail(agent, get);
   assertEquals(told(agent), [`c1 ${id + 1} {"kind":"confirm"}`]);
 });
 
-Deno.test("an idle actor has its replica lead if a door on another box reaches no other", () => {
-  const agent = actor();
-  const ask = (port: number) => agent.deliver(door(port), { type: "ovid.lead", door: door(port) });
+Deno.test("an idle executor has its replica lead if a proxy on another box reaches no other", () => {
+  const agent = executor();
+  const ask = (port: number) =>
+    agent.deliver(proxy(port), { type: "ovid.lead", door: proxy(port) });
   agent.take();
   ask(1);
   assertEquals(told(agent), []);
@@ -464,9 +468,9 @@ Deno.test("an idle actor has its replica lead if a door on another box reaches n
   assertEquals(told(agent), []);
 });
 
-Deno.test("the actor that is preferred has its replica lead every ten seconds while another one does", () => {
+Deno.test("the executor that is preferred has its replica lead every ten seconds while another one does", () => {
   const askedAt = (preferred: boolean) => {
-    const agent = actor({ preferred });
+    const agent = executor({ preferred });
     const times: number[] = [];
     while (agent.now < 25_000) {
       agent.take();
@@ -480,7 +484,7 @@ Deno.test("the actor that is preferred has its replica lead every ten seconds wh
 });
 
 Deno.test("an agent on several boxes has its timers, and the time of day", () => {
-  const agent = actor();
+  const agent = executor();
   agent.advance(100);
   const id = act(agent);
   agent.suspend(500);
@@ -495,7 +499,7 @@ Deno.test("an agent on several boxes has its timers, and the time of day", () =>
 });
 
 Deno.test("an agent on several boxes has other random numbers in each term, and may write to itself", () => {
-  const agent = actor();
+  const agent = executor();
   const draw = (term: number) => {
     const id = act(agent, term);
     mail(agent, { type: "draw", after: 1500 });
@@ -510,8 +514,8 @@ Deno.test("an agent on several boxes has other random numbers in each term, and 
   assertEquals([typeof first, typeof second, first === second], ["number", "number", false]);
 });
 
-Deno.test("an actor commits what the agent appends without an answer, and checks its state", () => {
-  const agent = actor();
+Deno.test("an executor commits what the agent appends without an answer, and checks its state", () => {
+  const agent = executor();
   const id = act(agent);
   mail(agent, { type: "drop", amount: 5 });
   assertEquals(told(agent), [append(id + 1, 5)]);
@@ -524,14 +528,14 @@ Deno.test("an actor commits what the agent appends without an answer, and checks
 });
 
 Deno.test("an agent that throws by itself starts again from its records, but not five times in ten seconds", () => {
-  const agent = actor();
+  const agent = executor();
   for (let fault = 1; fault <= 8; fault++) {
     act(agent);
     mail(agent, { type: "spoil", forGood: false }, "till");
     assertEquals([told(agent), agentIn(agent.state)], [[], undefined]);
     if (fault === 4) agent.advance(10_000);
   }
-  const last = actor();
+  const last = executor();
   for (const [failing, forGood] of [[agent, false], [last, true]] as const) {
     act(failing);
     mail(failing, { type: "spoil", forGood }, "till");
@@ -540,8 +544,8 @@ Deno.test("an agent that throws by itself starts again from its records, but not
   }
 });
 
-Deno.test("the first actor on new boxes fetches the data that the agent has on its old one", () => {
-  const agent = actor({ former: "till/old" });
+Deno.test("the first executor on new boxes fetches the data that the agent has on its old one", () => {
+  const agent = executor({ former: "till/old" });
   const text = JSON.stringify({ total: 7 });
   const part = (offset: number, end: number) => (
     { offset, length: text.length, version: 1, text: text.slice(offset, end) }
@@ -574,10 +578,10 @@ Deno.test("the first actor on new boxes fetches the data that the agent has on i
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
 });
 
-Deno.test("an actor gives up the old data when another one begins, and then fetches them from the start", () => {
+Deno.test("an executor gives up the old data when another one begins, and then fetches them from the start", () => {
   const part = { offset: 0, length: 11, version: 1, text: '{"tot' };
   for (const term of [undefined, 5]) {
-    const agent = actor({ former: "till/old" });
+    const agent = executor({ former: "till/old" });
     const id = act(agent);
     agent.deliver("till/old", { type: "ovid.oldPart", ...part });
     answer(agent, id + 1, term);
@@ -591,6 +595,6 @@ Deno.test("an actor gives up the old data when another one begins, and then fetc
     looked(agent, id + 4, { term: 6 });
     assertEquals(told(agent), ['old old {"offset":0}']);
   }
-  const other = actor({ former: "till/old" });
+  const other = executor({ former: "till/old" });
   assertThrows(() => act(other, 4, 10), Error, "till has other data");
 });

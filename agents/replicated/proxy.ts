@@ -1,0 +1,385 @@
+// The proxy of an agent that lives on several boxes. There is one on every box of the grid, where it has the agent's
+// name. It finds the executor that runs the agent. The mail of each sender goes in, and that for each receiver comes out, in
+// order, though the agent may move meanwhile.
+
+import { z } from "zod";
+import { assert } from "../../core/error.ts";
+import type { AnyMessage, ContextOf } from "../../core/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { internalsOf, passTo } from "../../core/host/context.ts";
+import type { Json } from "../../core/data/data.ts";
+import type { KnownExecutor } from "../../core/proxies.ts";
+import { eventProtocol, type Subscribe, subscribeType } from "../../core/events.ts";
+import { failureType } from "../../core/failure.ts";
+import type { AgentId } from "../../core/id.ts";
+import { jsonLength } from "../../core/data/lengths.ts";
+import { groupOf, partType, shardIn } from "../../core/parts.ts";
+import { shardOf } from "../../core/shard.ts";
+import { askingShardOf, receiptType } from "../../core/tags.ts";
+import { agentIdAttr } from "../ids.ts";
+import { proxyProtocol } from "./protocol.ts";
+
+/** How many messages wait until it is known who runs the agent. */
+const heldMax = 20_000;
+
+/** So many may be of any length. All further ones together have at most that many characters. */
+const heldMin = 1000;
+const extraLengthMax = 16 << 20;
+
+/** How long a proxy relies on what it has heard of an executor, and how often it asks while messages wait. */
+const askMs = 50;
+
+/** How long messages wait at first before another executor is asked to run the agent. Doubles each time in a row. */
+const patienceMsMin = 300;
+
+/** For how many senders and receivers a proxy remembers which executor they last had to do with. */
+const knownMax = 10_000;
+
+/** The attrs of a proxy. */
+export const proxyAttrs = z.strictObject({
+  /** The executors of each shard; one shard if the agent is not divided. Older boxes know the attr by this name. */
+  actors: z.array(z.array(agentIdAttr)),
+  /** The field that says which shard a message belongs to. */
+  by: z.string().optional(),
+  /** While the agent is handed over: the executors of its old place. They get no mail, but may answer or return some. */
+  leaving: z.array(agentIdAttr).optional(),
+});
+
+/** What a proxy knows of one shard. */
+interface ShardProxy extends KnownExecutor {
+  term: number;
+  /** When that executor was last heard. */
+  heardAt: number;
+  held: Mail[];
+  /** The length of the messages that came after the first `heldMin`. */
+  extraLength: number;
+  /** When to ask another executor to run the agent, if messages still wait then. */
+  moveAt: number;
+  /** How many executors were asked since one was heard. */
+  moves: number;
+  /** How much mail has come. */
+  count: number;
+  /** The latest mail of each sender that was passed on: its number, and the term of the executor. */
+  readonly passed: Map<AgentId, { readonly number: number; readonly term: number }>;
+  /** The term of the latest message that each receiver has. */
+  readonly heard: Map<AgentId, number>;
+  /** The same for all that are not in `heard`; at least the latest of theirs. */
+  heardByOthers: number;
+  /** The newest entries of `passed` and `heard`. Mail comes in runs, and moving an entry to the end is slow. */
+  lastSender: AgentId | undefined;
+  lastReceiver: AgentId | undefined;
+}
+
+/** A message for the agent. */
+interface Mail {
+  readonly from: AgentId;
+  readonly message: AnyMessage;
+  readonly number: number;
+}
+
+const parts = { attrs: proxyAttrs, protocol: proxyProtocol, timers: ["ask"] } as const;
+
+/** What the host of an agent sends beside the agent's protocol. */
+const ofHosts = { [failureType]: z.object({}), [receiptType]: z.object({}), ...eventProtocol };
+
+type Returned = Omit<Mail, "number"> & { readonly number?: number; readonly term?: number };
+
+type ProxyContext = ContextOf<typeof parts>;
+
+type ProxyState = readonly ShardProxy[];
+
+/** The proxy that had the same name before the grid changed. */
+type Before = { readonly state: ProxyState; readonly attrs: z.infer<typeof proxyAttrs> };
+
+/** The rules of a proxy. A test can break one to check that the error is noticed. */
+export type ProxyRules = typeof proxyRules;
+
+/** See {@linkcode ProxyRules}. */
+export const proxyRules = {
+  /** The shard of a message, by a field of it. All proxies must agree. */
+  shardOf: (value: Json | undefined, into: number, _proxy: AgentId) => shardOf(value, into),
+  /** The shard of a message that was on its way when the map changed, by its shards on the old and on the new map. */
+  shardAfterChange: (_old: number, present: number) => present,
+};
+
+/** The proxy for agents of a type. */
+export function proxyOf(inner: AgentDefinition, rules: ProxyRules = proxyRules): AgentDefinition {
+  const forward = (state: ProxyState, message: AnyMessage, ctx: ProxyContext) => {
+    const proxy = state[shardFor(message, ctx, rules)];
+    if (proxy !== undefined) admitMail(proxy, message, ctx);
+  };
+  // A failure has no key, and only the shard that asked has the question.
+  const toAll = (state: ProxyState, failure: AnyMessage, ctx: ProxyContext) =>
+    askingShardOf(failure) === undefined
+      ? state.forEach((proxy) => admitMail(proxy, failure, ctx))
+      : forward(state, failure, ctx);
+  const taken = Object.keys(inner.on);
+  return defineAgent({
+    ...parts,
+    type: partType(inner.type, "proxy"),
+    doc: `Takes mail for a ${inner.type} that lives on several boxes.`,
+    protocol: { ...inner.protocol, ...proxyProtocol, ...ofHosts },
+    ...inner.fromClients && { fromClients: inner.fromClients },
+    ...inner.asks && { "~failed": toAll },
+    "~subscribe": passSubscription,
+    "~inherit": (state: ProxyState, ctx: ProxyContext, before: Before) =>
+      inherit(state, before, ctx, rules),
+    "~leave": relayHeld,
+    init: ({ actors: executors }: z.infer<typeof proxyAttrs>): ProxyState =>
+      executors.map(newProxy),
+    on: {
+      ...Object.fromEntries(taken.map((type) => [type, forward])),
+      "ovid.acting": onActing,
+      "ovid.busy": onBusy,
+      "ovid.back"(state: ProxyState, mail: Returned, ctx: ProxyContext) {
+        if (!ctx.attrs.leaving?.includes(ctx.from)) return onReturned(state, mail, ctx);
+        const { from, message, number = 0 } = mail;
+        const old = shardIn(groupOf(ctx.from), nameOf(ctx))?.shard ?? 0;
+        readmit(state, { from, message, number }, old, ctx, rules);
+      },
+      "ovid.hand": onHanded,
+    },
+    onTimer: { ask: askWhoActs },
+  } as never);
+}
+
+function newProxy(): ShardProxy {
+  return {
+    term: 0,
+    executor: undefined,
+    heardAt: 0,
+    held: [],
+    extraLength: 0,
+    moveAt: 0,
+    moves: 0,
+    count: 0,
+    passed: new Map(),
+    heard: new Map(),
+    heardByOthers: 0,
+    lastSender: undefined,
+    lastReceiver: undefined,
+  };
+}
+
+function shardFor(message: AnyMessage, { attrs, self }: ProxyContext, rules: ProxyRules): number {
+  const { actors: executors, by } = attrs;
+  if (by === undefined) return 0;
+  return askingShardOf(message) ?? rules.shardOf(message[by], executors.length, self);
+}
+
+/** The grid has changed. The proxy goes on where it was if it leads to the same groups; otherwise only its mail stays. */
+function inherit(state: ProxyState, before: Before, ctx: ProxyContext, rules: ProxyRules): void {
+  const { actors: executors } = ctx.attrs;
+  const [was, now] = [before.attrs.actors, executors].map(([[first = ""] = []]) => groupOf(first));
+  if (was === now) {
+    for (const [shard, proxy] of state.entries()) {
+      Object.assign(proxy, before.state[shard]);
+      if (!executors[shard]?.some((executor) => executor === proxy.executor)) {
+        proxy.executor = undefined;
+      }
+    }
+    return ctx.setTimer("ask", 0);
+  }
+  // What the old executors return then comes before newer mail.
+  for (const proxy of state) proxy.count = Math.max(...before.state.map(({ count }) => count));
+  for (const [old, { held }] of before.state.entries()) {
+    for (const mail of held) readmit(state, mail, old, ctx, rules);
+  }
+}
+
+/** Holds mail that was meant for a shard of the agent's old place, and has had no effect there. */
+function readmit(
+  state: ProxyState,
+  mail: Mail,
+  old: number,
+  ctx: ProxyContext,
+  rules: ProxyRules,
+): void {
+  const { message } = mail;
+  // Its keys were picked by the old shards. The subscriber repeats it.
+  if (message.type === subscribeType) return;
+  const isForAll = message.type === failureType && askingShardOf(message) === undefined;
+  const shard = rules.shardAfterChange(old, shardFor(message, ctx, rules));
+  for (const proxy of isForAll ? state : [state[shard]]) {
+    if (proxy !== undefined && !isOvertaken(proxy, mail, 0)) holdMail(proxy, mail, ctx);
+  }
+}
+
+/** The agent lives on a single box from now on. Clients of other boxes are told where, and ask there again. */
+function relayHeld(state: ProxyState, ctx: ProxyContext): void {
+  for (const { from, message } of state.flatMap(({ held }) => held)) {
+    internalsOf(ctx).relay(from, nameOf(ctx), message);
+  }
+}
+
+/** The agent that a proxy stands for. */
+const nameOf = ({ self }: ProxyContext) => self.slice(0, self.lastIndexOf("/at/")) as AgentId;
+
+/** A subscriber learns from its first answer how many shards there are. Until then it speaks to all of them. */
+function passSubscription(state: ProxyState, wish: Subscribe, ctx: ProxyContext): void {
+  const shards = state.length;
+  for (const [shard, proxy] of state.entries()) {
+    if (wish.shards === shards && wish.shard !== shard) continue;
+    admitMail(proxy, { ...wish, shard, shards }, ctx);
+  }
+}
+
+function onActing(state: ProxyState, { term }: { term: number }, ctx: ProxyContext): void {
+  const proxy = proxyTo(state, ctx);
+  if (proxy !== undefined) learnExecutor(proxy, term, ctx);
+}
+
+function onBusy(state: ProxyState, { term }: { term: number }, ctx: ProxyContext): void {
+  const proxy = proxyTo(state, ctx);
+  if (proxy !== undefined && term >= proxy.term) proxy.moveAt = ctx.now + patienceMs(proxy);
+}
+
+/** Nothing is passed on twice unless it certainly had no effect, since the agent may not expect duplicates. */
+function onReturned(
+  state: ProxyState,
+  { from, message, number = 0, term }: Returned,
+  ctx: ProxyContext,
+): void {
+  const proxy = proxyTo(state, ctx);
+  const mail = { from, message, number };
+  if (proxy !== undefined && !isOvertaken(proxy, mail, term)) holdMail(proxy, mail, ctx);
+}
+
+function onHanded(
+  state: ProxyState,
+  { term, to, message }: { term: number; to: AgentId; message: AnyMessage },
+  ctx: ProxyContext,
+): void {
+  const proxy = proxyTo(state, ctx);
+  if (proxy !== undefined) {
+    learnExecutor(proxy, term, ctx);
+    if (isInOrder(proxy, to, term)) passTo(ctx, to, message);
+  } else if (ctx.attrs.leaving?.includes(ctx.from)) {
+    // The old place comes before the first term of the new one.
+    if (state.every((each) => isInOrder(each, to, 0))) passTo(ctx, to, message);
+  }
+}
+
+/** Asks the executors of each shard for which mail waits. */
+function askWhoActs(state: ProxyState, ctx: ProxyContext): void {
+  for (const [shard, proxy] of state.entries()) {
+    if (proxy.held.length === 0) continue;
+    ctx.setTimer("ask", askMs);
+    const executors = ctx.attrs.actors[shard] ?? [];
+    for (const executor of executors) {
+      ctx.sendTo(executor, { type: "ovid.who", door: ctx.self, term: proxy.term });
+    }
+    if (ctx.now >= proxy.moveAt) askToLead(proxy, executors, ctx);
+  }
+}
+
+function admitMail(proxy: ShardProxy, message: AnyMessage, ctx: ProxyContext): void {
+  const mail = { from: ctx.from, message, number: ++proxy.count };
+  const { executor, heardAt, held } = proxy;
+  const isSure = executor !== undefined && ctx.now - heardAt < askMs && held.length === 0;
+  if (isSure) passToExecutor(proxy, executor, mail, ctx);
+  else holdMail(proxy, mail, ctx);
+}
+
+/** The part of the proxy for the shard that the sender is an executor of. */
+function proxyTo(
+  state: ProxyState,
+  { attrs: { actors: executors }, from }: ProxyContext,
+): ShardProxy | undefined {
+  return state[executors.findIndex((shard) => shard.includes(from))];
+}
+
+/** Passes mail on to the sender from now on, unless the proxy knows a later executor. */
+function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext): void {
+  if (term < proxy.term) return;
+  proxy.term = term;
+  proxy.executor = ctx.from;
+  proxy.heardAt = ctx.now;
+  proxy.moves = 0;
+  if (proxy.held.length === 0) return;
+  for (const mail of proxy.held.splice(0)) passToExecutor(proxy, ctx.from, mail, ctx);
+}
+
+/**
+ * Whether a later executor already has later mail of the sender:
+ *
+ * 1. The proxy passes m1 to executor A.
+ * 2. B takes over, and the proxy passes m2 to B.
+ * 3. A returns m1. B would get it after m2, so the proxy drops it, as a broken link would.
+ */
+function isOvertaken({ passed }: ShardProxy, { from, number }: Mail, term = Infinity): boolean {
+  const latest = passed.get(from);
+  return latest !== undefined && latest.number > number && latest.term > term;
+}
+
+/**
+ * Whether a receiver may still have a message of this term. What an executor sends follows from committed records, so it
+ * stays true when another executor runs the agent; but the receiver must not have heard from that one yet:
+ *
+ * 1. Executor A commits a step and sends m1, which is slow.
+ * 2. B takes over, goes on from that step, and sends m2. The proxy hands it out.
+ * 3. m1 arrives. The receiver would see the agent go back in time, so the proxy drops it.
+ */
+function isInOrder(proxy: ShardProxy, to: AgentId, term: number): boolean {
+  const { heard } = proxy;
+  const latest = heard.get(to);
+  if (term === latest && to === proxy.lastReceiver) return true;
+  if (term < (latest ?? proxy.heardByOthers)) return false;
+  proxy.lastReceiver = to;
+  proxy.heardByOthers = Math.max(proxy.heardByOthers, rememberAgent(heard, to, term) ?? 0);
+  return true;
+}
+
+/** Adds an entry, and returns the oldest one if there are too many. */
+function rememberAgent<T>(known: Map<AgentId, T>, agent: AgentId, value: T): T | undefined {
+  known.delete(agent);
+  known.set(agent, value);
+  const [oldest] = known.size > knownMax ? known : [];
+  if (oldest === undefined) return undefined;
+  known.delete(oldest[0]);
+  return oldest[1];
+}
+
+/** Keeps a message until an executor says that it runs the agent. What an executor returns came before newer mail. */
+function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void {
+  if (proxy.held.length === 0) {
+    ctx.setTimer("ask", 0);
+    proxy.moveAt = ctx.now + patienceMs(proxy);
+    proxy.extraLength = 0;
+  }
+  if (proxy.held.length >= heldMin) proxy.extraLength += jsonLength(mail.message);
+  if (proxy.held.length >= heldMax || proxy.extraLength > extraLengthMax) return;
+  const place = proxy.held.findLastIndex(({ number }) => number < mail.number) + 1;
+  proxy.held.splice(place, 0, mail);
+  assert(proxy.held.length <= heldMax, "the mail that waits at a proxy is bounded");
+}
+
+/**
+ * Asks another executor to run the agent, though the current one may be well:
+ *
+ * 1. Executor A runs the agent, and the link between its box and this one breaks.
+ * 2. A still reaches a majority, so the group elects no other leader, and the mail here would wait for ever.
+ * 3. The proxy asks B to lead. If only that link is broken, B's box reaches both.
+ */
+function askToLead(proxy: ShardProxy, executors: readonly AgentId[], ctx: ProxyContext): void {
+  const others = executors.filter((executor) => executor !== proxy.executor);
+  const next = others[proxy.moves++ % others.length];
+  if (next !== undefined) ctx.sendTo(next, { type: "ovid.lead", door: ctx.self });
+  proxy.moveAt = ctx.now + patienceMs(proxy);
+}
+
+const patienceMs = ({ moves }: ShardProxy) => patienceMsMin * 2 ** Math.min(moves, 10);
+
+function passToExecutor(
+  proxy: ShardProxy,
+  executor: AgentId,
+  { from, message, number }: Mail,
+  ctx: ProxyContext,
+): void {
+  const { passed, term } = proxy;
+  assert(executor === proxy.executor, "mail goes to the executor of the proxy's term");
+  assert(proxy.held.length === 0, "no mail overtakes mail that waits");
+  if (from === proxy.lastSender) passed.set(from, { number, term });
+  else rememberAgent(passed, proxy.lastSender = from, { number, term });
+  passTo(ctx, executor, { type: "ovid.mail", door: ctx.self, from, message, number, term });
+}
