@@ -69,6 +69,8 @@ function isDue(step: Step): boolean {
 /** A member takes a heartbeat of its leader. */
 export function takeAudit(step: Step, call: AuditCall | undefined): void {
   const { state: { audit }, ctx, consensus } = step;
+  const pins = step.store?.data.log?.pins;
+  if (pins?.size) { for (const agent of othersOf(step)) pins.delete(`member ${agent}`); }
   audit.round = undefined;
   if (call !== undefined) {
     audit.wasAsked ||= !consensus.isBehind(step);

@@ -17,6 +17,9 @@ const settleMs = { some: 20, none: 250 };
 /** How soon a snapshot that has failed is tried again, if a copy waits for it. */
 const snapshotMs = 2000;
 
+/** How many characters of its log a replica keeps. Each snapshot has them, and the store has the latest records too. */
+const keptLength = 2 * 1024 * 1024;
+
 const keysAtOnce = 128;
 
 /** Runs after each handler. */
@@ -26,6 +29,7 @@ export function keepUpStore(step: Step): void {
   const upkeep = upkeepOf(step);
   // It stops if it lacks records that the log no longer has.
   store.apply(storedPosition(step) ?? 0, []);
+  if (store.position > 0) step.state.supply.keptLength = keptLength;
   const { damage, group } = store.data;
   if (damage !== undefined && upkeep.damage === undefined) ctx.note("store.damaged", damage);
   upkeep.damage = damage;

@@ -31,6 +31,8 @@ export interface Supply {
   executedLength?: number;
   /** When a checkpoint last covered only a part of those. */
   caughtUpAt?: number;
+  /** Counts in place of {@linkcode keptLengthMax}. */
+  keptLength?: number;
 }
 
 /** The text of a checkpoint, as far as it is encoded. */
@@ -149,7 +151,7 @@ function heldLengthMax({ offer }: Supply): number {
  * that are slightly behind, as far as {@linkcode keptLengthMax} allows. `later` entries after it were executed.
  */
 export function entriesToKeep(supply: Supply, op: number, most: number, later = 0): number {
-  const { lengths, readers } = supply;
+  const { lengths, readers, keptLength = keptLengthMax } = supply;
   const needs = [...readers.values()].map((reader) => op - reader.op);
   const lengthMax = heldLengthMax(supply);
   let length = 0;
@@ -157,7 +159,7 @@ export function entriesToKeep(supply: Supply, op: number, most: number, later = 
   for (let count = 1; count <= Math.max(most, ...needs); count++) {
     length += lengths[lengths.length - later - count] ?? 0;
     if (length > lengthMax) break;
-    if ((count <= most && length <= keptLengthMax) || needs.includes(count)) kept = count;
+    if ((count <= most && length <= keptLength) || needs.includes(count)) kept = count;
   }
   return kept;
 }

@@ -46,15 +46,30 @@ export function codeOf({ definition, attrs }: Owner, quick: QuickChecks): Entity
   return { definition: definition["~importerOf"] ?? definition, quick, attrs };
 }
 
-/** The shards of an agent share its cache. */
-export function cacheMbOf({ id, type, cacheMb = cacheMbDefault }: AgentEntry): number {
+/** The shards of an agent share its memory. */
+function shardsOf({ id, type }: AgentEntry): number {
   const group = roleOf(type) === "replica" ? groupOf(id) : "";
-  return cacheMb / (shardIn(group, agentOfGroup(group))?.into ?? 1);
+  return shardIn(group, agentOfGroup(group))?.into ?? 1;
+}
+
+export const cacheMbOf = (entry: AgentEntry): number =>
+  (entry.cacheMb ?? cacheMbDefault) / shardsOf(entry);
+
+/** With smaller shares, transactions would be too short to be worth their syncs. */
+const sharesMax = 8;
+
+function limitsOf(entry: AgentEntry): StoreLimits {
+  const share = (limit: number) => Math.ceil(limit / Math.min(shardsOf(entry), sharesMax));
+  return {
+    ...storeLimits,
+    rows: share(storeLimits.rows),
+    recordsLength: share(storeLimits.recordsLength),
+  };
 }
 
 export function openOptionsOf(owner: Owner, quick: QuickChecks, storage: Storage): OpenOptions {
   const { entry, diskName: agent, definition } = owner;
-  const { stores, limits = storeLimits, rules = storeRules } = storage;
+  const { stores, limits = limitsOf(entry), rules = storeRules } = storage;
   // The attrs of an importer say nothing of those of its agent.
   const given = definition["~importerOf"] === undefined ? entry.attrs : undefined;
   const cacheMb = cacheMbOf(entry);
