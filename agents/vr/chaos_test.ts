@@ -306,3 +306,16 @@ const first = BigInt(Deno.env.get("VR_SEED") ?? 1);
 Deno.test("vr_replica: random faults lose nothing, and do not stop the group", () => {
   for (let seed = first; seed < first + BigInt(runs); seed++) runSeed(seed);
 });
+
+Deno.test("vr_replica: nor do they while one quick client makes the primary thrifty", () => {
+  for (let seed = first; seed < first + BigInt(Math.ceil(runs / 4)); seed++) {
+    runSeed(seed, {
+      replicas: seed % 2n === 0n ? 5 : 3,
+      clients: 1,
+      thinkMs: 0,
+      network: { latency: { minUs: 100, maxUs: 1500 }, loss: 0.002, reorder: 0.01 },
+      disk: { sync: { minUs: 50, maxUs: 500 } },
+      attrs: { checkpointOperations: 20, keepOperations: 3 },
+    });
+  }
+});

@@ -15,7 +15,7 @@ import {
 } from "../group/heartbeat.ts";
 import { isIdle } from "../group/idle.ts";
 import { onPatienceEnd } from "../group/leader.ts";
-import { leaseStamp, promise, takeGrant } from "../group/lease.ts";
+import { promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, logLimit, othersOf, quorumOf } from "../group/step.ts";
 import { countEntry, entriesToKeep, releaseSupply } from "../group/supply.ts";
@@ -23,7 +23,8 @@ import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
 import { entryAt, opNumber } from "./state.ts";
 import { fetchEpoch, fetchMissing, joinView } from "./state_transfer.ts";
-import { isActingPrimary, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
+import { isActingPrimary, primaryOf, stampOf, type Step } from "./status.ts";
+import { mayDefer, noteQuorum, sendDeferred, sendPrepare } from "./thrift.ts";
 
 /** Section 4.1, step 3: the primary gives the waiting requests their op-numbers, and sends PREPARE. */
 function sendPrepares(step: Step): void {
@@ -32,20 +33,14 @@ function sendPrepares(step: Step): void {
   state.batches = state.batches.filter((end) => end > state.commit);
   // Section 6.2: while enough PREPAREs are under way, requests wait and share a larger one.
   while (state.queue.length > 0 && state.batches.length < ctx.attrs.batch.prepares) {
+    const defers = mayDefer(step);
     const entries = takeBatch(step).map(({ client, session, request, command, shared }) => (
       { client, session, request, view: state.view, command, ...shared && { shared } }
     ));
     const after = opNumber(state.durable);
     ctx.append({ kind: "log", entries });
     state.batches.push(opNumber(state.durable));
-    sendToOthers(step, {
-      type: "prepare",
-      ...stampOf(step),
-      after,
-      entries,
-      commit: state.commit,
-      ...leaseStamp(step),
-    });
+    sendPrepare(step, after, entries, defers);
   }
 }
 
@@ -140,6 +135,7 @@ export function advance(step: Step): void {
     for (const agent of othersOf(step)) held.push(state.acknowledged.get(agent) ?? 0);
     const committed = rules.committedOp(held, quorumOf(step));
     if (committed <= Math.max(state.commit, state.toExecute)) return;
+    noteQuorum(step, committed);
     commitTo(step, committed);
     pause(step);
   }
@@ -166,6 +162,8 @@ export function onPauseEnd(step: Step): void {
 export function onHeartbeat(step: Step): void {
   const { state, ctx } = step;
   if (!isActingPrimary(step)) return;
+  // A backup would ask for the entries that it lacks.
+  sendDeferred(step);
   const own = { ...stampOf(step), op: opNumber(state.durable), commit: state.commit };
   const restMs = sendHeartbeats(
     step,

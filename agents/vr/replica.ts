@@ -35,6 +35,7 @@ import { type VrRules, vrRules } from "./rules.ts";
 import { checkReplica, entryAt, newDurable, newVolatile, opNumber, recordSchema } from "./state.ts";
 import { askForEpoch, askForState, catchUp, onFetch, onGetState } from "./state_transfer.ts";
 import { isActingPrimary, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
+import { sendDeferred } from "./thrift.ts";
 import {
   onDoViewChange,
   onLead,
@@ -92,7 +93,10 @@ const vr: Consensus<Step> = {
   followEpoch: askForEpoch,
   catchUp,
   lead: onLead,
-  handOver: startViewOf,
+  handOver(step, successor) {
+    sendDeferred(step);
+    startViewOf(step, successor);
+  },
   settle(step) {
     advance(step);
     if (step.state.held.size === 0) return;
@@ -138,7 +142,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
       "connected, no operation is lost, and all agree.",
     attrs: replicaAttrs(machines),
     protocol: vrProtocol,
-    timers: ["prepare", "execute", "heartbeat", "patience", "resend", "fetch", "store"],
+    timers: ["prepare", "deferred", "execute", "heartbeat", "patience", "resend", "fetch", "store"],
     // PREPARE need not wait for the primary's disk: its own vote counts only in the commit-number of a later message.
     early: ["prepare"],
     // The answer to getState shows how far a replica is. It changes nothing.
@@ -173,6 +177,7 @@ export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
     },
     onTimer: {
       prepare: (state, ctx) => onPauseEnd(stepOf(state, ctx)),
+      deferred: (state, ctx) => sendDeferred(stepOf(state, ctx)),
       execute: alone(onExecute),
       heartbeat: (state, ctx) => onHeartbeat(stepOf(state, ctx)),
       patience: alone(onPatience),

@@ -158,6 +158,22 @@ export interface Transfer extends Inquiry {
   commit: number;
 }
 
+/** What a primary knows of a quick run of lone requests: thrift.ts. */
+export interface Thrift {
+  /** Grows with each request of the run, and is halved by any other batch. */
+  run: number;
+  runEndsAt: number;
+  /** Backups without which the others are a quorum. They stay the same while entries are deferred. */
+  slower: readonly AgentId[];
+  /** The end of the log, which they have not been sent. The timer for it is armed. */
+  deferred: { readonly after: number; readonly entries: DeepReadonly<Entry>[] } | undefined;
+}
+
+/** No run has begun. */
+export function newThrift(): Thrift {
+  return { run: 0, runEndsAt: 0, slower: [], deferred: undefined };
+}
+
 /** What a replica keeps only in memory. */
 export interface Volatile extends GroupVolatile<Application> {
   status: Status;
@@ -171,6 +187,7 @@ export interface Volatile extends GroupVolatile<Application> {
   batches: number[];
   /** Whether a next PREPARE must wait for its own step. Then the timer for it is armed: only at a primary. */
   pausing: boolean;
+  thrift: Thrift;
   /** The op-number up to which each other replica holds the log of this view: only at a primary. */
   readonly acknowledged: Map<AgentId, number>;
   /** View changes since the last view that lasted. */
@@ -201,6 +218,7 @@ export function newVolatile(): Volatile {
     toExecute: 0,
     batches: [],
     pausing: false,
+    thrift: newThrift(),
     acknowledged: new Map(),
     attempts: 0,
     startViewChanges: new Set(),
@@ -263,6 +281,11 @@ export function checkReplica(state: ReplicaState): void {
   assert(state.pending.size <= waitingMax, "not too many requests are under way");
   assert(state.waiting.size <= state.pending.size, "who waits, waits for something");
   assert(state.held.size <= waitingMax, "not too many requests are held");
+  if (state.thrift.deferred !== undefined) {
+    const { after, entries } = state.thrift.deferred;
+    assert(state.status === "normal", "deferred entries end with their view");
+    assert(after + entries.length === opNumber(durable), "deferred entries are the end of the log");
+  }
   if (state.status === "normal") {
     assert(durable.complete, "who takes part has what the epoch before has committed");
     assert(durable.lastNormal === state.view, "who takes part in a view has its log");

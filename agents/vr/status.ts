@@ -11,7 +11,7 @@ import { othersOf, type Step as GroupStep } from "../group/step.ts";
 import { partLengthOf } from "../group/supply.ts";
 import type { Vr, VrProtocol } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
-import { opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
+import { newThrift, opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
 import { viewstampsOf } from "./viewstamps.ts";
 
 /** The context of a replica's handlers. */
@@ -19,7 +19,7 @@ export type ReplicaContext = Context<
   ReplicaAttrs,
   VrProtocol,
   never,
-  "prepare" | "execute" | "heartbeat" | "patience" | "resend" | "fetch" | "store",
+  "prepare" | "deferred" | "execute" | "heartbeat" | "patience" | "resend" | "fetch" | "store",
   VrRecord,
   never
 >;
@@ -85,6 +85,7 @@ export function leaveView(step: Step, status: Status): void {
   dropRequests(step);
   state.batches = [];
   state.pausing = false;
+  state.thrift = newThrift();
   state.acknowledged.clear();
   state.heard.clear();
   state.grants.clear();
@@ -97,6 +98,7 @@ export function leaveView(step: Step, status: Status): void {
   state.viewOp = 0;
   ctx.clearTimer("heartbeat");
   ctx.clearTimer("prepare");
+  ctx.clearTimer("deferred");
   ctx.clearTimer("patience");
   ctx.clearTimer("resend");
 }
