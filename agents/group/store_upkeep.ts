@@ -129,7 +129,6 @@ export function storeStatus(step: Step): AgentStatus {
     ...fault !== undefined && { [storeFaultField]: fault },
     ...store.data.isStopped && { ready: false },
     ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of the entities (${copied})` },
-    ...store.data.isArriving && { entities: store.data.entities.size },
     ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
     ...sweep?.isUpgrading && { upgraded: sweep.count },
   };

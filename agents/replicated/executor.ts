@@ -24,6 +24,7 @@ import {
   type ExecutorStep,
   newExecutor,
   parts,
+  storeOf,
   submitToGroup,
   tellReplicas,
 } from "./executor_state.ts";
@@ -115,7 +116,13 @@ export function executorOf(
         followHandover(stepOf(state, ctx));
       },
     } as object,
-    status: (state, ctx) => statusOfAgent(state, ctx.now),
+    status(state: Executor, ctx) {
+      const store = state.arriving && storeOf(stepOf(state, ctx as ExecutorContext));
+      return {
+        ...statusOfAgent(state, ctx.now),
+        ...store && { entities: store.data.entities.size },
+      };
+    },
   });
 }
 

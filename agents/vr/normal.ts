@@ -26,6 +26,9 @@ import { fetchEpoch, fetchMissing, joinView } from "./state_transfer.ts";
 import { isActingPrimary, primaryOf, stampOf, type Step } from "./status.ts";
 import { mayDefer, noteQuorum, sendDeferred, sendPrepare } from "./thrift.ts";
 
+/** A backup with a store executes entries of this many characters in a step of their own. */
+const costlyLength = 2000;
+
 /** Section 4.1, step 3: the primary gives the waiting requests their op-numbers, and sends PREPARE. */
 function sendPrepares(step: Step): void {
   const { state, ctx } = step;
@@ -52,7 +55,13 @@ export function onPrepare(step: Step, message: Vr<"prepare">): void {
   if (fresh === undefined) fetchMissing(step, ctx.from);
   else if (fresh.length > 0) ctx.append({ kind: "log", entries: [...fresh] });
   acknowledgePrepare(step, message, reportStamp(step));
-  commitTo(step, message.commit);
+  const isCostly = step.store !== undefined && (state.supply.lengths.at(-1) ?? 0) > costlyLength;
+  if (!isCostly || state.toExecute > 0 || message.commit <= state.commit) {
+    return commitTo(step, message.commit);
+  }
+  // The primary waits for the acknowledgement, and not for the store.
+  state.toExecute = Math.min(message.commit, opNumber(state.durable));
+  ctx.setTimer("execute", 0);
 }
 
 /** Section 4.1, step 6: a primary that has nothing to prepare says how far it has committed. */

@@ -3,7 +3,9 @@
 // limit, and ending one forgets what was not committed.
 
 import type { EntityRecord } from "../../entities.ts";
-import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.ts";
+import { assert } from "../../error.ts";
+import { isLedgerRecord, type LedgerRecord } from "../ledger.ts";
+import { Queue } from "../queue.ts";
 import { isEntityRow, settledRecord } from "../row_records.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { OverlayEntities } from "./overlay_entities.ts";
@@ -29,14 +31,14 @@ export class Overlay {
   isOver = false;
   /** The position that the replica has once all records so far are committed. */
   position: number;
-  /** How many records the ledger has got, and how many of them are committed. */
-  readonly #ledgerRecords = { applied: 0, committed: 0 };
-  /** With so many committed, the older changes of `rows` are those of the replica; undefined if it has no older ones. */
+  /** The records of the ledger that are not committed, oldest first. */
+  readonly #ledgerRecords = new Queue<LedgerRecord>();
+  /** After so many of them, the older changes of `rows` are those of the replica; undefined if it has no older ones. */
   #olderRows: number | undefined;
   /** The position after the latest rows that a replica has asked for. */
   #settledAt = 0;
   readonly #undoes: (() => void)[] = [];
-  readonly #before = { position: 0, applied: 0 };
+  readonly #before = { position: 0, records: 0 };
 
   constructor(base: KeyedData, term: number) {
     this.base = base;
@@ -71,7 +73,7 @@ export class Overlay {
   begin(): number {
     while (this.#undoes.length > 0) this.#undoes.pop();
     this.#before.position = this.position;
-    this.#before.applied = this.#ledgerRecords.applied;
+    this.#before.records = this.#ledgerRecords.size;
     return this.reads;
   }
 
@@ -89,7 +91,7 @@ export class Overlay {
   rollBack(): void {
     while (this.#undoes.length > 0) this.#undoes.pop()?.();
     this.position = this.#before.position;
-    this.#ledgerRecords.applied = this.#before.applied;
+    this.#ledgerRecords.truncate(this.#before.records);
     this.end();
   }
 
@@ -100,7 +102,7 @@ export class Overlay {
 
   applyToLedger(record: LedgerRecord): void {
     this.ledger.apply(record);
-    this.#ledgerRecords.applied++;
+    this.#ledgerRecords.push(record);
     this.position++;
   }
 
@@ -125,8 +127,9 @@ export class Overlay {
     if (text === settledRecord) base.settle();
     else if (!isLedgerRecord(text) || isEntityRow(text)) this.entities.commit(text);
     else {
-      base.ledger.apply(parseLedgerRecord(text));
-      this.#ledgerRecords.committed++;
+      const record = this.#ledgerRecords.shift();
+      assert(record !== undefined, "a record of this term has passed the overlay");
+      base.ledger.apply(record);
       this.#forgetRows();
     }
     base.count(text);
@@ -155,12 +158,11 @@ export class Overlay {
   }
 
   #forgetRows(): void {
-    const { applied, committed } = this.#ledgerRecords;
     if (this.#olderRows !== undefined) {
-      if (committed < this.#olderRows) return;
+      if (--this.#olderRows > 0) return;
       this.rows.endFlush();
     }
-    this.#olderRows = this.rows.count === 0 ? undefined : applied;
+    this.#olderRows = this.rows.count === 0 ? undefined : this.#ledgerRecords.size;
     if (this.#olderRows !== undefined) this.rows.beginFlush();
   }
 }
