@@ -44,6 +44,7 @@ export interface Meta extends LedgerSummary {
   /** Only in the store of a replica. */
   readonly group?: GroupSummary;
   readonly bookmark?: string;
+  /** Set if it has gone on without a damaged entity. */
   readonly damage?: string | undefined;
 }
 
@@ -151,6 +152,8 @@ export class KeyedData {
   /** Why the store has refused the flush that is under way, and how often. */
   refusal: string | undefined;
   refusals = 0;
+  /** The damage that outlasts a restart. A read that has failed may succeed then. */
+  #loss: string | undefined;
   #backlogLength = 0;
   /** The characters of the records since the last flush began. */
   #recordsLength = 0;
@@ -188,7 +191,7 @@ export class KeyedData {
     this.isArriving = meta?.isArriving ?? false;
     this.sources = { ...meta?.sources };
     this.bookmark = meta?.bookmark;
-    this.damage = meta?.damage;
+    this.damage = this.#loss = meta?.damage;
     this.isNamed = meta !== undefined;
     this.#raiseVersion();
   }
@@ -291,7 +294,7 @@ export class KeyedData {
       } catch (error) {
         // A replica goes on with its other entities. Another one may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
-        this.damage = messageOf(error);
+        this.damage = this.#loss = messageOf(error);
       }
     } else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);
@@ -432,7 +435,7 @@ export class KeyedData {
       isArriving,
       ...isArriving && { sources },
       ...group && { group: group.summary },
-      ...group && this.damage !== undefined && { damage: this.damage },
+      ...this.#loss !== undefined && { damage: this.#loss },
       ...bookmark !== undefined && { bookmark },
     };
   }
