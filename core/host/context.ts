@@ -368,6 +368,10 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.audiences;
   }
 
+  get isOldFormat(): boolean {
+    return this.#effects.isOldFormat;
+  }
+
   get hasWallClock(): boolean {
     return this.#effects.hasWallClock;
   }

@@ -6,7 +6,7 @@ import { finish } from "../data/capture.ts";
 import { defineAgent } from "../define.ts";
 import { shardOf } from "../shard.ts";
 import { concerns, joinShares, shareOf, sourcesOf } from "./division.ts";
-import { requestLimits } from "./requests.ts";
+import { requestLimits } from "./retention.ts";
 
 const job = z.object({ key: z.string(), job: z.int() });
 const ways = ["now", "alarm", "activity", "self", "other"];

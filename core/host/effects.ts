@@ -75,6 +75,7 @@ export interface EffectsOptions {
   readonly reuseBatch: boolean;
   /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
   readonly handlerLengthMax: number | undefined;
+  readonly isOldFormat: (() => boolean) | undefined;
   readonly recordsAttrs: boolean;
   readonly shard: number | undefined;
   readonly wallNow: (() => number) | undefined;
@@ -193,6 +194,10 @@ export class Effects {
 
   get shard(): number | undefined {
     return this.#options.shard;
+  }
+
+  get isOldFormat(): boolean {
+    return this.#options.isOldFormat?.() ?? false;
   }
 
   get hasWallClock(): boolean {

@@ -111,6 +111,7 @@ export class Host {
       checks: options.checks ?? false,
       reuseBatch: options.reuseBatch ?? false,
       handlerLengthMax: options.handlerLengthMax,
+      isOldFormat: options.isOldFormat,
       recordsAttrs: options.recordsAttrs ?? true,
       shard: options.shard,
       wallNow: options.wallNow,

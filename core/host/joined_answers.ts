@@ -10,7 +10,7 @@ import {
   type Session,
   sessionWeight,
 } from "./answer_table.ts";
-import { requestLimits } from "./requests.ts";
+import { requestLimits } from "./retention.ts";
 
 /** The table takes the others over. */
 export function joinAnswers(tables: readonly AnswerTable[]): AnswerTable {

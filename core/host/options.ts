@@ -42,6 +42,12 @@ export interface HostOptions {
    */
   readonly handlerLengthMax?: number;
   /**
+   * Whether a replica of an earlier release may have to apply the records, so that they must keep to its format; default: no.
+   *
+   * @internal
+   */
+  readonly isOldFormat?: () => boolean;
+  /**
    * Whether the attrs of its agents are stored among their records; default true. See recorded_attrs.ts.
    *
    * @internal

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { Stepper } from "../../tests/rigs/stepper.ts";
 import { defineAgent } from "../define.ts";
-import { requestLimits } from "./requests.ts";
+import { requestLimits } from "./retention.ts";
 
 const parts = {
   type: "counter",

@@ -55,6 +55,8 @@ export interface Step {
   readonly shard: number | undefined;
   /** Whether the time of day can move otherwise than the clock of timers. */
   readonly hasWallClock: boolean;
+  /** See `HostOptions.isOldFormat`. */
+  readonly isOldFormat: boolean;
   asked: number | undefined;
   scope: Scope | undefined;
   /** Lets the handler that runs serve another agent. */
