@@ -6,7 +6,7 @@ import type { AgentInstance } from "../core/host/instance.ts";
 import type { Json } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { QuickChecks } from "../core/quick_check.ts";
-import { ownOf } from "../core/host/ledger.ts";
+import { type Ledger, ledgerOf, ownOf } from "../core/host/ledger.ts";
 import { replay } from "../core/host/replay.ts";
 import { findNaN, misread } from "../core/host/stored_state.ts";
 import { validate } from "../core/schema.ts";
@@ -57,3 +57,7 @@ export function requireRunnable(
   const field = finish(findNaN(ownOf(durable)));
   if (field !== undefined) throw misread(field, "its log");
 }
+
+/** The ledger in the state of a journal that has no store. */
+export const ledgerIn = ({ state }: GroupApplication): Ledger | undefined =>
+  ledgerOf((state as unknown as Journal).durable);

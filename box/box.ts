@@ -142,6 +142,7 @@ export class Box {
       ...this.#hostOptions(),
       grid: hostGridOf(box, options),
       isGuest: (agent) => this.#guests.has(agent),
+      isInProcess: (agent) => this.#guests.inProcess.has(agent),
       wallNow: () => clock.wallNow(),
       acting: options.acting,
       storage: journal.stores && { stores: journal.stores },

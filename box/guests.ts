@@ -42,6 +42,8 @@ export class Guests {
   readonly #receivers = new Map<AgentId, Receive>();
   /** Those that may not write to the parts of agents on several boxes. */
   readonly #limited = new Set<AgentId>();
+  /** Those that run inside this program. */
+  readonly inProcess = new Set<AgentId>();
   /** Guests that left most recently, oldest first. */
   readonly #left = new Set<string>();
   /** The agents of this box that guests have written to, by name. */
@@ -106,6 +108,7 @@ export class Guests {
   leave(id: AgentId): void {
     this.#receivers.delete(id);
     this.#limited.delete(id);
+    this.inProcess.delete(id);
     this.#left.add(id);
     if (this.#left.size <= leftMax) return;
     for (const oldest of this.#left) return void this.#left.delete(oldest);
@@ -162,6 +165,7 @@ export class Guests {
     if (this.enter(agentId(id), receive) !== undefined) {
       throw new RangeError(`Cannot be a guest as ${id}, expected an id that is not in the grid`);
     }
+    this.inProcess.add(id);
     return {
       id,
       send: (to, message) => {

@@ -44,6 +44,12 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "store.damaged",
     "a replica fetches a copy from the others. On a single box, what needs that row is not done",
   ],
+  [
+    "activity.set_aside",
+    "it may be what ends the box, as by a lack of memory. It waits, and the other work goes on",
+  ],
+  ["activity.unfit", "it waits until the agent's code can run it"],
+  ["answer.too_large", "its caller gets an error"],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [
@@ -55,6 +61,14 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "replica.outdated",
     "its data are newer than its code. It keeps the log, but cannot run the agent until its box has the new version",
   ],
+]);
+
+/** The warnings that may come once for each entity or request. */
+const frequent: ReadonlySet<string> = new Set([
+  "entity.unwritable",
+  "store.damaged",
+  "activity.unfit",
+  "answer.too_large",
 ]);
 
 const quiet: ReadonlySet<string> = new Set(["agent.faulted", "agent.stopped"]);
@@ -147,7 +161,7 @@ export class BoxLogger {
     const about = detail === undefined ? "" : ` ${JSON.stringify(detail)}`;
     const said = `${agent ?? "box"} ${event}${about}`;
     if (meaning === undefined) this.#log.debug(said);
-    else if (event === "entity.unwritable" || event === "store.damaged") {
+    else if (frequent.has(event)) {
       this.#throttle.note(`${agent} ${event}`, `${said}: ${meaning}`, {});
     } else this.#log.warn(`${said}: ${meaning}`);
   }

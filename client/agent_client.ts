@@ -4,12 +4,14 @@
 import type {
   answerTypes,
   AnyMessage,
+  Complete,
   DirectMessage,
   Nothing,
   Numbered,
   Protocol,
-  Question as Written,
+  Question as Worded,
   Received,
+  Written,
 } from "../core/agent.ts";
 import { copyJson } from "../core/data/data.ts";
 import { type Whereabouts, whereaboutsType } from "../core/proxies.ts";
@@ -65,15 +67,15 @@ type Askable<P extends Protocol> = string extends keyof P ? string
 /** A question of type `K` for an agent with protocol `P`, without the `id` that the client fills in. */
 export type AgentQuestion<P extends Protocol, K extends string> = string extends keyof P
   ? AnyMessage
-  : K extends keyof Declared<P> ? Written<P, K>
-  : Omit<Received<P, K>, "id">;
+  : K extends keyof Declared<P> ? Worded<P, K>
+  : Omit<Written<P, K>, "id">;
 
 /**
  * What an agent with protocol `P` answers to a question of type `K`: the type that it declares for a request or a query,
  * or else any other numbered message.
  */
 export type AgentAnswer<P extends Protocol, K extends string> = string extends keyof P ? AnyMessage
-  : K extends keyof Declared<P> ? Received<P, Declared<P>[K] & keyof P>
+  : K extends keyof Declared<P> ? Complete<P, Declared<P>[K] & keyof P>
   : { [A in Exclude<Numbered<P>, K>]: Received<P, A> }[Exclude<Numbered<P>, K>];
 
 /** An event of an agent with protocol `P`: any of its messages. */

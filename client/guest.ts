@@ -89,6 +89,7 @@ export class Guest {
       definitions: new Map([[definition.type, definition]]),
       seed,
       isGuest: (agent) => agent === asker,
+      isInProcess: (agent) => agent === asker,
       // Monotonic time stands still while the machine is suspended.
       wallNow: () => clock.wallNow(),
     });

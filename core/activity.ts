@@ -2,7 +2,7 @@
 
 import type { Json } from "./data/data.ts";
 import { fieldsOf } from "./data/record.ts";
-import type { Infer, Schema } from "./schema.ts";
+import type { Infer, InferInput, Schema } from "./schema.ts";
 
 /** How an agent declares an activity. */
 export interface ActivityDeclaration {
@@ -34,6 +34,24 @@ export const activityDefaults = {
   concurrency: 100,
 } as const;
 
+type Declaring = { readonly activities?: ActivityDeclarations };
+
+/** Undefined for an activity that only an earlier version of the agent had. */
+export function declarationOf(
+  { activities = {} }: Declaring,
+  name: string,
+): ActivityDeclaration | undefined {
+  return Object.hasOwn(activities, name) ? activities[name] : undefined;
+}
+
+export function optionOf(
+  agent: Declaring,
+  name: string,
+  option: keyof typeof activityDefaults,
+): number {
+  return declarationOf(agent, name)?.[option] ?? activityDefaults[option];
+}
+
 /** What became of an activity. After a failure it may or may not have acted. */
 export type ActivityResult<T> =
   | { readonly ok: true; readonly value: T }
@@ -56,7 +74,7 @@ export type Activities<A extends ActivityDeclarations = ActivityDeclarations> = 
   readonly [K in keyof A]: (
     input: Infer<A[K]["input"]>,
     context: ActivityContext,
-  ) => Infer<A[K]["output"]> | Promise<Infer<A[K]["output"]>>;
+  ) => InferInput<A[K]["output"]> | Promise<InferInput<A[K]["output"]>>;
 };
 
 /** Thrown by an activity to fail at once, since another attempt would do no better. */
@@ -72,7 +90,7 @@ export function isNonRetryable(thrown: unknown): boolean {
 
 /**
  * One attempt of an activity, for a driver to start. An agent that starts again after a fault asks for its attempts
- * again. If one still runs, the driver may let it go on, and report it under the new `run`.
+ * again, each with the `run` that it had.
  */
 export type ActivityStart = {
   readonly type: "start";
@@ -81,6 +99,7 @@ export type ActivityStart = {
   /** Tells this start from all others of the activity. */
   readonly run: number;
   readonly name: string;
+  /** The output of its schema, which is JSON unless that converts it. */
   readonly input: Json;
   readonly attempt: number;
   /** The host cancels it after this time, unless the host is gone by then. */

@@ -6,7 +6,7 @@ import type { ActivityDeclarations, ActivityResult } from "./activity.ts";
 import type { Data, DeepReadonly, Json } from "./data/data.ts";
 import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
 import type { AgentId, VirtualId } from "./id.ts";
-import type { Infer, Schema } from "./schema.ts";
+import type { Infer, InferInput, Schema } from "./schema.ts";
 
 /** The result of a handler. Unlike `void` it refuses an async handler. */
 export type Done = void | undefined;
@@ -26,6 +26,20 @@ export interface Text {
 export type Received<P extends Protocol, K extends keyof P> =
   & { readonly type: K }
   & Body<Infer<P[K]>>;
+
+/** A message as its sender writes it: its type, and the input of that type's schema. */
+export type Written<P extends Protocol, K extends keyof P> =
+  & { readonly type: K }
+  & Body<InferInput<P[K]>>;
+
+/** An answer or an event. Programs get these as they were sent, so no field with a default may be left out. */
+export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] extends
+  [InferInput<P[K]>] ? Received<P, K> : Written<P, K>;
+
+/** Any message of a protocol but text, as its sender writes it. */
+export type WrittenMessage<P extends Protocol> = {
+  [K in keyof P & string]: K extends "text" ? never : Written<P, K>;
+}[keyof P & string];
 
 /**
  * The schema of an object without fields infers a type that does not allow `type` either.
@@ -63,14 +77,14 @@ export type Answering<P extends Protocol, Ans> = keyof Ans extends never ? P
 /** An answer to one of these requests and queries. If its schema has a number `id`, that is filled in. */
 export type AnswerTo<P extends Protocol, Ans> = {
   [K in keyof P & string]: K extends Ans[keyof Ans]
-    ? K extends Numbered<P> ? WithoutId<Received<P, K>> : Received<P, K>
+    ? K extends Numbered<P> ? WithoutId<Complete<P, K>> : Complete<P, K>
     : never;
 }[keyof P & string];
 
 /** A question as an agent writes it. If its schema has a number `id`, that may be left out, and is filled in. */
 export type Question<P extends Protocol, Q extends keyof P> = Q extends Numbered<P>
-  ? WithoutId<Received<P, Q>> & { readonly id?: number }
-  : Q extends keyof P ? Received<P, Q>
+  ? WithoutId<Written<P, Q>> & { readonly id?: number }
+  : Q extends keyof P ? Written<P, Q>
   : never;
 
 /** An answer as an agent writes it: its `id` is filled in. */
@@ -160,11 +174,11 @@ export interface Context<
    */
   accepts(agent: AgentId, type: keyof P & string): boolean;
   /** Sends to every agent behind `route`. Mail may be lost. A route without agents is noted, not an error. */
-  send(route: R | VirtualId, message: Message<P>): void;
+  send(route: R | VirtualId, message: Message<P> | WrittenMessage<P>): void;
   /** Sends to one agent by its physical name, as learnt from `from` or `targets`. */
-  sendTo(agent: AgentId, message: DirectMessage<P>): void;
+  sendTo(agent: AgentId, message: DirectMessage<P> | WrittenMessage<P>): void;
   /** Sends to `from`. */
-  reply(message: DirectMessage<P>): void;
+  reply(message: DirectMessage<P> | WrittenMessage<P>): void;
   /**
    * Sends a question to the agents behind `route`, and repeats it until enough of them have answered or time runs out.
    * Then `onAnswer`, `onTimeout` or `onFailure` is called. An answer is a message of the type that `asks` declares.
@@ -207,10 +221,11 @@ export interface Context<
    */
   run<K extends keyof Act & string>(
     activity: K,
-    input: DeepReadonly<Infer<Act[K]["input"]>>,
+    input: DeepReadonly<InferInput<Act[K]["input"]>>,
   ): string;
   /**
    * Deletes the entity that the handler acts for, with its timers and alarms. Its activities and questions go on.
+   * A request that waits on it, and that none of these serves, fails.
    *
    * @throws {TypeError} without `keyedBy`.
    */
@@ -365,7 +380,7 @@ export interface Agent<
   readonly doc?: string;
   /** The schema of the attributes that a grid file can set; default: none. */
   readonly attrs?: Schema<A>;
-  /** The messages it takes and sends. Bodies are JSON objects, and their schemas must not transform them. */
+  /** The messages it takes and sends. Bodies are JSON objects. A handler gets the schema's output, but the key as it was sent. */
   readonly protocol: P;
   /** What each numbered port means, for agents that take text. */
   readonly ports?: Readonly<Record<number, string>>;

@@ -16,10 +16,13 @@ import type { AgentId } from "./id.ts";
 import {
   answeredNumberOf,
   answerField,
+  receiptType,
   requestField,
   type RequestTag,
   withoutTags,
 } from "./tags.ts";
+import { parseKeeping } from "./parse.ts";
+import { anything } from "./schema.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
 export const questionsMax = 10_000;
@@ -81,6 +84,7 @@ interface AskingContext {
   disarmTimer(timer: string, key: string): void;
   takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined;
   takeDurableFailure(failure: Failure): unknown;
+  takeDurableReceipt(receipt: AnyMessage): void;
   /** Whether a message names an entity of another shard. */
   isForOtherShard(message: AnyMessage): boolean;
   note(event: string, detail: { readonly type: string; readonly id: number }): void;
@@ -192,6 +196,24 @@ export function forgetQuestions(state: object, key: string, ctx: AskingContext):
   }
 }
 
+/** The requests that the open questions of an entity serve. */
+export function callersOfQuestions(state: object, key: string): unknown[] {
+  const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
+  return [...open?.values() ?? []].flatMap(({ scope }) => scope?.key === key ? [scope.caller] : []);
+}
+
+/** A question as the handlers of its outcome get it: read by its schema, unless a newer one refuses it. */
+export function readQuestion(
+  { protocol, "~quick": quick }: AgentDefinition,
+  sent: AnyMessage,
+): AnyMessage {
+  const question = withoutTags(sent);
+  const verdict = parseKeeping(protocol[question.type] ?? anything, question, quick);
+  return verdict.ok && verdict.value !== question
+    ? { ...verdict.value as object, type: question.type }
+    : question;
+}
+
 /** Restores the context in which the agent asked: `from` is again the sender that it served then. */
 function goOn({ from, asked, scope }: Question, ctx: AskingContext): void {
   ctx.open(from);
@@ -205,7 +227,7 @@ function goOn({ from, asked, scope }: Question, ctx: AskingContext): void {
  */
 export function askingParts(definition: AgentDefinition): Partial<AgentDefinition> {
   const { asks, init, on, onTimer, timers = [] } = definition;
-  const { onAnswer = {}, onTimeout = {}, onFailure = {} } = definition;
+  const { onAnswer = {}, onTimeout = {} } = definition;
   if (asks === undefined) return {};
   const takeAnswer = (state: object, message: unknown, context: unknown) => {
     const ctx = context as AskingContext;
@@ -230,11 +252,16 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     if (answers.size < enough) return;
     close(open, question.id, ctx);
     goOn(question, ctx);
-    return onAnswer[asked.type]?.(state, [...answers.values()], ctx, withoutTags(asked));
+    return onAnswer[asked.type]?.(
+      state,
+      [...answers.values()],
+      ctx,
+      readQuestion(definition, asked),
+    );
   };
   return {
     "~failed": (state, failure, ctx) =>
-      takeFailure(onFailure, state, failure as Failure, ctx as AskingContext),
+      takeNews(definition, state, failure as AnyMessage, ctx as AskingContext),
     init: (attrs, self) =>
       Object.assign(init(attrs, self), { [field]: { last: undefined, open: new Map() } }),
     on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
@@ -257,7 +284,7 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
         close(open, question.id, ctx);
         note(timeout, question, ctx);
         goOn(question, ctx);
-        return onTimeout[message.type]?.(state, withoutTags(message), ctx);
+        return onTimeout[message.type]?.(state, readQuestion(definition, message), ctx);
       },
     },
   };
@@ -269,13 +296,15 @@ function findByOwnId({ open, session }: Questions, answer: AnyMessage): Question
   return open.values().find(({ message }) => message.id === answer.id);
 }
 
-/** An agent without a handler for the failure relies on an answer, and a later try may get one. */
-function takeFailure(
-  onFailure: NonNullable<AgentDefinition["onFailure"]>,
+/** Takes a receipt or a failure. An agent without a handler for the failure relies on an answer, and a later try may get one. */
+function takeNews(
+  definition: AgentDefinition,
   state: object,
-  failure: Failure,
+  news: AnyMessage,
   ctx: AskingContext,
 ): Done {
+  if (news.type === receiptType) return ctx.takeDurableReceipt(news);
+  const failure = news as AnyMessage & Failure;
   const { asked, why } = failure;
   const { open } = questionsOf(state);
   const question = open.get(asked);
@@ -283,13 +312,13 @@ function takeFailure(
   if (!question.to.includes(ctx.from) || question.answers.has(ctx.from)) return;
   const { message } = question;
   note("ask.failed", question, ctx);
-  const handler = onFailure[message.type];
+  const handler = definition.onFailure?.[message.type];
   if (handler === undefined) return;
   question.to = question.to.filter((agent) => agent !== ctx.from);
   if (question.to.length >= question.enough) return;
   close(open, asked, ctx);
   goOn(question, ctx);
-  return handler(state, withoutTags(message), ctx, why);
+  return handler(state, readQuestion(definition, message), ctx, why);
 }
 
 function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {

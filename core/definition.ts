@@ -175,7 +175,7 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
     Record<string, (state: object, question: AnyMessage, ctx: unknown, why: string) => Done>
   >;
   /**
-   * Takes the failures of questions, which are in no protocol.
+   * Takes the failures and receipts of questions, which are in no protocol.
    *
    * @internal
    */

@@ -5,7 +5,7 @@
 import { fieldsOf } from "./data/record.ts";
 import type { Schema } from "./schema.ts";
 
-/** True if a value, which is plain data, certainly fits; false if zod must decide. */
+/** True if a value, which is plain data, certainly fits, and zod would change none of its fields; false if zod must decide. */
 export type QuickCheck = (value: unknown) => boolean;
 
 /** The part of zod's schemas that is read here, which zod offers to library authors. */
@@ -107,6 +107,8 @@ class Code {
   }
 
   #testType(def: Definition, v: string): string {
+    // In a union it may convert what a later option would take as it is.
+    if (def.coerce) throw new Unknown();
     switch (def.type) {
       case "string":
         if (def.check !== undefined) throw new Unknown();

@@ -60,6 +60,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...fromClients && { fromClients },
     ...asks && { asks },
     ...keyedBy !== undefined && { keyedBy },
+    ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
     ...shape.stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),

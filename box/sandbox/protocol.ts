@@ -114,6 +114,7 @@ export const shapeSchema = z.object({
   fromClients: z.array(name).max(10_000).optional(),
   asks: z.record(name, name).optional(),
   keyedBy: name.optional(),
+  keyChange: z.string().max(1000).optional(),
   /** Whether it has `onStop`. */
   stops: z.boolean(),
   /** The problems of each of the attrs that were sent, in the same order. */

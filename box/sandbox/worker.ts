@@ -23,6 +23,7 @@ import {
   type StartRequest,
   type StepRequest,
 } from "./protocol.ts";
+import { keyChangeOf } from "../../core/config/key_change.ts";
 
 /** How long a step keeps taking inputs, and how many handlers run between two looks at the clock. */
 const stepMs = 20;
@@ -135,6 +136,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     fromClients: definition.fromClients,
     asks: definition.asks,
     keyedBy: definition.keyedBy,
+    keyChange: keyChangeOf(definition),
     stops: definition.onStop !== undefined,
     attrs: toJsonSchema(definition.attrs) ?? null,
     messages: Object.fromEntries(messages),

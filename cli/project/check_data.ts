@@ -1,7 +1,7 @@
 // `ovid check --data`: whether the agents of a grid can read data that older versions of them wrote.
 
 import { join } from "@std/path";
-import { replayLog, requireRunnable } from "../../agents/replay_log.ts";
+import { ledgerIn, replayLog, requireRunnable } from "../../agents/replay_log.ts";
 import { readSteward, relationOf } from "../../agents/steward/on_box.ts";
 import { describeVersion } from "../../box/admin/change/stored_version.ts";
 import { fingerprintOf, type Progress, standingBy, stewardOn } from "../../core/change.ts";
@@ -10,7 +10,7 @@ import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
 import { finish } from "../../core/data/capture.ts";
 import { AgentInstance } from "../../core/host/instance.ts";
-import { isLedgerRecord, ledgerField } from "../../core/host/ledger.ts";
+import { isLedgerRecord, type Ledger, ledgerField, workIn } from "../../core/host/ledger.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
@@ -29,6 +29,8 @@ import { UsageError } from "../shell/command.ts";
 import { describeFileError } from "../shell/files.ts";
 import type { RunnableGrid } from "../../box/admin/load.ts";
 import { folderNames } from "../../box/admin/folders.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import { checkWork } from "./check_work.ts";
 
 /** The result for one agent's data, or for a whole box's data. */
 export interface DataVerdict {
@@ -82,8 +84,7 @@ export async function checkData(
           });
           const instance = new AgentInstance(entry, definition, () => 0, read.storage);
           finish(instance.rebuild(read.image));
-          checkLog(instance, definitions);
-          checkRows(instance, onProgress);
+          checkAgent(instance, definitions, onProgress);
           const { fieldWithNaN } = instance;
           if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${verdict.records} records`);
           verdicts.push(verdict);
@@ -115,13 +116,32 @@ function hasLedger(image: DurableImage): boolean {
     [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
 }
 
-/** Runs the code of a replica's machine, or of its agent, over the whole log. */
-function checkLog(instance: AgentInstance, definitions: RunnableGrid["definitions"]): void {
+/** Checks all that a start does not read. */
+function checkAgent(
+  instance: AgentInstance,
+  definitions: RunnableGrid["definitions"],
+  onProgress: OnProgress | undefined,
+): void {
   const { id, type } = instance.entry;
   const agent = roleOf(type) === "replica" ? definitions.get(wholeType(type)) : undefined;
+  const ledger = checkLog(instance, agent) ?? instance.ledger;
+  checkRows(instance, onProgress);
+  if (agent === undefined && roleOf(type) !== undefined) return;
+  const stored = instance.stores[0]?.ledger;
+  const pending = stored?.queues.size
+    ? stored.workIds("").flatMap((id) => [stored.findWork(id) ?? []].flat())
+    : workIn(ledger);
+  checkWork(id, agent ?? instance.definition, pending);
+}
+
+/** Runs the code of a replica's machine, or of its agent, over the whole log. Returns the ledger of that agent. */
+function checkLog(instance: AgentInstance, agent: AgentDefinition | undefined): Ledger | undefined {
+  const { id } = instance.entry;
   try {
     const application = replayLog(instance);
-    if (application !== undefined && agent !== undefined) requireRunnable(agent, application);
+    if (application === undefined || agent === undefined) return undefined;
+    requireRunnable(agent, application);
+    return ledgerIn(application);
   } catch (error) {
     throw new Error(`Cannot execute the log of ${id}: ${messageOf(error)}`, { cause: error });
   }

@@ -14,6 +14,7 @@ import { type AgentShape, type LookUp, mayHoldMembers, mayLack } from "./shape.t
 import { oneOf, type Path, perhaps, quote, showPath } from "./wording.ts";
 import { roleOf, wholeType } from "../parts.ts";
 import { asInCode, type OptionNamer } from "../option_name.ts";
+import { keyChangeOf } from "./key_change.ts";
 
 /** The options of {@linkcode checkGrid}. */
 export interface CheckOptions {
@@ -74,6 +75,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     checkReplicated(entry, path, shape, checking);
     checkCache(entry, path, shape, checking);
     checkSharding(entry, path, shape, checking);
+    checkKey(path, shape, checking);
     checkActivities(entry, path, checking);
     checkTerminal(entry, path, shape, terminals, checking);
     if (!isGateway(shape)) continue;
@@ -202,6 +204,17 @@ function checkCache(
   const beside = isWhole ? `${type}, which has no keyedBy` : "a sandbox";
   const wanted = "none, since all of its state is in memory";
   report([...path, "cacheMb"], { found: `cannot be used with ${beside}`, wanted }, "key");
+}
+
+function checkKey(path: Path, shape: AgentShape, { warn }: Checking): void {
+  const change = keyChangeOf(shape);
+  if (change === undefined) return;
+  warn([...path, "type"], {
+    found: `is keyed by ${quote(shape.keyedBy ?? "")}, and its ${change}`,
+    wanted: "a schema that leaves keys as they are",
+    hint: "an entity has the key that was sent; refuse other forms, as by .regex()",
+    failsCheck: true,
+  });
 }
 
 /** Every message must say which shard it is for. */

@@ -29,6 +29,12 @@ export interface AgentShape {
   readonly fromClients?: readonly string[];
   /** The field with the keys of its entities. */
   readonly keyedBy?: string;
+  /**
+   * The result of `keyChangeOf`, if its schemas are in a sandbox.
+   *
+   * @internal
+   */
+  readonly "~keyChange"?: string;
   /** The activities that it runs. */
   readonly activities?: Readonly<Record<string, unknown>>;
 }

@@ -70,3 +70,32 @@ export function validateSize(
   if (length <= 2 * depthMax || isWithinDepth(operation, depthMax)) return undefined;
   return `the operation is nested deeper than ${depthMax} levels`;
 }
+
+/** The longest message, in bytes of JSON. The rest of a line has its addresses, also those that a proxy adds. */
+export const messageBytesMax = lineBytesMax - 2048;
+
+/** Why no link can carry a message, as in "the answer is ..."; undefined if it fits. */
+export function validateMessageBytes(message: unknown): string | undefined {
+  if (roomAfter(message, messageBytesMax, messageDepthMax) >= 0) return undefined;
+  const bytes = new TextEncoder().encode(JSON.stringify(message)).length;
+  if (bytes <= messageBytesMax) return undefined;
+  return `too large: it has ${bytes} bytes of JSON, expected at most ${messageBytesMax}`;
+}
+
+/** At least how many bytes are left after a value, without encoding it. An escaped character takes six. */
+function roomAfter(value: unknown, room: number, depth: number): number {
+  if (typeof value === "string") return room - 6 * value.length - 3;
+  if (typeof value !== "object" || value === null) return room - 26;
+  room = depth === 0 ? -1 : room - 3;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length && room >= 0; at++) {
+      room = roomAfter(value[at], room, depth - 1);
+    }
+    return room;
+  }
+  for (const name in value) {
+    if (room < 0) break;
+    room = roomAfter(Reflect.get(value, name), room - 6 * name.length - 3, depth - 1);
+  }
+  return room;
+}

@@ -4,7 +4,7 @@
 // It acts after a handler, by what the ledger has then. So a handler that throws leaves nothing here to take back.
 
 import { timerMsMax } from "../agent.ts";
-import { keyAfter, keysIn } from "../store.ts";
+import { keyAfter, keysIn, sortable } from "../store.ts";
 import { attemptsWanted, startQueued } from "./activities.ts";
 import type { Work } from "./ledger.ts";
 import type { Step, WorkAgenda } from "./step.ts";
@@ -14,13 +14,15 @@ import {
   alarmQueues,
   parseQueue,
   parseQueueKey,
+  postponedQueue,
   prefixOf,
   questionQueue,
   queueKeyOf,
   queueOf,
 } from "./store/queues.ts";
 import { Sweep } from "./store/sweep.ts";
-import { dueAtOnce, dueTimer, lookMs, workTimer } from "./work.ts";
+import { dueAtOnce, dueTimer, isDue, latestEnd, lookMs, workTimer } from "./work.ts";
+import { isTaken, pace } from "./receipts.ts";
 
 /** The timers on which more open questions are looked at, and on which the store is swept. */
 export const roundTimer = "ovid.round";
@@ -30,10 +32,16 @@ export const sweepTimer = "ovid.sweep";
 export const timedQuestionsMax = 50_000;
 
 /** How many questions of a round are looked at together, the time until the next ones, and that between two rounds. */
-const round = { atOnce: 256, everyMs: 50, restMs: 2000 };
+const round = { ...pace, restMs: 2000 };
 
 /** How soon it looks again whether the store has caught up. */
 const behindMs = 10;
+
+/** The queues whose work needs no room, only a timer. */
+const timedQueues = [...alarmQueues, postponedQueue];
+
+/** How many pieces of work it changes in one step. */
+const changesAtOnce = 256;
 
 /** How far a queue has been read. */
 interface Cursor {
@@ -50,6 +58,8 @@ export class Agenda implements WorkAgenda {
   readonly #data: AgentData;
   readonly #touched: [id: string, work: Work][] = [];
   readonly #cursors = new Map<string, Cursor>();
+  /** For a queue of failed work: none is due after this time of day. Missing if that is not known. */
+  readonly #lastAt = new Map<string, number>();
   /** The names of the activities that may have work in their queues. */
   readonly #activities = new Set<string>();
   /** The ids of the open questions that are left in this round; undefined between two. */
@@ -86,8 +96,10 @@ export class Agenda implements WorkAgenda {
     if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
     if (!this.#isSweepSet && this.#sweep?.hasMore === true) this.sweepOn(step);
     if (this.#data.isBehind) return step.armTimer(dueTimer, behindMs);
-    let nextAt = Math.min(...alarmQueues.map((queue) => this.#nextAt(queue)));
+    for (const queue of [alarmQueues[1], postponedQueue]) this.#limitWaits(step, queue);
+    let nextAt = Math.min(...timedQueues.map((queue) => this.#nextAt(queue)));
     for (const name of this.#activities) nextAt = Math.min(nextAt, this.#startAttempts(step, name));
+    if (this.#touched.length > 0) return step.armTimer(dueTimer, 0);
     if (nextAt === Infinity) return step.disarmTimer(dueTimer);
     step.armTimer(dueTimer, waitMsUntil(step, nextAt));
   }
@@ -96,14 +108,14 @@ export class Agenda implements WorkAgenda {
   releaseDue(step: Step): void {
     this.#hasNews = true;
     if (this.#data.isBehind) return;
-    for (const queue of alarmQueues) {
+    for (const queue of timedQueues) {
       for (const id of this.#take(queue, step.wallNow, dueAtOnce)) step.armTimer(workTimer, 0, id);
     }
   }
 
   wait(step: Step, id: string, work: Work): void {
     if (work.kind === "question" && !this.isTimed(work.number)) return;
-    step.armTimer(workTimer, waitMsUntil(step, work.at), id);
+    step.armTimer(workTimer, isDue(step, work) ? 0 : waitMsUntil(step, work.at), id);
   }
 
   isTimed(number: number): boolean {
@@ -130,7 +142,8 @@ export class Agenda implements WorkAgenda {
     for (let count = 0; count < round.atOnce; count++) {
       const { value: id } = ids.next();
       if (id === undefined) return this.#endRound();
-      if (this.tries.has(Number(id.slice("question ".length)))) continue;
+      const number = Number(id.slice("question ".length));
+      if (this.tries.has(number) || isTaken(step, number)) continue;
       const work = ledger.findWork(id);
       const isAsked = this.#rounds > 0 && work?.kind === "question" && work.retryMs === null &&
         work.error === undefined && step.wallNow < (work.endsAt ?? Infinity);
@@ -172,6 +185,22 @@ export class Agenda implements WorkAgenda {
     const cursor = this.#cursors.getOrInsert(queue, { from: prefixOf(queue), nextAt: Infinity });
     if (key < cursor.from) cursor.from = key;
     cursor.nextAt = Math.min(cursor.nextAt, work.at);
+    if (work.at > (this.#lastAt.get(queue) ?? Infinity)) this.#lastAt.set(queue, work.at);
+  }
+
+  /** Ends the waits in a queue that a clock has set which was ahead. */
+  #limitWaits(step: Step, queue: string, activity?: string): void {
+    if (!this.#data.ledger.queues.has(queue)) return;
+    const latest = Math.min(Math.max(0, latestEnd(step, activity)), Number.MAX_SAFE_INTEGER - 1);
+    if ((this.#lastAt.get(queue) ?? Infinity) <= latest) return;
+    const prefix = prefixOf(queue);
+    const keys = this.#data.rows.keys("queue", prefix + sortable(latest + 1), changesAtOnce).filter(
+      (key) => key.startsWith(prefix),
+    );
+    for (const key of keys) {
+      step.appendToLedger(["amended", parseQueueKey(key).id, { at: Math.floor(step.wallNow) }]);
+    }
+    if (keys.length < changesAtOnce) this.#lastAt.set(queue, latest);
   }
 
   #forget({ to, number }: Extract<Work, { kind: "question" }>): void {
@@ -183,7 +212,9 @@ export class Agenda implements WorkAgenda {
   /** Returns the time of day at which it has to look again, if no attempt ends before that. */
   #startAttempts(step: Step, name: string): number {
     const [fresh, failed] = activityQueues(name);
+    this.#limitWaits(step, failed, name);
     for (let room = attemptsWanted(step, name); room > 0; room = attemptsWanted(step, name)) {
+      if (this.#touched.length >= changesAtOnce) break;
       // Neither queue starves the other.
       const count = Math.min(Math.ceil(room / 2), dueAtOnce);
       const ids = [

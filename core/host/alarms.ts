@@ -26,16 +26,19 @@ export function setAlarm(step: Step, name: string, at: number, key: string | und
   resumeAlarm(step, id, alarm);
 }
 
-export function resumeAlarm(step: Step, id: string, { name, key, at }: Alarm): void {
+export function resumeAlarm(step: Step, id: string, { name, key }: Alarm): void {
   trackTimer(step, ["alarm", name, key], true);
-  scheduleWork(step, id, at);
+  scheduleWork(step, id);
 }
 
-export function clearAlarm(step: Step, name: string, key: string | undefined): void {
+/** Returns the alarm, if it was set. */
+export function clearAlarm(step: Step, name: string, key: string | undefined): Work | undefined {
   const id = idOf(name, key);
-  if (findWork(step, id) === undefined) return;
+  const alarm = findWork(step, id);
+  if (alarm === undefined) return undefined;
   trackTimer(step, ["alarm", name, key], false);
   endWork(step, id);
+  return alarm;
 }
 
 /** Runs the handler of an alarm that is due. */

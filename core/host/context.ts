@@ -15,19 +15,24 @@ import type { AgentId } from "../id.ts";
 import { runActivity } from "./activities.ts";
 import { clearAlarm, setAlarm } from "./alarms.ts";
 import { type Audience, type Published, publishedOf, sendEvent } from "./audience.ts";
-import { askDurably, takeDurableAnswer, takeDurableFailure } from "./durable_questions.ts";
+import {
+  askDurably,
+  takeDurableAnswer,
+  takeDurableFailure,
+  takeDurableReceipt,
+} from "./durable_questions.ts";
 import {
   dropVolatile,
   enterEntity,
   entityRecordOf,
-  forgetEntity,
   parseTimerKey,
   timerKeyOf,
   trackTimer,
 } from "./entities.ts";
 import type { LedgerRecord } from "./ledger.ts";
-import { answerCaller, formatCaller, parseCaller } from "./requests.ts";
-import type { Scope, Step } from "./step.ts";
+import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./requests.ts";
+import type { Attempts, Scope, Step } from "./step.ts";
+import { deleteEntity, failOrphans } from "./deletion.ts";
 
 /** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
 export interface HostingContext {
@@ -117,9 +122,12 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   get request(): string {
-    const caller = this.scope?.caller;
-    if (caller !== undefined) return formatCaller(caller);
-    throw new TypeError("Cannot read ctx.request: the handler serves no request and no query");
+    const { scope } = this;
+    if (scope?.caller === undefined) {
+      throw new TypeError("Cannot read ctx.request: the handler serves no request and no query");
+    }
+    scope.isNamed = true;
+    return formatCaller(scope.caller);
   }
 
   get now(): number {
@@ -178,8 +186,10 @@ export class RecordingContext implements HostingContext, Step {
   reply(message: AnyMessage): void {
     const caller = this.scope?.caller;
     // Its caller would take no other message for the answer.
-    if (caller?.answer === message.type && caller.agent === this.#from) this.answer(message);
-    else this.sendTo(this.#from, message);
+    if (caller?.answer === message.type && caller.agent === this.#from) return this.answer(message);
+    const [agent, id] = [this.#from, this.asked];
+    const isAnswer = id !== undefined && id === message.id;
+    if (!isAnswer || !refuseLargeAnswer(this, { agent, id }, message)) this.sendTo(agent, message);
   }
 
   ask(route: string, question: AnyMessage, options?: AskOptions): number {
@@ -198,6 +208,12 @@ export class RecordingContext implements HostingContext, Step {
       throw new TypeError(`Cannot ask ${type}, expected a question that asks declares`);
     }
     this.#requireOpen();
+    for (const to of targets) {
+      const problem = this.validateLength(to, question);
+      if (problem !== undefined) {
+        throw new RangeError(`Cannot ask ${question.type}, which is ${problem}`);
+      }
+    }
     if (!options.durable) return ask(this.instance, this, targets, question, options);
     this.#requireWritable("ask durably");
     return askDurably(this, targets, question, options);
@@ -264,12 +280,7 @@ export class RecordingContext implements HostingContext, Step {
     this.#requireWritable("delete");
     const { key } = this;
     if (key === undefined) throw new TypeError("Cannot delete an entity: the agent has no keyedBy");
-    const { keyed, isStored } = forgetEntity(this, key);
-    for (const [kind, name, own] of keyed) {
-      if (kind === "alarm") clearAlarm(this, name, own);
-      else this.disarmTimer(name, own);
-    }
-    if (isStored) this.#effects.append(this.instance, [key]);
+    if (deleteEntity(this, key)) this.#effects.append(this.instance, [key]);
   }
 
   publish(event: AnyMessage): void {
@@ -368,6 +379,14 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.audiences;
   }
 
+  get attempts(): Attempts {
+    return this.#effects.attempts.getOrInsertComputed(this.self, () => new Map());
+  }
+
+  validateLength(agent: AgentId, message: AnyMessage): string | undefined {
+    return this.#effects.validateLength(agent, message);
+  }
+
   get isOldFormat(): boolean {
     return this.#effects.isOldFormat;
   }
@@ -424,6 +443,7 @@ export class RecordingContext implements HostingContext, Step {
 
   leaveEntity(result: unknown): void {
     const { instance } = this;
+    if (this.scope?.orphans !== undefined) failOrphans(this);
     // The request that it serves is recorded next, and that cannot be taken back.
     if (instance.data === undefined) return;
     if (result !== undefined) refusePromise(result);
@@ -450,6 +470,10 @@ export class RecordingContext implements HostingContext, Step {
 
   takeDurableFailure(failure: Failure): unknown {
     return takeDurableFailure(this, failure);
+  }
+
+  takeDurableReceipt(receipt: AnyMessage): void {
+    takeDurableReceipt(this, receipt);
   }
 
   isForOtherShard(message: AnyMessage): boolean {

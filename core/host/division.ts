@@ -122,6 +122,7 @@ export function dividedRecord(
       );
     }
     case "delayed":
+    case "amended":
     case "ended":
       return text;
     default:

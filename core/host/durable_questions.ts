@@ -2,30 +2,32 @@
 // identity, so a receiver that declares it as a request lets it take effect once.
 
 import type { AnyMessage, AskOptions } from "../agent.ts";
-import { retryMsDefault, waitsGrowBy } from "../ask.ts";
+import { readQuestion, retryMsDefault, waitsGrowBy } from "../ask.ts";
 import { copyJson } from "../data/data.ts";
 import { messageOf } from "../error.ts";
 import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
 import { requestField, type RequestTag, withoutTags } from "../tags.ts";
-import type { Intent, LedgerRecord, Work } from "./ledger.ts";
+import type { DurableQuestion, LedgerRecord } from "./ledger.ts";
 import { type Step, volatilePart } from "./step.ts";
 import {
   beginWork,
   completeWork,
   errorLengthMax,
   findWork,
+  isDue,
   nextWorkNumber,
+  postponement,
+  questionId,
+  scheduleWork,
   waitAfterThrowMs,
   workTimer,
 } from "./work.ts";
-
-export type DurableQuestion = Work<Extract<Intent, { kind: "question" }>>;
+import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./receipts.ts";
+import { bodyOf } from "./stored_work.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
-
-const idOf = (number: number) => `question ${number}`;
 
 /** For each receiver its open questions by their numbers, lowest first, each with its tries since the agent has started. */
 function openTo(step: Pick<Step, "instance">, to: AgentId): Map<number, number> {
@@ -63,7 +65,7 @@ export function askDurably(
     retryMs: retryMs === Infinity ? null : retryMs,
     ...timeoutMs !== undefined && timeoutMs < Infinity && { endsAt: step.wallNow + timeoutMs },
   } as const;
-  const work = beginWork(step, idOf(number), intent, { number });
+  const work = beginWork(step, questionId(number), intent, { number });
   resumeQuestion(step, work);
   sendQuestion(step, work);
   return number;
@@ -72,12 +74,6 @@ export function askDurably(
 /** Counts a question as open. All of them must be, before any is sent: each acknowledges those below the lowest. */
 export function resumeQuestion(step: Step, { to, number }: DurableQuestion): void {
   if (step.instance.agenda === undefined) openTo(step, to).set(number, 0);
-}
-
-function bodyOf({ message, addedId }: DurableQuestion): AnyMessage {
-  if (!addedId) return message;
-  const { id: _, ...body } = message;
-  return body as AnyMessage;
 }
 
 /**
@@ -99,45 +95,91 @@ function delayAfter(
   const { number, message: { type }, failures = 0, endsAt = Infinity } = question;
   const waitMs = definition.onFailure?.[type] === undefined ? waitAfterThrowMs(failures) : 0;
   const at = Math.floor(Math.min(wallNow + waitMs, endsAt));
-  return ["delayed", idOf(number), "failures", at, why.slice(0, errorLengthMax)];
+  return ["delayed", questionId(number), "failures", at, why.slice(0, errorLengthMax)];
 }
 
 /** Asks again; or gives up, if the time is over or {@linkcode ownFailure} has news for a handler. */
 export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   const { definition, state } = step.instance;
   const { number, message: { type }, failures = 0, throws = 0, error = "" } = question;
+  const id = questionId(number);
+  if (definition.onAnswer?.[type] === undefined) {
+    step.appendToLedger(
+      postponement(step, [id, question], `asks and onAnswer do not have ${type}`),
+    );
+    return scheduleWork(step, id);
+  }
   if (failures > throws && definition.onFailure?.[type] !== undefined) {
     return takeDurableFailure(step, { asked: number, why: error });
   }
   if (question.endsAt === undefined || step.wallNow < question.endsAt) {
-    return sendQuestion(step, question);
+    return isTaken(step, number) ? undefined : sendQuestion(step, withinTimeout(step, question));
   }
   step.note("ask.timeout", { type, id: question.number });
   closeQuestion(step, question);
-  return definition.onTimeout?.[type]?.(state, bodyOf(question), step);
+  return definition.onTimeout?.[type]?.(
+    state,
+    readQuestion(step.instance.definition, bodyOf(question)),
+    step,
+  );
 }
 
+/** A question that began by a clock which was ahead gets its time from now on. */
+function withinTimeout(step: Step, question: DurableQuestion): DurableQuestion {
+  const { number, since, endsAt } = question;
+  const now = Math.floor(step.wallNow);
+  if (endsAt === undefined || since <= now || step.isOldFormat) return question;
+  const fields = { since: now, endsAt: now + endsAt - since };
+  step.appendToLedger(["amended", questionId(number), fields]);
+  return { ...question, ...fields };
+}
+
+function sendCopy(step: Step, question: DurableQuestion): void {
+  const { to, number, message, addedId, since } = question;
+  const { shard, instance: { agenda, ledger } } = step;
+  const [lowest = number] = agenda === undefined ? openTo(step, to).keys() : [agenda.lowestTo(to)];
+  const session = question.session ?? ledger?.session;
+  const more = {
+    durable: true as const,
+    ...session !== undefined && { session },
+    ...shard !== undefined && { shard },
+    ...addedId && { addedId },
+  };
+  // Other shards may have lower numbers of a session that has been divided.
+  const acked = question.session === undefined ? lowest - 1 : 0;
+  const tag: RequestTag = [number, Math.max(0, since), acked, more];
+  step.sendChecked(to, { ...message, [requestField]: tag });
+}
+
+/** See receipts.ts. */
+export function sendProbe(step: Step, feed: string): void {
+  const number = nextProbe(step, feed);
+  const work = number === undefined ? undefined : findWork(step, questionId(number));
+  if (work?.kind === "question") sendCopy(step, work);
+}
+
+/** The receiver has taken a question, and will answer it later. */
+export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
+  const number = Number(receipt.asked);
+  const question = questionTo(step, number);
+  if (!takeReceipt(step, receipt, question)) return;
+  step.disarmTimer(workTimer, questionId(number));
+  step.instance.agenda?.tries.delete(number);
+  // An earlier copy has failed.
+  if (question?.error !== undefined && !step.isOldFormat) {
+    step.appendToLedger(["amended", questionId(number), { error: null, failures: null, at: 0 }]);
+  }
+}
+
+/** Asks, and sets the timer for the next time. */
 function sendQuestion(step: Step, question: DurableQuestion): void {
-  const { to, number, message, addedId, retryMs, since, endsAt = Infinity } = question;
-  const { shard, instance: { agenda } } = step;
+  const { to, number, retryMs, endsAt = Infinity } = question;
+  const { agenda } = step.instance;
   const open = agenda?.tries ?? openTo(step, to);
   const tries = open.get(number) ?? 0;
   const isTimed = agenda?.isTimed(number) ?? true;
   if (isTimed) open.set(number, tries + 1);
-  if (tries === 0 || retryMs !== null) {
-    const [lowest = number] = agenda === undefined ? open.keys() : [agenda.lowestTo(to)];
-    const session = question.session ?? step.instance.ledger?.session;
-    const more = {
-      durable: true as const,
-      ...session !== undefined && { session },
-      ...shard !== undefined && { shard },
-      ...addedId && { addedId },
-    };
-    // Other shards may have lower numbers of a session that has been divided.
-    const acked = question.session === undefined ? lowest - 1 : 0;
-    const tag: RequestTag = [number, Math.max(0, since), acked, more];
-    step.sendChecked(to, { ...message, [requestField]: tag });
-  }
+  if (tries === 0 || retryMs !== null) sendCopy(step, question);
   const growth = Math.min(2 ** tries, waitsGrowBy);
   const waitMs = retryMs === null ? Infinity : retryMs * growth * (1 + step.random() / 2);
   if (!isTimed || (waitMs === Infinity && endsAt === Infinity)) return;
@@ -145,18 +187,19 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
   step.armTimer(
     workTimer,
     Math.min(waitMs, leftMs, Math.max(waitMsMax, retryMs ?? 0)),
-    idOf(number),
+    questionId(number),
   );
 }
 
 function closeQuestion(step: Step, question: DurableQuestion): void {
   if (step.instance.agenda === undefined) openTo(step, question.to).delete(question.number);
-  completeWork(step, idOf(question.number), question);
+  forgetTaken(step, question.number);
+  completeWork(step, questionId(question.number), question);
 }
 
 /** The open question with this number that went to the sender of the message in hand. */
 function questionTo(step: Step, number: number): DurableQuestion | undefined {
-  const work = findWork(step, idOf(number));
+  const work = findWork(step, questionId(number));
   return work?.kind === "question" && work.to === step.from ? work : undefined;
 }
 
@@ -171,7 +214,14 @@ export function takeDurableAnswer(
   if (question === undefined || asks?.[question.message.type] !== answer.type) return undefined;
   closeQuestion(step, question);
   const handler = onAnswer?.[question.message.type];
-  return { result: handler?.(state, [withoutTags(answer)], step, bodyOf(question)) };
+  return {
+    result: handler?.(
+      state,
+      [withoutTags(answer)],
+      step,
+      readQuestion(step.instance.definition, bodyOf(question)),
+    ),
+  };
 }
 
 /** Handles a failure. Without a handler for it the question stays open, since a later try may get an answer. */
@@ -184,9 +234,10 @@ export function takeDurableFailure(step: Step, { asked, why }: Failure): unknown
   const handler = definition.onFailure?.[type];
   if (handler === undefined) {
     // Each try makes the receiver start again. The failure of an earlier copy adds no wait.
-    if (question.at <= step.wallNow) step.appendToLedger(delayAfter(step, question, why));
-    return;
+    if (isDue(step, question)) step.appendToLedger(delayAfter(step, question, why));
+    if (isTaken(step, asked)) step.armTimer(workTimer, 0, questionId(asked));
+    return forgetTaken(step, asked);
   }
   closeQuestion(step, question);
-  return handler(state, bodyOf(question), step, why);
+  return handler(state, readQuestion(step.instance.definition, bodyOf(question)), step, why);
 }

@@ -5,7 +5,7 @@ import type { AnyMessage } from "../agent.ts";
 import type { Audience } from "./audience.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
-import { listedLength } from "../data/lengths.ts";
+import { listedLength, validateMessageBytes } from "../data/lengths.ts";
 import type { AgentDefinition } from "../define.ts";
 import type { DeviceOutput } from "../devices.ts";
 import type {
@@ -35,6 +35,8 @@ import { discardRecord } from "./discard.ts";
 import { isArriving } from "./row_records.ts";
 import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
+import type { HostOptions } from "./options.ts";
+import type { Attempts } from "./step.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {
@@ -57,6 +59,8 @@ export interface EffectsOptions {
   readonly router: Router;
   readonly timers: Timers;
   readonly audiences: Map<AgentId, Audience>;
+  readonly attempts: Map<AgentId, Attempts>;
+  readonly isInProcess: HostOptions["isInProcess"];
   readonly counters: HostCounters;
   /** The definition of an agent of any box, if this host has it. */
   readonly definitionOf: (agent: AgentId) => AgentDefinition | undefined;
@@ -83,6 +87,40 @@ export interface EffectsOptions {
   readonly deliver: (envelope: Envelope) => void;
   /** The first item of that queue. */
   readonly next: () => { readonly kind: string; readonly envelope?: Envelope } | undefined;
+}
+
+/** Those that follow from the options of the host alone. */
+export function settingsOf(
+  options: HostOptions,
+): Omit<
+  EffectsOptions,
+  | "router"
+  | "timers"
+  | "counters"
+  | "definitionOf"
+  | "declaredBy"
+  | "instanceOf"
+  | "deliver"
+  | "next"
+> {
+  return {
+    box: options.box,
+    audiences: options.audiences ?? new Map(),
+    attempts: options.attempts ?? new Map(),
+    isInProcess: options.isInProcess,
+    seed: options.seed,
+    loss: options.loss ?? 0,
+    takesTyped: options.takesTyped ?? (() => true),
+    isGuest: options.isGuest ?? (() => false),
+    leavesBox: options.leavesBox,
+    checks: options.checks ?? false,
+    reuseBatch: options.reuseBatch ?? false,
+    handlerLengthMax: options.handlerLengthMax,
+    isOldFormat: options.isOldFormat,
+    recordsAttrs: options.recordsAttrs ?? true,
+    shard: options.shard,
+    wallNow: options.wallNow,
+  };
 }
 
 /** Shared by all empty parts of batches, since most batches have few kinds of entries. */
@@ -190,6 +228,19 @@ export class Effects {
 
   get audiences(): Map<AgentId, Audience> {
     return this.#options.audiences;
+  }
+
+  get attempts(): Map<AgentId, Attempts> {
+    return this.#options.attempts;
+  }
+
+  /** See `Step.validateLength`. Mail within a process needs no link, but a test must hold wherever the agents are placed. */
+  validateLength(to: AgentId, message: AnyMessage): string | undefined {
+    const problem = validateMessageBytes(message);
+    if (problem === undefined || this.checks || this.shard !== undefined) return problem;
+    return this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to)
+      ? undefined
+      : problem;
   }
 
   get shard(): number | undefined {

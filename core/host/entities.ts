@@ -6,6 +6,7 @@ import { fieldsOf } from "../data/record.ts";
 import type { Entities, EntityRecord } from "../entities.ts";
 import { assert } from "../error.ts";
 import { type Step, volatilePart } from "./step.ts";
+import { workOfEntity } from "./work.ts";
 
 /** A timer or an alarm of an entity that has a key of its own. Those without are found by their names. */
 type Keyed = readonly [kind: "timer" | "alarm", name: string, key: string];
@@ -93,13 +94,10 @@ export function dropVolatile(step: Step, key: string): Keyed[] {
  * @returns Its timers and alarms that may be set, and whether it was stored.
  */
 export function forgetEntity(step: Step, key: string): { keyed: Keyed[]; isStored: boolean } {
-  const { definition: { timers = [], "~entity": parts }, attrs, data } = step.instance;
+  const { definition: { "~entity": parts }, attrs, data } = step.instance;
   const keyed = dropVolatile(step, key);
-  for (const name of timers) {
-    const start = `alarm ${name} `;
-    for (const id of data?.ledger.workIds(`${start}[${JSON.stringify(key)}`) ?? []) {
-      keyed.push(["alarm", name, id.slice(start.length)]);
-    }
+  for (const [, work] of data === undefined ? [] : workOfEntity(step, key)) {
+    if (work.kind === "alarm") keyed.push(["alarm", work.name, work.key ?? ""]);
   }
   const entity = step.scope?.entity;
   if (entity !== undefined) entity.durable = parts?.durable(attrs);
@@ -131,13 +129,22 @@ export function releaseVolatile(
 }
 
 function objectsIn(root: unknown): Set<unknown> {
-  const objects = new Set<unknown>();
-  const add = (value: unknown) => typeof value === "object" && value !== null && objects.add(value);
+  return new Set(valuesIn(root).values().filter((value) => typeof value === "object"));
+}
+
+/** The objects and the strings in a state, at any depth. */
+export function valuesIn(root: unknown): Set<unknown> {
+  const values = new Set<unknown>();
+  const add = (value: unknown) =>
+    (typeof value === "string" || (typeof value === "object" && value !== null)) &&
+    values.add(value);
   add(root);
-  for (const object of objects) {
-    if (object instanceof Map) object.forEach((value, key) => (add(key), add(value)));
-    else if (object instanceof Set) object.forEach(add);
-    else if (!ArrayBuffer.isView(object)) Object.values(object as object).forEach(add);
+  for (const value of values) {
+    if (value instanceof Map) value.forEach((each, key) => (add(key), add(each)));
+    else if (value instanceof Set) value.forEach(add);
+    else if (typeof value === "object" && !ArrayBuffer.isView(value)) {
+      Object.entries(value as object).flat().forEach(add);
+    }
   }
-  return objects;
+  return values;
 }

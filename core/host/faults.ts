@@ -10,6 +10,7 @@ import { AgentFailure } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 import { failureTo } from "./requests.ts";
 import { postponement } from "./work.ts";
+import { messageOf } from "../error.ts";
 
 /** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. What it throws for others does not count. */
 export const faultsMax = 5;
@@ -46,7 +47,7 @@ export function takeFault(
     roleOf(instance.entry.type) !== undefined;
   const delay = scope?.work === undefined
     ? ownFailure(context, error)
-    : postponement(...scope.work, context.wallNow, error);
+    : postponement(context, scope.work, `its handler threw: ${messageOf(error)}`, scope.result);
   const isOfSender = isOfClient || (delay ?? scope?.caller?.number) !== undefined ||
     (from !== agent && !isPart);
   if (!isOfSender) {
@@ -55,6 +56,10 @@ export function takeFault(
     }
   } else if (delay !== undefined) {
     context.appendToLedger(delay);
+    // Another attempt may still run.
+    if (scope?.work?.[1].kind === "activity") {
+      context.commandActivity({ type: "cancel", id: scope.work[0] });
+    }
     effects.settle(instance);
   } else if (isOfClient || (asked ?? scope?.caller?.number) !== undefined) {
     const { caller = { id: asked, slot: undefined }, answer } = scope ?? {};

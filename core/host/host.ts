@@ -6,7 +6,7 @@ import { type Capture, finish, type Slicing } from "../data/capture.ts";
 import { AgentInstance } from "./instance.ts";
 import { RecordingContext, refusePromise } from "./context.ts";
 import type { AgentDefinition } from "../define.ts";
-import { Effects, type HostCounters } from "./effects.ts";
+import { Effects, type HostCounters, settingsOf } from "./effects.ts";
 import { takeFault } from "./faults.ts";
 import type { ActivityEvent } from "../activity.ts";
 import { onAttemptEnd } from "./activities.ts";
@@ -90,10 +90,9 @@ export class Host {
     this.box = options.box;
     this.#router = new Router(options.grid, options.box);
     this.#effects = new Effects({
-      box: options.box,
+      ...settingsOf(options),
       router: this.#router,
       timers: this.#timers,
-      audiences: options.audiences ?? new Map(),
       counters: this.counters,
       definitionOf: (agent) => {
         const entry = this.#options.grid.agents.get(agent);
@@ -103,18 +102,6 @@ export class Host {
       },
       declaredBy: (agent) => this.#options.definitions.get(typeOf(agent, this.#options.grid) ?? ""),
       instanceOf: (agent) => this.instanceOf(agent),
-      seed: options.seed,
-      loss: options.loss ?? 0,
-      takesTyped: options.takesTyped ?? (() => true),
-      isGuest: options.isGuest ?? (() => false),
-      leavesBox: options.leavesBox,
-      checks: options.checks ?? false,
-      reuseBatch: options.reuseBatch ?? false,
-      handlerLengthMax: options.handlerLengthMax,
-      isOldFormat: options.isOldFormat,
-      recordsAttrs: options.recordsAttrs ?? true,
-      shard: options.shard,
-      wallNow: options.wallNow,
       deliver: (envelope) => this.#enqueue({ kind: "mail", envelope, sender: this.#actor }),
       next: () => this.#queue.first,
     });
@@ -277,6 +264,7 @@ export class Host {
       this.#timers.clearAll(agent);
       this.#contexts.delete(agent);
       this.#effects.audiences.delete(agent);
+      this.#effects.attempts.delete(agent);
     }
     this.#last = this.#stored = undefined;
     const contexts = begun.map((instance) => this.#add(instance));
@@ -445,7 +433,10 @@ export class Host {
         return this.#deliver(item.envelope, item.sender);
       case "device": {
         const context = this.#running(item.agent);
-        if (context === undefined) return;
+        if (context === undefined) {
+          if (item.event.device !== "activity" || this.hasEnded(item.agent)) return;
+          return void this.instanceOf(item.agent)?.endedAttempts.push(item.event.event);
+        }
         const { definition } = context.instance;
         const handler = item.event.device === "activity"
           ? (definition["~activity"] ?? takeAttemptEnd) as Handler
@@ -474,6 +465,9 @@ export class Host {
       return definition.start?.(state, context, startReason);
     };
     this.#run(context, instance.entry.id, start, context, undefined);
+    for (const event of instance.endedAttempts.splice(0)) {
+      this.#take({ kind: "device", agent: context.self, event: { device: "activity", event } });
+    }
   }
 
   #fire(agent: AgentId, name: string, key: string | undefined): void {
@@ -498,18 +492,19 @@ export class Host {
     if (context === undefined) {
       return this.#refusals.undeliverable(envelope, this.#contexts.has(to));
     }
-    const intake = context.instance.intake(message.type);
+    const intake = context.instance.intakes.of(message.type);
     if (intake === undefined) return this.#refusals.wrongType(context.instance, envelope);
-    if (!intake.quick(message) && this.#refusals.refuses(context.instance, intake, envelope)) {
-      return;
-    }
+    const handler = intake.quick(message)
+      ? intake.handler
+      : this.#refusals.handlerOf(context.instance, intake, envelope);
+    if (handler === undefined) return;
     this.counters.delivered++;
     if (sender !== undefined) {
       context.instance.writes = Math.max(context.instance.writes, sender.writes);
     }
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#effects.trace = trace;
-    this.#run(context, from, intake.handler, message, context);
+    this.#run(context, from, handler, message, context);
     this.#effects.trace = undefined;
   }
 

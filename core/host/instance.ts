@@ -6,16 +6,12 @@ import { copyData, copyJson, type Data, encodeData, type Json } from "../data/da
 import type { AgentDefinition } from "../define.ts";
 import type { DurableImage } from "../envelope.ts";
 import { fieldsOf } from "../data/record.ts";
-import { validateEntityKey } from "../entities.ts";
 import { assert, messageOf } from "../error.ts";
-import { eventProtocol, subscribeType } from "../events.ts";
-import { failureSchema, failureType } from "../failure.ts";
 import { type AgentEntry, diskNameOf } from "../grid.ts";
 import type { AgentId } from "../id.ts";
-import { type QuickCheck, QuickChecks } from "../quick_check.ts";
+import { QuickChecks } from "../quick_check.ts";
 import type { Random } from "../random.ts";
 import { afterArrival } from "./arrival.ts";
-import { takeSubscription } from "./audience.ts";
 import {
   applyToLedger,
   type Ledger,
@@ -27,8 +23,7 @@ import {
   storedOf,
 } from "./ledger.ts";
 import { deepFreeze, RecordedAttrs } from "./recorded_attrs.ts";
-import { guarded } from "./requests.ts";
-import { requestField, requestTagOf, withoutTags } from "../tags.ts";
+import { withoutTags } from "../tags.ts";
 import { replay } from "./replay.ts";
 import { Agenda } from "./agenda.ts";
 import { discardRecord } from "./discard.ts";
@@ -59,16 +54,11 @@ import { type AgentData, Overlay } from "./store/overlay.ts";
 import { ReplicaStore } from "./store/replica_store.ts";
 import { wholeOf, WholeView } from "./store/view.ts";
 import { findNaN, readRecord } from "./stored_state.ts";
-import {
-  anything,
-  describeIssues,
-  describeMismatch,
-  type Schema,
-  toJsonSchema,
-  validate,
-} from "../schema.ts";
+import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schema.ts";
 import { Tap } from "./tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
+import { Intakes } from "./intake.ts";
+import type { ActivityEvent } from "../activity.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -80,15 +70,6 @@ export type InstanceStatus = "idle" | "running" | "faulted" | "stopped" | "faile
 export class AgentFailure extends Error {
   override readonly name = "AgentFailure";
 }
-
-/** How an agent takes messages of one type. */
-export interface Intake {
-  readonly handler: (state: object, message: unknown, ctx: unknown) => unknown;
-  readonly schema: Schema<unknown>;
-  readonly quick: QuickCheck;
-}
-
-const isAnything = () => true;
 
 /** How many entities new code must be able to read before it replaces that of a running agent. */
 const triedMax = 1000;
@@ -156,10 +137,9 @@ export class AgentInstance {
   readonly #ownIds = new Map<string, boolean>();
   #storable: StorableCheck | undefined;
   readonly #quick: QuickChecks;
-  /** Cached by type of message. */
-  readonly #intakes = new Map<string, Intake>();
-  #lastType: string | undefined;
-  #lastIntake: Intake | undefined;
+  intakes: Intakes;
+  /** How its attempts have ended while it was being rebuilt. */
+  readonly endedAttempts: ActivityEvent[] = [];
 
   /** @throws {TypeError} if the grid's attrs do not satisfy the definition. */
   constructor(entry: AgentEntry, definition: AgentDefinition, random: Random, storage?: Storage) {
@@ -170,6 +150,7 @@ export class AgentInstance {
     this.attrs = attrsOf(entry, definition);
     this.random = random;
     this.#quick = definition["~quick"] ?? new QuickChecks();
+    this.intakes = new Intakes(definition, this.#quick);
   }
 
   /** See ledger.ts. Its state has it too, for tools that copy or compare states. */
@@ -311,63 +292,6 @@ export class AgentInstance {
     replayInto(this.ownData, record, options);
   }
 
-  /** How messages of `type` are taken; undefined for a type that the agent does not take. */
-  intake(type: string): Intake | undefined {
-    if (type !== this.#lastType) {
-      this.#lastIntake = this.#findIntake(type);
-      this.#lastType = type;
-    }
-    return this.#lastIntake;
-  }
-
-  #findIntake(type: string): Intake | undefined {
-    const known = this.#intakes.get(type);
-    if (known !== undefined) return known;
-    const [handler, schema] = this.#takerOf(type);
-    if (handler === undefined || schema === undefined) {
-      const relay = this.definition["~relay"];
-      return relay && { handler: relay, schema: anything, quick: isAnything };
-    }
-    const fits = this.#quick.of(schema);
-    const keyedBy = this.#keyedBy(type);
-    const intake: Intake = {
-      handler: guarded(this.definition, type, handler),
-      schema,
-      quick: keyedBy === undefined
-        ? fits
-        : (message) => fits(message) && validateEntityKey(message, keyedBy) === undefined,
-    };
-    this.#intakes.set(type, intake);
-    return intake;
-  }
-
-  /** The handler and the schema of a type of message. No protocol has failures and subscriptions. */
-  #takerOf(type: string): [Intake["handler"] | undefined, Schema<unknown> | undefined] {
-    const { on, protocol, "~failed": failed, "~subscribe": subscribe } = this.definition;
-    if (type === failureType && failed !== undefined) return [failed, failureSchema];
-    if (type === subscribeType) return [subscribe ?? takeSubscription, eventProtocol[type]];
-    return [Object.hasOwn(on, type) ? on[type] : undefined, protocol[type]];
-  }
-
-  /** The field that a message of this type must have. An answer or a failure goes to the entity that has asked. */
-  #keyedBy(type: string): string | undefined {
-    const { keyedBy, asks } = this.definition;
-    if (keyedBy === undefined || type === failureType || type === subscribeType) return undefined;
-    return Object.values(asks ?? {}).includes(type) ? undefined : keyedBy;
-  }
-
-  /** The full check of a message that the quick one has not accepted: what is wrong with it, or undefined. */
-  validateMessage({ schema }: Intake, message: AnyMessage): string | undefined {
-    if (message[requestField] !== undefined && requestTagOf(message) === undefined) {
-      return `${requestField} is not the identity of a request`;
-    }
-    const body = withoutTags(message);
-    const keyedBy = this.#keyedBy(message.type);
-    const isFit = body !== message && this.#quick.of(schema)(body);
-    return (isFit ? undefined : describeMismatch(schema, body)) ??
-      (keyedBy === undefined ? undefined : validateEntityKey(body, keyedBy));
-  }
-
   /**
    * Whether a number `id` in a question of this type is data, such as a key, and not the number of the question. It is if
    * the agent itself declares the type as a request or a query, or if the schema of the answer has no `id`.
@@ -489,8 +413,7 @@ export class AgentInstance {
     this.definition = definition;
     this.attrs = attrs;
     this.recordedAttrs.isCurrent = false;
-    this.#intakes.clear();
-    this.#lastType = undefined;
+    this.intakes = new Intakes(definition, this.#quick);
   }
 
   /** Changes the durable state by one record. See `EntityCache.apply` for `initial`. */

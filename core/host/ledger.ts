@@ -55,8 +55,6 @@ export type Intent =
     readonly addedId?: true;
     /** Null if it is asked only once at each start. */
     readonly retryMs: number | null;
-    /** The time of day at which it times out. */
-    readonly endsAt?: number;
     /** The session in which it began, if that is not the one of its present shard. */
     readonly session?: string;
   };
@@ -64,17 +62,45 @@ export type Intent =
 /** An alarm, an activity or a durable question that has begun and not ended. */
 export type Work<I extends Intent = Intent> = I & {
   readonly origin: Origin;
+} & Progress;
+
+export type Activity = Work<Extract<Intent, { kind: "activity" }>>;
+
+export type DurableQuestion = Work<Extract<Intent, { kind: "question" }>>;
+
+/** How an activity has ended, before any schema has read it. */
+export type KeptResult = { readonly ok: true; readonly value?: Json } | {
+  readonly ok: false;
+  readonly error: string;
+};
+
+/** What can change of some work while it is pending. */
+export type Progress = {
   /** The time of day at which it began. */
-  readonly since: number;
+  since: number;
   /** The time of day before which nothing is done for it. */
   at: number;
+  /** The time of day at which a question times out. */
+  endsAt?: number;
   /** How many attempts of an activity have failed, or how often the receiver of a question has. */
   failures?: number;
-  /** How often the handler that completes it has thrown. */
+  /** How often the handler that completes it has thrown, or the code was unfit for it. */
   throws?: number;
-  /** The latest error of either kind. */
+  /** The latest error of any kind. */
   error?: string;
+  /** Set once only its handler is left to run. */
+  result?: KeptResult;
+  /** How many attempts in a row have started and not ended, and after how many it has last waited: see crash_loop.ts. */
+  starts?: number;
+  waitedAfter?: number;
+  /** Set while it waits for an operator. */
+  isHeld?: true;
+  /** Set if its entity was deleted while it served a request. */
+  isOrphan?: true;
 };
+
+/** New values for some of these fields; null removes one. */
+export type Amendment = { readonly [K in keyof Progress]?: Progress[K] | null };
 
 /** See the top of this file. */
 export interface Ledger {
@@ -93,6 +119,8 @@ export type LedgerRecord =
   | readonly [kind: "begun", id: string, work: Work, number?: number]
   /** Some work has failed this time, and is tried again at `at`. */
   | readonly [kind: "delayed", id: string, why: "failures" | "throws", at: number, error: string]
+  /** Earlier releases cannot read this one: see `HostOptions.isOldFormat`. */
+  | readonly [kind: "amended", id: string, fields: Amendment]
   | readonly [kind: "ended", id: string];
 
 /** The field that has the ledger: in a stored state, in a running one, and as the only field of its records. */
@@ -168,9 +196,10 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
       ledger.work.set(record[1], record[2]);
       ledger.last = Math.max(ledger.last, record[3] ?? 0);
       return;
-    case "delayed": {
+    case "delayed":
+    case "amended": {
       const work = ledger.work.get(record[1]);
-      if (work !== undefined) Object.assign(work, delayed(work, record));
+      if (work !== undefined) ledger.work.set(record[1], changedWork(work, record));
       return;
     }
     case "ended":
@@ -180,10 +209,20 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
   }
 }
 
-/** The fields of some work that change when it has failed. */
-export function delayed(
+/** Some work after a record that changes it. */
+export function changedWork(
   work: Work,
-  [, , why, at, error]: Extract<LedgerRecord, { readonly 0: "delayed" }>,
-): Pick<Work, "at" | "error" | "failures" | "throws"> {
-  return { [why]: (work[why] ?? 0) + 1, at, error };
+  record: Extract<LedgerRecord, { readonly 0: "delayed" | "amended" }>,
+): Work {
+  if (record[0] === "delayed") {
+    const [, , why, at, error] = record;
+    return { ...work, [why]: (work[why] ?? 0) + 1, at, error };
+  }
+  const changed: Record<string, unknown> = { ...work, ...record[2] };
+  for (const [field, value] of Object.entries(record[2])) if (value === null) delete changed[field];
+  return changed as Work;
 }
+
+/** Whether some work waits for another reason than the failure of an attempt. */
+export const isPostponed = ({ throws, waitedAfter, result }: Work): boolean =>
+  (throws ?? waitedAfter ?? result) !== undefined;

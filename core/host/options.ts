@@ -7,6 +7,7 @@ import type { AgentId, BoxId } from "../id.ts";
 import type { Random } from "../random.ts";
 import type { Audience, Published } from "./audience.ts";
 import type { Storage } from "./store/storage.ts";
+import type { Attempts } from "./step.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -67,6 +68,18 @@ export interface HostOptions {
    * @internal
    */
   readonly audiences?: Map<AgentId, Audience>;
+  /**
+   * The attempts of its agents that the driver still runs for an earlier host; default: none.
+   *
+   * @internal
+   */
+  readonly attempts?: Map<AgentId, Attempts>;
+  /**
+   * Whether a client runs in this process, so that no link limits its mail; default: none does.
+   *
+   * @internal
+   */
+  readonly isInProcess?: (agent: AgentId) => boolean;
   /**
    * Is told of each event when its handler has returned, which is before the commit.
    *

@@ -1,15 +1,30 @@
 // Where a host meets the pending work of an agent: at its start, in its timers, and in its status.
 
 import type { Json } from "../data/data.ts";
-import { attemptTimer, onAttemptTimeout, queueAttempt } from "./activities.ts";
+import {
+  attemptTimer,
+  deliverResult,
+  onAttemptTimeout,
+  queueAttempt,
+  resumeAttempts,
+} from "./activities.ts";
 import { Agenda, firstIn, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm, resumeAlarm } from "./alarms.ts";
-import { repeatQuestion, resumeQuestion } from "./durable_questions.ts";
+import { repeatQuestion, resumeQuestion, sendProbe } from "./durable_questions.ts";
 import { type Work, workIn } from "./ledger.ts";
 import type { Step } from "./step.ts";
 import type { AgentData } from "./store/overlay.ts";
 import { alarmQueues, parseQueue } from "./store/queues.ts";
-import { dueTimer, findWork, releaseDue, scheduleWork, workTimer } from "./work.ts";
+import {
+  dueTimer,
+  findWork,
+  isDue,
+  releaseDue,
+  scheduleWork,
+  waitForWork,
+  workTimer,
+} from "./work.ts";
+import { probeTimer, repeatSome, repeatTimer } from "./receipts.ts";
 
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
@@ -17,7 +32,9 @@ const listedMax = 10;
 /** Takes up the work in the ledger of an agent that starts. An agenda takes up that of a store. */
 export function resumeWork(step: Step): void {
   const { definition, ledger } = step.instance;
-  if (ledger === undefined || definition["~isIdle"]) return;
+  if (definition["~isIdle"]) return;
+  if (definition.activities !== undefined) resumeAttempts(step);
+  if (ledger === undefined) return;
   // Rows may have come in another order than that of their numbers.
   const questions = [...workIn(ledger)].filter((work) => work.kind === "question");
   for (const work of questions.sort((a, b) => a.number - b.number)) resumeQuestion(step, work);
@@ -25,7 +42,7 @@ export function resumeWork(step: Step): void {
   for (const id of ledger.work.keys()) {
     const work = findWork(step, id);
     if (work?.kind === "alarm") resumeAlarm(step, id, work);
-    else if (work !== undefined) scheduleWork(step, id, work.at);
+    else if (work !== undefined) scheduleWork(step, id);
   }
 }
 
@@ -38,6 +55,8 @@ export const workTimers: ReadonlyMap<
   [roundTimer, (_state: object, step: unknown) => agendaOf(step)?.continueRound(step as Step)],
   [sweepTimer, (_state: object, step: unknown) => agendaOf(step)?.sweepOn(step as Step)],
   [workTimer, (_state: object, step: unknown, id = "") => continueWork(step as Step, id)],
+  [probeTimer, (_state: object, step: unknown, feed = "") => sendProbe(step as Step, feed)],
+  [repeatTimer, (_state: object, step: unknown) => repeatSome(step as Step)],
   [attemptTimer, (_state: object, step: unknown, id = "") => onAttemptTimeout(step as Step, id)],
 ]);
 
@@ -54,17 +73,15 @@ function onDue(step: Step): void {
 
 function continueWork(step: Step, id: string): unknown {
   const work = findWork(step, id);
-  if (work === undefined) return;
-  // It was moved since its timer was set, or the clock was set back.
-  if (work.at > step.wallNow) {
-    const { agenda } = step.instance;
-    return agenda === undefined ? scheduleWork(step, id, work.at) : agenda.wait(step, id, work);
-  }
+  if (work === undefined || work.isHeld) return;
+  if (!isDue(step, work)) return waitForWork(step, id, work);
   switch (work.kind) {
     case "alarm":
       return fireAlarm(step, id, work);
     case "activity":
-      return queueAttempt(step, id, work);
+      return work.result
+        ? deliverResult(step, id, work, work.result)
+        : queueAttempt(step, id, work);
     case "question":
       return repeatQuestion(step, work);
   }

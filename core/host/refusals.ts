@@ -6,8 +6,10 @@ import { failureType } from "../failure.ts";
 import type { AgentId } from "../id.ts";
 import { optionsOf, receiptType, requestTagOf } from "../tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
-import type { AgentInstance, Intake } from "./instance.ts";
-import { failureTo } from "./requests.ts";
+import type { AgentInstance } from "./instance.ts";
+import { answerRepetition, failureTo, type Handler } from "./requests.ts";
+import type { Intake } from "./intake.ts";
+import type { Step } from "./step.ts";
 
 /** How many dropped messages share a note. */
 const overflowsPerNote = 1000;
@@ -21,18 +23,30 @@ export class Refusals {
     this.#counters = counters;
   }
 
-  /** The full check, for a message that the quick check did not accept. Returns whether it is refused. */
-  refuses(instance: AgentInstance, intake: Intake, { from, to, message }: Envelope): boolean {
-    const why = instance.validateMessage(intake, message);
-    if (why === undefined) return false;
+  /** The handler for a message that the quick check did not accept; undefined if it is refused. */
+  handlerOf(instance: AgentInstance, intake: Intake, envelope: Envelope): Handler | undefined {
+    const read = intake.read(envelope.message);
+    if (typeof read !== "string") return read;
+    const { type } = envelope.message;
+    if (!Object.hasOwn(instance.definition.requests ?? {}, type)) {
+      return void this.#invalid(instance, envelope, read);
+    }
+    // An earlier schema may have accepted its first copy.
+    return (_state, _message, step) => {
+      if (answerRepetition(step as Step, envelope.message)) return;
+      this.#counters.delivered--;
+      this.#invalid(instance, envelope, read);
+    };
+  }
+
+  #invalid(instance: AgentInstance, { from, to, message }: Envelope, why: string): void {
     this.#refuse(to, "mail.invalid", { from, type: message.type, why });
     const tag = requestTagOf(message);
-    if (tag === undefined) return true;
+    if (tag === undefined) return;
     const failure = failureTo({ number: tag[0], shard: optionsOf(tag)?.shard }, why, {
       code: "invalid",
     });
     this.#effects.mail(instance.entry.id, from, failure, undefined);
-    return true;
   }
 
   wrongType(instance: AgentInstance, { from, message: { type } }: Envelope): void {

@@ -15,7 +15,7 @@ import { readJson } from "../data/json.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { AgentDefinition } from "../definition.ts";
 import { entityKeyOf } from "../entities.ts";
-import { failureOf } from "../failure.ts";
+import { failureOf, failureType } from "../failure.ts";
 import {
   optionsOf,
   receiptType,
@@ -28,11 +28,12 @@ import { type AnswerTable, findSession, type KeptAnswer, type Slot } from "./ans
 import type { Caller } from "./ledger.ts";
 import { type Scope, type Step, volatilePart } from "./step.ts";
 import { findKeyed, recordRequest, refusalOf, requestLimits } from "./retention.ts";
+import { noteLateAnswer, sendDurableReceipt } from "./receipts.ts";
 
 /** How many further callers may wait for the answer under one idempotency key. The others get it when they ask again. */
 const waitersMax = 16;
 
-type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
+export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
 
 /** The handler of a type of message, which is guarded if the definition declares it as a request or a query. */
 export function guarded(definition: AgentDefinition, type: string, handler: Handler): Handler {
@@ -126,17 +127,28 @@ function findAnswer(step: Step, slot: Slot): KeptAnswer | undefined {
   return found?.[0] === slot[2] ? found[1] : undefined;
 }
 
+/** Answers a request that has taken effect before, whatever its schema says now. Returns whether it is one. */
+export function answerRepetition(step: Step, received: AnyMessage): boolean {
+  const tag = requestTagOf(received);
+  const caller = callerOf(step, "", withoutTags(received), tag, false);
+  return caller.slot !== undefined && answerAgain(step, caller, caller.slot, tag);
+}
+
+function answerAgain(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
+  const kept = findAnswer(step, slot);
+  if (kept === undefined) return false;
+  step.note("request.repeated");
+  if (kept !== null) sendAnswer(step, caller, kept, true);
+  else if (slot[0] === "peers") sendDurableReceipt(step, caller);
+  else sendReceipt(step, caller);
+  if (kept === null && (slot[0] === "keys" || mayHaveMoved(tag))) addWaiter(step, slot, caller);
+  return true;
+}
+
 /** Whether the handler must run. Otherwise the caller gets the earlier answer, or a refusal, or has to wait. */
 function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
   const table = step.instance.ledger?.answers;
-  const kept = findAnswer(step, slot);
-  if (kept !== undefined) {
-    step.note("request.repeated");
-    if (kept !== null) sendAnswer(step, caller, kept);
-    else sendReceipt(step, caller);
-    if (kept === null && (slot[0] === "keys" || mayHaveMoved(tag))) addWaiter(step, slot, caller);
-    return false;
-  }
+  if (answerAgain(step, caller, slot, tag)) return false;
   if (table !== undefined && isAhead(table, slot) && !(mayHaveMoved(tag) && tag?.[2] === 0)) {
     step.note("request.held_back", { from: caller.agent });
     return false;
@@ -174,20 +186,41 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
   if (message.type !== caller.answer) {
     throw new TypeError(`Cannot answer by ${message.type}, expected ${caller.answer}`);
   }
+  endRequest(step, caller, message);
+}
+
+/** Whether a request has taken effect, and has no answer. */
+export function isWaiting(step: Step, { slot }: Caller): boolean {
+  return slot !== undefined &&
+    (isInHand(step, slot) ? step.scope?.answer : findAnswer(step, slot)) === null;
+}
+
+/** Gives such a request a failure for its answer. */
+export function failCaller(step: Step, caller: Caller, code: string, why: string): void {
+  endRequest(step, caller, { ...failureOf(undefined, why), code });
+}
+
+/** Whether the handler is the first one of this request. */
+function isInHand({ scope }: Step, slot: Slot): boolean {
+  return scope?.answer !== undefined && isSameSlot(scope.caller?.slot, slot);
+}
+
+function endRequest(step: Step, caller: Caller, message: AnyMessage): void {
   const { slot } = caller;
   const { scope } = step;
   if (slot === undefined) {
     if (scope?.caller === caller) scope.isAnswered = true;
     return sendAnswer(step, caller, message);
   }
-  const isInHand = scope?.answer !== undefined && isSameSlot(scope.caller?.slot, slot);
-  const kept = isInHand ? scope.answer : findAnswer(step, slot);
+  const isFirst = scope !== undefined && isInHand(step, slot);
+  const kept = isFirst ? scope.answer : findAnswer(step, slot);
   if (kept) return step.note("request.answered_before");
   const answer = copyJson(message);
-  if (isInHand) scope.answer = answer;
+  if (isFirst) scope.answer = answer;
   else if (kept === null) step.appendToLedger(["answered", ...slot, answer]);
   sendAnswer(step, caller, answer);
-  if (isInHand || slot[0] === "sessions") return;
+  if (isFirst || slot[0] === "sessions") return;
+  if (slot[0] === "peers") noteLateAnswer(step, caller);
   const waiters = slot[0] === "keys" ? waitersOf(step) : knownWaitersOf(step);
   for (const waiter of waiters?.get(waitedAs(slot)) ?? []) {
     if (slot[0] === "keys" || waiter.shard !== caller.shard) sendAnswer(step, waiter, answer);
@@ -195,16 +228,38 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
   waiters?.delete(waitedAs(slot));
 }
 
-function isSameSlot(a: Slot | undefined, b: Slot): boolean {
-  return a === b || (a !== undefined && a[0] === b[0] && a[1] === b[1] && a[2] === b[2]);
+export function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
+  return a === b || (a?.[0] === b?.[0] && a?.[1] === b?.[1] && a?.[2] === b?.[2]);
 }
 
-function sendAnswer(step: Step, { agent, number, shard, id }: Caller, answer: AnyMessage): void {
+/** Tells a caller if no link can carry its answer. Returns whether that is so. */
+export function refuseLargeAnswer(
+  step: Step,
+  caller: Omit<Caller, "answer">,
+  answer: AnyMessage,
+): boolean {
+  const problem = step.validateLength(caller.agent, answer);
+  if (problem === undefined) return false;
+  const why = `the answer is ${problem}. Answer in pages`;
+  step.note("answer.too_large", { type: answer.type, why });
+  step.sendUnchecked(caller.agent, failureTo(caller, why, { code: "tooLarge" }));
+  return true;
+}
+
+/** @param isOld Whether the answer was stored, perhaps under another schema. */
+function sendAnswer(step: Step, caller: Caller, answer: AnyMessage, isOld = false): void {
+  const { agent, number, shard, id } = caller;
+  if (answer.type === failureType) {
+    return step.sendUnchecked(agent, failureTo(caller, answer.why, { code: String(answer.code) }));
+  }
+  if (refuseLargeAnswer(step, caller, answer)) return;
   // With a tag, an `id` belongs to the protocol, and is filled in only where the answer lacks it.
   const wantsId = id !== undefined &&
     (number === undefined || (answer.id === undefined && step.instance.isNumbered(answer)));
   const own = wantsId ? { ...answer, id } : answer;
-  step.sendChecked(agent, number === undefined ? own : withAnswerTag(own, number, shard));
+  const tagged = number === undefined ? own : withAnswerTag(own, number, shard);
+  if (isOld) step.sendUnchecked(agent, tagged);
+  else step.sendChecked(agent, tagged);
 }
 
 function sendReceipt(step: Step, { agent, number }: Caller): void {
@@ -254,9 +309,20 @@ export function formatCaller(caller: Caller): string {
 
 /** @throws {TypeError} unless {@linkcode formatCaller} has made the text. */
 export function parseCaller(text: string): Caller {
-  const caller = typeof text === "string" && text.startsWith('{"agent":')
-    ? readJson(text)
-    : undefined;
-  if (typeof fieldsOf(caller).answer === "string") return caller as Caller;
+  const caller = readCaller(text);
+  if (caller !== undefined) return caller;
   throw new TypeError(`Cannot answer ${JSON.stringify(text)}, expected a value of ctx.request`);
+}
+
+/** Undefined for a value that {@linkcode formatCaller} cannot have made. */
+export function readCaller(text: unknown): Caller | undefined {
+  if (typeof text !== "string" || !text.startsWith('{"agent":"')) return undefined;
+  try {
+    const caller = readJson(text);
+    const { answer, slot } = fieldsOf(caller);
+    const isSlot = slot === undefined || (Array.isArray(slot) && typeof slot[1] === "string");
+    return typeof answer === "string" && isSlot ? caller as Caller : undefined;
+  } catch {
+    return undefined;
+  }
 }

@@ -5,7 +5,7 @@ import type { ActivityOutput } from "../activity.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../definition.ts";
 import type { AgentId } from "../id.ts";
-import type { Caller, Ledger, LedgerRecord, Origin, Work } from "./ledger.ts";
+import type { Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./ledger.ts";
 import type { AgentData } from "./store/overlay.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
@@ -21,7 +21,16 @@ export interface Scope {
   isAnswered?: true;
   /** The pending work that it completes. */
   work?: readonly [id: string, work: Work];
+  /** If that is an activity, its result before any schema has read it. */
+  result?: KeptResult;
+  /** Set once the entity is deleted: the requests that may have waited on it. */
+  orphans?: Caller[];
+  /** Set once the handler has read `ctx.request`, which it may pass on. */
+  isNamed?: true;
 }
+
+/** The attempts that a driver runs for an agent: the `run` of each by its id. They outlast a rebuild of the agent. */
+export type Attempts = Map<string, number>;
 
 /** What takes up the pending work in a store: see agenda.ts. */
 export interface WorkAgenda {
@@ -57,6 +66,7 @@ export interface Step {
   readonly hasWallClock: boolean;
   /** See `HostOptions.isOldFormat`. */
   readonly isOldFormat: boolean;
+  readonly attempts: Attempts;
   asked: number | undefined;
   scope: Scope | undefined;
   /** Lets the handler that runs serve another agent. */
@@ -66,6 +76,8 @@ export interface Step {
   note(event: string, detail?: Json): void;
   /** Appends a record to the ledger. The answer in it must be a copy that nothing else has. */
   appendToLedger(record: LedgerRecord): void;
+  /** Why a message is too large to reach an agent; undefined if it is not. */
+  validateLength(agent: AgentId, message: AnyMessage): string | undefined;
   /** Sends a message of the agent's protocol, which waits for all records so far even if its type is `early`. */
   sendChecked(agent: AgentId, message: AnyMessage): void;
   /** The same for a message that is in no protocol. */

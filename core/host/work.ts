@@ -3,10 +3,18 @@
 // each start of the agent takes it up again. So its outcome is handled once, whatever crashes.
 
 import { timerMsMax } from "../agent.ts";
-import { messageOf } from "../error.ts";
+import { assert } from "../error.ts";
 import { popHeap, pushHeap } from "../heap.ts";
-import type { Intent, LedgerRecord, Work } from "./ledger.ts";
+import {
+  type Intent,
+  isPostponed,
+  type KeptResult,
+  type LedgerRecord,
+  type Work,
+} from "./ledger.ts";
 import { originOf, type Step, volatilePart } from "./step.ts";
+import { optionOf } from "../activity.ts";
+import { workRulesOf } from "./work_rules.ts";
 
 /** The timer for the earliest work that waits for a time of day. */
 export const dueTimer = "ovid.due";
@@ -29,13 +37,62 @@ const throwMs = { first: 1000, most: 600_000 };
 /** How much of an error is kept. */
 export const errorLengthMax = 1000;
 
-type Due = readonly [at: number, id: string];
+/** When to look at some work, and the `at` that it had then. */
+type Due = readonly [dueAt: number, id: string, at: number];
 
 const isBefore = (a: Due, b: Due) => a[0] < b[0] || (a[0] === b[0] && a[1] < b[1]);
 
 /** A heap of the work that waits for a time of day. An entry counts only while its work has the same `at`. */
 function heapOf(step: Step): Due[] {
-  return volatilePart(step, "ovid.due", () => []);
+  const { wallNow } = step;
+  const due = volatilePart(step, "ovid.due", () => ({ heap: [] as Due[], seenAt: 0 }));
+  // The clock was set back.
+  if (wallNow < due.seenAt) refill(step, due.heap);
+  if (step.hasWallClock) due.seenAt = wallNow;
+  return due.heap;
+}
+
+/** Makes a heap anew, of the entries that count. */
+function refill(step: Step, heap: Due[]): void {
+  const ids = new Set(heap.splice(0).filter((each) => isLive(step, each)).map(([, id]) => id));
+  for (const id of ids) pushHeap(heap, entryOf(step, id), isBefore);
+  armDue(step, heap);
+}
+
+function entryOf(step: Step, id: string): Due {
+  const work = findWork(step, id);
+  assert(work !== undefined, "only pending work is scheduled");
+  return [isDue(step, work) ? Math.min(work.at, step.wallNow) : work.at, id, work.at];
+}
+
+/** Whether the wait of some work is over, or is longer than any that the present clock could have set. */
+export function isDue(step: Step, work: Work): boolean {
+  if (work.at <= step.wallNow) return true;
+  if (work.kind === "alarm" && work.error === undefined) return false;
+  return work.at >
+    latestEnd(step, work.kind === "activity" && !isPostponed(work) ? work.name : undefined);
+}
+
+/** The latest time of day for the next attempt of an activity of this name, or else for postponed work. */
+export function latestEnd({ instance: { definition }, wallNow }: Step, activity?: string): number {
+  const waitMsMax = activity === undefined
+    ? throwMs.most
+    : 1.5 * optionOf(definition, activity, "retryMsMax");
+  return workRulesOf(definition).latestEnd(wallNow, waitMsMax);
+}
+
+export const questionId = (number: number): string => `question ${number}`;
+
+/** The pending work of an entity, with its ids. */
+export function* workOfEntity(
+  step: Pick<Step, "instance">,
+  key: string,
+): Generator<readonly [string, Work], void> {
+  const { data, ledger } = step.instance;
+  for (const id of data?.ledger.workIdsOf(key) ?? ledger?.work.keys() ?? []) {
+    const work = findWork(step, id);
+    if (work?.origin.entity === key) yield [id, work];
+  }
 }
 
 export function findWork({ instance }: Pick<Step, "instance">, id: string): Work | undefined {
@@ -74,9 +131,11 @@ export function beginWork<I extends Intent>(
 }
 
 /** Ends some work, and lets the handler serve what its origin served. */
-export function completeWork(step: Step, id: string, work: Work): void {
+export function completeWork(step: Step, id: string, work: Work, result?: KeptResult): void {
   const { origin } = work;
   step.scope = { key: origin.entity, caller: origin.caller, work: [id, work] };
+  if (result !== undefined) step.scope.result = result;
+  if (work.isOrphan) step.scope.orphans = [];
   step.open(origin.from ?? step.self);
   step.asked = origin.asked;
   endWork(step, id);
@@ -93,13 +152,20 @@ export function endWork(step: Step, id: string): void {
  * keep its whole agent busy.
  */
 export function postponement(
-  id: string,
-  { throws = 0 }: Work,
-  now: number,
-  error: unknown,
+  step: Step,
+  [id, { throws = 0, result: kept }]: readonly [string, Work],
+  why: string,
+  result?: KeptResult,
 ): LedgerRecord {
-  const why = `its handler threw: ${messageOf(error)}`.slice(0, errorLengthMax);
-  return ["delayed", id, "throws", Math.floor(now + waitAfterThrowMs(throws)), why];
+  const [error, at] = [
+    why.slice(0, errorLengthMax),
+    Math.floor(step.wallNow + waitAfterThrowMs(throws)),
+  ];
+  const isKept = result !== undefined && result !== kept &&
+    workRulesOf(step.instance.definition).keepsResult(!step.isOldFormat);
+  return isKept
+    ? ["amended", id, { throws: throws + 1, at, error, result }]
+    : ["delayed", id, "throws", at, error];
 }
 
 /** How long work waits after a handler has thrown for it, if that has happened so often before. */
@@ -108,22 +174,25 @@ export function waitAfterThrowMs(before: number): number {
 }
 
 /** Lets the timer of some work go off at its time of day. An agenda finds that in the ledger. */
-export function scheduleWork(step: Step, id: string, at: number): void {
+export function scheduleWork(step: Step, id: string): void {
   if (step.instance.agenda !== undefined) return;
   const heap = heapOf(step);
-  const entry: Due = [at, id];
+  const entry = entryOf(step, id);
   pushHeap(heap, entry, isBefore);
   // An alarm that is moved with each message leaves an entry behind each time.
   if (heap.length > 64 && heap.length > 4 * (step.instance.ledger?.work.size ?? 0)) {
-    const live = new Map(
-      heap.splice(0).filter((each) => isLive(step, each)).map((each) => [each[1], each]),
-    );
-    for (const each of live.values()) pushHeap(heap, each, isBefore);
-  } else if (heap[0] !== entry) return;
-  armDue(step, heap);
+    refill(step, heap);
+  } else if (heap[0] === entry) armDue(step, heap);
 }
 
-function isLive(step: Step, [at, id]: Due): boolean {
+/** Some work was looked at before it is due: it was moved since its timer was set, or the clock was set back. */
+export function waitForWork(step: Step, id: string, work: Work): void {
+  const { agenda } = step.instance;
+  if (agenda === undefined) scheduleWork(step, id);
+  else agenda.wait(step, id, work);
+}
+
+function isLive(step: Step, [, id, at]: Due): boolean {
   return findWork(step, id)?.at === at;
 }
 

@@ -265,19 +265,6 @@ Deno.test("activities: no more run at once than concurrency allows, in order, ea
   assertEquals(agent.started().map(({ key }) => key), ["d"]);
 });
 
-Deno.test("activities: if the handler of the result throws, the activity runs again under its key", () => {
-  const { agent, logs, tell } = start();
-  tell("place", "a");
-  const [first] = agent.started();
-  throws = true;
-  assertEquals(agent.end({ ...first, type: "done", value: true }), []);
-  throws = false;
-  agent.advance(1000);
-  const [again] = agent.started();
-  agent.end({ ...again, type: "done", value: false });
-  assertEquals([again.id, logs()], [first.id, { a: ["paid 5 false"] }]);
-});
-
 const reserved = (asked: Record<string, unknown>) => ({
   type: "reserved",
   ok: true,

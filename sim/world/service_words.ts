@@ -87,6 +87,12 @@ export function describeRecord(text: string): string {
     }
     case "delayed":
       return `(${nameOfWork(record[1])} is put off: ${record[4]})`;
+    case "amended": {
+      const [, id, { error, ...fields }] = record;
+      return `(${nameOfWork(id)} ${
+        error ? `is put off: ${error}` : `now has ${JSON.stringify(fields)}`
+      })`;
+    }
     case "ended":
       return `(${nameOfWork(record[1])} is over)`;
   }

@@ -7,6 +7,11 @@ import { defineAgent } from "../../core/define.ts";
 
 const keyed = z.object({ key: z.string() });
 
+const quoted = keyed.extend({
+  price: z.coerce.number().transform((price) => 2 * price),
+  units: z.int().default(1),
+});
+
 const parts = {
   keyedBy: "key",
   protocol: {
@@ -24,6 +29,10 @@ const parts = {
     consult: keyed.extend({ other: z.string(), about: z.enum(["defer", "refuse"]) }),
     /** Runs the activity, and is answered with its result. */
     work: keyed,
+    /** Writes its message as the handler has got it. Version 2 takes no price above 10. */
+    quote: quoted,
+    /** A query whose answer has a line of this length. */
+    fill: keyed.extend({ length: z.int() }),
     read: keyed,
     /** A query that appends. */
     scribble: keyed,
@@ -42,8 +51,9 @@ const parts = {
     wake: "diary",
     consult: "diary",
     work: "diary",
+    quote: "diary",
   },
-  queries: { read: "diary", scribble: "diary", blurt: "diary" },
+  queries: { fill: "diary", read: "diary", scribble: "diary", blurt: "diary" },
   asks: { defer: "diary", refuse: "diary" },
   activities: {
     job: { input: z.object({}), output: z.string(), attempts: Infinity, retryMsMax: 100 },
@@ -77,6 +87,10 @@ export const clerkOf = (version: number) =>
     ...parts,
     type: "probe",
     version,
+    protocol: {
+      ...parts.protocol,
+      quote: quoted.refine(({ price }) => version === 1 || price <= 20),
+    },
     attrs: z.object({ colour: z.string().optional() }),
     durable: () => ({ ...parts.durable(), version }),
     upgrade: (durable) => ({ ...durable as ReturnType<typeof parts.durable>, version }),
@@ -117,6 +131,12 @@ export const clerkOf = (version: number) =>
         ctx.askTo(ctx.self, { type: about, key: other }, { durable: true, retryMs: 20 });
       },
       work: (_state, _, ctx) => ctx.append({ line: `began ${ctx.run("job", {})}` }),
+      quote(state, { type: _, key: __, ...fields }, ctx) {
+        ctx.append({ line: JSON.stringify(fields) });
+        answer(state, ctx);
+      },
+      fill: (_state, { length }, ctx) =>
+        ctx.answer({ type: "diary", of: ctx.key, lines: ["x".repeat(length)], version }),
       read: (state, _, ctx) => answer(state, ctx),
       scribble: (_state, _, ctx) => ctx.append({ line: "scribbled" }),
       blurt: (_state, _, ctx) => ctx.publish({ type: "noted", line: "blurted" }),

@@ -5,6 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { AnyMessage } from "../../core/agent.ts";
 import { shardOf } from "../../core/shard.ts";
 import type { Office } from "./offices.ts";
+import { messageBytesMax } from "../../core/data/lengths.ts";
 
 /** `key` is the row's own entity. */
 type Row = (office: Office, key: string) => AsyncGenerator<void, void>;
@@ -82,6 +83,49 @@ const rows: Record<string, Row> = {
     await office.ask({ type: "release", key });
     await office.ask({ type: "release", key });
     assertEquals(await linesIn(office.ask(request)), ["deferred", "released"]);
+  },
+
+  async *"a handler gets its schema's output once, and a repetition passes a stricter schema"(
+    office,
+    key,
+  ) {
+    const ask = () =>
+      office.ask(office.tagged({ type: "quote", key, price: "50", more: 1 }, { key: "quote" }));
+    const first = await ask();
+    assertEquals(first["lines"], ['{"price":100,"more":1,"units":1}']);
+    yield;
+    assertEquals(await ask(), first);
+    assertEquals((await office.ask({ type: "quote", key, price: "x" }))["code"], "invalid");
+  },
+
+  async *"an answer arrives up to its limit, and is an error beyond it"(office, key) {
+    const fill = (length: number) => office.ask({ type: "fill", key, length });
+    assertEquals((await fill(messageBytesMax - 100)).type, "diary");
+    yield;
+    assertEquals((await fill(messageBytesMax))["code"], "tooLarge");
+  },
+
+  async *"a request that waits on an entity fails when that is deleted"(office, key) {
+    const request = office.tagged({ type: "defer", key });
+    await begin(office, request);
+    yield;
+    await office.ask({ type: "drop", key });
+    assertEquals((await office.ask(request))["code"], "deleted");
+  },
+
+  async *"the result of an activity is kept while its handler throws"(office, key) {
+    office.served.add(key);
+    await office.ask(write(key, "jammed"));
+    await begin(office, office.tagged({ type: "work", key }));
+    await office.until(
+      "a throw is committed",
+      () => 2 * office.disksWith(`${key} is jammed`) > office.boxes,
+    );
+    // Any further attempt would fail.
+    office.served.delete(key);
+    yield;
+    await office.ask(write(key, "mended"));
+    await untilLine(office, key, "ended");
   },
 
   async *"a query costs no record, and may not append"(office, key) {

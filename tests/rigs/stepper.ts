@@ -9,6 +9,7 @@ import type { KeyedData } from "../../core/host/store/keyed_data.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
 import { agentId } from "../../core/id.ts";
 import { boxId, plainGrid } from "../../sim/world/plain_grid.ts";
+import { finish } from "../../core/data/capture.ts";
 
 const self = agentId("agent");
 
@@ -66,12 +67,12 @@ export class Stepper {
       isGuest: (id) => id !== self && id !== "peer",
       wallNow: () => this.wallNow,
     });
-    const batch = this.host.boot(this.#now, new Map([[self, this.image]]));
+    finish(this.host.rebuild(self, this.image));
     const [was, is] = [before, before && this.host.snapshot()?.get(self)].map((each) =>
       each?.durable.join("")
     );
     if (was !== undefined && was !== is) throw new Error(`It had ${was}, and has ${is}`);
-    this.#carryOut(batch);
+    this.#carryOut(this.host.boot(this.#now));
   }
 
   /** Replaces the journal by a snapshot. */

@@ -4,14 +4,19 @@
 //   alarm failed    those whose handlers have thrown, so that they delay no others
 //   new NAME        activities that have not failed, by the time at which they began
 //   failed NAME     the other activities, by the time of their next attempt
+//   activity postponed   those that wait for their handlers, for other code, or after crashes, by the time
+//   KIND held       alarms and activities that wait for an operator
 //   question TO     durable questions to an agent, by their numbers
 //
-// So no queue waits for another, and nothing reads further than the work that is due.
+// So no queue waits for another, and nothing reads further than the work that is due. Under `of ENTITY ID` each
+// is also found by its entity.
 
 import { rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
-import type { Work } from "../ledger.ts";
+import { isPostponed, type Work } from "../ledger.ts";
 
 export const alarmQueues = ["alarm set", "alarm failed"] as const;
+
+export const postponedQueue = "activity postponed";
 
 export const activityQueues = (name: string): readonly [fresh: string, failed: string] => [
   `new ${name}`,
@@ -22,6 +27,8 @@ export const questionQueue = (to: string): string => `question ${to}`;
 
 export function queueOf(work: Work): string {
   if (work.kind === "question") return questionQueue(work.to);
+  if (work.isHeld) return `${work.kind} held`;
+  if (work.kind === "activity" && isPostponed(work)) return postponedQueue;
   const queues = work.kind === "alarm" ? alarmQueues : activityQueues(work.name);
   return queues[work.error === undefined ? 0 : 1];
 }
@@ -37,7 +44,9 @@ export const prefixOf = (queue: string): string => rowKeyOf(`${queue} `);
 
 function orderOf(work: Work): number {
   if (work.kind === "question") return work.number;
-  const at = work.kind === "activity" && work.error === undefined ? work.since : work.at;
+  const at = work.kind === "activity" && work.error === undefined && !isPostponed(work)
+    ? work.since
+    : work.at;
   return Math.min(Math.max(0, Math.floor(at)), Number.MAX_SAFE_INTEGER);
 }
 
@@ -56,3 +65,7 @@ export function parseQueueKey(key: string): Queued {
   const to = key.indexOf(" ", from);
   return { key, order: Number(key.slice(from, to)), id: textOfRowKey(key.slice(to + 1)) };
 }
+
+/** What the keys of an entity's work begin with. They sort as those of the entities do. */
+export const entityPrefixOf = (list: "of", entity = ""): string =>
+  `${list} ${rowKeyOf(entity)}\x02`;

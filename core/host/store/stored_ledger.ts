@@ -7,13 +7,13 @@ import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../stor
 import { applyToAnswers, findSession, type KeyedAnswer } from "../answer_table.ts";
 import {
   applyToLedger,
-  delayed,
+  changedWork,
   type Ledger,
   type LedgerRecord,
   newLedger,
   type Work,
 } from "../ledger.ts";
-import { queueKeyOf, queueOf } from "./queues.ts";
+import { entityPrefixOf, queueKeyOf, queueOf } from "./queues.ts";
 import type { Rows } from "./rows.ts";
 import { StoredSessions } from "./stored_sessions.ts";
 
@@ -98,6 +98,13 @@ export class StoredLedger {
     return keys.map(textOfRowKey);
   }
 
+  /** The ids of the work of an entity. */
+  workIdsOf(key: string): IteratorObject<string, void> {
+    const prefix = entityPrefixOf("of", key);
+    const keys = this.queues.size === 0 ? [].values() : keysIn(this.#rows, "queue", prefix);
+    return keys.map((each) => textOfRowKey(each.slice(prefix.length)));
+  }
+
   /** The name of the idempotency key of a row, and whether it is recent; undefined if it is forgotten. */
   keyInRow(rowKey: string): { readonly name: string; readonly isRecent: boolean } | undefined {
     const space = rowKey.indexOf(" ");
@@ -161,7 +168,8 @@ export class StoredLedger {
         return this.#setWork(record[1], () => record[2]);
       }
       case "delayed":
-        return this.#setWork(record[1], (work) => work && { ...work, ...delayed(work, record) });
+      case "amended":
+        return this.#setWork(record[1], (work) => work && changedWork(work, record));
       case "ended":
         return this.#setWork(record[1], () => undefined);
       default:
@@ -224,6 +232,13 @@ export class StoredLedger {
     this.#set("work", rowKeyOf(id), after === undefined ? null : JSON.stringify(after));
     if (before !== undefined) this.#enqueue(id, before, -1);
     if (after !== undefined) this.#enqueue(id, after, 1);
+    if (before === undefined || after === undefined) {
+      this.#set(
+        "queue",
+        entityPrefixOf("of", last.origin.entity) + rowKeyOf(id),
+        after ? "" : null,
+      );
+    }
     this.touched?.push([id, last]);
   }
 

@@ -1,0 +1,33 @@
+// `ovid check --data` for pending work: whether the present code can end what an older version has begun.
+
+import { count } from "../../core/config/wording.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Work } from "../../core/host/ledger.ts";
+import { nameOf, validateWork } from "../../core/host/stored_work.ts";
+
+/** @throws {Error} that names each kind of work which it cannot end, with the first of that kind. */
+export function checkWork(
+  agent: string,
+  definition: AgentDefinition,
+  pending: Iterable<Work>,
+): void {
+  const kinds = new Map<string, { total: number; readonly first: string }>();
+  for (const work of pending) {
+    const why = validateWork(definition, work);
+    if (why === undefined) continue;
+    const { entity } = work.origin;
+    const first = `${
+      entity === undefined ? "" : `, first for entity ${JSON.stringify(entity)}`
+    }: ${why}`;
+    kinds.getOrInsert(`${work.kind} ${nameOf(work)}`, { total: 0, first }).total++;
+  }
+  if (kinds.size === 0) return;
+  const found = Array.from(
+    kinds,
+    ([kind, { total, first }]) => `${kind} is pending ${count(total, "time")}${first}`,
+  );
+  throw new Error(
+    `Cannot end the pending work of agent ${agent}: ${found.join("; ")}. ` +
+      "Keep the old handlers, and accept the old inputs, until that work has ended",
+  );
+}

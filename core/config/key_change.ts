@@ -1,0 +1,62 @@
+// Finds a schema that would change a key, as `z.string().toLowerCase()` does. A message goes to its entity and its shard by
+// the key that was sent, so "Ann" and "ann" stay two entities, against the author's wish.
+
+import { fieldsOf } from "../data/record.ts";
+import { entityKeyOf } from "../entities.ts";
+import { isRewritten, shapeOf, structureOf } from "../parse.ts";
+import { type Schema, validate } from "../schema.ts";
+import type { AgentShape } from "./shape.ts";
+
+const samples = [
+  " Ann ",
+  "Ann",
+  "A-b_c.d e/E\u0301",
+  "Ann@Example.com",
+  "0A1B2C3D-4e5f-4a6b-8c7d-9e0f1a2b3c4d",
+  "007",
+  7,
+  -1.5,
+  "x".repeat(300),
+  undefined,
+];
+
+/** What the first such schema of an agent with `keyedBy` does; undefined if none is found. */
+export function keyChangeOf(
+  { keyedBy, on = {}, protocol = {}, asks = {}, "~keyChange": known }: AgentShape,
+): string | undefined {
+  if (keyedBy === undefined || known !== undefined) return known;
+  for (const type of Object.keys(on).filter((type) => !Object.values(asks).includes(type))) {
+    const [change] = schemasOfField(protocol[type], keyedBy).flatMap((schema) =>
+      changeBy(schema) ?? []
+    );
+    if (change !== undefined) return `protocol.${type} ${change}`;
+  }
+}
+
+/** Valibot has the fields of an object in `entries`, and zod 3 in `shape`. */
+function schemasOfField(schema: unknown, field: string): Schema<unknown>[] {
+  const def = structureOf(schema);
+  const parts = [def.options, def.innerType, def.left, def.right].flat().filter((part) =>
+    part !== undefined
+  );
+  if (parts.length > 0) return parts.flatMap((part) => schemasOfField(part, field));
+  const found = fieldsOf(shapeOf(def) ?? fieldsOf(schema).entries ?? fieldsOf(schema).shape)[field];
+  return found === undefined ? [] : [found as Schema<unknown>];
+}
+
+function changeBy(schema: Schema<unknown>): string | undefined {
+  let isTried = false;
+  for (const sample of samples) {
+    const verdict = validate(schema, sample);
+    isTried ||= verdict.ok;
+    if (!verdict.ok || entityKeyOf(verdict.value) === entityKeyOf(sample)) continue;
+    // To coerce a missing key is not to give it a default.
+    if (sample === undefined && structureOf(schema).coerce) continue;
+    if (sample === undefined) return "has a default for the key";
+    const [from, to] = [sample, verdict.value].map((key) =>
+      JSON.stringify(String(key).slice(0, 40))
+    );
+    return `would turn the key ${from} into ${to}`;
+  }
+  return !isTried && isRewritten(structureOf(schema)) ? "transforms the key" : undefined;
+}

@@ -1,0 +1,121 @@
+// How an agent takes each type of message: by which handler, and what its schema makes of the message first.
+
+import type { AnyMessage } from "../agent.ts";
+import { fieldsOf } from "../data/record.ts";
+import type { AgentDefinition } from "../definition.ts";
+import { entityKeyOf, validateEntityKey } from "../entities.ts";
+import { eventProtocol, subscribeType } from "../events.ts";
+import { failureSchema, failureType } from "../failure.ts";
+import { parseKeeping } from "../parse.ts";
+import { roleOf } from "../parts.ts";
+import type { QuickCheck, QuickChecks } from "../quick_check.ts";
+import { anything, describeIssues, type Schema } from "../schema.ts";
+import { receiptType, requestField, requestTagOf, withoutTags } from "../tags.ts";
+import { takeSubscription } from "./audience.ts";
+import { guarded, type Handler } from "./requests.ts";
+
+/** How an agent takes messages of one type. */
+export interface Intake {
+  /** For the messages that `quick` accepts. Their schema would not change them. */
+  readonly handler: Handler;
+  readonly quick: QuickCheck;
+  /** For any other message: its handler, or what is wrong with it. */
+  readonly read: (message: AnyMessage) => Handler | string;
+}
+
+/** The intakes of one agent, each made when it is first needed. */
+export class Intakes {
+  readonly #definition: AgentDefinition;
+  readonly #quick: QuickChecks;
+  readonly #known = new Map<string, Intake>();
+  #lastType: string | undefined;
+  #last: Intake | undefined;
+
+  constructor(definition: AgentDefinition, quick: QuickChecks) {
+    this.#definition = definition;
+    this.#quick = quick;
+  }
+
+  /** Undefined for a type that the agent does not take. */
+  of(type: string): Intake | undefined {
+    if (type !== this.#lastType) {
+      this.#last = this.#known.get(type) ?? this.#make(type);
+      this.#lastType = type;
+    }
+    return this.#last;
+  }
+
+  #make(type: string): Intake | undefined {
+    const definition = this.#definition;
+    const [own, schema] = takerOf(definition, type);
+    if (own === undefined || schema === undefined) {
+      const relay = definition["~relay"];
+      return relay && { handler: relay, quick: () => true, read: () => relay };
+    }
+    const fits = this.#quick.of(schema);
+    const keyedBy = keyFieldOf(definition, type);
+    const handler = guarded(definition, type, own);
+    const isProxy = roleOf(definition.type) === "proxy";
+    const read = (message: AnyMessage): Handler | string => {
+      const isTagged = message[requestField] !== undefined;
+      if (isTagged && requestTagOf(message) === undefined) {
+        return `${requestField} is not the identity of a request`;
+      }
+      // Only the agent knows whether it has answered this request before, under another schema.
+      if (isProxy && isTagged) return handler;
+      const body = withoutTags(message);
+      const verdict = parseKeeping(schema, body, this.#quick);
+      if (!verdict.ok) return describeIssues(verdict.issues);
+      const problem = keyedBy === undefined ? undefined : validateEntityKey(body, keyedBy);
+      if (problem !== undefined || isProxy || verdict.value === body) return problem ?? handler;
+      // A request is known by what was sent, so that a new default does not make it another one.
+      return guarded(
+        definition,
+        type,
+        (state, sent, ctx) =>
+          own(state, withAddress(verdict.value, sent as AnyMessage, body, keyedBy), ctx),
+      );
+    };
+    const quick: QuickCheck = keyedBy === undefined
+      ? fits
+      : (message) => fits(message) && validateEntityKey(message, keyedBy) === undefined;
+    const intake = { handler, quick, read };
+    this.#known.set(type, intake);
+    return intake;
+  }
+}
+
+/** The output of a schema, with the type, the entity and the tags as they were sent. */
+function withAddress(
+  output: unknown,
+  sent: AnyMessage,
+  body: AnyMessage,
+  keyedBy: string | undefined,
+): object {
+  const isMoved = keyedBy !== undefined &&
+    entityKeyOf(fieldsOf(output)[keyedBy]) !== entityKeyOf(sent[keyedBy]);
+  const address = Object.entries(sent)
+    .filter(([field]) =>
+      field === "type" || (isMoved && field === keyedBy) || !Object.hasOwn(body, field)
+    );
+  return { ...fieldsOf(output), ...Object.fromEntries(address) };
+}
+
+/** The handler and the schema of a type of message. No protocol has failures, receipts and subscriptions. */
+function takerOf(
+  { on, protocol, "~failed": failed, "~subscribe": subscribe }: AgentDefinition,
+  type: string,
+): [Handler | undefined, Schema<unknown> | undefined] {
+  if (type === failureType && failed !== undefined) return [failed, failureSchema];
+  if (type === receiptType && failed !== undefined) return [failed, anything];
+  if (type === subscribeType) return [subscribe ?? takeSubscription, eventProtocol[type]];
+  return [Object.hasOwn(on, type) ? on[type] : undefined, protocol[type]];
+}
+
+/** The field that a message of this type must have. An answer or a failure goes to the entity that has asked. */
+function keyFieldOf(
+  { keyedBy, asks = {}, on }: AgentDefinition,
+  type: string,
+): string | undefined {
+  return Object.hasOwn(on, type) && !Object.values(asks).includes(type) ? keyedBy : undefined;
+}

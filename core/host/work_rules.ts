@@ -1,0 +1,27 @@
+// The rules of pending work that depend only on their arguments.
+
+import type { AgentDefinition } from "../definition.ts";
+import { fieldsOf } from "../data/record.ts";
+
+export const workRules = {
+  /** Whether the result of an activity is stored when its handler throws, by whether all replicas could read that. */
+  keepsResult: (isPossible: boolean): boolean => isPossible,
+  /** The latest time of day for which a wait can have been set. One that ends later was set by a clock that was ahead. */
+  latestEnd: (now: number, waitMsMax: number): number => Math.ceil(now + waitMsMax) + 1,
+};
+
+export type WorkRules = typeof workRules;
+
+const rulesField = "~workRules";
+
+/** A copy of a definition with some rules broken, to check that the error is noticed. */
+export function withWorkRules(
+  definition: AgentDefinition,
+  broken: Partial<WorkRules>,
+): AgentDefinition {
+  return Object.freeze({ ...definition, [rulesField]: { ...workRules, ...broken } });
+}
+
+export function workRulesOf(definition: AgentDefinition): WorkRules {
+  return fieldsOf(definition)[rulesField] as WorkRules | undefined ?? workRules;
+}
