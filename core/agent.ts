@@ -27,16 +27,28 @@ export type Received<P extends Protocol, K extends keyof P> =
   & { readonly type: K }
   & Body<Infer<P[K]>>;
 
-/** A message as its sender writes it: its type, and the input of that type's schema. */
+/**
+ * A message as its sender writes it: its type, and the input of that type's schema.
+ *
+ * @internal
+ */
 export type Written<P extends Protocol, K extends keyof P> =
   & { readonly type: K }
   & Body<InferInput<P[K]>>;
 
-/** An answer or an event. Programs get these as they were sent, so no field with a default may be left out. */
+/**
+ * An answer. Programs get it as it was sent, so no field with a default may be left out.
+ *
+ * @internal
+ */
 export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] extends
   [InferInput<P[K]>] ? Received<P, K> : Written<P, K>;
 
-/** Any message of a protocol but text, as its sender writes it. */
+/**
+ * Any message of a protocol but text, as its sender writes it.
+ *
+ * @internal
+ */
 export type WrittenMessage<P extends Protocol> = {
   [K in keyof P & string]: K extends "text" ? never : Written<P, K>;
 }[keyof P & string];

@@ -33,7 +33,11 @@ export interface Schema<T> {
 /** The type of the values that a schema gives. */
 export type Infer<S> = S extends Schema<infer T> ? T : never;
 
-/** The type of the values that a schema takes. Unlike in {@linkcode Infer}, a field with a default is optional. */
+/**
+ * The type of the values that a schema takes. Unlike in {@linkcode Infer}, a field with a default is optional.
+ *
+ * @internal
+ */
 export type InferInput<S> = S extends
   { readonly "~standard": { readonly types?: { readonly input: infer I } | undefined } }
   ? unknown extends I ? Infer<S> : I

@@ -107,9 +107,9 @@ Deno.test("a result whose handler throws frees its room, and other attempts go o
   for (const { id, run } of [running, next]) agent.end({ type: "done", id, run, value: null });
   assertEquals(agent.notesOf("b"), ["1 true", "2 true"]);
   agent.advance(999);
-  assertEquals(agent.started(), []);
+  assertEquals(agent.errors.length, 1);
   agent.advance(1);
-  assertEquals(agent.started().map(({ id }) => id), [broken.id]);
+  assertEquals([agent.errors.length, agent.started()], [2, []]);
 });
 
 Deno.test("durable questions are asked again after a start, and acknowledge only those below the lowest open one", () => {

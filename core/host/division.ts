@@ -184,6 +184,11 @@ const sessionOf = ({ into = 1, shard }: Division): string => `${shard + 1}of${in
 
 /** Some work of an old shard's ledger, as the new shard has it. */
 function dividedWork(work: Work, ledger: Ledger | undefined, division: Division): Work {
+  if (work.starts !== undefined && work.waitedAfter === undefined) {
+    // This change has cut its attempt short, and no crash.
+    const { starts: _, ...rest } = work;
+    return rest;
+  }
   if (work.kind !== "question") return work;
   // Before the first change, a session has the name of its shard, in which the numbers of its questions end.
   const first = division.from === undefined ? "" : String(work.number % 100);
