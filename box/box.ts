@@ -37,6 +37,7 @@ import { enrol } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, statusOf } from "./status.ts";
+import { TimeOfDay } from "./time_of_day.ts";
 import { type Network, waysOf } from "./ways.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
@@ -96,8 +97,7 @@ export class Box {
   readonly #logger: BoxLogger;
   #sandboxes: Sandboxes | undefined;
   readonly #clock: Clock;
-  /** The time of day at which the clock's monotonic time was 0. */
-  readonly #clockOrigin: number;
+  readonly #time: TimeOfDay;
   readonly #startedAt: number;
   #tickTimer: ClockTimer | undefined;
   readonly #garbage: Garbage;
@@ -116,7 +116,7 @@ export class Box {
     this.#log = log;
     this.#clock = clock;
     this.#startedAt = clock.now();
-    this.#clockOrigin = clock.wallNow() - this.#startedAt;
+    this.#time = new TimeOfDay(clock, log, () => this.#options);
     this.#journal = journal;
     this.#images = byPresentNames(images, grid, options.box);
     this.#lineage = new Lineage(options, this.#images.keys());
@@ -143,8 +143,7 @@ export class Box {
       grid: hostGridOf(box, options),
       isGuest: (agent) => this.#guests.has(agent),
       isInProcess: (agent) => this.#guests.inProcess.has(agent),
-      wallNow: () => clock.wallNow(),
-      acting: options.acting,
+      ...this.#time.hostOptions,
       storage: journal.stores && { stores: journal.stores },
     });
     const parts = { host: this.host, mesh: this.#mesh, guests: this.#guests, clock, deliver };
@@ -185,8 +184,9 @@ export class Box {
       hasLeft: (peer) => !this.#options.grid.boxes.includes(peer),
       events: {
         up: (peer) => this.#onUp(peer),
-        heard: (peer) => this.#membership.heard(peer, this.#machineNow()),
+        heard: (peer) => this.#membership.heard(peer, this.#time.machineNow),
         down: (peer, reason) => this.#onDown(peer, reason),
+        time: (peer, wallNow) => this.#time.heard(peer, wallNow),
         mail: (peer, envelope) => this.#post.receive(peer, envelope),
         broadcast: (peer, text) => this.#onBroadcast(peer, text),
         guestCame: (guest, caller) => this.#clients.admit(guest, caller),
@@ -356,7 +356,7 @@ export class Box {
   command(line: string): Answer {
     this.#garbage.stirred = true;
     this.#noteBeats();
-    const answer = this.#membership.command(line, this.#machineNow());
+    const answer = this.#membership.command(line, this.#time.machineNow);
     if (answer.broadcast !== undefined) {
       this.#mesh.broadcastTo(answer.broadcast.to, answer.broadcast.text);
     }
@@ -367,7 +367,7 @@ export class Box {
   /** The boxes that this box considers alive. */
   get alive(): BoxId[] {
     this.#noteBeats();
-    return this.#membership.alive(this.#machineNow());
+    return this.#membership.alive(this.#time.machineNow);
   }
 
   /**
@@ -431,6 +431,7 @@ export class Box {
     this.#lineage.follow(options);
     this.#logger.follow(options);
     this.#links.follow(grid);
+    this.#time.follow();
     this.#devices.follow(grid.boxes);
     this.#mesh.follow(wholeGridOf(options).boxes);
     this.#post.follow(wholeGridOf(options));
@@ -468,6 +469,7 @@ export class Box {
       founders: this.#lineage.founders.names,
       objections: [...this.#lineage.objections.values()],
       failures: this.#failures,
+      clock: this.#time.offset,
       isLinked: this.#links.isOver,
     });
   }
@@ -525,7 +527,7 @@ export class Box {
 
   #onUp(peer: BoxId): void {
     this.#garbage.stirred = true;
-    this.#membership.up(peer, this.#machineNow());
+    this.#membership.up(peer, this.#time.machineNow);
     this.#log.info(`linked to ${peer}`);
     try {
       const { hello } = this.#mesh.links().find((link) => link.peer === peer) ?? {};
@@ -541,6 +543,7 @@ export class Box {
   #onDown(peer: BoxId, reason: string): void {
     this.#membership.down(peer);
     this.#links.down(peer);
+    this.#time.down(peer);
     this.#options.stewardship?.lost(peer);
     this.#log.info(`lost the link to ${peer}: ${reason}`);
   }
@@ -548,30 +551,26 @@ export class Box {
   // Beats arrive many at a time, so they are looked at together.
   #noteBeats(): void {
     if (this.#options.links?.beat === undefined) return;
-    const at = this.#machineNow();
+    const at = this.#time.machineNow;
     for (const [peer, silentMs] of this.#mesh.silences()) {
       this.#membership.heard(peer, at - silentMs);
     }
   }
 
-  /** A monotonic time that the boxes of a machine roughly agree on, so that they ping at the same time. */
-  #machineNow(): number {
-    return this.#clockOrigin + this.#clock.now();
-  }
-
   #tick(): void {
     this.#noteBeats();
     const { ping, drop, nextAt } = this.#membership.tick(
-      this.#machineNow(),
+      this.#time.machineNow,
       !this.#garbage.stirred,
     );
     for (const peer of drop) this.#mesh.drop(peer, "it has been silent for too long");
     if (ping.length > 0) this.#mesh.ping(ping);
     this.#clients.tick();
     this.#post.tick();
+    this.#time.tick(this.#mesh);
     this.#garbage.tick(this.#clock.now());
     this.#tickTimer = this.#clock.startTimer(
-      Math.max(1, nextAt - this.#machineNow()),
+      Math.max(1, nextAt - this.#time.machineNow),
       () => this.#tick(),
     );
   }

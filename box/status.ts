@@ -4,6 +4,7 @@
 import { z } from "zod";
 import { type AgentStatus, awaitsField } from "../core/agent.ts";
 import { agentsOf } from "../core/grid.ts";
+import type { ClockOffset } from "../core/grid_clock.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import { agentOfGroup, groupOf, roleOf } from "../core/parts.ts";
@@ -15,6 +16,7 @@ import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
 import { storeFaultField } from "../core/host/status.ts";
 import type { Journal } from "./journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
+import { describeOffset } from "./time_of_day.ts";
 
 /** Makes the schema of {@linkcode BoxStatus}, for programs that receive it. A box need not build it. */
 export function makeStatusSchema() {
@@ -56,6 +58,8 @@ export function makeStatusSchema() {
     objections: z.array(z.string()).readonly().optional(),
     /** What an operator should know, though all is well. */
     remarks: z.array(z.string()).readonly().optional(),
+    /** Set if its clock differs much from the others': by how much, and the same in words. */
+    clock: z.object({ aheadMs: z.number(), trouble: z.string() }).optional(),
     /** The grid that it runs. A box of a release says so only once that has been changed. */
     grid: makeGridSchema().optional(),
     links: z.array(z.object({
@@ -88,6 +92,7 @@ interface BoxParts {
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
+  readonly clock: ClockOffset | undefined;
   /** Why agents were stopped. */
   readonly failures: ReadonlyMap<string, string>;
   /** Whether the box has linked to the others, or has waited long enough for them. */
@@ -100,7 +105,7 @@ const describeMissing = (replica: AgentId, missing: string) =>
 
 /** Describes a running box. */
 export function statusOf(
-  { options, startedAt, now, isLinked, heard, founders, failures, ...parts }: BoxParts,
+  { options, startedAt, now, isLinked, heard, founders, failures, clock, ...parts }: BoxParts,
 ): BoxStatus {
   const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
@@ -159,6 +164,7 @@ export function statusOf(
     founders,
     objections,
     remarks: options.stewardship?.remarks ?? [],
+    ...clock && { clock: { aheadMs: clock.aheadMs, trouble: describeOffset(clock) } },
     ...running && { grid: running },
     links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }

@@ -87,7 +87,13 @@ export class Mesh {
       admit: (session, box, by) => this.#admit(session, box, by),
       knows: (box) => box === self || this.#peers.has(box),
       admitGuest: (session, guest) => this.#admitGuest(session, guest),
-      echo: ({ link }, echoed) => void link.send(this.#hello({ echoed })),
+      echo: ({ link }, echoed) => void link.send(this.#hello({ echoed, ...this.#time() })),
+      time: (session, wallNow) => {
+        const peer = this.#peerOf(session);
+        if (peer?.session === session && !this.#end.signal.aborted) {
+          events.time?.(peer.box, wallNow);
+        }
+      },
       pingedByGuest: ({ link }) => link.beat(this.#pingLine),
       up: (session) => this.#up(session),
       heard: (session) => this.#heard(session),
@@ -224,6 +230,13 @@ export class Mesh {
     }
   }
 
+  /** Tells each linked box the time of day. */
+  tellTime(): void {
+    for (const { session } of this.#peers.values()) {
+      if (session?.up && session.kind === "ovid") session.link.send(this.#hello(this.#time()));
+    }
+  }
+
   /** How long each linked peer has been silent, in milliseconds. */
   *silences(): Iterable<[peer: BoxId, silentMs: number]> {
     for (const { box, session } of this.#peers.values()) {
@@ -283,6 +296,11 @@ export class Mesh {
   #hello(more: { readonly [key: string]: Json } = {}): string {
     const { hello, self, dialect } = this.#options;
     return formatFrame({ kind: "hello", hello: { ...hello, box: self, ...more } }, dialect);
+  }
+
+  /** A mesh tells its time only if it wants to know that of the others. */
+  #time(): { readonly time?: number } {
+    return this.#options.events.time ? { time: Math.floor(this.#clock.wallNow()) } : {};
   }
 
   #peer(box: BoxId): Peer {
@@ -372,7 +390,8 @@ export class Mesh {
 
   #greet({ link, pingable }: Session): void {
     if (pingable) link.send(this.#pingLine);
-    if (this.#helloLine !== undefined) link.send(this.#hello(this.#options.greeting?.()));
+    if (this.#helloLine === undefined) return;
+    link.send(this.#hello({ ...this.#options.greeting?.(), ...this.#time() }));
   }
 
   // Greets an unidentified peer only once it is admitted, so that a rejected box never believes that it is linked.

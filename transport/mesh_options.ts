@@ -68,6 +68,8 @@ export interface MeshEvents {
   /** Something arrived from the peer, if only part of a line; called once for all lines that arrived together. */
   heard(peer: BoxId): void;
   down(peer: BoxId, reason: string): void;
+  /** The peer says what time of day its clock shows. Boxes of earlier releases never do. */
+  time?(peer: BoxId, wallNow: number): void;
   /** The box must check that the sender lives on the peer: it knows the grid. */
   mail(peer: BoxId, envelope: Envelope): void;
   broadcast(peer: BoxId, text: string): void;

@@ -62,6 +62,8 @@ export interface SessionOwner {
   admitGuest(session: Session, guest: string): string | undefined;
   /** The peer measures the round trip: answer with this time. */
   echo(session: Session, sentAt: number): void;
+  /** The peer says what time of day its clock shows. */
+  time(session: Session, wallNow: number): void;
   /** A client outside the grid has sent a ping and expects an answer. */
   pingedByGuest(session: Session): void;
   up(session: Session): void;
@@ -262,6 +264,8 @@ export class Session {
     }
     this.#hello ??= hello;
     this.#decide("ovid");
+    const { time } = hello;
+    if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
     if (typeof hello["echo"] === "number") this.#owner.echo(this, hello["echo"]);
     if (typeof hello["echoed"] === "number") this.roundTripMs = this.#clock.now() - hello["echoed"];
   }

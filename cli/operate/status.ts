@@ -184,7 +184,7 @@ function unbornIn(answers: readonly StatusAnswer[]): string[] {
 /** @param down The boxes that do not answer. It is no news that others have no link to them. */
 function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): string[] {
   if ("fault" in answer) return [describeAnswer(answer)];
-  const { box, status: { awaits, links, statuses, objections = [] } } = answer;
+  const { box, status: { awaits, links, statuses, clock, objections = [] } } = answer;
   const unlinked = links.filter(({ up, peer }) => !up && !down?.has(peer)).map(({ peer }) => peer);
   // Boxes of earlier releases do not say what their replicas need.
   const alone = statuses.filter(({ says, needs }) => says["leader"] === null && !needs);
@@ -193,6 +193,7 @@ function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): string[] 
     ...unlinked.length === 0 ? [] : [`${box} has no link to ${unlinked.join(", ")}`],
     ...lacksAt(answer),
     ...objections.map((objection) => `${box} ${objection}`),
+    ...clock === undefined ? [] : [`${box} ${clock.trouble}`],
     ...alone.map(({ agent }) => `${agent} hears no leader`),
     ...statuses.flatMap(({ agent, says: { differsFrom, position } }) =>
       position !== undefined && Array.isArray(differsFrom)

@@ -1,5 +1,5 @@
 // The answers that an agent remembers, so that a request takes effect once (Ongaro's dissertation, section 6.3). This is
-// plain data within its ledger, and changes only by records. requests.ts decides what to record.
+// plain data within its ledger, and changes only by records. retention.ts decides what to record.
 //
 // Sessions and idempotency keys are kept in two generations each. When the recent one is old or full, the older one is
 // dropped as a whole. A copy of a forgotten request must then be refused, and no clock needs to be right for that
@@ -34,13 +34,15 @@ interface Generations<T> {
   since: number | null;
 }
 
+/** Just beyond the latest stamps in the recent generation of sessions, in the older one, and in all that were dropped. */
+export type Latest = [recent: number, older: number, horizon: number];
+
 /** See the top of this file. */
 export interface AnswerTable {
   readonly sessions: Generations<Session> & {
     /** The room that `recent` takes: one for each answer, and {@linkcode sessionWeight} for each session. */
     weight: number;
-    /** Just beyond the latest stamps in `recent`, in `older`, and in all that were dropped. */
-    latest: [recent: number, older: number, horizon: number];
+    latest: Latest;
     /** The session whose request was served last. */
     last: string;
   };
@@ -69,6 +71,9 @@ export type AnswerRecord =
   /** One that was served in an earlier step has its answer. */
   | readonly [kind: "answered", ...slot: Slot, answer: KeptAnswer]
   | readonly [kind: "rotate", table: "sessions" | "keys", now: number]
+  /** The time of day has jumped. No generation ends. */
+  | readonly [kind: "redated", table: "keys", since: number]
+  | readonly [kind: "redated", table: "sessions", since: number, latest: Readonly<Latest>]
   /** A session forgets the older half of its answers, but not a few that are not given yet. With `refuses` it refuses their numbers from now on. */
   | readonly [kind: "trim", session: string, refuses: boolean];
 
@@ -140,6 +145,10 @@ export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
     }
     case "rotate":
       return rotate(table, record[1], record[2]);
+    case "redated":
+      table[record[1]].since = record[2];
+      if (record[1] === "sessions") table.sessions.latest = [...record[3]];
+      return;
     case "trim":
       return trimSession(table, record[1], record[2]);
   }

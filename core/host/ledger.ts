@@ -190,6 +190,7 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
     case "session":
     case "answered":
     case "rotate":
+    case "redated":
     case "trim":
       return applyToAnswers(ledger.answers, record);
     case "begun":

@@ -93,7 +93,7 @@ Deno.test("a forgotten session's requests are refused, also once it has begun ag
     const at = agent.wallNow - behindMs;
     agent.request("ann", 1, add(1), { at });
     for (const day of [1, 2]) {
-      agent.wallNow += requestLimits.keepMs;
+      agent.advance(requestLimits.keepMs);
       agent.request("bob", day, add(0));
     }
     assertEquals(agent.ledger.answers.sessions.older.has("ann"), false);
@@ -128,11 +128,11 @@ Deno.test("a caller whose clock is far ahead is refused, since its stamp would l
 Deno.test("an idempotency key outlives its caller for a day, and belongs to one request", () => {
   const agent = new Stepper(counter);
   agent.request("ann", 1, add(2), { key: "k" });
-  agent.wallNow += requestLimits.keepMs;
+  agent.advance(requestLimits.keepMs);
   agent.request("bob", 1, add(1), { key: "other" });
   assertEquals(agent.request("ann2", 7, add(2), { key: "k" }), [total("ann2", 7, 2)]);
   assertEquals(codeOf(agent.request("ann2", 8, add(3), { key: "k" })), "keyReused");
-  agent.wallNow += requestLimits.keepMs;
+  agent.advance(requestLimits.keepMs);
   agent.request("bob", 2, add(1), { key: "third" });
   const at = agent.wallNow - 2 * requestLimits.keepMs;
   assertEquals(codeOf(agent.request("ann", 1, add(2), { key: "k", at })), "tooOld");
@@ -218,7 +218,7 @@ Deno.test("no order of copies, acknowledgements, restarts and days lets a reques
     const agent = new Stepper(counter);
     const made: Parameters<Stepper["request"]>[] = [];
     for (const each of acts) {
-      if (each === "day") agent.wallNow += requestLimits.keepMs;
+      if (each === "day") agent.advance(requestLimits.keepMs);
       else if (typeof each === "string") agent[each as "restart"]();
       else if (each.copy !== null && made.length > 0) {
         agent.request(...made[each.copy % made.length]);

@@ -12,7 +12,8 @@ import type { Timer } from "../../core/host/timers.ts";
 import { dueTimer } from "../../core/host/work.ts";
 import type { AgentId } from "../../core/id.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
-import { describeWork, formatSpan } from "../world/service_words.ts";
+import { formatSpan } from "../../core/span.ts";
+import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { isMajority } from "../../core/majority.ts";
 

@@ -12,6 +12,7 @@ import {
 } from "../../core/host/row_records.ts";
 import { isAttrsRecord } from "../../core/host/recorded_attrs.ts";
 import { isLedgerRecord, parseLedgerRecord, type Work } from "../../core/host/ledger.ts";
+import { formatSpan } from "../../core/span.ts";
 
 /** The note of time that passes for all boxes at once. */
 export const skipNote = "time.skipped";
@@ -29,14 +30,6 @@ export const applyNote = "story.apply";
 const shortId = (id: string) => `#${id.slice(-4)}`;
 
 const nameOfWork = (id: string) => id.includes(" ") ? id : `activity ${shortId(id)}`;
-
-const units = [["days", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const;
-
-/** A span of time, roughly: `15.0 min`. */
-export function formatSpan(ms: number): string {
-  const [unit, size] = units.find(([, size]) => ms >= 2 * size) ?? ["ms", 1];
-  return `${(ms / size).toFixed(1)} ${unit}`;
-}
 
 /** The words of a line, among which the keys of entities are looked for. */
 export const wordsOf = (line: string): Set<string> => new Set(line.split(/[\s,;:"'()[\]{}]+/));
@@ -76,6 +69,8 @@ export function describeRecord(text: string): string {
       return `(request with key ${record[1]} is served)`;
     case "session":
       return `(the session ${record[2]} arrives)`;
+    case "redated":
+      return "(old answers get their dates by the new time of day)";
     case "rotate":
     case "trim":
       return "(old answers may be forgotten)";
