@@ -34,6 +34,7 @@ export const faultKinds = {
   runTwice: "an attempt of an activity acts twice",
   lateAnswer: "an attempt of an activity acts or answers late, perhaps after its timeout",
   idle: "the time until the next alarm passes at once",
+  wrongClock: "clocks are set hours or days ahead or behind, and later right again",
   editedFile: "a box restarts from the new grid file before the change to it is finished",
   editedFileNoDisk: "a box restarts from the new grid file too early, and with an empty disk",
   olderFile: "a box restarts from an older grid file after a change",

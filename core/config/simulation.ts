@@ -138,6 +138,10 @@ export const simulationSchema = z.strictObject({
   faults: z.strictObject({
     spares: z.array(z.enum([...faultNames])).default([])
       .describe("Kinds of faults to leave out, because the agents do not promise to survive them"),
+    survivesWrongClocks: z.boolean().optional()
+      .describe(
+        "Whether all checks must hold under the fault wrongClock; default: only Ovid's own",
+      ),
     victims: z.array(agent).optional()
       .describe("Agents whose boxes may crash, pause and so on; default: all"),
     disks: z.strictObject({

@@ -5,6 +5,7 @@ import { type Random, randomInteger } from "../../core/random.ts";
 import { drawSome } from "../world/chance.ts";
 import { boxesOf, type FaultAct, type FaultStep, type Groups, type WrongFile } from "./schedule.ts";
 import { Stragglers } from "./stragglers.ts";
+import { WrongClocks } from "./wrong_clocks.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
@@ -57,11 +58,13 @@ export class Injector {
   #over = false;
   readonly #play: InjectedPlay;
   readonly #stragglers: Stragglers | undefined;
+  readonly #clocks: WrongClocks;
 
   /** @param victims The boxes that may fail on their own. */
   constructor(
     world: World,
-    { victims, quorum, groups }: {
+    { victims, quorum, groups, ownBoxes = victims }: {
+      readonly ownBoxes?: readonly string[];
       readonly victims: readonly string[];
       readonly quorum?: Quorum;
       readonly groups?: Groups;
@@ -74,6 +77,8 @@ export class Injector {
     this.#victims = new Set(victims);
     this.#count = count;
     this.#stragglers = groups && new Stragglers(world, groups, count, play.lead?.bind(play));
+    const isCut = (from: string, to: string) => !this.#over && !!this.#cuts.get(`${from} ${to}`);
+    this.#clocks = new WrongClocks(world, ownBoxes, isCut);
     world.observe((event) => this.#onEvent(event));
     if (quorum !== undefined) {
       const watch = new QuorumWatch(quorum, () => count("quorum.gone"));
@@ -120,10 +125,7 @@ export class Injector {
         if (this.#play.change?.restartFrom(act) !== false) return;
         return this.#at(this.#world.nowUs + retryUs, () => this.#begin(step));
       case "stop":
-        if (!this.#world.isUp(act.box)) return;
-        this.#count("fault.stop");
-        this.#stopping.set(act.box, step);
-        return this.#world.stop(act.box);
+        return this.#stop(step, act.box);
       case "ambush":
         (act.chasedFrom === undefined ? this.#ambushes : this.#chases).push({ step, act });
         return;
@@ -150,6 +152,10 @@ export class Injector {
       case "jump":
         this.#count("fault.jump");
         return this.#world.jumpClock(act.box, act.byUs / 1000);
+      case "wrongClock":
+        this.#count("fault.wrongClock");
+        this.#clocks.set(act.boxes, act.aheadMs);
+        return this.#end(step, () => this.#clocks.set(act.boxes, 0));
       case "snapshot":
         if (this.#world.replaceBySnapshot(act.box) > 0) this.#count("fault.snapshot");
         return;
@@ -162,6 +168,13 @@ export class Injector {
       case "call":
         return this.#play.call?.(act.box);
     }
+  }
+
+  #stop(step: FaultStep, box: string): void {
+    if (!this.#world.isUp(box)) return;
+    this.#count("fault.stop");
+    this.#stopping.set(box, step);
+    this.#world.stop(box);
   }
 
   /** A grid can seldom spare a disk while other faults strike, so the loss waits for the first moment at which it can. */
@@ -292,6 +305,7 @@ export class Injector {
     this.#stragglers?.heal();
     const world = this.#world;
     world.activities.faults = {};
+    this.#clocks.set(world.grid.boxes, 0);
     for (const a of core) {
       for (const b of core) {
         if (a === b) continue;

@@ -8,6 +8,7 @@ import {
   fileFaults,
 } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { formatOffset } from "../../core/span.ts";
 import type { ActivityFaults } from "../world/activities.ts";
 import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
 import { formatMs } from "../world/event.ts";
@@ -46,7 +47,11 @@ export function faultRandom(seed: bigint, kind: FaultKind): Random {
 }
 
 /** The share of seeds that have a kind of fault, where it is not one half. */
-const shares: { readonly [K in FaultKind]?: number } = { straggler: 1 / 4, coldStart: 1 / 4 };
+const shares: { readonly [K in FaultKind]?: number } = {
+  straggler: 1 / 4,
+  coldStart: 1 / 4,
+  wrongClock: 1 / 4,
+};
 
 /** Kinds that are a special case of others. A run that leaves out one of those leaves them out too. */
 const specialCases: { readonly [K in FaultKind]?: readonly FaultKind[] } = {
@@ -188,6 +193,8 @@ export type FaultAct =
     readonly intervalUs: number;
   }
   | { readonly kind: "jump"; readonly box: string; readonly byUs: number }
+  /** The time of day alone is set ahead, or behind if negative, and right again at the end of the step. */
+  | { readonly kind: "wrongClock"; readonly boxes: readonly string[]; readonly aheadMs: number }
   | { readonly kind: "snapshot"; readonly box: string }
   /** All clocks go forward to this long before the next alarm. */
   | { readonly kind: "idle"; readonly beforeUs: number }
@@ -203,7 +210,7 @@ export type FaultAct =
 
 /** A fault with a beginning and an end. */
 export interface FaultStep {
-  /** From 1, in the order of beginning; the steps of `snapshot`, `straggler` and `idle` come after all others. */
+  /** From 1, in the order of beginning; the steps of `snapshot`, `straggler`, `idle` and `wrongClock` come after all others. */
   readonly id: number;
   readonly atUs: number;
   /** Infinity: until all faults end. */
@@ -306,6 +313,14 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
       box,
       byUs: drawDelay(random, { minUs: 1_000, maxUs: 10_000_000, heavyTail: true }),
     })),
+  wrongClock(random, { victims }) {
+    const one = pick(random, victims);
+    if (one === undefined) return undefined;
+    const hours = randomInteger(random, 2, 30) * (random() < 0.5 ? 1 : 24);
+    const aheadMs = (random() < 2 / 3 ? hours : -hours) * 3_600_000;
+    // A wrong time server misleads all boxes.
+    return { kind: "wrongClock", boxes: random() < 0.5 ? victims : [one], aheadMs };
+  },
   editedFile: (random, scene) => at(random, scene, (box) => ({ kind: "editedFile", box })),
   editedFileNoDisk: (random, scene) =>
     at(random, scene, (box) => ({ kind: "editedFileNoDisk", box })),
@@ -359,7 +374,7 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
     }
   }
   const rank = ({ act }: Omit<FaultStep, "id">) =>
-    act.kind === "idle" ? 2 : Number(frequent.includes(act.kind));
+    act.kind === "wrongClock" ? 3 : act.kind === "idle" ? 2 : Number(frequent.includes(act.kind));
   steps.sort((a, b) => rank(a) - rank(b) || a.atUs - b.atUs);
   return steps.map((step, index) => ({ id: index + 1, ...step }));
 }
@@ -417,7 +432,7 @@ function pickSome(random: Random, boxes: readonly string[]): string[] | undefine
 export function boxesOf(act: FaultAct): readonly string[] {
   if (act.kind === "clog") return [act.from, act.to];
   if (act.kind === "partition") return [...act.boxes, ...act.from ?? []];
-  if (act.kind === "oneWay") return act.boxes;
+  if (act.kind === "oneWay" || act.kind === "wrongClock") return act.boxes;
   return act.kind === "ambush" || act.kind === "idle" ? [] : [act.box];
 }
 
@@ -480,6 +495,8 @@ export function describeAct(act: FaultAct): string {
       return `the link ${act.from} -> ${act.to} takes ${act.intervalUs} us a message`;
     case "jump":
       return `the clock of ${act.box} jumps by ${formatMs(act.byUs)} ms`;
+    case "wrongClock":
+      return `the time on ${act.boxes.join(", ")} is set ${formatOffset(act.aheadMs)}`;
     case "snapshot":
       return `the states on ${act.box} are replaced by their snapshots`;
     case "straggler":

@@ -99,7 +99,7 @@ const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 Deno.test("drawWeather(): each kind of fault is there in about half of the seeds, or a quarter", () => {
   for (const kind of faultNames) {
     const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
-    const expected = kind === "straggler" || kind === "coldStart" ? 100 : 200;
+    const expected = ["straggler", "coldStart", "wrongClock"].includes(kind) ? 100 : 200;
     assertGreater(count, expected - 50, kind);
     assertLess(count, expected + 50, kind);
   }

@@ -41,7 +41,7 @@ const retryMsDefault = 250;
 const absentMs = 20;
 
 /** The codes of failures after which a request may have taken effect. */
-const unknownOutcomes: readonly unknown[] = ["tooOld", "later"];
+const unknownOutcomes: readonly unknown[] = ["tooOld", "clockAhead", "later"];
 
 interface Request {
   readonly message: { readonly type: string; readonly [field: string]: unknown };

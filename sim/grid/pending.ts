@@ -8,7 +8,6 @@ import { type Grid, ownNameOf } from "../../core/grid.ts";
 import { attemptTimer } from "../../core/host/activities.ts";
 import type { Host } from "../../core/host/host.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/ledger.ts";
-import type { Timer } from "../../core/host/timers.ts";
 import { dueTimer } from "../../core/host/work.ts";
 import type { AgentId } from "../../core/id.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
@@ -16,6 +15,7 @@ import { formatSpan } from "../../core/span.ts";
 import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { isMajority } from "../../core/majority.ts";
+import { checkResultsKept, RetryWatch, type Runner } from "./work_checks.ts";
 
 /** How often it looks whether time can be skipped. */
 const lookMs = 50;
@@ -35,16 +35,6 @@ const stepwiseSkipsMax = 50;
 /** For how long and how many skips a run goes on only to let alarms fire. */
 const draining = { ms: 5000, skips: 10 };
 
-/** An agent or a shard, where it runs now. */
-interface Runner {
-  readonly name: string;
-  readonly box: string;
-  readonly term: number;
-  readonly isCommitted: boolean;
-  readonly state: object;
-  readonly timers: () => readonly Timer[];
-}
-
 const workOf = ({ state }: Runner): Work[] => [...workIn(ledgerOf(state))];
 
 /** Watches the pending work and the timers of one run. */
@@ -52,6 +42,7 @@ export class PendingWatch {
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
+  readonly #retries: RetryWatch | undefined;
   /** The boxes that count; undefined while faults last. */
   #core: readonly string[] | undefined;
   /** The shards that have been seen with a ledger. */
@@ -67,6 +58,12 @@ export class PendingWatch {
     this.#world = world;
     this.#grid = grid;
     this.#livenessMs = livenessMs;
+    if (world.activities.states.size === 0) return;
+    this.#retries = new RetryWatch(world);
+    world.observe((event) => {
+      if (event.kind !== "note" || event.note.event !== "activity.acts") return;
+      if (world.failures.length > 0) this.#runners().forEach(checkResultsKept);
+    });
   }
 
   /** While faults last: skips to `beforeMs` before the next alarm. Returns whether one was far enough. */
@@ -127,6 +124,8 @@ export class PendingWatch {
     const isStuck = world.now - this.#movedAt >= patienceMs;
     if (!isStuck && !isAnswered) return;
     const runners = this.#runners();
+    const roomMs = this.#retries?.check(runners) ?? Infinity;
+    if (roomMs <= 0) return;
     const [far, near]: [number[], number[]] = [[], []];
     const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
     for (const runner of runners) {
@@ -149,12 +148,12 @@ export class PendingWatch {
     if (mayBeWorking && world.now - this.#movedAt < this.#livenessMs / 2) return;
     // A client waits only for its latest request.
     const isStepwise = isAnswered && this.#skips++ < stepwiseSkipsMax;
-    world.skip((isStepwise ? least(far) : most(far)) - leadMs);
+    world.skip(Math.min(roomMs, (isStepwise ? least(far) : most(far)) - leadMs));
     this.#movedAt = world.now;
   }
 
   #wallOf({ box }: Runner): number {
-    return this.#world.clock(box).wallNow(this.#world.nowUs);
+    return this.#world.timeOfDay(box).agreed;
   }
 
   /** Whether each service runs somewhere, with nothing that it could still take back. */
@@ -178,6 +177,7 @@ export class PendingWatch {
         term: 0,
         isCommitted: true,
         state,
+        definition: this.#world.inspect(id)?.definition,
         timers: () => this.#world.timersOf(id),
       });
       if (runner === undefined || (runners.get(name)?.term ?? 0) > runner.term) continue;

@@ -73,6 +73,7 @@ export function gridScenario(parts: GridSimulation): Scenario {
     definitions: types,
     ...standIns && { standIns },
     hasAlarms: [...ownAgentsOf(grid, definitions).values()].some(maySetAlarms),
+    ...wrongClocksOf(parts),
     livenessMs,
     // No lease survives a clock that jumps forward.
     spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
@@ -98,6 +99,15 @@ export function gridScenario(parts: GridSimulation): Scenario {
       };
     },
   });
+}
+
+/** The checks of the host are about activities. */
+function wrongClocksOf(
+  { simulation: { faults }, standIns = {} }: GridSimulation,
+): Pick<Scenario, "wrongClocks"> {
+  if (faults.survivesWrongClocks) return { wrongClocks: "all" };
+  const isSpared = Object.keys(standIns).length === 0 || faults.spares.includes("jump");
+  return isSpared ? {} : { wrongClocks: "host" };
 }
 
 /** An alarm is a record, and has the name of a timer. */
@@ -159,6 +169,7 @@ export function exposureOf(
     ? quorumIn(grid)
     : { boxes: boxesOf(quorum.agents), size: quorum.size };
   return {
+    ...victims && { ownBoxes: grid.boxes },
     victims: victims === undefined ? grid.boxes : boxesOf(victims),
     disks: disks === undefined
       ? { boxes: spare, max: spare.length }

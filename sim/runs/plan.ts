@@ -147,7 +147,7 @@ export function requireScript(
 function isAll(without: readonly FaultKind[]): boolean {
   // A state that survives its snapshot is not disturbed by it.
   // The faults of services leave boxes and links whole.
-  const all = withSpecialCases([...without, "snapshot", "idle", ...activityFaults]);
+  const all = withSpecialCases([...without, "snapshot", "idle", "wrongClock", ...activityFaults]);
   return all.length === faultNames.length;
 }
 
@@ -164,8 +164,14 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
       ...scenario.standIns === undefined ? activityFaults : [],
       ...scenario.course === undefined ? fileFaults : [],
       ...scenario.hasAlarms ? [] : ["idle"] as const,
+      ...hasWrongClocks(scenario) ? [] : ["wrongClock"] as const,
     ],
   };
+}
+
+/** Rehearsals have them only if the grid asks for them. */
+function hasWrongClocks({ wrongClocks, old, course }: Scenario): boolean {
+  return wrongClocks === "all" || (wrongClocks === "host" && (old ?? course) === undefined);
 }
 
 /** Whether any agent does something when its box stops. If not, stopping a box is the same as killing it. */

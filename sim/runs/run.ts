@@ -136,6 +136,23 @@ const verdicts: ReadonlyMap<string, Verdict> = new Map([
 /** Runs a scenario once. The same scenario, seed and changes give the same result, on every machine. */
 export function runScenario(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
   const plan = makePlan(scenario, seed, options.changes);
+  const schedule = plan.schedule.filter(({ act }) => act.kind !== "wrongClock");
+  if (scenario.wrongClocks !== "host" || schedule.length === plan.schedule.length) {
+    return runPlan(scenario, plan, options);
+  }
+  // An agent may rightly rely on the time of day. Callbacks hear only of the run that counts.
+  const tried = runPlan(scenario, plan, { brief: true, eventsMax: options.eventsMax ?? Infinity });
+  const isWatched = Object.values(options).some((each) => typeof each === "function");
+  if (tried.failure === undefined && !isWatched) return tried;
+  if (tried.failure === tooLong.message) return tried;
+  const counts = tried.failure?.startsWith(hostBroke) ?? true;
+  return runPlan(scenario, counts ? plan : { ...plan, schedule }, options);
+}
+
+/** How a failure begins that is no mistake of an agent. */
+export const hostBroke = "Ovid has broken a promise";
+
+function runPlan(scenario: Scenario, plan: Plan, options: RunOptions): Result {
   const run = new Run(scenario, plan, options);
   if (options.observer !== undefined) run.world.observe(options.observer);
   const { eventsMax = Infinity } = options;
@@ -227,6 +244,7 @@ class Run {
       seed,
       network,
       disk: scenario.storeRules === undefined ? disk : { ...disk, storeRules: scenario.storeRules },
+      allowFaults: scenario.allowFaults ?? false,
       sendBeforeSync: scenario.sendBeforeSync ?? false,
       ...scenario.stackOf === undefined ? {} : { stackOf: scenario.stackOf },
       transcriptLines: eventsOfLine * storyLines,

@@ -26,6 +26,8 @@ export type Sizes<S extends string> = { readonly [K in S]: number };
 
 /** Where faults may strike. */
 export interface Exposure {
+  /** The boxes that are not those of clients, and so compare their clocks; default: the victims. */
+  readonly ownBoxes?: readonly string[];
   /** Boxes that may crash, pause and so on; default: all. */
   readonly victims?: readonly string[];
   /** Boxes whose disks may be lost, and how many in one run; default: none. */
@@ -170,6 +172,17 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly standIns?: StandIns;
   /** Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`. */
   readonly hasAlarms?: boolean;
+  /**
+   * Gives runs the fault `wrongClock`, and says which checks must hold under it. With "host", a run that fails any other
+   * is repeated without the fault.
+   */
+  readonly wrongClocks?: "host" | "all";
+  /**
+   * See `WorldOptions.allowFaults`.
+   *
+   * @internal
+   */
+  readonly allowFaults?: boolean;
   /** Makes each run the rehearsal of an upgrade: its boxes begin with this code, and get the new one in turn. */
   old?(sizes: Sizes<S>): OldCode;
   /**

@@ -5,6 +5,7 @@ import type { CommitPath } from "../../core/host/commit.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
 import type { Batch, Envelope, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { needsOwnClock } from "../../core/grid_clock.ts";
 import { discarding } from "../../core/host/discard.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
 import { type StoreLimits, type StoreRules, storeRules } from "../../core/host/store/rules.ts";
@@ -19,6 +20,7 @@ import type { Network } from "./network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import { enteredNote } from "./service_words.ts";
 import type { Images, Setting, Staging } from "./staging.ts";
+import { TimeOfDay } from "./time_of_day.ts";
 import type { Timeline } from "./timeline.ts";
 import type { BoxEvent, WorldEvent } from "./event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
@@ -97,6 +99,10 @@ export type CrashReason =
 export class SimulatedBox {
   readonly id: BoxId;
   readonly disk: Disk;
+  readonly timeOfDay: TimeOfDay = new TimeOfDay({
+    now: () => this.#now,
+    wallNow: () => this.#clock.wallNow(this.#time.nowUs),
+  });
   load: Load | undefined;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
@@ -193,7 +199,7 @@ export class SimulatedBox {
         rules: this.#storeRules,
       },
       ...staging && { isGuest: staging.isGuest },
-      wallNow: () => this.#clock.wallNow(this.#time.nowUs),
+      ...this.timeOfDay.start((agent) => this.#needsOwnClock(agent)),
     });
     this.#clock = new Clock(
       seededRandom(lifeSeed),
@@ -393,6 +399,11 @@ export class SimulatedBox {
 
   #step(inputs: readonly Input[]): void {
     if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
+  }
+
+  #needsOwnClock(agent: AgentId | undefined): boolean {
+    const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
+    return needsOwnClock(agent, grid, definitions);
   }
 
   get #storeRules(): StoreRules {

@@ -281,6 +281,11 @@ export class World {
     return this.#boxes.get("look at", box).clock;
   }
 
+  /** @internal */
+  timeOfDay(box: string): SimulatedBox["timeOfDay"] {
+    return this.#boxes.get("look at", box).timeOfDay;
+  }
+
   /** Counters of the disk of a box. */
   disk(box: string): Readonly<DiskCounters> {
     return this.#boxes.get("look at", box).disk.counters;

@@ -1,0 +1,117 @@
+// Activities under wrong clocks and under handlers that throw. Each canary breaks one rule of the host.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { vrClient } from "../../agents/group/client.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { simulationSchema } from "../../core/config/simulation.ts";
+import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
+import { makePlan } from "../../sim/runs/plan.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import { defineStandIn } from "../../sim/world/stand_in.ts";
+
+const till = defineAgent({
+  type: "till",
+  attrs: z.object({ throwShare: z.number() }),
+  protocol: { bill: z.object({ bill: z.string() }), taken: z.object({}) },
+  requests: { bill: "taken" },
+  activities: {
+    charge: { input: z.string(), output: z.null(), attempts: Infinity, retryMsMax: 500 },
+  },
+  record: z.number(),
+  durable: () => ({ times: [] as number[] }),
+  apply: ({ times }, time) => void times.push(time),
+  on: {
+    bill(_state, { bill }, ctx) {
+      ctx.append(ctx.wallNow);
+      ctx.run("charge", bill);
+      ctx.answer({ type: "taken" });
+    },
+  },
+  onResult: {
+    charge(_state, _result, ctx) {
+      if (ctx.random() < ctx.attrs.throwShare) throw new Error("out of paper");
+    },
+  },
+});
+
+const bank = defineStandIn({
+  name: "bank",
+  agent: till,
+  state: () => ({}),
+  activities: { charge: () => null },
+});
+
+const onTime = defineInvariant({
+  doc: "Each bill has the true time, within an hour.",
+  atEnd(view) {
+    const times = view.of(till).flatMap(({ state }) => state.durable.times);
+    if (times.some((time) => Math.abs(time - view.wallNow) > 3_600_000)) throw new Error("misdated");
+  },
+});
+
+const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+
+function scenarioOf(
+  { isReplicated = false, isKeyed = false, throwShare = 0, needsTime = false, faults = {} },
+): Scenario {
+  const place = isReplicated ? { boxes } : { box: boxes[0] };
+  const it = { type: "./it.ts", attrs: { throwShare }, ...place };
+  const { grid } = parseGrid(JSON.stringify({ agents: { it } }), "");
+  assert(grid !== undefined);
+  const own = isKeyed ? defineAgent({ ...till, keyedBy: "bill" } as never) : till;
+  const types = new Map<string, AgentDefinition>([["./it.ts", own], [vrClient.type, vrClient]]);
+  const messages = [{ message: { type: "bill", bill: "{value}" }, answers: ["taken"] }];
+  const scenario = gridScenario({
+    name: "till",
+    grid,
+    definitions: withParts(types, grid),
+    simulation: simulationSchema.parse({ workload: { type: "mail", to: "it", messages }, faults }),
+    invariants: needsTime ? [{ name: "onTime", invariant: onTime }] : [],
+    standIns: { it: bank },
+  });
+  return { ...scenario, allowFaults: throwShare > 0 };
+}
+
+const seeds = Array.from({ length: 200 }, (_, index) => BigInt(index + 1));
+
+const withWrongClock = (scenario: Scenario) =>
+  seeds.filter((seed) => makePlan(scenario, seed).weather.faults.includes("wrongClock"));
+
+function firstCaught(scenario: Scenario, among: readonly bigint[]) {
+  return among.values().map((seed) => runScenario(scenario, seed, { brief: true }))
+    .find(({ failure }) => failure !== undefined);
+}
+
+Deno.test("an agent that relies on the time of day fails only if its grid claims to survive wrong clocks", () => {
+  const strict = scenarioOf({ needsTime: true, faults: { survivesWrongClocks: true } });
+  const { seed = "", failure = "" } = firstCaught(strict, withWrongClock(strict)) ?? {};
+  assertMatch(failure, /misdated/);
+  let events = 0;
+  const observer = () => void events++;
+  const result = runScenario(scenarioOf({ needsTime: true }), BigInt(seed), { observer });
+  assertEquals([result.verdict, result.events], ["fine", events]);
+});
+
+Deno.test("a group keeps the true time, and refuses nothing, whichever box has a wrong clock", () => {
+  const scenario = scenarioOf({
+    isReplicated: true,
+    needsTime: true,
+    faults: { survivesWrongClocks: true },
+  });
+  const failureWith = (boxes: string[], aheadMs: number) => {
+    const act = { kind: "wrongClock", boxes, aheadMs } as const;
+    const changes = { without: faultNames, script: [{ atUs: 1000, forUs: Infinity, act }] };
+    const { failure, counters } = runScenario(scenario, 1n, { changes });
+    return failure ?? counters["note.request.refused"];
+  };
+  for (const aheadMs of [86_400_000, -86_400_000]) {
+    for (const box of boxes) assertEquals(failureWith([box], aheadMs), undefined);
+    assert(failureWith(boxes, aheadMs) !== undefined);
+  }
+});
