@@ -63,6 +63,12 @@ Deno.test("ovid status calls replicas that differ a trouble, and an upgrade none
   );
 });
 
+Deno.test("ovid status names a box whose clock differs", () => {
+  const ahead = answer("a", {});
+  ahead.status.clock = { aheadMs: 1e8, trouble: "has a clock that is ahead" };
+  assertStringIncludes(asText([ahead]), "! 10.0.0.1:5000 has a clock that is ahead");
+});
+
 Deno.test("ovid status warns once of a box that is down, and of each other missing link", () => {
   const cutOff = answer("a", {});
   cutOff.status.links = cutOff.status.links.map((link) => ({ ...link, up: false }));

@@ -12,7 +12,7 @@ export class TimeOfDay {
   readonly #clock: { now(): number; wallNow(): number };
   #grid = new GridClock();
 
-  /** @param clock The clocks of the machine, if nobody sets them. */
+  /** @param clock The clocks of the machine, without `aheadMs`. */
   constructor(clock: { now(): number; wallNow(): number }) {
     this.#clock = clock;
   }

@@ -131,6 +131,12 @@ export class Stepper {
     return this.sent.splice(0);
   }
 
+  /** Lets time pass while nothing runs. */
+  skip(ms: number): void {
+    this.#now += ms;
+    this.wallNow += ms;
+  }
+
   advance(ms: number) {
     const endsAt = this.#now + ms;
     for (;;) {

@@ -51,7 +51,9 @@ const onTime = defineInvariant({
   doc: "Each bill has the true time, within an hour.",
   atEnd(view) {
     const times = view.of(till).flatMap(({ state }) => state.durable.times);
-    if (times.some((time) => Math.abs(time - view.wallNow) > 3_600_000)) throw new Error("misdated");
+    if (times.some((time) => Math.abs(time - view.wallNow) > 3_600_000)) {
+      throw new Error("misdated");
+    }
   },
 });
 

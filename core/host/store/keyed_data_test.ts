@@ -77,7 +77,7 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
         ? agent.once(`k${draw(9)}`, key, ...some)
         : agent.act(key, ...some);
       if (draw(3) === 0) sent.push(...agent.advance(draw(200)));
-      if (draw(40) === 0) agent.wallNow += day;
+      if (draw(40) === 0) agent.skip(day);
       for (const { id } of sent.filter(({ to }) => to === "peer" && draw(2) === 0)) {
         agent.deliver("peer", { type: "pong", id });
       }
@@ -198,13 +198,13 @@ Deno.test("idempotency keys last for two generations, and their rows go after th
   agent.once("first", "b", "note:1");
   agent.checkpoint();
   agent.restart();
-  agent.wallNow += day;
+  agent.skip(day);
   agent.once("second", "a");
   assertEquals(agent.once("first", "b", "note:1")[0].notes, ["1"]);
   assertEquals(agent.once("first", "b", "note:2")[0].code, "keyReused");
   agent.advance(100);
   assertEquals(rows(), 102);
-  agent.wallNow += day;
+  agent.skip(day);
   agent.once("third", "a");
   agent.advance(100);
   assertEquals(rows(), 2);
@@ -406,7 +406,7 @@ Deno.test("a flush writes only the answers of a session that are new, and a star
 Deno.test("a session keeps its generation through a start, and its rows go when it is forgotten", () => {
   const agent = new Accounts();
   const askOnNextDay = (from: string) => {
-    agent.wallNow += day;
+    agent.skip(day);
     agent.request(from, 1, { type: "act", key: "a", acts: [] });
   };
   for (const from of ["ann", "bob"]) askOnNextDay(from);

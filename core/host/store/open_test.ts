@@ -91,7 +91,7 @@ for (const isShared of [false, true]) {
   Deno.test(`the snapshot of a release moves into a store, ${isShared ? "with" : "without"} shared objects`, () => {
     const old = new Accounts(accountOf(), null);
     for (const key of keys.slice(0, 40)) old.once("old", key, `note:${key}`, "alarm:9000000000");
-    old.wallNow += 24 * 3_600_000;
+    old.skip(24 * 3_600_000);
     for (const key of keys.slice(0, 40)) old.once("new", key, "note:2");
     if (isShared) old.durable.get("k039").notes = old.durable.get("k000").notes;
     const stored = keepShared(storedIn(old.host.stateOf(self) ?? {}));
