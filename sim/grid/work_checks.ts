@@ -4,8 +4,8 @@
 import { activityDefaults } from "../../core/activity.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { OvidError } from "../../core/error.ts";
-import { type Activity, attemptTimer } from "../../core/host/activities.ts";
-import { ledgerOf, type Work } from "../../core/host/ledger.ts";
+import { attemptTimer } from "../../core/host/activities.ts";
+import { type Activity, isPostponed, ledgerOf, type Work } from "../../core/host/ledger.ts";
 import type { Timer } from "../../core/host/timers.ts";
 import { waitAfterThrowMs } from "../../core/host/work.ts";
 import { describeGroup } from "../../core/parts.ts";
@@ -56,15 +56,16 @@ function broken({ name }: Runner, work: Activity, what: string): OvidError {
 /** @throws {OvidError} if an attempt runs although `onResult` has had a result. */
 export function checkResultsKept(runner: Runner): void {
   for (const [id, work] of activitiesOf(runner)) {
-    if (!work.throws || !attemptsOf(runner).some(({ key }) => key === id)) continue;
+    const hadResult = work.error?.startsWith("its handler threw");
+    if (!hadResult || !attemptsOf(runner).some(({ key }) => key === id)) continue;
     throw broken(runner, work, "runs again, although onResult has had its result");
   }
 }
 
 /** With the random half by which a retry may wait longer. */
-function limitOf({ definition }: Runner, { name, throws }: Activity): number {
-  if (throws) return waitAfterThrowMs(Infinity);
-  return 1.5 * (definition?.activities?.[name]?.retryMsMax ?? activityDefaults.retryMsMax);
+function limitOf({ definition }: Runner, work: Activity): number {
+  if (isPostponed(work)) return waitAfterThrowMs(Infinity);
+  return 1.5 * (definition?.activities?.[work.name]?.retryMsMax ?? activityDefaults.retryMsMax);
 }
 
 /** Watches the waits of activities once the faults are over. */
@@ -98,7 +99,7 @@ export class RetryWatch {
           work.at - world.timeOfDay(runner.box).agreed,
           limitOf(runner, work),
         ];
-        if (!before.has(key) && leftMs <= limitMs + graceMs) continue;
+        if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };
         this.#waits.set(key, wait);
         // It may be running, or waiting for room.

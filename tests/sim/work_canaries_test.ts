@@ -8,6 +8,7 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { withWorkRules } from "../../core/host/work_rules.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { makePlan } from "../../sim/runs/plan.ts";
@@ -60,13 +61,23 @@ const onTime = defineInvariant({
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
 
 function scenarioOf(
-  { isReplicated = false, isKeyed = false, throwShare = 0, needsTime = false, faults = {} },
+  {
+    isReplicated = false,
+    isKeyed = false,
+    throwShare = 0,
+    needsTime = false,
+    faults = {},
+    rules = {},
+  },
 ): Scenario {
   const place = isReplicated ? { boxes } : { box: boxes[0] };
   const it = { type: "./it.ts", attrs: { throwShare }, ...place };
   const { grid } = parseGrid(JSON.stringify({ agents: { it } }), "");
   assert(grid !== undefined);
-  const own = isKeyed ? defineAgent({ ...till, keyedBy: "bill" } as never) : till;
+  const own = withWorkRules(
+    isKeyed ? defineAgent({ ...till, keyedBy: "bill" } as never) : till,
+    rules,
+  );
   const types = new Map<string, AgentDefinition>([["./it.ts", own], [vrClient.type, vrClient]]);
   const messages = [{ message: { type: "bill", bill: "{value}" }, answers: ["taken"] }];
   const scenario = gridScenario({
@@ -88,6 +99,31 @@ const withWrongClock = (scenario: Scenario) =>
 function firstCaught(scenario: Scenario, among: readonly bigint[]) {
   return among.values().map((seed) => runScenario(scenario, seed, { brief: true }))
     .find(({ failure }) => failure !== undefined);
+}
+
+const places = {
+  "on one box": {},
+  "in a store": { isKeyed: true },
+  "on three boxes": { isReplicated: true },
+  "in replicated stores": { isReplicated: true, isKeyed: true },
+};
+
+for (const [where, place] of Object.entries(places)) {
+  Deno.test(`canary: a result that is not kept ${where} is noticed within 200 seeds`, () => {
+    const parts = { ...place, throwShare: 0.2 };
+    const broken = scenarioOf({ ...parts, rules: { keepsResult: () => false } });
+    const { seed = "", failure = "" } = firstCaught(broken, seeds) ?? {};
+    assertMatch(failure, /runs again, although onResult has had its result/);
+    assertEquals(firstCaught(scenarioOf(parts), [BigInt(seed)]), undefined);
+  });
+
+  Deno.test(`canary: a retry that waits too long ${where} is noticed within 200 seeds`, () => {
+    const broken = scenarioOf({ ...place, rules: { latestEnd: () => Number.MAX_SAFE_INTEGER } });
+    const { seed = "", failure = "" } = firstCaught(broken, withWrongClock(broken)) ?? {};
+    assertMatch(failure, /has waited longer than its limit of 750/);
+    const whole = scenarioOf({ ...place, faults: { survivesWrongClocks: true } });
+    assertEquals(firstCaught(whole, [BigInt(seed)]), undefined);
+  });
 }
 
 Deno.test("an agent that relies on the time of day fails only if its grid claims to survive wrong clocks", () => {
