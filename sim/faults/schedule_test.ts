@@ -38,11 +38,16 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
       assert(atUs >= scene.fromUs && atUs <= scene.untilUs && forUs >= 1000);
     }
     const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
-    const { early = [], last = [], idle = [] } = Object.groupBy(
+    const { early = [], last = [], idle = [], wrongClock = [] } = Object.groupBy(
       byTime,
-      ({ act }) => act.kind === "idle" ? "idle" : act.kind === "snapshot" ? "last" : "early",
+      ({ act }) =>
+        act.kind === "idle" || act.kind === "wrongClock"
+          ? act.kind
+          : act.kind === "snapshot"
+          ? "last"
+          : "early",
     );
-    assertEquals(steps, [...early, ...last, ...idle]);
+    assertEquals(steps, [...early, ...last, ...idle, ...wrongClock]);
   }
 });
 

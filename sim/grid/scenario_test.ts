@@ -256,6 +256,7 @@ Deno.test("gridScenario: faults strike where the file says", () => {
   };
   const scenario = scenarioOf(parrots, parrot, { workload, faults });
   assertEquals([scenario.spares, scenario.exposure?.({})], [["loss"], {
+    ownBoxes: ["b1", "b2"],
     victims: ["b1"],
     disks: { boxes: ["b2"], max: 1 },
     quorum: { boxes: ["b1", "b2"], size: 1 },
