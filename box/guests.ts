@@ -12,6 +12,7 @@ import { type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import { exporterOf, proxyOn } from "../core/parts.ts";
 import type { Guest } from "./box_options.ts";
+import { needsControl } from "../core/inspection.ts";
 
 /** Receives the mail for a guest. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;
@@ -130,6 +131,7 @@ export class Guests {
     if (!isWithinDepth(message, messageDepthMax)) {
       return `takes nothing nested deeper than ${messageDepthMax}`;
     }
+    if (needsControl(type) && this.#limited.has(from)) return "needs the right to control";
     if (receiver.isPart && this.#limited.has(from)) return "needs the right to control";
     const fromClients = this.#options.definitions.get(receiver.type)?.fromClients;
     if (fromClients === undefined || fromClients.includes(type)) return undefined;

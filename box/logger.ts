@@ -48,6 +48,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "activity.set_aside",
     "it may be what ends the box, as by a lack of memory. It waits, and the other work goes on",
   ],
+  ["entity.unindexed", "no filter finds it until its state or the code changes"],
   ["activity.unfit", "it waits until the agent's code can run it"],
   ["answer.too_large", "its caller gets an error"],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
@@ -66,6 +67,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
 /** The warnings that may come once for each entity or request. */
 const frequent: ReadonlySet<string> = new Set([
   "entity.unwritable",
+  "entity.unindexed",
   "store.damaged",
   "activity.unfit",
   "answer.too_large",
@@ -152,6 +154,9 @@ export class BoxLogger {
         ? `all ${entities} entities`
         : `${entities} of ${of} entities from ${from}`;
       return this.#log.info(`${agent} ${event}: it has ${count}`);
+    }
+    if (event === "work.action") {
+      return this.#log.warn(`${agent} ${event} ${JSON.stringify(detail)}`);
     }
     if (event === listeningEvent) return this.#sayUrl(note);
     const meaning = warnings?.has(event) && !this.#hasUsher(agent)

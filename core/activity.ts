@@ -55,7 +55,10 @@ export function optionOf(
 /** What became of an activity. After a failure it may or may not have acted. */
 export type ActivityResult<T> =
   | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly error: string };
+  | { readonly ok: false; readonly error: string; readonly cancelled?: true };
+
+/** The result after `ctx.cancel`, or after an operator has cancelled the work. */
+export const cancelledResult = { ok: false, error: "it was cancelled", cancelled: true } as const;
 
 /** What an activity gets beside its input. */
 export interface ActivityContext {
@@ -63,7 +66,7 @@ export interface ActivityContext {
   readonly idempotencyKey: string;
   /** From 1. An attempt that a crash has cut short is repeated under the same number. */
   readonly attempt: number;
-  /** Aborted when the attempt has timed out, or its box no longer runs the agent. */
+  /** Aborted when the attempt has timed out or is cancelled, or its box no longer runs the agent. */
   readonly signal: AbortSignal;
   /** The key of the entity that has asked for it; undefined without `keyedBy`. */
   readonly key: string | undefined;

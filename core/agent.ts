@@ -7,6 +7,7 @@ import type { Data, DeepReadonly, Json } from "./data/data.ts";
 import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
 import type { AgentId, VirtualId } from "./id.ts";
 import type { Infer, InferInput, Schema } from "./schema.ts";
+import type { IndexFields } from "./index_fields.ts";
 
 /** The result of a handler. Unlike `void` it refuses an async handler. */
 export type Done = void | undefined;
@@ -236,6 +237,13 @@ export interface Context<
     input: DeepReadonly<InferInput<Act[K]["input"]>>,
   ): string;
   /**
+   * Cancels an activity by what `run` has returned. Once this step is committed, its attempt's `signal` is aborted, and
+   * `onResult` gets a failure with `cancelled`. It may have acted all the same.
+   *
+   * @returns false if it has a result already, or belongs to another entity. Nothing changes then.
+   */
+  cancel(run: string): boolean;
+  /**
    * Deletes the entity that the handler acts for, with its timers and alarms. Its activities and questions go on.
    * A request that waits on it, and that none of these serves, fails.
    *
@@ -366,7 +374,7 @@ export type StateOf<S extends AgentParts> = State<
  *
  * `A` attrs, `D` durable state, `V` volatile state, `P` protocol, `In` types of messages taken, `R` routes,
  * `T` timers, `Rec` records, `Dev` devices, `Q` questions, `Req` requests and `Qry` queries with their answers,
- * `Act` activities, `Key` the field of its keys.
+ * `Act` activities, `Key` the field of its keys, `Index` what its entities are found by.
  */
 export interface Agent<
   A = Nothing,
@@ -383,6 +391,7 @@ export interface Agent<
   Qry extends Asks<P> = Nothing,
   Act extends ActivityDeclarations = Nothing,
   Key extends string = never,
+  Index extends IndexFields = IndexFields,
 > {
   /** The name that grid files use for this type. */
   readonly type: string;
@@ -434,6 +443,11 @@ export interface Agent<
    * state, timers, alarms and activities of its own. `durable`, `apply`, `init`, `upgrade` and `check` are those of one.
    */
   readonly keyedBy?: Key;
+  /**
+   * The fields by which `client.list` finds an entity: `({ status }) => ({ status })`. They must depend on nothing but its
+   * durable state. Every client can see them, and the keys.
+   */
+  index?(durable: DeepReadonly<NoInfer<D>>): Index;
   /** The activities that `ctx.run` can run. Their code is in the module that the grid names under `activities`. */
   readonly activities?: Act;
   /**

@@ -21,6 +21,7 @@ import { QuickChecks } from "./quick_check.ts";
 import { readsAttrs } from "./reads_attrs.ts";
 import { noFields, type Schema } from "./schema.ts";
 import { portMax } from "./text.ts";
+import type { IndexFields } from "./index_fields.ts";
 
 export type { AgentDefinition };
 
@@ -31,6 +32,13 @@ export type Defined<D, V, P extends Protocol, Act, Key> = keyof Act extends neve
 
 /** @internal */
 type WholeState<D, V, Key> = [Key] extends [never] ? State<D, V> : State<Map<string, D>, Nothing>;
+
+/**
+ * Carries the type of the index. No value has this field.
+ *
+ * @internal
+ */
+type Indexed<Index> = [Index] extends [never] ? unknown : { readonly "~index"?: Index };
 
 /** Defaults for the optional parts of a definition. */
 const defaults = { version: 1, doc: "", attrs: noFields, init: () => ({}) };
@@ -79,9 +87,10 @@ export function defineAgent<
   const Qry extends Asks<P> = Nothing,
   Act extends ActivityDeclarations = Nothing,
   const Key extends string = never,
+  Index extends IndexFields = never,
 >(
-  definition: Agent<A, D, V, P, In, R, T, Rec, Dev, Q, Req, Qry, Act, Key>,
-): Defined<D, V, Answering<P, Req & Qry>, Act, Key> {
+  definition: Agent<A, D, V, P, In, R, T, Rec, Dev, Q, Req, Qry, Act, Key, Index>,
+): Defined<D, V, Answering<P, Req & Qry>, Act, Key> & Indexed<Index> {
   // The only place where the types of an agent are erased. The host validates attrs, messages and records with the
   // agent's own schemas before any handler sees them.
   const erased = definition as unknown as AgentDefinition;
@@ -100,7 +109,7 @@ export function defineAgent<
     Object.assign(erased, askingParts(erased));
     Object.assign(erased, { "~readsAttrs": readsAttrs(erased) });
   }
-  return Object.freeze(erased) as Defined<D, V, Answering<P, Req & Qry>, Act, Key>;
+  return Object.freeze(erased) as Defined<D, V, Answering<P, Req & Qry>, Act, Key> & Indexed<Index>;
 }
 
 /** Whether `value` is a definition, as a plugin's default export should be. */
@@ -193,8 +202,9 @@ function validateActivities(
 const wholeParts = ["start", "prepare", "onStop", "status", "devices", "replica"] as const;
 
 function validateEntities(definition: AgentDefinition): string | undefined {
-  const { keyedBy, durable } = definition;
-  if (keyedBy === undefined) return undefined;
+  const { keyedBy, durable, index } = definition;
+  if (index !== undefined && typeof index !== "function") return "index is not a function";
+  if (keyedBy === undefined) return index && "index needs keyedBy";
   if (typeof keyedBy !== "string" || !isToken(keyedBy)) return "keyedBy is not the name of a field";
   if (durable === undefined) return "keyedBy needs durable, apply and record";
   const whole = wholeParts.find((part) => definition[part] !== undefined);

@@ -8,6 +8,7 @@ import type { AgentId } from "./id.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import type { Schema } from "./schema.ts";
 import type { Served } from "./served.ts";
+import type { IndexFields } from "./index_fields.ts";
 
 /**
  * The parts of an agent that keep their types when those of its handlers are erased.
@@ -73,6 +74,8 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   readonly "~served"?: Served;
   /** See {@linkcode Agent.keyedBy}. With it, the durable state is a Map of the entities, and each record names its key. */
   readonly keyedBy?: string;
+  /** See {@linkcode Agent.index}. It takes the state of one entity. */
+  index?(durable: unknown): IndexFields;
   /**
    * What makes a single entity.
    *
@@ -187,11 +190,11 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    */
   readonly "~relay"?: (state: object, message: unknown, ctx: unknown) => Done;
   /**
-   * Takes subscriptions in place of the host, for an agent that stands for another one.
+   * Takes subscriptions and inspections in place of the host, for an agent that stands for another one.
    *
    * @internal
    */
-  readonly "~subscribe"?: (state: object, subscription: unknown, ctx: unknown) => Done;
+  readonly "~forHost"?: (state: object, subscription: unknown, ctx: unknown) => Done;
   /** See {@linkcode Agent.onTimer}. */
   readonly onTimer?: Readonly<
     Record<string, (state: object, ctx: unknown, key: string | undefined) => Done>

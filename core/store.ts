@@ -5,7 +5,7 @@ import { OvidError } from "./error.ts";
 import type { AgentId } from "./id.ts";
 
 /** docs/formats.md says what each table has. */
-export const tables = ["meta", "entity", "answer", "session", "work", "queue"] as const;
+export const tables = ["meta", "entity", "answer", "session", "work", "queue", "indexed"] as const;
 
 /** @internal */
 export type Table = typeof tables[number];

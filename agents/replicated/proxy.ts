@@ -18,6 +18,7 @@ import { shardOf } from "../../core/shard.ts";
 import { askingShardOf, receiptType } from "../../core/tags.ts";
 import { agentIdAttr } from "../ids.ts";
 import { proxyProtocol } from "./protocol.ts";
+import { isInspection, type Relay, relayField, resultType } from "../../core/inspection.ts";
 
 /** How many messages wait until it is known who runs the agent. */
 const heldMax = 20_000;
@@ -121,7 +122,10 @@ export function proxyOf(inner: AgentDefinition, rules: ProxyRules = proxyRules):
     protocol: { ...inner.protocol, ...proxyProtocol, ...ofHosts },
     ...inner.fromClients && { fromClients: inner.fromClients },
     ...inner.asks && { "~failed": toAll },
-    "~subscribe": passSubscription,
+    "~forHost": (state: ProxyState, message: AnyMessage, ctx: ProxyContext) =>
+      isInspection(message.type)
+        ? passInspection(state, message, ctx)
+        : passSubscription(state, message as Subscribe, ctx),
     "~inherit": (state: ProxyState, ctx: ProxyContext, before: Before) =>
       inherit(state, before, ctx, rules),
     "~leave": relayHeld,
@@ -196,8 +200,8 @@ function readmit(
   rules: ProxyRules,
 ): void {
   const { message } = mail;
-  // Its keys were picked by the old shards. The subscriber repeats it.
-  if (message.type === subscribeType) return;
+  // Its keys were picked by the old shards. Its sender repeats it.
+  if (message.type === subscribeType || isInspection(message.type)) return;
   const isForAll = message.type === failureType && askingShardOf(message) === undefined;
   const shard = rules.shardAfterChange(old, shardFor(message, ctx, rules));
   for (const proxy of isForAll ? state : [state[shard]]) {
@@ -222,6 +226,33 @@ function passSubscription(state: ProxyState, wish: Subscribe, ctx: ProxyContext)
     if (wish.shards === shards && wish.shard !== shard) continue;
     admitMail(proxy, { ...wish, shard, shards }, ctx);
   }
+}
+
+/** A question about one entity goes to its shard, and any other to the first. */
+function passInspection(
+  state: ProxyState,
+  { [relayField]: _, ...question }: AnyMessage,
+  ctx: ProxyContext,
+): void {
+  const { type, key } = question;
+  const isForOne = (type === "ovid.entity" || type === "ovid.work") && key !== undefined;
+  const relay: Relay = { shard: 0, shards: state.length };
+  const proxy = state[isForOne ? shardOf(key, state.length) : 0];
+  if (proxy !== undefined) {
+    admitMail(proxy, { ...question, ...!isForOne && { [relayField]: relay } }, ctx);
+  }
+}
+
+/** A shard has done its part. If the shards have changed meanwhile, the caller's next copy begins anew. */
+function relayInspection(
+  state: ProxyState,
+  caller: AgentId,
+  question: AnyMessage,
+  ctx: ProxyContext,
+): void {
+  const { shard, shards } = question[relayField] as Relay;
+  const proxy = state[shard];
+  if (proxy !== undefined && shards === state.length) admitMail(proxy, question, ctx, caller);
 }
 
 function onActing(state: ProxyState, { term }: { term: number }, ctx: ProxyContext): void {
@@ -251,10 +282,12 @@ function onHanded(
   ctx: ProxyContext,
 ): void {
   const proxy = proxyTo(state, ctx);
+  const relayed = message.type === resultType ? message[relayField] : undefined;
   if (proxy !== undefined) {
     learnExecutor(proxy, term, ctx);
-    if (isInOrder(proxy, to, term)) passTo(ctx, to, message);
-  } else if (ctx.attrs.leaving?.includes(ctx.from)) {
+    if (relayed !== undefined) relayInspection(state, to, relayed as AnyMessage, ctx);
+    else if (isInOrder(proxy, to, term)) passTo(ctx, to, message);
+  } else if (relayed === undefined && ctx.attrs.leaving?.includes(ctx.from)) {
     // The old place comes before the first term of the new one.
     if (state.every((each) => isInOrder(each, to, 0))) passTo(ctx, to, message);
   }
@@ -273,8 +306,13 @@ function askWhoActs(state: ProxyState, ctx: ProxyContext): void {
   }
 }
 
-function admitMail(proxy: ShardProxy, message: AnyMessage, ctx: ProxyContext): void {
-  const mail = { from: ctx.from, message, number: ++proxy.count };
+function admitMail(
+  proxy: ShardProxy,
+  message: AnyMessage,
+  ctx: ProxyContext,
+  from = ctx.from,
+): void {
+  const mail = { from, message, number: ++proxy.count };
   const { executor, heardAt, held } = proxy;
   const isSure = executor !== undefined && ctx.now - heardAt < askMs && held.length === 0;
   if (isSure) passToExecutor(proxy, executor, mail, ctx);

@@ -12,6 +12,7 @@ import { type AgentData, Overlay } from "./store/overlay.ts";
 import {
   activityQueues,
   alarmQueues,
+  givenUpQueue,
   parseQueue,
   parseQueueKey,
   postponedQueue,
@@ -21,7 +22,7 @@ import {
   queueOf,
 } from "./store/queues.ts";
 import { Sweep } from "./store/sweep.ts";
-import { dueAtOnce, dueTimer, isDue, latestEnd, lookMs, workTimer } from "./work.ts";
+import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
 import { isTaken, pace } from "./receipts.ts";
 
 /** The timers on which more open questions are looked at, and on which the store is swept. */
@@ -38,7 +39,7 @@ const round = { ...pace, restMs: 2000 };
 const behindMs = 10;
 
 /** The queues whose work needs no room, only a timer. */
-const timedQueues = [...alarmQueues, postponedQueue];
+const timedQueues = [...alarmQueues, postponedQueue, givenUpQueue];
 
 /** How many pieces of work it changes in one step. */
 const changesAtOnce = 256;
@@ -93,8 +94,9 @@ export class Agenda implements WorkAgenda {
   settle(step: Step): void {
     this.#hasNews = false;
     for (const [id, last] of new Map(this.#touched.splice(0))) this.#follow(step, id, last);
-    if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
     if (!this.#isSweepSet && this.#sweep?.hasMore === true) this.sweepOn(step);
+    if (step.holdsWork) return this.#activities.forEach((name) => attemptsWanted(step, name));
+    if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
     if (this.#data.isBehind) return step.armTimer(dueTimer, behindMs);
     for (const queue of [alarmQueues[1], postponedQueue]) this.#limitWaits(step, queue);
     let nextAt = Math.min(...timedQueues.map((queue) => this.#nextAt(queue)));
@@ -178,7 +180,9 @@ export class Agenda implements WorkAgenda {
     const work = this.#data.ledger.findWork(id);
     if (work?.kind !== "question") step.disarmTimer(workTimer, id);
     if (work === undefined) return last.kind === "question" ? this.#forget(last) : undefined;
-    if (work.kind === "question" && work.error !== undefined) this.wait(step, id, work);
+    // No queue is read while the box holds its work.
+    const needsTimer = step.holdsWork || (work.kind === "question" && work.error !== undefined);
+    if (needsTimer && !isHeld(step, id, work)) this.wait(step, id, work);
     if (work.kind === "activity") this.#activities.add(work.name);
     const key = queueKeyOf(id, work);
     const queue = queueOf(work);

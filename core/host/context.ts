@@ -12,7 +12,7 @@ import { type DeviceName, requireOutput } from "../devices.ts";
 import type { Fault, Note } from "../envelope.ts";
 import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
-import { runActivity } from "./activities.ts";
+import { cancelActivity, runActivity } from "./activities.ts";
 import { clearAlarm, setAlarm } from "./alarms.ts";
 import { type Audience, type Published, publishedOf, sendEvent } from "./audience.ts";
 import {
@@ -33,11 +33,14 @@ import type { LedgerRecord } from "./ledger.ts";
 import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./requests.ts";
 import type { Attempts, Scope, Step } from "./step.ts";
 import { deleteEntity, failOrphans } from "./deletion.ts";
+import { indexFieldsOf } from "../index_fields.ts";
 
 /** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
 export interface HostingContext {
   /** Whether the box runs the checks of `HostOptions.checks`. */
   readonly checks: boolean;
+  /** See `HostOptions.holdsWork`. */
+  readonly holdsWork: boolean;
   /** Whether the next thing that the box delivers in this step is mail for the same agent. */
   readonly hasMoreMail: boolean;
   /** See {@linkcode passTo}. */
@@ -266,6 +269,11 @@ export class RecordingContext implements HostingContext, Step {
     return runActivity(this, activity, input);
   }
 
+  cancel(run: string): boolean {
+    this.#requireWritable("cancel an activity");
+    return cancelActivity(this, run);
+  }
+
   append(record: unknown): void {
     this.#requireWritable("append");
     const key = this.scope?.key;
@@ -307,6 +315,10 @@ export class RecordingContext implements HostingContext, Step {
   /** See {@linkcode HostingContext}. */
   get checks(): boolean {
     return this.#effects.checks;
+  }
+
+  get holdsWork(): boolean {
+    return this.#effects.holdsWork;
   }
 
   get hasMoreMail(): boolean {
@@ -443,6 +455,9 @@ export class RecordingContext implements HostingContext, Step {
 
   leaveEntity(result: unknown): void {
     const { instance } = this;
+    if (this.scope?.isChanged && instance.definition.index) {
+      indexFieldsOf(instance.definition, this.scope.entity?.durable);
+    }
     if (this.scope?.orphans !== undefined) failOrphans(this);
     // The request that it serves is recorded next, and that cannot be taken back.
     if (instance.data === undefined) return;

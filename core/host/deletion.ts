@@ -15,6 +15,7 @@ import { workOfEntity } from "./work.ts";
 export function deleteEntity(step: Step, key: string): boolean {
   const scope = step.scope ??= {};
   const orphans = scope.orphans ??= [];
+  scope.isChanged = false;
   for (const value of valuesIn(scope.entity)) {
     const caller = readCaller(value);
     if (caller !== undefined) orphans.push(caller);

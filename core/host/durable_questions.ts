@@ -8,7 +8,7 @@ import { messageOf } from "../error.ts";
 import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
 import { requestField, type RequestTag, withoutTags } from "../tags.ts";
-import type { DurableQuestion, LedgerRecord } from "./ledger.ts";
+import type { DurableQuestion, KeptResult, LedgerRecord } from "./ledger.ts";
 import { type Step, volatilePart } from "./step.ts";
 import {
   beginWork,
@@ -24,7 +24,7 @@ import {
   workTimer,
 } from "./work.ts";
 import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./receipts.ts";
-import { bodyOf } from "./stored_work.ts";
+import { bodyOf, readAnswer } from "./stored_work.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
@@ -67,7 +67,7 @@ export function askDurably(
   } as const;
   const work = beginWork(step, questionId(number), intent, { number });
   resumeQuestion(step, work);
-  sendQuestion(step, work);
+  if (!step.holdsWork) sendQuestion(step, work);
   return number;
 }
 
@@ -103,6 +103,7 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   const { definition, state } = step.instance;
   const { number, message: { type }, failures = 0, throws = 0, error = "" } = question;
   const id = questionId(number);
+  if (question.result) return endByResult(step, question, question.result);
   if (definition.onAnswer?.[type] === undefined) {
     step.appendToLedger(
       postponement(step, [id, question], `asks and onAnswer do not have ${type}`),
@@ -122,6 +123,27 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
     readQuestion(step.instance.definition, bodyOf(question)),
     step,
   );
+}
+
+/** An operator has acted on a question, so it is looked at as after a start. */
+export function askAnew(step: Step, question: DurableQuestion): void {
+  forgetTaken(step, question.number);
+  resumeQuestion(step, question);
+  step.instance.agenda?.tries.delete(question.number);
+  step.armTimer(workTimer, 0, questionId(question.number));
+}
+
+/** Ends a question that an operator has resolved or cancelled. */
+function endByResult(step: Step, question: DurableQuestion, result: KeptResult): unknown {
+  const { definition, definition: { onAnswer, onFailure, onTimeout }, state } = step.instance;
+  const body = readQuestion(definition, bodyOf(question));
+  closeQuestion(step, question);
+  if (!result.ok) {
+    return (onFailure?.[body.type] ?? onTimeout?.[body.type])?.(state, body, step, result.error);
+  }
+  const answer = readAnswer(definition, question, result.value);
+  if (!answer.ok) throw new TypeError(`Cannot end question ${body.type}: ${answer.why}`);
+  return onAnswer?.[body.type]?.(state, [answer.value], step, body);
 }
 
 /** A question that began by a clock which was ahead gets its time from now on. */
@@ -162,7 +184,7 @@ export function sendProbe(step: Step, feed: string): void {
 export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
   const number = Number(receipt.asked);
   const question = questionTo(step, number);
-  if (!takeReceipt(step, receipt, question)) return;
+  if (!takeReceipt(step, receipt, question?.isHeld ? undefined : question)) return;
   step.disarmTimer(workTimer, questionId(number));
   step.instance.agenda?.tries.delete(number);
   // An earlier copy has failed.
@@ -200,7 +222,7 @@ function closeQuestion(step: Step, question: DurableQuestion): void {
 /** The open question with this number that went to the sender of the message in hand. */
 function questionTo(step: Step, number: number): DurableQuestion | undefined {
   const work = findWork(step, questionId(number));
-  return work?.kind === "question" && work.to === step.from ? work : undefined;
+  return work?.kind === "question" && work.to === step.from && !work.result ? work : undefined;
 }
 
 /** Handles an answer. Undefined if it is for no durable question; else what its handler has returned. */

@@ -76,6 +76,7 @@ export interface EffectsOptions {
   readonly leavesBox: ((message: AnyMessage) => boolean) | undefined;
   /** See `HostOptions.checks`. */
   readonly checks: boolean;
+  readonly holdsWork: boolean;
   readonly reuseBatch: boolean;
   /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
   readonly handlerLengthMax: number | undefined;
@@ -114,6 +115,7 @@ export function settingsOf(
     isGuest: options.isGuest ?? (() => false),
     leavesBox: options.leavesBox,
     checks: options.checks ?? false,
+    holdsWork: options.holdsWork ?? false,
     reuseBatch: options.reuseBatch ?? false,
     handlerLengthMax: options.handlerLengthMax,
     isOldFormat: options.isOldFormat,
@@ -224,6 +226,10 @@ export class Effects {
 
   get checks(): boolean {
     return this.#options.checks;
+  }
+
+  get holdsWork(): boolean {
+    return this.#options.holdsWork;
   }
 
   get audiences(): Map<AgentId, Audience> {

@@ -45,6 +45,7 @@ export function enterEntity(step: Step, key: string): object {
 export function entityRecordOf(step: Step, key: string, record: unknown): EntityRecord {
   const entities = step.instance.data === undefined ? entitiesOf(step) : undefined;
   if (entities?.has(key) === false) entities.set(key, step.scope?.entity?.durable);
+  if (step.scope !== undefined) step.scope.isChanged = true;
   return [key, record];
 }
 

@@ -59,6 +59,7 @@ import { Tap } from "./tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
 import { Intakes } from "./intake.ts";
 import type { ActivityEvent } from "../activity.ts";
+import { resultType } from "../inspection.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -275,6 +276,7 @@ export class AgentInstance {
     if (definition["~entity"].init === undefined) delete observer.mustKeep;
     else observer.mustKeep = (key, state) => releaseVolatile(owner, key, state);
     observer.unwritable = (key, why) => note("entity.unwritable", { key, why });
+    observer.unindexed = (key, why) => note("entity.unindexed", { key, why });
     data.ledger.touched = undefined;
     if (!definition["~isIdle"]) this.agenda = new Agenda(data);
   }
@@ -329,6 +331,7 @@ export class AgentInstance {
 
   /** @throws {TypeError} if a message that the agent sends is not in its own protocol. */
   requireOwn(message: AnyMessage, act = "send"): void {
+    if (message.type === resultType) return;
     const { type, protocol } = this.definition;
     const schema = Object.hasOwn(protocol, message.type) ? protocol[message.type] : undefined;
     if (schema === undefined) {

@@ -13,6 +13,8 @@ import { anything, describeIssues, type Schema } from "../schema.ts";
 import { receiptType, requestField, requestTagOf, withoutTags } from "../tags.ts";
 import { takeSubscription } from "./audience.ts";
 import { guarded, type Handler } from "./requests.ts";
+import { isInspection, validateInspection } from "../inspection.ts";
+import { takeInspection } from "./inspect/handler.ts";
 
 /** How an agent takes messages of one type. */
 export interface Intake {
@@ -47,6 +49,14 @@ export class Intakes {
 
   #make(type: string): Intake | undefined {
     const definition = this.#definition;
+    if (isInspection(type) && (roleOf(definition.type) ?? "proxy") === "proxy") {
+      const handler = definition["~forHost"] ?? takeInspection;
+      return {
+        handler,
+        quick: () => false,
+        read: (message) => validateInspection(message) ?? handler,
+      };
+    }
     const [own, schema] = takerOf(definition, type);
     if (own === undefined || schema === undefined) {
       const relay = definition["~relay"];
@@ -103,12 +113,12 @@ function withAddress(
 
 /** The handler and the schema of a type of message. No protocol has failures, receipts and subscriptions. */
 function takerOf(
-  { on, protocol, "~failed": failed, "~subscribe": subscribe }: AgentDefinition,
+  { on, protocol, "~failed": failed, "~forHost": forHost }: AgentDefinition,
   type: string,
 ): [Handler | undefined, Schema<unknown> | undefined] {
   if (type === failureType && failed !== undefined) return [failed, failureSchema];
   if (type === receiptType && failed !== undefined) return [failed, anything];
-  if (type === subscribeType) return [subscribe ?? takeSubscription, eventProtocol[type]];
+  if (type === subscribeType) return [forHost ?? takeSubscription, eventProtocol[type]];
   return [Object.hasOwn(on, type) ? on[type] : undefined, protocol[type]];
 }
 

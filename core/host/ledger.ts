@@ -18,6 +18,7 @@ import {
   sameSession,
   type Slot,
 } from "./answer_table.ts";
+import type { ActivityResult } from "../activity.ts";
 
 /** Whom a request is from, and how its answer gets there. */
 export type Caller = {
@@ -68,11 +69,10 @@ export type Activity = Work<Extract<Intent, { kind: "activity" }>>;
 
 export type DurableQuestion = Work<Extract<Intent, { kind: "question" }>>;
 
-/** How an activity has ended, before any schema has read it. */
-export type KeptResult = { readonly ok: true; readonly value?: Json } | {
-  readonly ok: false;
-  readonly error: string;
-};
+/** How an activity or a question has ended, before any schema has read it. */
+export type KeptResult =
+  | { readonly ok: true; readonly value?: Json }
+  | Extract<ActivityResult<never>, { ok: false }>;
 
 /** What can change of some work while it is pending. */
 export type Progress = {
@@ -95,6 +95,8 @@ export type Progress = {
   waitedAfter?: number;
   /** Set while it waits for an operator. */
   isHeld?: true;
+  /** Set for what is left of an activity that has failed for good. It is not pending, only shown to operators until `at`. */
+  isGivenUp?: true;
   /** Set if its entity was deleted while it served a request. */
   isOrphan?: true;
 };
@@ -175,7 +177,8 @@ export function storedIn(state: object): unknown {
 /** The pending work of a ledger, oldest first, to read only. */
 export function workIn(ledger: Ledger | undefined): Iterable<Work> {
   // Not by the Map's own method, which would make a snapshot that is under way write all entries at once.
-  return ledger === undefined ? [] : Map.prototype.values.call(ledger.work);
+  const all: IteratorObject<Work> = Map.prototype.values.call(ledger?.work ?? new Map());
+  return all.filter(({ isGivenUp }) => !isGivenUp);
 }
 
 export function newLedger(): Ledger {

@@ -86,6 +86,8 @@ export interface HostOptions {
    * @internal
    */
   readonly published?: (published: Published) => void;
+  /** Whether no alarm fires, no activity starts and no durable question is sent, until an operator retries it; default false. */
+  readonly holdsWork?: boolean | undefined;
   /** The time of day in milliseconds; default: the monotonic time of the step. */
   readonly wallNow?: () => number;
   /**

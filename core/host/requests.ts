@@ -36,7 +36,11 @@ const waitersMax = 16;
 export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
 
 /** The handler of a type of message, which is guarded if the definition declares it as a request or a query. */
-export function guarded(definition: AgentDefinition, type: string, handler: Handler): Handler {
+export function guarded(
+  definition: Pick<AgentDefinition, "requests" | "queries">,
+  type: string,
+  handler: Handler,
+): Handler {
   const { requests = {}, queries = {} } = definition;
   const isQuery = Object.hasOwn(queries, type);
   const answer = isQuery

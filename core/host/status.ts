@@ -6,7 +6,7 @@ import { fieldsOf } from "../data/record.ts";
 import type { Entities } from "../entities.ts";
 import { messageOf } from "../error.ts";
 import { countSubscribers, type EventStep } from "./audience.ts";
-import { pendingStatusOf } from "./pending.ts";
+import { pendingStatusOf } from "./pending_status.ts";
 import { baseOf } from "./store/overlay.ts";
 
 /** The field of a status with what the agent has pending: see `PendingStatus`. */
@@ -34,12 +34,15 @@ function addedBy(step: EventStep): AgentStatus {
   // An importer shows how many have come.
   const entities = data?.entities ?? (definition.keyedBy && fieldsOf(state).durable as Entities);
   const subscribers = countSubscribers(step);
-  const { sweep, damage, refusal } = data === undefined ? {} : baseOf(data);
+  const { sweep, index, damage, refusal } = data === undefined ? {} : baseOf(data);
   const fault = damage ?? refusal;
   return {
     ...entities && { entities: entities.size },
     ...sweep?.isUpgrading && { upgraded: sweep.count },
     ...sweep !== undefined && sweep.failures > 0 && { outdated: sweep.failures },
+    ...index?.isBuilding && definition.index && { indexed: index.count },
+    ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&
+      { holdsWork: true },
     ...fault !== undefined && { [storeFaultField]: fault },
     ...subscribers > 0 && { subscribers },
     ...pending && { [pendingField]: pending },

@@ -13,6 +13,8 @@ export interface Scope {
   /** The key of its entity, and the state of that one once the handler has it. */
   key?: string | undefined;
   entity?: { durable: unknown };
+  /** Whether it has appended to the entity, and not deleted it since. */
+  isChanged?: boolean;
   caller?: Caller | undefined;
   isQuery?: boolean;
   /** Set while a request is handled for the first time, and is not in the ledger yet: its answer so far. */
@@ -66,6 +68,9 @@ export interface Step {
   readonly hasWallClock: boolean;
   /** See `HostOptions.isOldFormat`. */
   readonly isOldFormat: boolean;
+  /** See the options of the same names in `HostOptions`. */
+  readonly holdsWork: boolean;
+  readonly checks: boolean;
   readonly attempts: Attempts;
   asked: number | undefined;
   scope: Scope | undefined;

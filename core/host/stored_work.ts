@@ -44,6 +44,24 @@ export function readResult(
   };
 }
 
+/** The same for an answer that an operator has given to a question. */
+export function readAnswer(
+  { asks = {}, protocol }: AgentDefinition,
+  question: DurableQuestion,
+  fields: unknown,
+): Read<AnyMessage> {
+  const { type: asked, id } = bodyOf(question);
+  const type = asks[asked] ?? "";
+  const schema = protocol[type];
+  if (schema === undefined) return { ok: false, why: `asks and onAnswer do not have ${asked}` };
+  const verdict = parseKeeping(
+    schema,
+    copyJson({ ...id === question.number && { id }, ...fields as object, type }),
+  );
+  if (verdict.ok) return { ok: true, value: { ...verdict.value as object, type } };
+  return { ok: false, why: `its schema refuses the ${describeIssues(verdict.issues, "answer")}` };
+}
+
 /** A question as its agent has written it. */
 export function bodyOf({ message, addedId }: DurableQuestion): AnyMessage {
   if (!addedId) return message;
@@ -59,6 +77,7 @@ export const nameOf = (work: Work): string =>
 export function validateWork(definition: AgentDefinition, work: Work): string | undefined {
   const { onTimer = {}, onAnswer = {}, protocol } = definition;
   const name = nameOf(work);
+  if (work.isGivenUp) return undefined;
   switch (work.kind) {
     case "alarm":
       return Object.hasOwn(onTimer, name) ? undefined : `onTimer does not have ${name}`;

@@ -6,6 +6,7 @@ import { timerMsMax } from "../agent.ts";
 import { assert } from "../error.ts";
 import { popHeap, pushHeap } from "../heap.ts";
 import {
+  type Amendment,
   type Intent,
   isPostponed,
   type KeptResult,
@@ -68,7 +69,7 @@ function entryOf(step: Step, id: string): Due {
 /** Whether the wait of some work is over, or is longer than any that the present clock could have set. */
 export function isDue(step: Step, work: Work): boolean {
   if (work.at <= step.wallNow) return true;
-  if (work.kind === "alarm" && work.error === undefined) return false;
+  if (work.isGivenUp || (work.kind === "alarm" && work.error === undefined)) return false;
   return work.at >
     latestEnd(step, work.kind === "activity" && !isPostponed(work) ? work.name : undefined);
 }
@@ -141,8 +142,33 @@ export function completeWork(step: Step, id: string, work: Work, result?: KeptRe
   endWork(step, id);
 }
 
+/** The ids of the work that goes on though its box holds all work. */
+const releasedOf = (step: Step) => volatilePart(step, "ovid.released", () => new Set<string>());
+
+export function isHeld(step: Step, id: string, work: Work): boolean {
+  return work.isHeld ?? (step.holdsWork && !releasedOf(step).has(id));
+}
+
+/** Why pending work cannot be changed while `Step.isOldFormat`. */
+export const oldFormatProblem =
+  "a box of the agent may run an earlier release of Ovid; finish that upgrade first";
+
+/** Lets some work go on at once, or end with a result. An alarm that has not failed keeps its time. */
+export function releaseWork(step: Step, id: string, work: Work, result?: KeptResult): void {
+  const isEarly = work.kind === "alarm" && work.error === undefined;
+  const fields: Amendment = {
+    isHeld: null,
+    ...!isEarly && { at: Math.floor(step.wallNow) },
+    ...result && { result },
+  };
+  step.appendToLedger(["amended", id, fields]);
+  if (step.holdsWork) releasedOf(step).add(id);
+  scheduleWork(step, id);
+}
+
 export function endWork(step: Step, id: string): void {
   step.appendToLedger(["ended", id]);
+  if (step.holdsWork) releasedOf(step).delete(id);
   // An agenda does that once the handler has returned.
   if (step.instance.agenda === undefined) step.disarmTimer(workTimer, id);
 }

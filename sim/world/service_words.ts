@@ -76,6 +76,7 @@ export function describeRecord(text: string): string {
       return "(old answers may be forgotten)";
     case "begun": {
       const [, id, work] = record;
+      if (work.isGivenUp) return `(${nameOfWork(id)} has given up)`;
       return `(${describeWork(work)} is pending${
         work.kind === "activity" ? `, ${shortId(id)}` : ""
       })`;

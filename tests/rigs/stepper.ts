@@ -22,6 +22,8 @@ export class Stepper {
   notes: string[] = [];
   errors: unknown[] = [];
   image: DurableImage & { records: string[] } = { records: [] };
+  /** For the host of the next start. */
+  options = {};
   #now = 0;
   #wakeAt: number | undefined;
   #lives = 0n;
@@ -66,6 +68,7 @@ export class Stepper {
       storage: this.storage,
       isGuest: (id) => id !== self && id !== "peer",
       wallNow: () => this.wallNow,
+      ...this.options,
     });
     finish(this.host.rebuild(self, this.image));
     const [was, is] = [before, before && this.host.snapshot()?.get(self)].map((each) =>

@@ -45,6 +45,7 @@ export function accountOf(more: object = {}): AgentDefinition {
           else if (act === "clear") ctx.clearAlarm("bell");
           else if (act === "timer") ctx.setTimer("bell", Number(given), "timer");
           else if (act === "call" || act === "other") ctx.run(act, given);
+          else if (act === "cancel") ctx.append(`cancel ${ctx.cancel(given)}`);
           else if (act === "ask") {
             ctx.ask("peer", { type: "ping", key }, { durable: given !== "once" });
           } else if (act === "wait") return ctx.append(ctx.request);
@@ -104,6 +105,13 @@ export class Accounts extends Stepper {
       { type: "act", key, acts },
       { key: idempotencyKey } as object,
     );
+  }
+
+  /** The result or the failure of a question of core/inspection.ts. */
+  inspect(type: string, fields = {}) {
+    return this.request("olga", ++this.#number, { type: `ovid.${type}`, ...fields }).find((
+      { to },
+    ) => to === "olga");
   }
 
   /** The notes of an entity, or why it cannot be read. */

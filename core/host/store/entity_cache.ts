@@ -18,6 +18,8 @@ import { Digests } from "./digests.ts";
 import { mergeKeys, type Rows } from "./rows.ts";
 import type { StoreRules } from "./rules.ts";
 import { SortedMap } from "./sorted_map.ts";
+import { type EntityIndex, noFields } from "./entity_index.ts";
+import { indexFieldsOf } from "../../index_fields.ts";
 
 /** What an entity takes in memory beside its text, in characters. */
 const overhead = 200;
@@ -42,10 +44,13 @@ interface Entry {
   isUsed: boolean;
   /** Set if its state came whole, and no row has it yet. */
   isImported: boolean;
+  /** What the index has of it, if that is known. */
+  indexed: string | undefined;
 }
 
 export interface CacheOptions {
   readonly rows: Rows;
+  readonly index: EntityIndex;
   /** That of the store. */
   readonly name: string;
   /** How many entities it may have. */
@@ -62,6 +67,8 @@ export interface CacheObserver {
   changed?(key: string): void;
   /** Its state could not be written, so its row has its records. */
   unwritable?(key: string, why: string): void;
+  /** The index lacks it, since the code cannot read it, or `index` has failed for it. */
+  unindexed?(key: string, why: string): void;
   /** A row of any table cannot be read. */
   damaged?(why: string): void;
 }
@@ -112,6 +119,11 @@ export class EntityCache {
   /** The states of the changed entities that are loaded. */
   get changedStates(): Entities {
     return new Map(this.#changed.entries().map(([, { key, state }]) => [key, state]));
+  }
+
+  /** The keys of the entities whose rows are out of date. */
+  get unwrittenKeys(): string[] {
+    return this.#unwritten.map(({ key }) => key);
   }
 
   get isChanged(): boolean {
@@ -245,7 +257,17 @@ export class EntityCache {
       this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
     }
     this.#rows.set("entity", rowKey, row);
+    if (!isSame) this.reindex(key);
     this.observer.changed?.(key);
+  }
+
+  /** Brings the index of an entity up to date with the present code. Returns whether it was out of date. */
+  reindex(key: string): boolean {
+    if (!this.#options.index.isUsed) return false;
+    const rowKey = rowKeyOf(key);
+    const entry = this.#find(key, rowKey);
+    if (entry !== undefined) this.#write(entry);
+    return this.#index(entry ?? { ...newEntry(key, rowKey), exists: true }, false);
   }
 
   /** Takes over the state of a new entity, without the time that it takes to encode it. */
@@ -416,6 +438,10 @@ export class EntityCache {
     const isFlushing = this.#flushing.get(rowKey) !== undefined;
     if (!isFlushing && this.#changed.get(rowKey) === undefined) return;
     const row = this.#encoded(entry);
+    if (this.#options.index.isUsed) {
+      if (entry.version === Infinity) entry.indexed = noFields;
+      this.#index(entry, isFlushing);
+    }
     if (isFlushing) this.#rows.setFlushing("entity", rowKey, row);
     else this.#rows.set("entity", rowKey, row);
     (isFlushing ? this.#flushing : this.#changed).delete(rowKey);
@@ -425,6 +451,23 @@ export class EntityCache {
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
+  }
+
+  #index(entry: Entry, isFlushing: boolean): boolean {
+    const { index } = this.#options;
+    const { definition } = this.#code;
+    const before = entry.indexed ?? index.textOf(entry.rowKey);
+    let after = noFields;
+    try {
+      if (entry.exists && definition.index !== undefined && !this.isOutdated) {
+        after = JSON.stringify(indexFieldsOf(definition, this.#loaded(entry)));
+      }
+    } catch (error) {
+      if (isStoreError(error)) throw error;
+      this.observer.unindexed?.(entry.key, messageOf(error));
+    }
+    index.replace(entry.rowKey, before, entry.indexed = after, isFlushing);
+    return before !== after;
   }
 
   #noteRow(entry: Entry, row: string | null): void {
@@ -462,6 +505,7 @@ function newEntry(key: string, rowKey: string): Entry {
     length: overhead + key.length,
     isUsed: false,
     isImported: false,
+    indexed: undefined,
   };
 }
 

@@ -11,9 +11,11 @@ import { assert, messageOf } from "../../error.ts";
 import {
   type Change,
   isStoreError,
+  keyAfter,
   type Store,
   storeError,
   type StoreReader,
+  textOfRowKey,
 } from "../../store.ts";
 import { deletionOf, type EntityCode, versionOfRow } from "../entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.ts";
@@ -24,8 +26,9 @@ import { EntityCache } from "./entity_cache.ts";
 import { type GroupSummary, GroupVersion } from "./group_version.ts";
 import { RecordLog } from "./record_log.ts";
 import { Rows } from "./rows.ts";
-import type { StoreLimits, StoreRules } from "./rules.ts";
+import { type StoreLimits, type StoreRules, sweptAtOnce } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
+import { EntityIndex, type IndexSummary } from "./entity_index.ts";
 
 /** The version of the tables and of what their rows mean. */
 export const storeVersion = 1;
@@ -41,6 +44,7 @@ export interface Meta extends LedgerSummary {
   readonly attrs: string | undefined;
   readonly isArriving: boolean;
   readonly sources?: Readonly<Record<number, string>>;
+  readonly index?: IndexSummary;
   /** Only in the store of a replica. */
   readonly group?: GroupSummary;
   readonly bookmark?: string;
@@ -114,6 +118,7 @@ export class KeyedData {
   readonly store: Store;
   readonly rows: Rows;
   readonly entities: EntityCache;
+  readonly index: EntityIndex;
   readonly ledger: StoredLedger;
   readonly versions: Versions;
   readonly options: KeyedDataOptions;
@@ -172,8 +177,10 @@ export class KeyedData {
     this.store = store;
     this.group = meta?.group && new GroupVersion(rows, meta.group);
     const hasDigests = this.group !== undefined;
+    const index = this.index = new EntityIndex(rows, meta?.index);
     this.entities = new EntityCache(code, {
       rows,
+      index,
       name: store.name,
       rules,
       entitiesMax: limits.entities,
@@ -181,6 +188,7 @@ export class KeyedData {
     });
     this.cacheMb = cacheMb;
     this.entities.size = meta?.entities ?? 0;
+    index.recode(code.definition, this.entities.size === 0);
     this.ledger = new StoredLedger(rows, meta, {
       undo: (act) => this.#undo?.push(act),
       damaged: (error) => this.damaged(error),
@@ -382,7 +390,32 @@ export class KeyedData {
   /** Goes on with other code, or other attrs. */
   recode(code: EntityCode): void {
     this.entities.recode(code);
+    this.index.recode(code.definition, this.entities.size === 0);
     this.#raiseVersion();
+  }
+
+  /** Compares the next few entities with the index, and mends that. */
+  sweepIndex(): void {
+    const { index, entities } = this;
+    if (index.from === undefined) return;
+    const atOnce = Math.min(sweptAtOnce.rows, this.options.limits.rows);
+    const keys = entities.keys(index.from, atOnce);
+    let length = 0;
+    for (const rowKey of keys) {
+      if (length >= sweptAtOnce.length) return;
+      const key = textOfRowKey(rowKey);
+      try {
+        length += entities.rowOf(key)?.length ?? 0;
+        if (entities.reindex(key)) index.isBuilding = true;
+      } catch (error) {
+        if (!isStoreError(error)) throw error;
+        this.damaged(error);
+      }
+      index.from = keyAfter(rowKey);
+      index.count++;
+    }
+    if (index.isBuilding) this.touch();
+    if (keys.length < atOnce) index.finish();
   }
 
   /** Something has changed that is no record. With `isUrgent`, a flush is due. */
@@ -425,6 +458,7 @@ export class KeyedData {
   /** The store's own state, except for its ledger. */
   get summary(): Omit<Meta, keyof LedgerSummary> {
     const { entities, position, versions, attrs, isArriving, sources, group, bookmark } = this;
+    const index = this.index.summary;
     return {
       format: storeVersion,
       name: this.store.name,
@@ -434,6 +468,7 @@ export class KeyedData {
       attrs,
       isArriving,
       ...isArriving && { sources },
+      ...index && { index },
       ...group && { group: group.summary },
       ...this.#loss !== undefined && { damage: this.#loss },
       ...bookmark !== undefined && { bookmark },

@@ -44,6 +44,10 @@ export class OverlayEntities {
     return new Map(Array.from(this.#changed, ([key, { state }]) => [key, state]));
   }
 
+  get unwrittenKeys(): string[] {
+    return [...this.#cache.unwrittenKeys, ...this.#changed.keys()];
+  }
+
   isChanged(key: string): boolean {
     return this.#changed.has(key);
   }

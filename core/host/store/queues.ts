@@ -6,10 +6,11 @@
 //   failed NAME     the other activities, by the time of their next attempt
 //   activity postponed   those that wait for their handlers, for other code, or after crashes, by the time
 //   KIND held       alarms and activities that wait for an operator
+//   given up        activities that have failed for good, by the time at which they are forgotten
 //   question TO     durable questions to an agent, by their numbers
 //
 // So no queue waits for another, and nothing reads further than the work that is due. Under `of ENTITY ID` each
-// is also found by its entity.
+// is also found by its entity, and under `failing ENTITY ID` if it has an error.
 
 import { rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
 import { isPostponed, type Work } from "../ledger.ts";
@@ -17,6 +18,19 @@ import { isPostponed, type Work } from "../ledger.ts";
 export const alarmQueues = ["alarm set", "alarm failed"] as const;
 
 export const postponedQueue = "activity postponed";
+
+export const givenUpQueue = "given up";
+
+/** These are counted as queues are, and have no rows. */
+export const failingCounter = "count failing";
+export const heldCounter = "count held";
+
+export function countersOf({ error, isHeld, isGivenUp }: Work): string[] {
+  return [
+    ...error === undefined || isGivenUp ? [] : [failingCounter],
+    ...isHeld ? [heldCounter] : [],
+  ];
+}
 
 export const activityQueues = (name: string): readonly [fresh: string, failed: string] => [
   `new ${name}`,
@@ -27,15 +41,17 @@ export const questionQueue = (to: string): string => `question ${to}`;
 
 export function queueOf(work: Work): string {
   if (work.kind === "question") return questionQueue(work.to);
+  if (work.isGivenUp) return givenUpQueue;
   if (work.isHeld) return `${work.kind} held`;
   if (work.kind === "activity" && isPostponed(work)) return postponedQueue;
   const queues = work.kind === "alarm" ? alarmQueues : activityQueues(work.name);
   return queues[work.error === undefined ? 0 : 1];
 }
 
-/** The kind of the work in a queue, and for activities their name. */
-export function parseQueue(queue: string): { readonly kind: Work["kind"]; readonly name: string } {
+/** The kind of the pending work in a queue, if it has such, and for activities their name. */
+export function parseQueue(queue: string): { readonly kind?: Work["kind"]; readonly name: string } {
   const [first, name = ""] = queue.split(" ");
+  if (first === "count" || queue === givenUpQueue) return { name };
   return { kind: first === "alarm" || first === "question" ? first : "activity", name };
 }
 
@@ -66,6 +82,17 @@ export function parseQueueKey(key: string): Queued {
   return { key, order: Number(key.slice(from, to)), id: textOfRowKey(key.slice(to + 1)) };
 }
 
-/** What the keys of an entity's work begin with. They sort as those of the entities do. */
-export const entityPrefixOf = (list: "of", entity = ""): string =>
-  `${list} ${rowKeyOf(entity)}\x02`;
+export const ownedPrefix = "of ";
+export const failingPrefix = "failing ";
+
+/** What follows those two. No key of a row has a control character, so these sort as their entities do. */
+export const entityOrderOf = (entity: string | undefined, id: string): string =>
+  `${rowKeyOf(entity ?? "")}\x02${rowKeyOf(id)}`;
+
+/** What sorts after all those of an entity. */
+export const afterEntity = (rowKey: string): string => `${rowKey}\x03`;
+
+export function parseEntityOrder(order: string): { readonly rowKey: string; readonly id: string } {
+  const [rowKey = "", id = ""] = order.split("\x02");
+  return { rowKey, id: textOfRowKey(id) };
+}

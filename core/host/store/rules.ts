@@ -5,6 +5,9 @@ import type { Change } from "../../store.ts";
 /** The size of an agent's cache if its grid sets none, in millions of characters of its entities' text. */
 export const cacheMbDefault = 32;
 
+/** How many rows, and how many characters, a sweep looks at between two pauses. */
+export const sweptAtOnce = { rows: 64, length: 100_000 } as const;
+
 /**
  * When changes are flushed. With twice as much waiting, the agent takes no mail until the store has caught up.
  *

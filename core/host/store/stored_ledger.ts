@@ -13,7 +13,14 @@ import {
   newLedger,
   type Work,
 } from "../ledger.ts";
-import { entityPrefixOf, queueKeyOf, queueOf } from "./queues.ts";
+import {
+  countersOf,
+  entityOrderOf,
+  failingPrefix,
+  ownedPrefix,
+  queueKeyOf,
+  queueOf,
+} from "./queues.ts";
 import type { Rows } from "./rows.ts";
 import { StoredSessions } from "./stored_sessions.ts";
 
@@ -100,7 +107,7 @@ export class StoredLedger {
 
   /** The ids of the work of an entity. */
   workIdsOf(key: string): IteratorObject<string, void> {
-    const prefix = entityPrefixOf("of", key);
+    const prefix = ownedPrefix + entityOrderOf(key, "");
     const keys = this.queues.size === 0 ? [].values() : keysIn(this.#rows, "queue", prefix);
     return keys.map((each) => textOfRowKey(each.slice(prefix.length)));
   }
@@ -232,21 +239,23 @@ export class StoredLedger {
     this.#set("work", rowKeyOf(id), after === undefined ? null : JSON.stringify(after));
     if (before !== undefined) this.#enqueue(id, before, -1);
     if (after !== undefined) this.#enqueue(id, after, 1);
+    const order = entityOrderOf(last.origin.entity, id);
+    const isFailing = after?.error !== undefined;
     if (before === undefined || after === undefined) {
-      this.#set(
-        "queue",
-        entityPrefixOf("of", last.origin.entity) + rowKeyOf(id),
-        after ? "" : null,
-      );
+      this.#set("queue", ownedPrefix + order, after ? "" : null);
+    }
+    if (isFailing !== (before?.error !== undefined)) {
+      this.#set("queue", failingPrefix + order, isFailing ? "" : null);
     }
     this.touched?.push([id, last]);
   }
 
   #enqueue(id: string, work: Work, count: 1 | -1): void {
-    const queue = queueOf(work);
-    const size = (this.queues.get(queue) ?? 0) + count;
-    if (size === 0) this.queues.delete(queue);
-    else this.queues.set(queue, size);
+    for (const queue of [queueOf(work), ...countersOf(work)]) {
+      const size = (this.queues.get(queue) ?? 0) + count;
+      if (size === 0) this.queues.delete(queue);
+      else this.queues.set(queue, size);
+    }
     this.#set("queue", queueKeyOf(id, work), count > 0 ? "" : null);
   }
 

@@ -1,15 +1,12 @@
-// What a store does in the background: it upgrades the entities that older code has written, and deletes forgotten
-// idempotency keys. Neither is a record, since neither changes what the agent's handlers find.
+// What a store does in the background: it builds its index, upgrades the entities that older code has written, and deletes
+// forgotten idempotency keys. None of that is a record, since none changes what the agent's handlers find.
 
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keyAfter, sortable, textOfRowKey } from "../../store.ts";
 import { digestOfRow, formatRow, loadEntity, versionOfRow } from "../entity_row.ts";
 import type { KeyedData } from "./keyed_data.ts";
-
-/** How many rows, and how many characters, are looked at between two pauses. */
-const rowsAtOnce = 64;
-const lengthAtOnce = 100_000;
+import { sweptAtOnce } from "./rules.ts";
 
 /** How many entities that cannot be upgraded are named in the log. */
 const namedMax = 10;
@@ -54,19 +51,25 @@ export class Sweep {
   }
 
   get hasMore(): boolean {
+    return this.#hasOlder || this.#data.index.from !== undefined;
+  }
+
+  get #hasOlder(): boolean {
     return this.isUpgrading || this.#keptFrom < this.#data.ledger.generations.keys - 1;
   }
 
   /** Does a little more, unless the store has enough to write. Returns how many milliseconds to wait then. */
   goOn(note: (event: string, detail: Json) => void): number {
-    const { load, position } = this.#data;
+    const { load, position, index } = this.#data;
     if (load < 1) this.#step(note);
     const isBusy = position >= this.#sweptAt + busyRecords;
     this.#sweptAt = position;
-    return isBusy ? sweepMs.busy : sweepMs.least;
+    // Lists wait for an index that is being built. Nothing waits for one that is only compared.
+    return index.isBuilding || (this.#hasOlder && !isBusy) ? sweepMs.least : sweepMs.busy;
   }
 
   #step(note: (event: string, detail: Json) => void): void {
+    if (this.#data.index.isBuilding || !this.#hasOlder) return this.#data.sweepIndex();
     if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
     if (this.#lastFlush === undefined) return this.#deleteKeys();
     if (this.#data.flushed < this.#lastFlush) return;
@@ -77,17 +80,17 @@ export class Sweep {
   #deleteKeys(): void {
     const { rows, ledger } = this.#data;
     const kept = ledger.generations.keys - 1;
-    const keys = rows.keys("answer", this.#answer, rowsAtOnce).filter((key) =>
+    const keys = rows.keys("answer", this.#answer, sweptAtOnce.rows).filter((key) =>
       key < sortable(kept)
     );
     for (const key of keys) rows.set("answer", this.#answer = key, null);
-    if (keys.length < rowsAtOnce) this.#keptFrom = kept;
+    if (keys.length < sweptAtOnce.rows) this.#keptFrom = kept;
   }
 
   #upgrade(from: string, note: (event: string, detail: Json) => void): void {
     const { entities, versions } = this.#data;
     const { version } = entities.code.definition;
-    const keys = entities.keys(from, rowsAtOnce);
+    const keys = entities.keys(from, sweptAtOnce.rows);
     let length = 0;
     for (const rowKey of keys) {
       const key = textOfRowKey(rowKey);
@@ -106,9 +109,9 @@ export class Sweep {
       this.#entity = keyAfter(rowKey);
       // The next start tries again from the first one that has failed.
       if (this.#failures === 0) versions.sweptTo = this.#entity;
-      if (length >= lengthAtOnce) return;
+      if (length >= sweptAtOnce.length) return;
     }
-    if (keys.length === rowsAtOnce) return;
+    if (keys.length === sweptAtOnce.rows) return;
     this.#entity = undefined;
     if (this.#failures > 0) return;
     Object.assign(versions, { oldest: version, sweptTo: "" });

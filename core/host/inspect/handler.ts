@@ -1,0 +1,74 @@
+// The handler of the questions of ../../inspection.ts. An action is a request like any other, so it takes effect once.
+
+import type { AnyMessage } from "../../agent.ts";
+import type { Json } from "../../data/data.ts";
+import {
+  type Inspections,
+  inspections,
+  type InspectionType,
+  needsControl,
+  type Relay,
+  relayField,
+  resultType,
+} from "../../inspection.ts";
+import { answerCaller, answerRepetition, failCaller, guarded, type Handler } from "../requests.ts";
+import type { Step } from "../step.ts";
+import { actOnWork } from "./actions.ts";
+import { listEntities } from "./lists.ts";
+import { type Found, mergeFound, pageOf } from "./pages.ts";
+import { Refusal } from "./refusal.ts";
+import { listFailing, viewOfEntity } from "./views.ts";
+import { findWork } from "../work.ts";
+
+type Question = { [T in InspectionType]: { readonly type: T } & Inspections[T] }[InspectionType];
+
+/** For a message that `validateInspection` accepts. */
+export const takeInspection: Handler = (state, received, context) => {
+  const [message, step] = [received as AnyMessage & Question, context as Step];
+  // A shard that only passes an action on stores nothing. Its answer would outlast a change of the shards.
+  const isPassedOn = message.type === "ovid.work" && findWork(step, message.work) === undefined;
+  if (isPassedOn && answerRepetition(step, message)) return;
+  const isQuery = inspections[message.type] === "query" || isPassedOn;
+  const declared = { [isQuery ? "queries" : "requests"]: { [message.type]: resultType } };
+  guarded(declared, message.type, () => {
+    const caller = step.scope?.caller;
+    if (caller === undefined) return;
+    try {
+      answerCaller(step, caller, { type: resultType, ...resultOf(step, message) });
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      failCaller(step, caller, error.code, error.message);
+    }
+  })(state, message, step);
+};
+
+function resultOf(step: Step, question: AnyMessage & Question): object {
+  // A box checks the rights of its clients. In a test, agents play those.
+  if (needsControl(question.type) && !step.isClient(step.from) && !step.checks) {
+    throw new Refusal("only an operator may ask that, and no agent");
+  }
+  const relay = step.shard === undefined ? undefined : question[relayField] as Relay | undefined;
+  const isLast = relay === undefined || relay.shard + 1 >= relay.shards;
+  const forward = (found?: object) => ({
+    [relayField]: {
+      ...question,
+      [relayField]: { ...relay, shard: (relay?.shard ?? 0) + 1, found },
+    },
+  });
+  if (question.type === "ovid.work") {
+    const result = actOnWork(step, question);
+    return isLast || result.work !== undefined ? result : forward();
+  }
+  if (question.type !== "ovid.failing" && step.instance.definition.keyedBy === undefined) {
+    throw new Refusal("the agent has no keyedBy, and so no entities");
+  }
+  if (question.type === "ovid.entity") return viewOfEntity(step, question.key);
+  const own = question.type === "ovid.failing"
+    ? listFailing(step, question)
+    : question.type === "ovid.list"
+    ? listEntities(step, { ...question, failing: false }, false)
+    : listEntities(step, question, true);
+  const earlier = relay?.found as Found<Json> | undefined;
+  const found = mergeFound<unknown>(earlier === undefined ? [own] : [earlier, own], question.limit);
+  return isLast ? pageOf(found) : forward(found);
+}

@@ -1,0 +1,120 @@
+// Lists the entities of an agent or a shard. The index has their rows, so those that have changed since are read from memory.
+
+import { readJson } from "../../data/json.ts";
+import { fieldsOf } from "../../data/record.ts";
+import type { Entities } from "../../entities.ts";
+import { type IndexFields, indexFieldsOf } from "../../index_fields.ts";
+import type { EntitySummary, Inspections } from "../../inspection.ts";
+import { isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
+import type { Step } from "../step.ts";
+import { baseOf } from "../store/overlay.ts";
+import { type KeySource, mergeKeys } from "../store/rows.ts";
+import { findItems, type Found, sourceOf, startOf } from "./pages.ts";
+import { Refusal } from "./refusal.ts";
+import { failingEntities, failingOf } from "./views.ts";
+
+/** By their row keys, the fields of the entities that no row has as they are; undefined for a deleted one. */
+type Changed = ReadonlyMap<string, IndexFields | undefined>;
+
+/** @param showsWork Whether the caller may see errors. */
+export function listEntities(
+  step: Step,
+  question: Inspections["ovid.entities"],
+  showsWork: boolean,
+): Found<EntitySummary> {
+  const { definition, data } = step.instance;
+  const { where = {}, asText, prefix = "", failing, limit } = question;
+  const wanted = Object.entries(where).filter(([, value]) => value !== undefined);
+  const index = data && baseOf(data).index;
+  if (wanted.length > 0 || !showsWork) requireIndex(step);
+  const changed = changedIn(step);
+  for (const [field] of wanted) requireField(step, field, changed);
+  const fits = (fields: IndexFields | undefined) =>
+    fields !== undefined &&
+    wanted.every(([field, value]) =>
+      fields[field] === value ||
+      (asText && fields[field] !== undefined && `${fields[field]}` === `${value}`)
+    );
+  const fresh = sourceOf(changed.keys().filter((key) => fits(changed.get(key))));
+  const withFresh = (stored: KeySource = () => []): KeySource => (from, limit) =>
+    mergeKeys([stored, fresh], from, limit, (key) => !changed.has(key) || fits(changed.get(key)));
+  const sources = wanted.map(([field, value]) => withFresh(index?.keysWith(field, value)));
+  if (failing) sources.push(failingEntities(step));
+  if (sources.length === 0) sources.push(withFresh(data?.entities.keys.bind(data.entities)));
+  const [start, first] = [startOf(question), rowKeyOf(prefix)];
+  const within = (source: KeySource): KeySource => (from, limit) =>
+    source(from, limit).filter((key) => key.startsWith(first));
+  const errorOf = showsWork ? failingOf(step) : undefined;
+  const hasIndex = definition.index !== undefined && !index?.isBuilding;
+  return findItems(
+    sources.map(within),
+    { from: start > first ? start : first, limit },
+    (rowKey) => {
+      const isStored = hasIndex && index !== undefined && !changed.has(rowKey);
+      const fields = isStored
+        ? readJson(index.textOf(rowKey)) as IndexFields
+        : changed.get(rowKey) ?? {};
+      if (!fits(fields)) return undefined;
+      const key = textOfRowKey(rowKey);
+      const [work] = errorOf?.(key, 1) ?? [];
+      return { key, ...hasIndex && { index: fields }, ...work && { failing: work } };
+    },
+  );
+}
+
+function changedIn({ instance: { definition, data, state } }: Step): Changed {
+  const whole = data === undefined ? fieldsOf(state).durable as Entities : undefined;
+  const changed = new Map<string, IndexFields | undefined>();
+  for (const key of data?.entities.unwrittenKeys ?? whole?.keys() ?? []) {
+    try {
+      const durable = data === undefined ? whole?.get(key) : data.entities.peek(key);
+      changed.set(
+        rowKeyOf(key),
+        durable === undefined ? undefined : indexFieldsOf(definition, durable),
+      );
+    } catch (error) {
+      if (isStoreError(error)) throw error;
+      // As in the index, which logs it.
+      changed.set(rowKeyOf(key), {});
+    }
+  }
+  return changed;
+}
+
+function requireIndex({ instance: { definition, data } }: Step): void {
+  if (definition.index === undefined) throw new Refusal("the agent declares no index");
+  if (data === undefined) return;
+  const base = baseOf(data);
+  // No list is answered before any entity was compared. That also spares a small store the wait.
+  if (base.index.count === 0) base.sweepIndex();
+  if (!base.index.isBuilding) return;
+  throw new Refusal(
+    `its index is being built, and has had ${base.index.count} of ${data.entities.size} entities; ask again later`,
+    "indexing",
+  );
+}
+
+/** A typing error would otherwise look like an empty list. */
+function requireField(
+  { instance: { definition, data, attrs } }: Step,
+  field: string,
+  changed: Changed,
+): void {
+  let known: string[];
+  try {
+    known = Object.keys(indexFieldsOf(definition, definition["~entity"]?.durable(attrs)));
+  } catch {
+    // No entity need ever have the initial state.
+    return;
+  }
+  const isKnown = known.length === 0 || known.includes(field) ||
+    (data && baseOf(data).index.hasField(field)) ||
+    changed.values().some((fields) => Object.hasOwn(fields ?? {}, field)) ||
+    // It may be one that only some states have.
+    String(definition.index).split(/[^\w$]+/).includes(field);
+  if (!isKnown) {
+    throw new Refusal(
+      `where: the index has no field ${JSON.stringify(field)}, expected one of ${known.join(", ")}`,
+    );
+  }
+}

@@ -1,0 +1,191 @@
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import fc from "fast-check";
+import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { keysIn, rowKeyOf } from "../../store.ts";
+
+const indexes = [
+  ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
+  ({ notes }) => ({ last: notes[1], count: notes.length % 2 }),
+];
+
+function listAll(agent, options = {}, type = "list") {
+  const items = [];
+  for (let after, pages = 0; pages === 0 || after !== undefined; pages++) {
+    const page = agent.inspect(type, { ...options, after });
+    assert(page.items?.length <= (options.limit ?? 100) && pages < 1000, page.why);
+    items.push(...page.items);
+    after = page.next;
+  }
+  return items;
+}
+
+const keysOf = (items) => items.map(({ key }) => key);
+
+function filled(count: number, index) {
+  const agent = new Accounts(accountOf({ index }));
+  for (let key = 0; key < count; key++) agent.act(`${1e5 + key}`, `note:${key % 2}`);
+  agent.checkpoint();
+  return agent;
+}
+
+const key = fc.constantFrom("", "a", "a b", "a\n", "ab", "b", "😀", "\ufffd", "\\", '"');
+const note = fc.constantFrom("x", "x y", "", '"]', "\0");
+const move = fc.oneof(
+  {
+    weight: 6,
+    arbitrary: fc.tuple(
+      fc.constant("act"),
+      key,
+      fc.array(
+        fc.oneof(note.map((each) => `note:${each}`), fc.constantFrom("note:x", "delete", "throw")),
+        { maxLength: 3 },
+      ),
+    ),
+  },
+  {
+    weight: 3,
+    arbitrary: fc.tuple(fc.constantFrom("flush", "flush", "checkpoint", "restart", "recode")),
+  },
+  {
+    weight: 3,
+    arbitrary: fc.tuple(
+      fc.constant("list"),
+      fc.record({ last: note, count: fc.nat(2) }, { requiredKeys: [] }),
+      fc.integer({ min: 1, max: 4 }),
+    ),
+  },
+);
+
+Deno.test("a list has what a filter of all entities has, through flushes, throws, restarts and other code", () => {
+  const limits = fc.constantFrom(null, {}, { entities: 1 });
+  fc.assert(
+    fc.property(limits, fc.array(move, { minLength: 40, maxLength: 80 }), (limits, moves) => {
+      let [version, endFlush] = [0, undefined];
+      const agent = new Accounts(accountOf({ index: indexes[0] }), limits);
+      for (const [kind, first, second] of moves) {
+        if (kind === "act") agent.act(first, ...second);
+        else if (kind === "list") {
+          const all = [...agent.durable].map(([key, state]) => ({
+            key,
+            index: JSON.parse(JSON.stringify(indexes[version](state))),
+          }));
+          const wanted = all.filter(({ index }) =>
+            Object.entries(first).every(([field, value]) => index[field] === value)
+          );
+          assertEquals(
+            listAll(agent, { where: { ...first }, limit: second }),
+            wanted.sort((a, b) => rowKeyOf(a.key) < rowKeyOf(b.key) ? -1 : 1),
+          );
+        } else if (limits === null) continue;
+        else if (endFlush !== undefined) endFlush = endFlush();
+        else if (kind === "flush") endFlush = agent.beginFlush();
+        else if (kind === "checkpoint") agent.checkpoint();
+        else {agent.restart(
+            accountOf({ index: indexes[version = kind === "recode" ? 1 - version : version] }),
+          );}
+      }
+    }),
+    { seed: 1, numRuns: 60 },
+  );
+});
+
+Deno.test("a new index is built in the background, over a restart, and a list says so meanwhile", () => {
+  const agent = filled(500, undefined);
+  assertEquals(agent.inspect("list").why, "the agent declares no index");
+  agent.restart(accountOf({ index: indexes[0] }));
+  agent.checkpoint();
+  agent.restart();
+  assertEquals([agent.inspect("list").code, agent.status.indexed], ["indexing", 64]);
+  assertEquals(agent.inspect("entities", { limit: 1 }).items, [{ key: "100000" }]);
+  for (const key of ["100000", "100498"]) agent.act(key, "note:1");
+  agent.advance(200);
+  assertEquals(listAll(agent, { where: { last: "1" } }).length, 252);
+  agent.checkpoint();
+  agent.restart();
+  assertEquals(agent.inspect("list").items.length, 100);
+  agent.restart(accountOf());
+  agent.advance(200);
+  assertEquals([[...keysIn(agent.data.rows, "indexed")], agent.data.index.summary], [
+    [],
+    undefined,
+  ]);
+});
+
+Deno.test("an index is built again if only a function that it calls has changed", () => {
+  const indexBy = (read) => ({ notes }) => ({ last: read(notes[0]) });
+  const agent = filled(200, indexBy(String));
+  agent.restart(accountOf({ index: indexBy(Number) }));
+  assertEquals(agent.inspect("list").code, "indexing");
+  agent.advance(200);
+  const counts = [[1], ["1"], ["1", true]].map(([last, asText]) =>
+    listAll(agent, { where: { last }, asText }).length
+  );
+  assertEquals(counts, [100, 0, 100]);
+});
+
+Deno.test("a page reads few rows, and a step ends though two filters hardly meet", () => {
+  const agent = filled(
+    10_000,
+    ({ notes }) => ({ first: notes[0], last: notes.at(-1), count: notes.length }),
+  );
+  agent.act("109998", "note:1");
+  agent.flush();
+  const { reads } = agent.data;
+  assertEquals(keysOf(listAll(agent, { where: { first: "0", count: 2 } })), ["109998"]);
+  assert(agent.data.reads - reads < 10);
+  const where = { first: "0", last: "1" };
+  assertEquals([agent.inspect("list", { where }).items, keysOf(listAll(agent, { where }))], [[], [
+    "109998",
+  ]]);
+});
+
+Deno.test("a page of long keys ends where a message does", () => {
+  const agent = filled(0, indexes[0]);
+  for (let key = 0; key < 300; key++) agent.act(`${key}`.padEnd(2000, "€"), "note:x");
+  assertEquals(new Set(keysOf(listAll(agent, { limit: 1000 }))).size, 300);
+});
+
+Deno.test("a step fails if no index can hold its entity, and an older such entity is still listed", () => {
+  const agent = filled(2, undefined);
+  agent.restart(accountOf({ index: ({ notes }) => ({ last: notes[0] === "0" ? notes : "" }) }));
+  assertMatch(agent.act("a", "note:0")[0].why, /index\(\): last is of type object/);
+  assertEquals(listAll(agent).map(({ index }) => index), [{}, { last: "" }]);
+  assert(agent.notes.includes("entity.unindexed"));
+});
+
+Deno.test("a list refuses a wrong field, limit or cursor", () => {
+  const agent = filled(1, indexes[0]);
+  for (
+    const [field, value] of [["where", { lost: 1 }], ["where", { last: [] }], ["limit", 0], [
+      "limit",
+      1001,
+    ], ["after", "a"]]
+  ) {
+    const { code, why } = agent.inspect("list", { [field]: value });
+    assertEquals([code, why.split(":")[0]], ["invalid", field]);
+  }
+});
+
+for (const limits of [null, {}]) {
+  Deno.test(`only an operator's list finds failing work, ${limits ? "in a store" : "in memory"}`, () => {
+    const agent = new Accounts(accountOf({ index: indexes[0] }), limits);
+    for (const key of ["a", "a b", "ab", "b"]) agent.act(key, "note:x", "other:1", "other:2");
+    agent.act("unstored", "other:1");
+    for (const { id, run, key } of agent.started()) {
+      if (key !== "ab") agent.end({ type: "failed", id, run, error: "down", isFinal: false });
+    }
+    const find = (options) => keysOf(listAll(agent, { limit: 1, ...options }, "entities"));
+    assertEquals(find({ failing: true }), ["a", "a b", "b", "unstored"]);
+    assertEquals(find({ failing: true, prefix: "a", where: { last: "x" } }), ["a", "a b"]);
+    assertEquals(find({ prefix: "a" }), ["a", "a b", "ab"]);
+    assertEquals(
+      ["other", "call"].map((name) => listAll(agent, { name, limit: 3 }, "failing").length),
+      [7, 0],
+    );
+    assertEquals(agent.status["ovid.pending"].failing, 7);
+    assertEquals(
+      listAll(agent, { failing: true }).map(Object.keys),
+      Array(4).fill(["key", "index"]),
+    );
+  });
+}

@@ -1,0 +1,11 @@
+// Why a host does not answer one of the questions of ../../inspection.ts.
+
+/** Thrown before anything has changed. The caller gets a failure with this code. */
+export class Refusal extends Error {
+  readonly code: "invalid" | "indexing";
+
+  constructor(why: string, code: Refusal["code"] = "invalid") {
+    super(why);
+    this.code = code;
+  }
+}

@@ -1,0 +1,149 @@
+// What an operator sees of an entity, and of pending work.
+
+import { encodeData, type Json } from "../../data/data.ts";
+import { readJson } from "../../data/json.ts";
+import { jsonLength, lengths, validateSize } from "../../data/lengths.ts";
+import { fieldsOf } from "../../data/record.ts";
+import type { Entities } from "../../entities.ts";
+import { messageOf } from "../../error.ts";
+import { indexFieldsOf } from "../../index_fields.ts";
+import type { EntityView, Inspections, WorkView } from "../../inspection.ts";
+import type { Work } from "../ledger.ts";
+import type { Step } from "../step.ts";
+import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../store/queues.ts";
+import type { KeySource } from "../store/rows.ts";
+import { bodyOf, nameOf } from "../stored_work.ts";
+import { findWork, isHeld, workOfEntity } from "../work.ts";
+import { findItems, type Found, sourceOf, startOf } from "./pages.ts";
+
+/** How many characters a view has of an input, of a state, and of all work; and how many pieces of work. */
+const most = { input: 2000, state: lengths.operation, workLength: 80_000, work: 200 };
+
+export function viewOfWork(step: Step, id: string, work: Work): WorkView {
+  const { kind, since, at, failures = 0, throws = 0, error, origin: { entity: key } } = work;
+  const status = statusOf(step, id, work);
+  const input = kind === "question"
+    ? bodyOf(work) as Json
+    : kind === "activity"
+    ? work.input
+    : null;
+  return {
+    id,
+    kind,
+    name: nameOf(work),
+    ...key !== undefined && { key },
+    status,
+    attempts: failures + throws,
+    ...error !== undefined && { error },
+    since,
+    ...at > 0 && (status === "waiting" || status === "ending") && { nextAt: at },
+    ...kind === "question" && { to: work.to },
+    ...input !== null && validateSize([[[input]]], most.input) === undefined && { input },
+  };
+}
+
+function statusOf(step: Step, id: string, work: Work): WorkView["status"] {
+  if (work.isGivenUp) return "givenUp";
+  if (isHeld(step, id, work)) return "held";
+  return work.result ? "ending" : step.attempts.has(id) ? "running" : "waiting";
+}
+
+export function viewOfEntity(step: Step, key: string): EntityView {
+  const others = workOfEntity(step, key).take(most.work + 1).filter(([, { error }]) =>
+    error === undefined
+  );
+  const all = [
+    ...failingOf(step)(key, most.work + 1),
+    ...others.map((each) => viewOfWork(step, ...each)),
+  ];
+  let length = 0;
+  const work = all.slice(0, most.work).filter((each) =>
+    (length += jsonLength(each)) <= most.workLength
+  );
+  return { key, ...stateOf(step, key), work, ...work.length < all.length && { hasMoreWork: true } };
+}
+
+function stateOf(
+  { instance: { definition, data, state } }: Step,
+  key: string,
+): Omit<EntityView, "key" | "work"> {
+  let shown = {};
+  try {
+    const durable = data === undefined
+      ? (fieldsOf(state).durable as Entities).get(key)
+      : data.entities.peek(key);
+    if (durable === undefined) return { exists: false };
+    const text = encodeData(durable);
+    const json = text.length > most.state ? null : readJson(text);
+    const problem = validateSize(json, most.state, text.length)?.replace("operation", "state");
+    shown = problem === undefined
+      ? { state: json }
+      : { problem, excerpt: text.slice(0, most.state) };
+    return {
+      exists: true,
+      ...shown,
+      ...definition.index && { index: indexFieldsOf(definition, durable) },
+    };
+  } catch (error) {
+    // This is the entity that an operator most needs to see.
+    return { exists: true, ...shown, problem: messageOf(error).slice(0, most.input) };
+  }
+}
+
+/** The work that has an error, by {@linkcode entityOrderOf}. */
+function failingWork(step: Step): KeySource {
+  const { data, ledger } = step.instance;
+  if (data !== undefined) {
+    return (from, limit) =>
+      data.rows.keys("queue", failingPrefix + from, limit).filter((key) =>
+        key.startsWith(failingPrefix)
+      ).map((key) => key.slice(failingPrefix.length));
+  }
+  return sourceOf([...ledger?.work.keys() ?? []].flatMap((id) => {
+    const work = findWork(step, id);
+    return work?.error === undefined ? [] : entityOrderOf(work.origin.entity, id);
+  }));
+}
+
+function viewAt(step: Step, order: string): WorkView | undefined {
+  const { id } = parseEntityOrder(order);
+  const work = findWork(step, id);
+  return work && viewOfWork(step, id, work);
+}
+
+/** Finds the first work of an entity that has an error. */
+export function failingOf(step: Step): (key: string, limit: number) => WorkView[] {
+  const source = failingWork(step);
+  return (key, limit) => {
+    const start = entityOrderOf(key, "");
+    return source(start, limit).filter((order) => order.startsWith(start)).flatMap((order) =>
+      viewAt(step, order) ?? []
+    );
+  };
+}
+
+/** The row keys of the entities that have such work. */
+export function failingEntities(step: Step): KeySource {
+  const source = failingWork(step);
+  return (from, limit) => {
+    const keys: string[] = [];
+    // The work of the entity before `from` may sort after that.
+    for (let [order] = source(from, 1); order !== undefined && keys.length < limit;) {
+      const { rowKey } = parseEntityOrder(order);
+      if (rowKey >= from) keys.push(rowKey);
+      [order] = source(afterEntity(rowKey), 1);
+    }
+    return keys;
+  };
+}
+
+export function listFailing(step: Step, question: Inspections["ovid.failing"]): Found<WorkView> {
+  return findItems(
+    [failingWork(step)],
+    { from: startOf(question), limit: question.limit },
+    (order) => {
+      const view = viewAt(step, order);
+      return view?.name === (question.name ?? view?.name) ? view : undefined;
+    },
+  );
+}
