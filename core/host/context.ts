@@ -396,7 +396,7 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   validateLength(agent: AgentId, message: AnyMessage): string | undefined {
-    return this.#effects.validateLength(agent, message);
+    return this.#effects.validateLength(this.self, agent, message);
   }
 
   get isOldFormat(): boolean {

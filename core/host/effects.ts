@@ -240,13 +240,12 @@ export class Effects {
     return this.#options.attempts;
   }
 
-  /** See `Step.validateLength`. Mail within a process needs no link, but a test must hold wherever the agents are placed. */
-  validateLength(to: AgentId, message: AnyMessage): string | undefined {
-    const problem = validateMessageBytes(message);
-    if (problem === undefined || this.checks || this.shard !== undefined) return problem;
-    return this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to)
-      ? undefined
-      : problem;
+  /** See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard. */
+  validateLength(from: AgentId, to: AgentId, message: AnyMessage): string | undefined {
+    const isLocal = from === to
+      ? !this.checks && this.shard === undefined
+      : this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to);
+    return isLocal ? undefined : validateMessageBytes(message);
   }
 
   get shard(): number | undefined {
