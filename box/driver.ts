@@ -10,6 +10,7 @@ import {
   compactBytesDefault,
 } from "../core/host/commit.ts";
 import { isSteward } from "../core/change.ts";
+import type { Capture } from "../core/data/capture.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Batch, DurableImage, Input } from "../core/envelope.ts";
@@ -98,6 +99,8 @@ export class Driver {
   readonly #flushTimers = new Set<ClockTimer>();
   /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
   #reached: PromiseWithResolvers<boolean> | undefined;
+  /** The states in that snapshot. */
+  #captured: ReadonlyMap<AgentId, { readonly durable: Capture }> | undefined;
 
   constructor(options: DriverOptions) {
     this.#options = options;
@@ -341,6 +344,8 @@ export class Driver {
   async #rebuild(agent: AgentId): Promise<void> {
     const { host, journal, journal: { stores }, clock, revived } = this.#options;
     const name = host.instanceOf(agent)?.diskName ?? agent;
+    // The old state and the new one may not fit in memory together.
+    while (this.#captured?.get(name)?.durable.holdsData) await pause(1);
     const rebuild = (image: DurableImage) => inTurns(host.rebuild(agent, image), clock);
     await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));
     this.#commit.rebuilt(agent);
@@ -361,7 +366,7 @@ export class Driver {
       others?.release();
       return false;
     }
-    const captured = host.capture();
+    const captured = this.#captured = host.capture();
     try {
       // The journal fixes what the snapshot replaces when it is called, so the other agents can be released now.
       const parts = [...captured, ...others?.parts ?? []].filter(([id]) =>
@@ -385,6 +390,7 @@ export class Driver {
       return false;
     } finally {
       for (const { durable } of captured.values()) durable.release();
+      this.#captured = undefined;
     }
   }
 

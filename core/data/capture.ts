@@ -43,6 +43,7 @@ export class Capture {
   readonly #parts: (string | SlicedMap | SlicedItems | SharingState)[] = [];
   /** Why the data cannot be written. */
   readonly #failure: { readonly error: unknown } | undefined;
+  #isReleased = false;
 
   constructor(data: unknown, slicing = slicingDefault, depth = 0) {
     try {
@@ -71,11 +72,19 @@ export class Capture {
         }
       }
     }
+    // The snapshot may take much longer, and the owner may drop its data meanwhile.
+    if (this.holdsData) this.#parts.length = 0;
     yield text;
+  }
+
+  /** Whether it still needs large parts of the data, and so keeps them in memory. */
+  get holdsData(): boolean {
+    return !this.#isReleased && this.#parts.some((part) => typeof part !== "string");
   }
 
   /** Drops what has not been written yet, so that changes cost nothing again. */
   release(): void {
+    this.#isReleased = true;
     for (const part of this.#parts) if (typeof part !== "string") part.release();
   }
 

@@ -18,6 +18,16 @@ async function stop(box: Running, signal: Deno.Signal = "SIGTERM"): Promise<void
   await box.end();
 }
 
+/** Waits for `work`. Fails with the log of the box if that fails, or as soon as the box ends. */
+async function whileUp(box: Running, work: Promise<unknown>): Promise<void> {
+  const ended = box.end().then((status) =>
+    Promise.reject(new Error(`Ended: ${JSON.stringify(status)}`))
+  );
+  await Promise.race([work, ended]).catch((cause) => {
+    throw new Error(`The box has logged:\n${box.stderr}`, { cause });
+  });
+}
+
 /** Enough for a snapshot, which names the store. */
 async function withNamedStore(tabs: Tabs): Promise<Running> {
   const box = await tabs.start();
@@ -239,9 +249,22 @@ Deno.test("an agent without keyedBy starts again, and again after a throw, in th
   tabs.writeGrid({});
   const box = await tabs.start();
   // More than one journal, so that there is a snapshot too.
-  await forEach(150_000, (index) => tabs.add(`k${index % 55_000}`), 128);
+  await whileUp(box, forEach(150_000, (index) => tabs.add(`k${index % 55_000}`), 128));
   await stop(box, "SIGKILL");
-  await tabs.start();
-  await assertRejects(() => tabs.client.ask({ type: "get", key: "none" }));
-  await tabs.verify();
+  const next = await tabs.start();
+  await whileUp(next, assertRejects(() => tabs.client.ask({ type: "get", key: "none" })));
+  // A snapshot that is being written still needs the old state.
+  let isWriting = false;
+  const adding = forEach(200_000, async (index) => {
+    if (index % 100 === 0) {
+      isWriting ||= Deno.readDirSync(tabs.journal()).some(({ name }) =>
+        /^snapshot.*tmp$/.test(name)
+      );
+    }
+    if (!isWriting) await tabs.add(`k${index % 55_000}`);
+  }, 128);
+  await whileUp(next, adding);
+  assert(isWriting);
+  await whileUp(next, assertRejects(() => tabs.client.ask({ type: "get", key: "none" })));
+  await whileUp(next, tabs.verify());
 });
