@@ -5,6 +5,7 @@ import { ClientLink } from "../../client/link.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
 import type { Transport } from "../../transport/transport.ts";
+import { nothingHeard } from "./nothing_heard.ts";
 
 /** How long a box may take to answer. */
 export const answerMsMax = 3000;
@@ -14,13 +15,21 @@ export type StatusAnswer =
   & { readonly box: BoxId }
   & ({ readonly status: BoxStatus } | { readonly fault: string });
 
-/** Asks a box for its status, and waits at most `ms` for it. With `withAgents`, a changed grid also lists its agents. */
+export interface AskStatusOptions {
+  /** How long the box may take. */
+  readonly ms?: number;
+  /** Whether a changed grid also lists its agents. */
+  readonly withAgents?: boolean;
+  /** Whether only its past matters, so that a box that starts with an empty disk is not waited for. */
+  readonly asWitness?: boolean;
+}
+
+/** Asks a box for its status. */
 export async function askStatus(
   transport: Transport,
   box: BoxId,
   address: string,
-  ms = answerMsMax,
-  withAgents = false,
+  { ms = answerMsMax, withAgents = false, asWitness = false }: AskStatusOptions = {},
 ): Promise<StatusAnswer> {
   const answered = Promise.withResolvers<StatusAnswer>();
   let problem = "it does not answer";
@@ -28,7 +37,7 @@ export async function askStatus(
     transport,
     address,
     client: agentId(`status-${crypto.randomUUID()}`),
-    hello: { status: true, ...withAgents && { agents: true } },
+    hello: { status: true, ...withAgents && { agents: true }, ...asWitness && { witness: true } },
     random: Math.random,
     receive({ message }) {
       const { data } = makeStatusSchema().safeParse(message);
@@ -38,7 +47,9 @@ export async function askStatus(
     down(reason) {
       problem = reason;
       // Nothing listens there; a box that is starting will be asked again.
-      if (/refused/i.test(reason)) answered.resolve({ box, fault: problem });
+      if (/refused/i.test(reason) || reason === nothingHeard) {
+        answered.resolve({ box, fault: problem });
+      }
     },
   });
   const timer = startTimer(ms, () => answered.resolve({ box, fault: problem }));

@@ -34,7 +34,10 @@ export async function findLost(
   const heard: string[] = [];
   const begun: string[] = [...marks.keys()];
   await Promise.all(Array.from(others, async (other) => {
-    const answer = await askStatus(transport, other, addressOf(other), answerMsMax);
+    const answer = await askStatus(transport, other, addressOf(other), {
+      ms: answerMsMax,
+      asWitness: true,
+    });
     const status = "status" in answer ? answer.status : undefined;
     heard.push(...readHeard(journalOf(other)), ...status?.heard ?? []);
     begun.push(...readFounders(journalOf(other)).marks.keys(), ...status?.founders ?? []);

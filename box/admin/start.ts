@@ -9,7 +9,9 @@ import { listenWhenFree } from "../../transport/listen.ts";
 import type { Listener } from "../../transport/transport.ts";
 import { Box } from "../box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../box_options.ts";
+import { readFounders } from "../journal/founders.ts";
 import { readGridRecord } from "../journal/grid_record.ts";
+import { readHeard } from "../journal/heard.ts";
 import { type OpenedJournal, openJournal } from "../journal/journal.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
@@ -219,7 +221,7 @@ export async function prepareBox(
         new AbortController().signal,
         waits,
       );
-      const first = awaitFirstContact(port, contact);
+      const first = awaitFirstContact(port, contact, namesNoReplica(join(folder, "journal")));
       listener = first.listener;
       return await first.heard;
     },
@@ -242,6 +244,10 @@ export async function prepareBox(
     addressOf,
     filesFolder: join(folder, "files"),
   };
+}
+
+function namesNoReplica(journal: string): boolean {
+  return readHeard(journal).length === 0 && readFounders(journal).marks.size === 0;
 }
 
 /** Opens the journal in a data folder, and warns of what was wrong with it. */

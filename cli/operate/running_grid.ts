@@ -42,7 +42,7 @@ export async function lookAt(options: LookOptions): Promise<Look> {
     ? runningVersionOf(grid)?.boxes as BoxId[] | undefined ?? grid.boxes
     : [only];
   for (let open; (open = boxes.filter((box) => !asked.has(box))).length > 0;) {
-    const ask = (box: BoxId) => askStatus(transport, box, addressOf(box), undefined, true);
+    const ask = (box: BoxId) => askStatus(transport, box, addressOf(box), { withAgents: true });
     for (const answer of await Promise.all(open.map(ask))) asked.set(answer.box, answer);
     latest = latestIn([...asked.values()], grid);
     if (only !== undefined || latest === undefined) break;

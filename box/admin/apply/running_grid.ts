@@ -108,7 +108,7 @@ async function findMember(
   { transport, addressOf }: { transport: Transport; addressOf: (box: BoxId) => string },
 ): Promise<Member | { readonly faults: string }> {
   const answers = await Promise.all(
-    boxes.map((box) => askStatus(transport, box, addressOf(box), undefined, true)),
+    boxes.map((box) => askStatus(transport, box, addressOf(box), { withAgents: true })),
   );
   const members = answers.flatMap((answer) =>
     "status" in answer && answer.status.grid?.id

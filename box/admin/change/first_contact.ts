@@ -8,6 +8,7 @@ import { EarlyListener } from "../../../transport/early_listener.ts";
 import { validateBox } from "../../../transport/identity.ts";
 import { startTimer, stopTimer } from "../../../transport/timer.ts";
 import type { Listener } from "../../../transport/transport.ts";
+import { sayNothingHeard } from "../nothing_heard.ts";
 import { pollMs } from "./lookout.ts";
 import type { Testimony } from "./testimony.ts";
 
@@ -23,10 +24,11 @@ export interface FirstContactOptions {
   readonly isEnough: (testimony: Testimony) => boolean;
 }
 
-/** Returns what the box has heard, and the listener for its mesh. */
+/** Returns what the box has heard, and the listener for its mesh. With `isBlank`, its folder names no replica. */
 export function awaitFirstContact(
   port: Listener,
   { asked, ask, isEnough }: FirstContactOptions,
+  isBlank = false,
 ): { readonly listener: Listener; readonly heard: Promise<Testimony[]> } {
   const heard: Testimony[] = [];
   const callers = new Map<BoxId, Promise<void>>();
@@ -35,7 +37,8 @@ export function awaitFirstContact(
   const hear = (testimony: Testimony | undefined) => {
     if (testimony !== undefined && heard.push(testimony) && isEnough(testimony)) over.resolve();
   };
-  const listener = new EarlyListener(port, ({ starts, at, isChanged }, from) => {
+  const listener = new EarlyListener(port, ({ starts, at, isChanged, witness }, from) => {
+    if (witness === true && isBlank) sayNothingHeard(from);
     if (typeof starts !== "string") return true;
     const { box } = readBox(starts);
     if (!isOver && isChanged === true && box && validateBox(from, box) === undefined) {

@@ -1,5 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { MemoryNetwork } from "../../../transport/memory.ts";
+import { askStatus } from "../ask_status.ts";
+import { nothingHeard } from "../nothing_heard.ts";
 import { awaitFirstContact } from "./first_contact.ts";
 
 /** What the box has heard if it stops listening before any timer is due, or else "listens". */
@@ -21,4 +23,16 @@ Deno.test("a box with an empty disk listens only until an answer is enough", asy
   const [vague, sure] = [{ box: "a" }, { box: "b", expects: true }];
   assertEquals(await heardAtOnce([vague, sure]), [vague, sure]);
   assertEquals(await heardAtOnce([vague]), "listens");
+});
+
+Deno.test("a listening box tells another at once that it has heard from no replica, but only if that is so", async () => {
+  for (const [isBlank, asWitness] of [[true, true], [true, false], [false, true]]) {
+    const network = new MemoryNetwork();
+    const contact = { asked: Promise.resolve([{}]), isEnough: () => true };
+    const { listener, heard } = awaitFirstContact(await network.listen("box"), contact, isBlank);
+    const [ms, fault] = isBlank && asWitness ? [60_000, nothingHeard] : [20, "it does not answer"];
+    assertEquals(await askStatus(network, "box", "box", { ms, asWitness }), { box: "box", fault });
+    await heard;
+    listener.close();
+  }
 });
