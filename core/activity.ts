@@ -80,15 +80,26 @@ export type Activities<A extends ActivityDeclarations = ActivityDeclarations> = 
   ) => InferInput<A[K]["output"]> | Promise<InferInput<A[K]["output"]>>;
 };
 
-/** Thrown by an activity to fail at once, since another attempt would do no better. */
+/** Marks the class where `instanceof` cannot tell, as between two copies of this module. */
+const nonRetryable = Symbol.for("ovid.nonRetryable");
+
+/** Thrown by an activity to fail at once, since another attempt would do no better. A subclass does the same. */
 export class NonRetryableError extends Error {
-  /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
-  override readonly name = "NonRetryableError";
+  /** A subclass may have its own. */
+  override name: string = "NonRetryableError";
+
+  static {
+    Object.defineProperty(this.prototype, nonRetryable, { value: true });
+  }
 }
 
 /** Whether what an activity threw ends it, without another attempt. */
 export function isNonRetryable(thrown: unknown): boolean {
-  return fieldsOf(thrown).name === "NonRetryableError";
+  if (typeof thrown !== "object" || thrown === null) return false;
+  // The class of earlier releases has only its name.
+  const isNamed = (value: unknown) => fieldsOf(value).name === "NonRetryableError";
+  return nonRetryable in thrown || isNamed(thrown) || isNamed(thrown.constructor) ||
+    isNonRetryable(Object.getPrototypeOf(thrown));
 }
 
 /**

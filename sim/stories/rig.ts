@@ -18,12 +18,8 @@ import { QuickChecks } from "../../core/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/replay.ts";
 import { validate } from "../../core/schema.ts";
-import {
-  type ActivityEvent,
-  type ActivityOutput,
-  type ActivityStart,
-  isNonRetryable,
-} from "../../core/activity.ts";
+import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/activity.ts";
+import { outcomeOfThrow, outcomeWith } from "../../core/attempt_outcome.ts";
 import { isLedgerRecord, ledgerOf, ownOf } from "../../core/host/ledger.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
 import { dueTimer } from "../../core/host/work.ts";
@@ -34,7 +30,7 @@ import {
   withAnswerTag,
   withoutTags,
 } from "../../core/tags.ts";
-import { playAttempt, type StandIn, unplayed } from "../world/stand_in.ts";
+import { endOf, playAttempt, type StandIn, unplayed } from "../world/stand_in.ts";
 import { inHandlers } from "../world/ambient.ts";
 import {
   boxId,
@@ -302,16 +298,12 @@ export class Rig {
    * @param attempt One of {@linkcode activities}, or the name of an activity for its oldest attempt.
    */
   finish(attempt: ActivityStart | string, value?: Json): void {
-    const { id, run } = this.#attemptOf(attempt);
-    this.#step([this.#ending({ type: "done", id, run, ...value !== undefined && { value } })]);
+    this.#step([this.#ending(endOf(this.#attemptOf(attempt), outcomeWith(value)))]);
   }
 
   /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */
   fail(attempt: ActivityStart | string, error: Error | string): void {
-    const { id, run } = this.#attemptOf(attempt);
-    const message = typeof error === "string" ? error : error.message;
-    const isFinal = isNonRetryable(error);
-    this.#step([this.#ending({ type: "failed", id, run, error: message, isFinal })]);
+    this.#step([this.#ending(endOf(this.#attemptOf(attempt), outcomeOfThrow(error)))]);
   }
 
   #attemptOf(attempt: ActivityStart | string): ActivityStart {

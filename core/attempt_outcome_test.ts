@@ -1,0 +1,31 @@
+import { assertEquals } from "@std/assert";
+import { isNonRetryable, NonRetryableError } from "./activity.ts";
+import { outcomeOfThrow } from "./attempt_outcome.ts";
+
+Deno.test("an error derived from NonRetryableError is final, whatever its name and its copy of the class", async () => {
+  const copy = await import(`${import.meta.resolve("./activity.ts")}?copy`);
+  // As a minifier does.
+  Object.defineProperty(copy.NonRetryableError, "name", { value: "t" });
+  const released = class NonRetryableError extends Error {
+    override readonly name = "NonRetryableError";
+  };
+  const bases: typeof NonRetryableError[] = [NonRetryableError, copy.NonRetryableError, released];
+  for (const base of bases) {
+    class Declined extends base {
+      constructor() {
+        super("no");
+        this.name = "Declined";
+      }
+    }
+    class Expired extends Declined {
+      override readonly name = "Expired";
+    }
+    for (const error of [new base("no"), new Declined(), new Expired()]) {
+      assertEquals(outcomeOfThrow(error), { type: "failed", error: "no", isFinal: true });
+    }
+  }
+  assertEquals(
+    [new TypeError(), "NonRetryableError", null, Object.create(null)].filter(isNonRetryable),
+    [],
+  );
+});
