@@ -1,7 +1,7 @@
 // A box: a host driven in real time, its links to the other boxes of the grid, its membership in the chatroom, and a
 // port for its masters.
 
-import { type AnyMessage, stopMsMax } from "../core/agent.ts";
+import type { AnyMessage } from "../core/agent.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { agentsOf, byPresentNames } from "../core/grid.ts";
 import type { Envelope, Fault, Input, Note } from "../core/envelope.ts";
@@ -25,6 +25,7 @@ import { BoxLogger, silent } from "./logger.ts";
 import { Devices, standardOutput } from "./devices/devices.ts";
 import { Driver } from "./driver.ts";
 import { Garbage } from "./garbage.ts";
+import { GracefulStop } from "./graceful_stop.ts";
 import { Guests } from "./guests.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links_awaited.ts";
@@ -102,7 +103,7 @@ export class Box {
   #tickTimer: ClockTimer | undefined;
   readonly #garbage: Garbage;
   readonly #end = Promise.withResolvers<BoxEnd>();
-  #isStopping = false;
+  readonly #stop: GracefulStop;
   #closing: Promise<void> | undefined;
 
   /** @param makeSandboxes Loaded only if a plugin is sandboxed. */
@@ -156,6 +157,7 @@ export class Box {
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
     this.#devices = this.#createDevices(network);
     this.#driver = this.#createDriver();
+    this.#stop = new GracefulStop({ ...parts, activities: this.#devices.activities, log });
     if (masterPort !== undefined) {
       const command = (line: string) => this.command(line);
       this.#masterPort = new MasterPort({ ...network, port: masterPort, command });
@@ -438,21 +440,23 @@ export class Box {
     this.#clients.follow();
   }
 
+  /** The first half of {@linkcode stop}, for boxes that stop together. @internal */
+  drain(): Promise<void> {
+    return this.#stop.drain();
+  }
+
   /**
-   * Tells the agents that the box is about to stop, and waits until those with `onStop` have ended, but not longer than
-   * {@linkcode stopMsMax}. Close the box then.
+   * Starts no further activity, and gives the running ones 5 s to end. Then tells the agents that the box is about to
+   * stop, and gives those with `onStop` 5 s to end. Close the box then.
    */
   async stop(): Promise<void> {
+    await this.drain();
     const { grid, box } = this.#options;
     const told = agentsOf(grid, box).filter(({ type }) => this.#definitions.get(type)?.onStop);
-    this.#isStopping = true;
-    for (const { id: agent } of told) this.#takeInput({ kind: "stop", agent });
-    const over = new AbortController();
-    await Promise.race([
-      Promise.all(told.map(({ id }) => this.#endOf(id).promise)),
-      pause(stopMsMax, over.signal, this.#clock),
-    ]);
-    over.abort();
+    await this.#stop.handOver(told.map(({ id }) => id), (agent) => {
+      this.#takeInput({ kind: "stop", agent });
+      return this.#endOf(agent).promise;
+    });
   }
 
   /** The condition of the box and its agents. */
@@ -492,7 +496,7 @@ export class Box {
     this.#tickTimer?.stop();
     this.#links.close();
     this.#clients.close();
-    this.#devices.stopActivities();
+    this.#stop.close();
     const { stewardship } = this.#options;
     await Promise.all([this.#driver.close(), this.#sandboxes?.close(), stewardship?.close()]);
     // A terminal that has stopped reading must not keep the box from closing.
@@ -516,7 +520,7 @@ export class Box {
   #revived(agent: AgentId): void {
     // The input of a restarted agent must end again, and it has to hand over all the same.
     if (this.#inputEnded.has(agent)) this.deviceEvent(agent, endOfInput);
-    if (this.#isStopping) this.#takeInput({ kind: "stop", agent });
+    if (this.#stop.handsOver) this.#takeInput({ kind: "stop", agent });
   }
 
   #onBroadcast(peer: BoxId, text: string): void {

@@ -2,6 +2,7 @@
 // message type that the receiver does not take, a body with invalid fields, a route without a target, or an agent that
 // is not in the grid.
 
+import { messageWithCause } from "../core/attempt_outcome.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import { AgentFailure } from "../core/host/instance.ts";
 import type { Fault, Note } from "../core/envelope.ts";
@@ -82,6 +83,24 @@ const everyMs = 10_000;
 const stacksMax = 10;
 const keyLengthMax = 200;
 
+function throttledWarnings(log: BoxLog, clock?: Clock): NoteThrottle {
+  return new NoteThrottle(everyMs, (text, detail) => {
+    const { leftOut } = fieldsOf(detail);
+    log.warn(leftOut === undefined ? text : `${text} (${leftOut} more since the last warning)`);
+  }, clock);
+}
+
+/** Makes a function that warns of what `code` has thrown where nothing awaits it. */
+export function strayLogger(log: BoxLog, code: string): (error: unknown) => void {
+  const throttle = throttledWarnings(log);
+  return (error) => noteStray(throttle, code, messageWithCause(error));
+}
+
+function noteStray(throttle: NoteThrottle, code: string, error: string): void {
+  const text = `${code} has thrown where nothing awaits it`;
+  throttle.note(text, `${text}: ${JSON.stringify(error)}`, {});
+}
+
 /** Logs the notes of agents, and their faults and mistakes with positions in the author's files. */
 export class BoxLogger {
   readonly #log: BoxLog;
@@ -106,10 +125,7 @@ export class BoxLogger {
     this.#sources = new Map(options.sources);
     this.#wasClient = wasClient;
     this.#clock = options.clock ?? systemClock;
-    this.#throttle = new NoteThrottle(everyMs, (text, detail) => {
-      const { leftOut } = fieldsOf(detail);
-      log.warn(leftOut === undefined ? text : `${text} (${leftOut} more since the last warning)`);
-    }, options.clock);
+    this.#throttle = throttledWarnings(log, options.clock);
   }
 
   /** Goes by another grid from now on. Types that it knows keep their sources. */
@@ -185,8 +201,7 @@ export class BoxLogger {
 
   /** Warns of what an activity has thrown where nothing awaits it. */
   stray(agent: AgentId, name: string, error: string): void {
-    const text = `activity ${name} of agent ${agent} has thrown where nothing awaits it`;
-    this.#throttle.note(text, `${text}: ${JSON.stringify(error)}`, {});
+    noteStray(this.#throttle, `activity ${name} of agent ${agent}`, error);
   }
 
   fault({ agent, error, then, entity }: Fault): void {

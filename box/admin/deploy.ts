@@ -8,7 +8,7 @@ import { assert } from "../../core/error.ts";
 import { type Grid, ownNameOf } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { requireActivities } from "../activity_code.ts";
-import type { BoxOptions, Deployment } from "../box_options.ts";
+import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import type { SandboxedType } from "../sandbox/type.ts";
 import { loadActivities } from "./activities.ts";
@@ -19,6 +19,7 @@ import { type LoadedGrid, sourcesOf } from "./load.ts";
 export interface DeployOptions {
   readonly gatewayHost?: string | undefined;
   readonly activities?: ActivitiesByAgent | undefined;
+  readonly log?: BoxLog | undefined;
 }
 
 /**
@@ -29,11 +30,11 @@ export interface DeployOptions {
 export async function deploy(
   loaded: LoadedGrid,
   box: BoxId,
-  { gatewayHost, activities: given }: DeployOptions,
+  { gatewayHost, activities: given, log }: DeployOptions,
 ): Promise<Deployment> {
   const { definitions, types } = loaded;
   const grid = withGatewayHost(loaded, gatewayHost);
-  const activities = await loadActivities({ ...loaded, activities: given }, box);
+  const activities = await loadActivities({ ...loaded, activities: given }, box, log);
   const deployment = {
     grid,
     definitions,

@@ -2,13 +2,15 @@
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
+import { attemptsMsMax } from "../../agents/replicated/drain.ts";
 import { NonRetryableError } from "../../core/activity.ts";
+import { resultLengthMax } from "../../core/attempt_outcome.ts";
 import { defineAgent } from "../../core/define.ts";
 import { agentId } from "../../core/id.ts";
 import { Box } from "../box.ts";
 import { silent } from "../logger.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
-import { type ActivityCode, resultLengthMax } from "./activities.ts";
+import type { ActivityCode } from "./activities.ts";
 
 const caller = (timeoutMs = 60_000) =>
   defineAgent({
@@ -168,4 +170,29 @@ Deno.test("Box.start() refuses activities that do not fit its agents", async () 
     const start = () => Box.start({ agents: { kim: caller() }, activities: activities as never });
     await assertRejects(start, TypeError, message);
   }
+});
+
+Deno.test("a box that stops waits for a running attempt, takes its result, and starts no other", async () => {
+  const [signals, end] = [[] as AbortSignal[], Promise.withResolvers<string>()];
+  await using run = await start((_input, { signal }) => (signals.push(signal), end.promise));
+  await run.box.settle();
+  const stopped = run.box.stop().then(() => run.box.close());
+  run.send("go");
+  run.clock.startTimer(attemptsMsMax - 100, () => end.resolve("paid"));
+  await run.clock.run(stopped, attemptsMsMax);
+  assertEquals(await run.result(), { ok: true, value: "paid" });
+  assertEquals(signals.map(({ aborted }) => aborted), [false]);
+});
+
+Deno.test("a box that stops gives up an attempt that hangs, and needs no time if it is idle", async () => {
+  const signals: AbortSignal[] = [];
+  await using run = await start((_, { signal }) => (signals.push(signal), new Promise(() => {})));
+  await run.box.settle();
+  await run.clock.run(run.box.stop().then(() => run.box.close()), attemptsMsMax + 100);
+  assertEquals(signals.map(({ aborted }) => aborted), [true]);
+  assertEquals(run.warnings, ["activities that have not ended, and will run again: 1"]);
+  await using idle = await start(() => 1);
+  await idle.result();
+  // Its clock stands still.
+  await idle.box.stop();
 });

@@ -127,7 +127,7 @@ export class Devices {
   readonly #files: FileDevice;
   readonly #processes: Processes;
   readonly #http: HttpServers;
-  readonly #activities: ActivityRunner;
+  readonly activities: ActivityRunner;
 
   constructor(options: DevicesOptions) {
     this.#options = options;
@@ -145,7 +145,7 @@ export class Devices {
       limits: httpLimits,
       event: (agent, event) => options.event(agent, { device: "http", event }),
     });
-    this.#activities = new ActivityRunner({
+    this.activities = new ActivityRunner({
       ...options.activities,
       clock: options.clock,
       event: (agent, event) => options.event(agent, { device: "activity", event }),
@@ -166,7 +166,7 @@ export class Devices {
       case "http":
         return this.#http.takeOutput(agent, output);
       case "activity":
-        return this.#activities.takeOutput(agent, output);
+        return this.activities.takeOutput(agent, output);
     }
   }
 
@@ -184,12 +184,7 @@ export class Devices {
   /** Closes the port of an agent that has ended, and aborts its activities. */
   stop(agent: AgentId): void {
     void this.#http.stop(agent);
-    this.#activities.stop(agent);
-  }
-
-  /** Aborts all activities, and starts no more. */
-  stopActivities(): void {
-    this.#activities.close();
+    this.activities.stop(agent);
   }
 
   /** Ends the boxes that agents have started, and closes all ports. */

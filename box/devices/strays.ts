@@ -1,21 +1,49 @@
 // Catches what activity code throws where nothing awaits it: in a forgotten promise, a timer or a listener. The runtime
 // would end the process for that. Failures of any other code stay what they are, since the box may be part of a program.
+//
+// Async context tells whose code runs, but Deno 2.9.5 has gaps. It calls the listeners of sockets, and reports the errors
+// of timers, in the context of whoever last imported a new module. So timers and emitters remember who has made them.
 
 import type { AsyncLocalStorage } from "node:async_hooks";
 
-type Catcher = (error: unknown) => void;
+export type Catcher = (error: unknown) => void;
+
+type Catchers = AsyncLocalStorage<Catcher | undefined>;
+
+type Method = (this: object, ...args: unknown[]) => unknown;
 
 /** The catcher of the code that runs now. It follows that code through promises and callbacks. */
-let catchers: AsyncLocalStorage<Catcher> | undefined;
+let catchers: Catchers | undefined;
+
+/** What a timer or an emitter has thrown last. The runtime reports it next, unless a caller catches it. */
+let thrown: { readonly error: unknown; readonly catcher: Catcher | undefined } | undefined;
+
+const awaitingCode: (() => void)[] = [];
 
 /** Runs `code`. What it leaves behind may fail later, and `catcher` gets the error then. */
 export function catchingStrays<T>(catcher: Catcher, code: () => T): T {
   return (catchers ??= install()).run(catcher, code);
 }
 
-/** In a listener for uncaught errors: whether this one has a catcher. */
-export function hasCatcher(): boolean {
-  return catchers?.getStore() !== undefined;
+/** The same for code that imports a module. */
+export async function importCatchingStrays<T>(
+  catcher: Catcher,
+  load: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await catchingStrays(catcher, load);
+  } finally {
+    // Takes the event loop out of that module's context.
+    const empty = URL.createObjectURL(new Blob(["export {};"], { type: "text/javascript" }));
+    await import(empty);
+    URL.revokeObjectURL(empty);
+  }
+}
+
+/** Calls `act` before the first activity code of this process runs, or now if some has run. */
+export function onActivityCode(act: () => void): void {
+  if (catchers === undefined) awaitingCode.push(act);
+  else act();
 }
 
 /** The names of the runtime's events for failures that no code handles. */
@@ -23,37 +51,92 @@ export const uncaughtEvents: readonly string[] = ["unhandledrejection", "error"]
 
 /** What was thrown, for one of {@linkcode uncaughtEvents}. */
 export function thrownIn(event: Event): unknown {
-  return event instanceof ErrorEvent ? event.error : Reflect.get(event, "reason");
+  return event instanceof ErrorEvent ? event.error ?? event.message : Reflect.get(event, "reason");
 }
 
-// At the first activity, since Node's library takes long to load; and for good, since strays may outlive their box.
-function install(): AsyncLocalStorage<Catcher> {
+/** In a listener for such an event: its catcher, if activity code has caused it. */
+export function catcherOf(event: Event): Catcher | undefined {
+  if (isBrokenBelief(thrownIn(event))) return undefined;
+  return event instanceof ErrorEvent && thrown !== undefined && thrown.error === event.error
+    ? thrown.catcher
+    : catchers?.getStore();
+}
+
+/** Whether one of Ovid's assertions has failed. That ends the box, whoever has called it. */
+export function isBrokenBelief(error: unknown): boolean {
+  return error instanceof Error && /^Broken belief: /.test(error.message);
+}
+
+// At the first activity code, since Node's library takes long to load; and for good, since strays may outlive their box.
+function install(): Catchers {
   const { AsyncLocalStorage } = globalThis.process.getBuiltinModule("node:async_hooks");
-  const storage = new AsyncLocalStorage<Catcher>();
+  const storage: Catchers = new AsyncLocalStorage();
   for (const name of uncaughtEvents) {
     addEventListener(name, (event) => {
-      const catcher = storage.getStore();
+      const catcher = catcherOf(event);
       if (catcher === undefined) return;
       event.preventDefault();
       catcher(thrownIn(event));
     });
   }
-  // The runtime reports the error of a timer only after it has left the timer's context.
-  for (const name of ["setTimeout", "setInterval", "setImmediate"]) {
-    const apply = (set: () => unknown, self: unknown, [callback, ...rest]: unknown[]) =>
-      Reflect.apply(set, self, [guarded(callback, storage.getStore()), ...rest]);
-    Reflect.set(globalThis, name, new Proxy(Reflect.get(globalThis, name), { apply }));
-  }
+  followTimers(storage);
+  followEmitters(storage);
+  for (const act of awaitingCode.splice(0)) act();
   return storage;
 }
 
+function intercept(
+  owner: object,
+  name: string,
+  apply: (method: Method, self: object, args: unknown[]) => unknown,
+): void {
+  Reflect.set(owner, name, new Proxy(Reflect.get(owner, name), { apply }));
+}
+
+function followTimers(storage: Catchers): void {
+  for (const owner of [globalThis, globalThis.process.getBuiltinModule("node:timers")]) {
+    for (const name of ["setTimeout", "setInterval", "setImmediate"]) {
+      intercept(
+        owner,
+        name,
+        (set, self, [callback, ...rest]) =>
+          set.call(self, guarded(callback, storage.getStore()), ...rest),
+      );
+    }
+  }
+}
+
 function guarded(callback: unknown, catcher: Catcher | undefined): unknown {
-  if (catcher === undefined || typeof callback !== "function") return callback;
+  if (typeof callback !== "function") return callback;
   return function (this: unknown, ...args: unknown[]): void {
     try {
       callback.apply(this, args);
     } catch (error) {
-      catcher(error);
+      if (catcher !== undefined && !isBrokenBelief(error)) return catcher(error);
+      thrown = { error, catcher };
+      throw error;
     }
   };
+}
+
+/** The emitters of activity code, and all sockets, emit in the context in which they were made. */
+function followEmitters(storage: Catchers): void {
+  const { EventEmitter } = globalThis.process.getBuiltinModule("node:events");
+  const makers = new WeakMap<object, Catcher>();
+  intercept(EventEmitter, "init", (init, emitter, args) => {
+    const catcher = storage.getStore();
+    if (catcher !== undefined) makers.set(emitter, catcher);
+    return init.apply(emitter, args);
+  });
+  intercept(EventEmitter.prototype, "emit", (emit, emitter, args) => {
+    const catcher = makers.get(emitter);
+    if (catcher === undefined && !("_handle" in emitter)) return emit.apply(emitter, args);
+    try {
+      return storage.run(catcher, () => emit.apply(emitter, args));
+    } catch (error) {
+      // The caller of `emit` may expect it.
+      thrown = { error, catcher };
+      throw error;
+    }
+  });
 }

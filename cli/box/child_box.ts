@@ -1,6 +1,7 @@
 // Runs a box as a child of this process. It ends when its control pipe closes, which also happens when this process is
 // killed.
 
+import { drainMsMax } from "../../agents/replicated/drain.ts";
 import type { GridNews } from "../../box/admin/change/stewardship.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -10,7 +11,7 @@ import { printRaw } from "../shell/output.ts";
 import { readLogFormat } from "../shell/log.ts";
 import { passSandbox } from "../grid/sandbox.ts";
 import { selfCommand } from "../shell/self.ts";
-import { readLines } from "../shell/terminal.ts";
+import { formatControl, readLines } from "../shell/terminal.ts";
 
 /** How long a box may take to end before it is killed. */
 export const boxEndMsMax = 3000;
@@ -22,6 +23,8 @@ export interface Child {
   readonly control: WritableStreamDefaultWriter<Uint8Array>;
   /** Resolves when all that it has printed is shown. */
   readonly logged: Promise<unknown>;
+  /** Lets its running activities end. It goes on serving its groups. */
+  drain(): Promise<void>;
 }
 
 /** What a line on standard error begins with if it is for the parent. No line of a log has a control character. */
@@ -30,6 +33,11 @@ const newsMark = "\x1eovid ";
 /** Tells the process that has started this box which boxes the grid needs. */
 export function tellParent(news: GridNews): void {
   printRaw(newsMark + JSON.stringify(news), "error");
+}
+
+/** Tells it that this box must be drained before it ends, or that it has been. */
+export function tellParentOfDrain(state: "needed" | "done"): void {
+  printRaw(`${newsMark}drain ${state}`, "error");
 }
 
 function newsIn(line: string): GridNews | undefined {
@@ -59,15 +67,27 @@ export function startChild(
     stderr: "piped",
   }).spawn();
   const log = screen?.log ?? ((line: string) => printRaw(line, "error"));
+  const control = process.stdin.getWriter();
+  let drained: PromiseWithResolvers<void> | undefined;
   return {
     box,
     process,
-    control: process.stdin.getWriter(),
+    control,
+    async drain() {
+      if (drained === undefined) return;
+      // Writing to an ended box fails.
+      control.write(new TextEncoder().encode(formatControl({ drain: true }))).catch(() => {});
+      const timer = setTimeout(drained.resolve, drainMsMax);
+      await Promise.race([drained.promise, process.status]);
+      clearTimeout(timer);
+    },
     logged: Promise.all([
       forEach(readLines(process.stderr), (line) => {
         const news = newsIn(line);
-        if (news === undefined) log(prefix + line);
-        else onNews?.(news);
+        if (news !== undefined) onNews?.(news);
+        else if (line === `${newsMark}drain needed`) drained = Promise.withResolvers();
+        else if (line === `${newsMark}drain done`) drained?.resolve();
+        else log(prefix + line);
       }),
       ...screen === undefined
         ? []

@@ -58,6 +58,12 @@ export class Family {
     this.terminal = options.home && this.#running.get(options.home);
   }
 
+  /** Lets the running activities end. No box may end before that, since their results need a quorum. */
+  async drain(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(this.#running.values().map((child) => child.drain()));
+  }
+
   /** Ends all boxes. */
   async stop(): Promise<void> {
     this.#isOver = true;
@@ -86,6 +92,7 @@ export class Family {
   #ended(child: Child, status: Deno.CommandStatus, hasJoined: boolean): void {
     const { again, say, end } = this.#options;
     const { box } = child;
+    if (this.#isOver) return;
     this.#running.delete(box);
     const isLast = this.#running.size === 0;
     const signal = endedBy(status);

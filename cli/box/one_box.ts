@@ -9,7 +9,7 @@ import { mayKnowOthers, prepareBox } from "../../box/admin/start.ts";
 import { Box } from "../../box/box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { standardOutput } from "../../box/devices/devices.ts";
-import { hasCatcher, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
+import { onActivityCode } from "../../box/devices/strays.ts";
 import { masterPortMin } from "../../box/master_port.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentsOf } from "../../core/grid.ts";
@@ -24,10 +24,11 @@ import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
 import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
-import { starterOf, tellParent } from "./child_box.ts";
+import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
+import { logStrayFailures, surviveActivities } from "./uncaught.ts";
 
 /** The numeric flags that `ovid box` and `ovid chatroom` share. */
 export function readBoxFlags(call: Call): { masterPort?: number; seed: bigint; loss?: number } {
@@ -86,6 +87,7 @@ export async function runOneBox(
     format: readLogFormat(call),
     name: box,
   });
+  onActivityCode(() => surviveActivities(log));
   const options = await prepareBox(loaded, box, {
     ...flags,
     ...reach,
@@ -190,32 +192,7 @@ export async function runBox(
   return code;
 }
 
-/**
- * Logs what fails outside of all handlers. If an agent has begun that, by a promise or a timer of the platform, the box
- * goes on: the agent's context takes nothing any more. A failure of the box itself ends the process.
- */
-function logStrayFailures({ log, sources }: Parameters<typeof runBox>[0]): Disposable {
-  const see = (event: Event) => {
-    // The box logs those of activities itself.
-    if (hasCatcher()) return;
-    const error = thrownIn(event);
-    const texts = Array.from(sources?.values() ?? [], (source) => source.messageOf(error));
-    const text = texts.find((each) => / at .*:\d+:\d+$/.test(each));
-    if (text === undefined) {
-      return log.error(`ends, because no code handles this failure: ${messageOf(error)}`);
-    }
-    event.preventDefault();
-    log.error(`failed after a handler had returned: ${text}; agents cannot use promises`);
-  };
-  for (const kind of uncaughtEvents) addEventListener(kind, see);
-  return {
-    [Symbol.dispose]() {
-      for (const kind of uncaughtEvents) removeEventListener(kind, see);
-    },
-  };
-}
-
-/** How long a box may take to close after a signal. With the time to hand over, that is less than ten seconds. */
+/** How long a box may take to close after a signal. The grace periods in cli/export cover this and `Box.stop`. */
 const closeMsMax = 4000;
 
 /** The same after a second signal. */
@@ -266,6 +243,7 @@ async function driveTerminal(box: Box, agent: AgentId | undefined): Promise<numb
 
 // Resolves when the parent has gone, or when the terminal's agent has ended.
 async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<number> {
+  onActivityCode(() => tellParentOfDrain("needed"));
   const controls = readLines(standardInput());
   const ended = agent === undefined
     ? new Promise<never>(() => {})
@@ -275,7 +253,8 @@ async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<
     let ready: Promise<void> = box.linked;
     for await (const line of controls) {
       const control = parseControl(line);
-      if (agent === undefined) continue;
+      if ("drain" in control) void box.drain().then(() => tellParentOfDrain("done"));
+      if ("drain" in control || agent === undefined) continue;
       const event = "eof" in control
         ? { type: "eof" } as const
         : { type: "line", text: control.line } as const;

@@ -5,6 +5,8 @@ import type { LoadedGrid, RunnableGrid } from "../../box/admin/load.ts";
 import type { Box } from "../../box/box.ts";
 import type { BoxLog, Replacement } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/activities.ts";
+import { importCatchingStrays } from "../../box/devices/strays.ts";
+import { strayLogger } from "../../box/logger.ts";
 import { bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { importBundle, loadBundle } from "../../box/plugins/load.ts";
 import { PluginWatch } from "../../box/plugins/watch.ts";
@@ -67,7 +69,11 @@ export function watchPlugins(
     const declared = users.flatMap(({ type }) =>
       Object.keys(definitions.get(type)?.activities ?? {})
     );
-    const code = activitiesIn(await importBundle(bundle, "activities"), [...new Set(declared)]);
+    const imported = await importCatchingStrays(
+      strayLogger(log, bundle.file),
+      () => importBundle(bundle, "activities"),
+    );
+    const code = activitiesIn(imported, [...new Set(declared)]);
     const names = [...new Set(users.map(({ name }) => name))];
     for (const name of names) activities[name] = code;
     return names;

@@ -19,7 +19,7 @@ import { usesSecret } from "../grid/secret.ts";
 import { type Call, exitCodes, UsageError } from "../shell/command.ts";
 import { readLogFormat, wantsColour } from "../shell/log.ts";
 import { printError } from "../shell/output.ts";
-import { onStopSignals } from "../shell/signals.ts";
+import { isStopCode, onStopSignals } from "../shell/signals.ts";
 import { formatControl, readLines, standardInput, writeAll } from "../shell/terminal.ts";
 import { type Child, passOn, Screen, startChild } from "./child_box.ts";
 import { Family, type FamilyOptions } from "./family.ts";
@@ -88,8 +88,15 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     });
   }
   const code = await ending.promise;
+  if (isStopCode(code)) await drainUntilSignal(family);
   await family.stop();
   return code;
+}
+
+async function drainUntilSignal(family: Family): Promise<void> {
+  const hurried = Promise.withResolvers<number>();
+  using _signals = onStopSignals(hurried.resolve);
+  await Promise.race([family.drain(), hurried.promise]);
 }
 
 /** Before a first start: the boxes that can listen would leave data of a grid that has never run. */

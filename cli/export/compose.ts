@@ -101,7 +101,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
       init: true,
       // With "on-failure", Docker would not start it again after a reboot.
       restart: "unless-stopped",
-      stop_grace_period: "15s",
+      stop_grace_period: "30s",
       ...hasTerminal ? { stdin_open: true, tty: true } : {},
     }];
   });

@@ -44,7 +44,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "RestartPreventExitStatus=2 3",
     // A box that is told to stop hands over first, and needs the processes of its agents until then.
     "KillMode=mixed",
-    "TimeoutStopSec=15",
+    "TimeoutStopSec=30",
     "SuccessExitStatus=143",
     "",
     "[Install]",

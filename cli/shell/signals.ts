@@ -92,6 +92,9 @@ export class Interruption {
 /** How long the last export may take; less than a parent waits for its boxes. */
 const exportMsMax = 2000;
 
+/** A box with activities replaces `Deno.exit`. */
+const exitNow = Deno.exit;
+
 /** Ends the process with this exit code. */
 export async function leave(code: number): Promise<never> {
   if (Deno.env.get("OTEL_DENO") === "true") {
@@ -100,5 +103,5 @@ export async function leave(code: number): Promise<never> {
       setTimeout(() => exit(code), afterMs);
     }, { code, afterMs: exportMsMax });
   }
-  Deno.exit(code);
+  return exitNow(code);
 }

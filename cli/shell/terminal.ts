@@ -100,7 +100,9 @@ export type Control =
   /** A line for the terminal. */
   | { readonly line: string }
   /** The terminal's input has ended; the pipe stays open. */
-  | { readonly eof: true };
+  | { readonly eof: true }
+  /** All boxes are about to end: let the running activities end. */
+  | { readonly drain: true };
 
 export function formatControl(control: Control): string {
   return `${JSON.stringify(control)}\n`;
@@ -116,6 +118,7 @@ export function parseControl(line: string): Control {
   if (typeof value === "object" && value !== null) {
     if ("line" in value && typeof value.line === "string") return { line: value.line };
     if ("eof" in value && value.eof === true) return { eof: true };
+    if ("drain" in value && value.drain === true) return { drain: true };
   }
   throw new SyntaxError(`Cannot read control line ${JSON.stringify(line.slice(0, 80))}`);
 }

@@ -1,6 +1,7 @@
 // One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
 
 import { standingByNotes } from "../../agents/new_group.ts";
+import { drainMsMax } from "../../agents/replicated/drain.ts";
 import { stopMsMax } from "../../core/agent.ts";
 import { activityFaults } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -348,7 +349,7 @@ class Run {
       // First, so that each client has an answer from the new code.
       injector.heal(core);
       world.runUntil(() => (play.done(), isUpgraded()), {
-        withinMs: safetyMs + upgrades.length * 2 * stopMsMax,
+        withinMs: safetyMs + upgrades.length * (drainMsMax + 2 * stopMsMax),
         what: "all boxes to be upgraded",
       });
       play.healed?.(core);

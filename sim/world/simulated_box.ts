@@ -1,5 +1,6 @@
 // A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
 
+import { drain } from "../../agents/replicated/drain.ts";
 import { type AgentStatus, stopMsMax } from "../../core/agent.ts";
 import type { CommitPath } from "../../core/host/commit.ts";
 import type { DeviceEvent } from "../../core/devices.ts";
@@ -57,6 +58,12 @@ export interface SimulatedBoxOptions
   readonly transcript: { record(event: WorldEvent): void };
   readonly fault: (fault: Fault) => void;
   readonly crashed: () => void;
+}
+
+/** What a box that stops needs of `SimulatedActivities`. */
+interface StoppingActivities {
+  admitOnly(box: BoxId, agents: readonly AgentId[]): void;
+  runOn(box: BoxId): boolean;
 }
 
 /** What a box has from a start until it goes down. */
@@ -284,13 +291,29 @@ export class SimulatedBox {
   }
 
   /**
-   * Tells the agents that the box stops. It goes down once those with `onStop` have ended, or their time is up. An agent
-   * in another box sees no difference to a box that was killed then.
+   * Lets the running attempts end, and then tells the agents that the box stops. It goes down once those with `onStop`
+   * have ended, or their time is up. An agent in another box sees no difference to a box that was killed then.
    */
-  stop(): void {
+  stop(activities: StoppingActivities): void {
+    if (this.#life === undefined) return;
+    activities.admitOnly(this.id, []);
+    const waits = drain(this.#life.host, {
+      now: () => this.#time.nowUs / 1000,
+      hasAttempts: () => activities.runOn(this.id),
+    });
+    const goOn = () => {
+      const { done, value: ms } = waits.next();
+      if (done) this.#handOver(activities);
+      else this.#at(this.#time.nowUs + 1000 * ms, goOn);
+    };
+    goOn();
+  }
+
+  #handOver(activities: StoppingActivities): void {
     const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
     const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
     const { nowUs } = this.#time;
+    activities.admitOnly(this.id, told.map(({ id }) => id));
     const end = () => this.crash("stopped", "written");
     this.#at(nowUs + 1000 * stopMsMax, end);
     this.#at(nowUs, () => {

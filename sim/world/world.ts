@@ -80,6 +80,7 @@ export class World {
   readonly failures: Failure[] = [];
   /** The stand-ins of activities, with their states and faults. */
   readonly activities: Pick<SimulatedActivities, "faults" | "states" | "isBusy">;
+  readonly #activities: SimulatedActivities;
   readonly #allowFaults: boolean;
   readonly #stackOf: StackOf;
   readonly #definitions: ReadonlyMap<string, AgentDefinition>;
@@ -120,7 +121,7 @@ export class World {
     this.staging = course && new Staging(course, grid, () => this.#boxes);
     this.#boxes = new Boxes(grid, all, (box) => this.#makeBox(box, options));
     requireStandIns(ownAgentsOf(all, this.#definitions), options.standIns ?? {});
-    this.activities = new SimulatedActivities(this, options.standIns ?? {});
+    this.activities = this.#activities = new SimulatedActivities(this, options.standIns ?? {});
     const types = new Set(Array.from(all.agents.values(), ({ type }) => type));
     if ([...types].some((type) => this.#definitions.get(type)?.devices?.includes("process"))) {
       new Processes(this, {
@@ -194,9 +195,9 @@ export class World {
     this.#boxes.up("crash", box).crash(why, kept);
   }
 
-  /** Stops a box gracefully: its agents may hand over their work, and then it goes down. */
+  /** Stops a box gracefully: its attempts may end, its agents may hand over their work, and then it goes down. */
   stop(box: string): void {
-    this.#boxes.up("stop", box).stop();
+    this.#boxes.up("stop", box).stop(this.#activities);
   }
 
   /** Restarts a box with what its disk holds; if it is up, it crashes first. */

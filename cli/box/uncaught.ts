@@ -1,0 +1,74 @@
+// What the process of a box does about failures that no code handles. Unlike a program that embeds a box, it has only
+// Ovid's code and that of the grid, so an error need not be traced to an activity to be survived.
+
+import type { BoxLog, BoxOptions } from "../../box/box_options.ts";
+import { catcherOf, isBrokenBelief, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
+import { strayLogger } from "../../box/logger.ts";
+import { messageOf } from "../../core/error.ts";
+
+/** Of the sources, or of the bundled program. */
+const ovidFolder = import.meta.url.replace(/(cli\/box\/)?[^/]*$/, "");
+
+let isSurviving = false;
+
+/** Whether an assertion has failed, or the stack has Ovid's code and none of a user or a package. */
+export function isOvidsFailure(error: unknown): boolean {
+  if (isBrokenBelief(error)) return true;
+  const stack = error instanceof Error ? String(error.stack) : "";
+  const frames = stack.match(/^\s+at .*\b(?:file|blob):.*/gm) ?? [];
+  return frames.length > 0 && frames.every((frame) => frame.includes(ovidFolder));
+}
+
+/** From now on, only Ovid's own code can end this process, by an error or by `exit`. */
+export function surviveActivities(log: BoxLog): void {
+  const warn = strayLogger(log, "code outside Ovid");
+  for (const kind of uncaughtEvents) {
+    addEventListener(kind, (event) => {
+      if (event.defaultPrevented || isOvidsFailure(thrownIn(event))) return;
+      event.preventDefault();
+      warn(thrownIn(event));
+    });
+  }
+  const exit = (code: unknown = "") => {
+    // The `exit` that node:process exports by name has set this, which turns `nextTick` off.
+    Reflect.set(globalThis.process, "_exiting", false);
+    throw new Error(
+      `Cannot call exit(${code}) in a box, which has other work; throw an error instead`,
+    );
+  };
+  for (const owner of [Deno, globalThis.process]) Reflect.set(owner, "exit", exit);
+  isSurviving = true;
+}
+
+/**
+ * Logs what fails outside of all handlers. If an agent has begun that, by a promise or a timer of the platform, the box
+ * goes on: the agent's context takes nothing any more. A failure of the box itself ends the process.
+ */
+export function logStrayFailures(
+  { log, sources }: BoxOptions & { readonly log: BoxLog },
+): Disposable {
+  const see = (event: Event) => {
+    // The box logs those of activities itself.
+    if (catcherOf(event) !== undefined) return;
+    const error = thrownIn(event);
+    const plugins = [...sources?.values() ?? []];
+    // The folder of a plugin may have activity code too.
+    const isOfAgent = plugins.some((source) =>
+      source.messageOf(error).includes(` at ${source.file}:`)
+    );
+    if (isSurviving && !isOfAgent && !isOvidsFailure(error)) return;
+    const texts = plugins.map((source) => source.messageOf(error));
+    const text = texts.find((each) => / at .*:\d+:\d+$/.test(each));
+    if (text === undefined) {
+      return log.error(`ends, because no code handles this failure: ${messageOf(error)}`);
+    }
+    event.preventDefault();
+    log.error(`failed after a handler had returned: ${text}; agents cannot use promises`);
+  };
+  for (const kind of uncaughtEvents) addEventListener(kind, see);
+  return {
+    [Symbol.dispose]() {
+      for (const kind of uncaughtEvents) removeEventListener(kind, see);
+    },
+  };
+}

@@ -1,0 +1,175 @@
+// Activities and the process of their box: stray errors, `exit`, and SIGTERM.
+
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { AgentClient } from "ovid/client";
+import { eventually } from "../eventually.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
+
+const job = `import { defineAgent } from "ovid"; import { z } from "zod";
+export default defineAgent({
+  type: "job",
+  keyedBy: "key",
+  record: z.null(), durable: () => ({}), apply() {},
+  protocol: { go: z.object({ key: z.string() }), over: z.object({ said: z.string() }) },
+  requests: { go: "over" },
+  activities: { work: { input: z.string(), output: z.string(), attempts: 1 } },
+  on: { go: (_, { key }, ctx) => void ctx.run("work", key) },
+  onResult: { work: (_, { value, error }, ctx) => ctx.answer({ type: "over", said: value ?? error }) },
+});`;
+
+/** `failAll` fails in each way, and resolves when all have failed. */
+const strays =
+  `import { connect, createServer } from "node:net"; import { spawn } from "node:child_process";
+import { EventEmitter } from "node:events"; import { createReadStream } from "node:fs";
+function dropped(use) {
+  const server = createServer((socket) => socket.on("data", () => (socket.resetAndDestroy(), server.close())));
+  server.listen(0, "127.0.0.1", () => {
+    const socket = connect(server.address().port, "127.0.0.1").resume();
+    socket.write("hello");
+    use(socket);
+  });
+}
+const ways = [
+  (done) => dropped((socket) => socket.on(EventEmitter.errorMonitor, done)),
+  (done, pool = new EventEmitter()) => dropped((socket) => socket.on("error", (error) => (done(), pool.emit("error", error)))),
+  (done) => dropped((socket) => socket.on("error", async (error) => { done(); throw error; })),
+  (done) => setTimeout(() => { done(); throw "timer"; }),
+  (done) => (Promise.reject(new Error("promise")), done()),
+  (done) => createReadStream("/no/such/file").on(EventEmitter.errorMonitor, done),
+  (done) => spawn("/no/such/program").on(EventEmitter.errorMonitor, done),
+];
+const failAll = () => Promise.all(ways.map((way) => new Promise((done) => way(() => setTimeout(done)))));`;
+
+const straying = (version: string) =>
+  `${strays}
+import { exit } from "node:process"; import { setTimeout as later } from "node:timers";
+const loaded = failAll();
+const acts = {
+  all: failAll,
+  untraced: () => new Promise((done) => later(() => { done(); throw new Error("untraced"); })),
+  lazy: () => import(URL.createObjectURL(new Blob([""], { type: "text/javascript" }))),
+  deno: () => Deno.exit(7), node: () => process.exit(7), named: () => exit(7),
+  belief: () => setTimeout(() => { throw new Error("Broken belief: all is well"); }),
+};
+export default { work: async (key) => (await loaded, await acts[key](), "${version}") };`;
+
+class Jobs extends Workspace {
+  readonly boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
+  readonly first = this.boxes[0] ?? "";
+  readonly grid = this.file("grid.json");
+
+  constructor(activities: string) {
+    super();
+    this.write("job.ts", job);
+    this.write("work.ts", activities);
+    this.place({ box: this.first });
+  }
+
+  write = (name: string, text: string) => Deno.writeTextFileSync(this.file(name), text);
+
+  place(entry: object) {
+    this.write(
+      "grid.json",
+      JSON.stringify({ jobs: { type: "./job.ts", activities: "./work.ts", ...entry } }),
+    );
+  }
+
+  async go(key: string, agent = "jobs"): Promise<string> {
+    await using client = new AgentClient({ agent, boxes: this.boxes, deadlineMs: 60_000 });
+    return String((await client.ask({ type: "go", key })).said);
+  }
+}
+
+Deno.test("a box survives the stray errors and exits of activities, also after a reload and a change, but no failed assertion", async () => {
+  using jobs = new Jobs(straying("first"));
+  await using box = new Running(["box", jobs.grid, jobs.first, "--watch"]);
+  for (const key of ["deno", "node", "named"]) {
+    assertStringIncludes(await jobs.go(key), "Cannot call exit(7)");
+  }
+  assertEquals([await jobs.go("untraced"), await jobs.go("all")], ["first", "first"]);
+  jobs.write("next.ts", straying("applied"));
+  const { jobs: entry } = JSON.parse(Deno.readTextFileSync(jobs.grid));
+  jobs.write(
+    "next.json",
+    JSON.stringify({ jobs: entry, more: { ...entry, activities: "./next.ts" } }),
+  );
+  const applied = await ovid(["apply", jobs.grid, jobs.file("next.json"), "--yes"]);
+  assertEquals(applied.code, 0, applied.stderr);
+  assertEquals(await jobs.go("all", "more"), "applied");
+  jobs.write("work.ts", straying("reloaded"));
+  await eventually("the reload", () => box.stderr.includes("reloaded"));
+  assertEquals(await jobs.go("all"), "reloaded");
+  for (const code of ["work.ts", "next.ts", "activity work of agent jobs"]) {
+    assertStringIncludes(box.stderr, `${code} has thrown where nothing awaits it`);
+  }
+  await using client = new AgentClient({ agent: "jobs", boxes: [jobs.first] });
+  client.ask({ type: "go", key: "belief" }).catch(() => {});
+  assertEquals((await box.end()).code, 1);
+  assertStringIncludes(box.stderr, "ends, because no code handles this failure: Broken belief");
+});
+
+Deno.test("a program that embeds a box keeps its own errors, and gets none of activities", async () => {
+  using jobs = new Jobs(straying("first"));
+  jobs.write(
+    "main.ts",
+    `${strays}
+    import { startBox } from "ovid/grid"; import { AgentClient } from "ovid/client";
+    await startBox(...Deno.args);
+    let count = 0;
+    for (const name of ["error", "unhandledrejection"]) {
+      addEventListener(name, (event) => event.defaultPrevented || (count++, event.preventDefault()));
+    }
+    const client = new AgentClient({ agent: "jobs", boxes: [Deno.args[1]], deadlineMs: 60_000 });
+    for (const key of ["all", "lazy"]) {
+      await client.ask({ type: "go", key });
+      console.log(count);
+      await failAll();
+      console.log(count);
+    }
+    Deno.exit(9);`,
+  );
+  await using program = Running.program(jobs.file("main.ts"), [jobs.grid, jobs.first]);
+  assertEquals([(await program.end()).code, program.stdout], [9, "0\n7\n7\n14\n"], program.stderr);
+});
+
+const gated = `import { existsSync } from "node:fs";
+export default {
+  async work() {
+    console.error("runs in " + Deno.pid);
+    while (!existsSync(new URL("open", import.meta.url))) await new Promise((done) => setTimeout(done, 10));
+    return String(Deno.pid);
+  },
+};`;
+
+for (
+  const [kind, target] of [["box", "box"], ["boxes", "box"], ["shard", "box"], ["boxes", "grid"]]
+) {
+  Deno.test(`with ${kind}, an attempt that ends after a SIGTERM to its ${target} does not run again`, async () => {
+    using jobs = new Jobs(gated);
+    if (kind !== "box") {
+      jobs.place({ boxes: jobs.boxes, ...kind === "shard" && { shard: { by: "key", into: 2 } } });
+    }
+    await using running = new AsyncDisposableStack();
+    const grid = running.use(new Running(["box", jobs.grid, "--new"]));
+    await grid.up();
+    const said = jobs.go("a");
+    const [, pid] = await eventually(
+      "the attempt",
+      () => /runs in (\d+)/.exec(grid.stderr) ?? false,
+      60_000,
+    );
+    Deno.kill(target === "box" ? Number(pid) : grid.process.pid, "SIGTERM");
+    await eventually("the box waits", () => grid.stderr.includes("for running activities: 1"));
+    jobs.write("open", "");
+    let last = grid;
+    if (kind === "box" || target === "grid") {
+      assertEquals((await grid.end()).code, 143);
+      last = running.use(new Running(["box", jobs.grid]));
+    } else await eventually("its end", () => grid.stderr.includes("was ended by SIGTERM"));
+    assertEquals(await said, pid);
+    assert(await jobs.go("a") !== pid);
+    last.kill("SIGTERM");
+    await last.end();
+    assertEquals(last.stderr.match(/runs in/g)?.length, last === grid ? 2 : 1, last.stderr);
+  });
+}

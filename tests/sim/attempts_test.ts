@@ -1,0 +1,96 @@
+// Attempts of activities in the simulator and the rig end as they do on real boxes.
+
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { type AgentDefinition, defineAgent } from "ovid";
+import { z } from "zod";
+import { vrClient } from "../../agents/group/client.ts";
+import { asNew } from "../../agents/new_group.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { World } from "../../sim/world/world.ts";
+import { resultLengthMax } from "../../core/attempt_outcome.ts";
+import { messageDepthMax } from "../../core/data/data.ts";
+import { rig } from "../../sim/stories/rig.ts";
+import { defineStandIn } from "../../sim/world/stand_in.ts";
+
+/** Runs three activities, one after another. */
+const chain = defineAgent({
+  type: "chain",
+  protocol: {},
+  activities: { link: { input: z.int(), output: z.any() } },
+  record: z.string(),
+  durable: () => ({ length: 0 }),
+  apply: (durable) => void durable.length++,
+  start({ durable }, ctx) {
+    if (durable.length > 0) return;
+    ctx.append("begun");
+    ctx.run("link", 1);
+  },
+  on: {},
+  onResult: {
+    link(_, result, ctx, input) {
+      ctx.append(result.ok ? "ok" : result.error);
+      if (input < 3) ctx.run("link", input + 1);
+    },
+  },
+});
+
+const standInOf = (link: (input: number) => unknown) =>
+  defineStandIn({
+    name: "links",
+    agent: chain,
+    state: () => ({}),
+    activities: { link: (_, input) => link(input) },
+  });
+
+Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
+  const cases: [unknown, string][] = [
+    ["x".repeat(resultLengthMax - 2), "ok"],
+    ["x".repeat(resultLengthMax - 1), "it returned 65537 characters of JSON"],
+    [
+      JSON.parse("[".repeat(messageDepthMax + 1) + "]".repeat(messageDepthMax + 1)),
+      "nested deeper",
+    ],
+    [new Date(0), "it returned what is not JSON"],
+  ];
+  for (const [value, said] of cases) {
+    const [played, steered] = [rig(chain, { standIn: standInOf(() => value) }), rig(chain)];
+    steered.finish("link", value as never);
+    for (const { appended } of [played, steered]) assertStringIncludes(String(appended[1]), said);
+  }
+});
+
+Deno.test("a simulated box that stops commits the result of its attempt, and starts no other", () => {
+  const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+  for (let seed = 1n; seed <= 20n; seed++) {
+    const agents = { c: { type: "chain", ...seed % 2n ? { boxes } : { box: boxes[0] } } };
+    const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
+    assert(grid !== undefined);
+    const types: AgentDefinition[] = [chain, vrClient];
+    const definitions = withParts(new Map(types.map((each) => [each.type, each])), grid);
+    const inputs: number[] = [];
+    const standIns = { c: standInOf((input) => inputs.push(input)) };
+    const world = new World({
+      grid: asNew(grid, definitions),
+      laterGrid: grid,
+      definitions,
+      seed,
+      standIns,
+    });
+    const actors: string[] = [];
+    let isDown = false;
+    world.observe((event) => {
+      if (event.kind === "note" && event.note.event === "activity.acts") actors.push(event.box);
+      isDown ||= event.kind === "crash";
+    });
+    world.start();
+    world.runUntil(() => actors.length > 0, { withinMs: 5000, what: "an attempt" });
+    const [box = ""] = actors;
+    world.stop(box);
+    world.runUntil(() => isDown, { withinMs: 1000, what: "the box is down" });
+    assertEquals(actors.filter((each) => each === box), [box]);
+    world.start(box);
+    world.runFor(5000);
+    assertEquals(inputs, [1, 2, 3], `seed ${seed}`);
+  }
+});
