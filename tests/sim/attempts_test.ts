@@ -94,3 +94,17 @@ Deno.test("a simulated box that stops commits the result of its attempt, and sta
     assertEquals(inputs, [1, 2, 3], `seed ${seed}`);
   }
 });
+
+Deno.test("a stand-in gets an input that its schema has converted", () => {
+  const dated = defineAgent({
+    type: "dated",
+    protocol: {},
+    activities: { link: { input: z.coerce.date(), output: z.any() } },
+    start: (_, ctx) => void ctx.run("link", 5),
+    on: {},
+    onResult: { link() {} },
+  });
+  const inputs: unknown[] = [];
+  rig(dated, { standIn: standInOf((input) => inputs.push(input)) });
+  assertEquals(inputs, [new Date(5)]);
+});
