@@ -2,7 +2,7 @@
 // would end the process for that. Failures of any other code stay what they are, since the box may be part of a program.
 //
 // Async context tells whose code runs, but Deno 2.9.5 has gaps. It calls the listeners of sockets, and reports the errors
-// of timers, in the context of whoever last imported a new module. So timers and emitters remember who has made them.
+// of timers, in the context of the latest import of a new module. So timers and emitters remember who has made them.
 
 import type { AsyncLocalStorage } from "node:async_hooks";
 
@@ -62,7 +62,7 @@ export function catcherOf(event: Event): Catcher | undefined {
     : catchers?.getStore();
 }
 
-/** Whether one of Ovid's assertions has failed. That ends the box, whoever has called it. */
+/** Whether one of Ovid's assertions has failed. That ends the box, even if an activity has led to it. */
 export function isBrokenBelief(error: unknown): boolean {
   return error instanceof Error && /^Broken belief: /.test(error.message);
 }
