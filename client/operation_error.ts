@@ -10,6 +10,8 @@
  * - `keysFull`: the agent has no room for another idempotency key.
  * - `clockAhead`: the clock of this machine is far ahead of the agent's.
  * - `later`: the request has taken effect, and a later handler threw before it was answered.
+ * - `tooLarge`: the answer is too large to send. A request has taken effect.
+ * - `deleted`: the entity was deleted while the request waited. Its first step has taken effect.
  */
 export type OperationErrorCode =
   | "timeout"
@@ -18,7 +20,9 @@ export type OperationErrorCode =
   | "keyReused"
   | "keysFull"
   | "clockAhead"
-  | "later";
+  | "later"
+  | "tooLarge"
+  | "deleted";
 
 /** An operation without a result. */
 export class OperationError extends Error {

@@ -27,7 +27,8 @@ export interface Failure {
   readonly why: string;
   /**
    * Why a request was refused, if no handler has thrown for it: `tooOld`, `keyReused`, `keysFull`, `clockAhead` or
-   * `invalid`. Or `later`, if one has thrown in a later step. With `tooOld` and `later` it may have taken effect.
+   * `invalid`. With `tooOld` it may have taken effect. Or why one that has taken effect gets no answer: `later` (a
+   * handler has thrown in a later step), `tooLarge` (the answer is) or `deleted` (its entity was).
    */
   readonly code?: string;
 }
@@ -40,6 +41,8 @@ const withoutEffect = {
   clockAhead: "this",
   tooOld: "unknown",
   later: "unknown",
+  tooLarge: "unknown",
+  deleted: "unknown",
 } as const;
 
 /** See {@linkcode Failure.code}. */
@@ -60,8 +63,12 @@ export function readFailure(
     : undefined;
   const copies = given === undefined ? "this" : code && withoutEffect[code];
   const certain = kind === "query" || copies === "all" || (copies === "this" && sent === 1);
-  const what = given === undefined || given === "later" ? "threw an error for" : "refused";
-  return { certain, why: `${agent} ${what} ${type}: ${why}`, code };
+  return { certain, why: `${agent} ${verbOf(given)} ${type}: ${why}`, code };
+}
+
+function verbOf(code: unknown): string {
+  if (code === undefined || code === "later") return "threw an error for";
+  return code === "tooLarge" || code === "deleted" ? "cannot answer" : "refused";
 }
 
 /** Accepts the failures of messages with and without an id. */

@@ -33,6 +33,8 @@ const statuses: Readonly<Record<FailureCode, number>> = {
   clockAhead: 503,
   tooOld: 503,
   later: 500,
+  tooLarge: 500,
+  deleted: 410,
 };
 
 export function beginLife(state: Gateway, ctx: GatewayContext): void {

@@ -34,10 +34,11 @@ const errors = {
   400: "The body or the idempotency key is invalid",
   401: "The token is missing or wrong",
   403: "This Host or Origin is not allowed",
+  410: "The entity was deleted while the request waited",
   413: "The body is too large",
   415: "The body is not application/json",
   422: "The idempotency key was used for a different request",
-  500: "The handler threw an error",
+  500: "The handler threw an error, or its answer is too large",
   503: "There was no answer in time, or no room for the request",
 };
 
@@ -101,7 +102,9 @@ function operationOf(
 ): Fields {
   const isRequest = kind === "request";
   const failures = Object.entries(errors)
-    .filter(([status]) => (status !== "401" || hasToken) && (status !== "422" || isRequest))
+    .filter(([status]) =>
+      (status !== "401" || hasToken) && (isRequest || !["410", "422"].includes(status))
+    )
     .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
   return {
     summary: type,
