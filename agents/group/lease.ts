@@ -73,10 +73,9 @@ function laterGrant(
   { leaseMs, clockDriftPpm }: Pick<ReplicaAttrs, "leaseMs" | "clockDriftPpm">,
 ): Grant {
   const ms = countedMs(leaseMs, clockDriftPpm);
-  return {
-    until: Math.max(sentAt + ms, before?.until ?? 0),
-    wallUntil: Math.max(sentAtWall + ms, before?.wallUntil ?? 0),
-  };
+  // By the monotonic clock. A time of day from before the clock was set back would hide a suspension.
+  if (before !== undefined && before.until > sentAt + ms) return before;
+  return { until: sentAt + ms, wallUntil: sentAtWall + ms };
 }
 
 /**

@@ -38,7 +38,6 @@ export interface Audience {
 
 /** What events need of the context of a handler. */
 export type EventStep = Step & {
-  readonly now: number;
   readonly instance: { requireOwn(message: AnyMessage, act: string): void };
   /** Those of all agents of the host. */
   readonly audiences: Map<AgentId, Audience>;

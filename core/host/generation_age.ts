@@ -6,9 +6,6 @@ import { type Step, volatilePart } from "./step.ts";
 /** The tables that have generations. */
 export type Rotated = "keys" | "sessions";
 
-/** A step with its monotonic time, which every context has. */
-type TimedStep = Step & { readonly now: number };
-
 interface Beginning {
   /** What the table says. */
   readonly since: number;
@@ -33,7 +30,7 @@ export function ageOf(
   since: number,
   confirmed: number | undefined,
 ): number {
-  const { now } = step as TimedStep;
+  const { now } = step;
   if (!step.hasWallClock) return now - since;
   const beginnings = beginningsOf(step);
   let known = beginnings[kind];
@@ -48,5 +45,5 @@ export function ageOf(
 /** The table has a new `since` for a generation of this age. */
 export function setAge(step: Step, kind: Rotated, since: number, ageMs: number): void {
   if (!step.hasWallClock) return;
-  beginningsOf(step)[kind] = { since, at: (step as TimedStep).now - ageMs, isComplete: true };
+  beginningsOf(step)[kind] = { since, at: step.now - ageMs, isComplete: true };
 }

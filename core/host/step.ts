@@ -50,6 +50,7 @@ export interface WorkAgenda {
 export interface Step {
   readonly self: AgentId;
   readonly from: AgentId;
+  readonly now: number;
   readonly wallNow: number;
   readonly instance: {
     readonly definition: AgentDefinition;
