@@ -47,11 +47,14 @@ export class PendingWatch {
   #core: readonly string[] | undefined;
   /** The shards that have been seen with a ledger. */
   readonly #services = new Set<string>();
+  #committed = (): number => 0;
   #skips = 0;
   /** When time was last skipped, or a request was answered. */
   #movedAt = 0;
   /** Since all was answered: when that was, and the time of day of the last alarm then. */
-  #drain: { readonly since: number; readonly until: number } | undefined;
+  #drain:
+    | { readonly committed: number; readonly since: number; readonly until: number }
+    | undefined;
 
   /** @param grid The agents to watch: those of the file, without the clients. */
   constructor(world: World, grid: Grid, livenessMs: number) {
@@ -82,6 +85,7 @@ export class PendingWatch {
     const world = this.#world;
     this.#runners();
     this.#core = core;
+    this.#committed = () => play.committed();
     let committed = -1;
     const look = () => {
       if (committed !== play.committed()) this.#movedAt = world.now;
@@ -100,7 +104,14 @@ export class PendingWatch {
     const work = runners.flatMap(workOf);
     if (work.some(mustEnd)) return false;
     const { now } = this.#world;
-    const { since, until } = this.#drain ??= { since: now, until: most(work.map(({ at }) => at)) };
+    const committed = this.#committed();
+    // Clients may ask again after a restart of all boxes.
+    if (this.#drain?.committed !== committed) this.#drain = undefined;
+    const { since, until } = this.#drain ??= {
+      committed,
+      since: now,
+      until: most(work.map(({ at }) => at)),
+    };
     const hasWaited = now - since >= Math.min(draining.ms, this.#livenessMs / 2);
     return hasWaited || this.#skips >= draining.skips || work.every(({ at }) => at > until);
   }
