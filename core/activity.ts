@@ -121,6 +121,10 @@ export type ActivityStart = {
   readonly key?: string;
 };
 
+/** The same for all commands to start one attempt. A driver carries out only the first. */
+export const nameOfStart = ({ id, attempt, run }: ActivityStart): string =>
+  `${id} ${attempt} ${run}`;
+
 /** What a host asks of the driver that runs activities. A cancelled attempt need not report anything. */
 export type ActivityOutput =
   | ActivityStart

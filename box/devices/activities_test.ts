@@ -196,3 +196,12 @@ Deno.test("a box that stops gives up an attempt that hangs, and needs no time if
   // Its clock stands still.
   await idle.box.stop();
 });
+
+Deno.test("an attempt that ends while its agent starts again runs once", async () => {
+  let runs = 0;
+  await using run = await start(() => {
+    run.box.addGuest(agentId("other"), () => {}).send(agentId("kim"), { type: "boom" });
+    return ++runs;
+  });
+  assertEquals([await run.result(), runs], [{ ok: true, value: 1 }, 1]);
+});
