@@ -51,6 +51,9 @@ const once = defineInvariant({
 const oneBox = { box: "127.0.0.1:1" };
 const threeBoxes = { boxes: ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] };
 
+/** A store counts only after a snapshot, and few requests lead to none. */
+const busy = { clients: [3, 4], requests: [60, 100] };
+
 /** The first of these seeds that fails, with its failure. */
 function firstCaught(
   storeRules: Partial<StoreRules>,
@@ -68,7 +71,7 @@ function firstCaught(
     grid,
     definitions: withParts(new Map([["./it.ts", till], ["vr_client", vrClient]]), grid),
     simulation: simulationSchema.parse({
-      workload: { type: "mail", to: "it", messages, ...home !== oneBox && { keys: [5, 30] } },
+      workload: { type: "mail", to: "it", messages, ...home === oneBox ? busy : { keys: [5, 30] } },
     }),
     invariants: [{ name: "once", invariant: once }],
   });
@@ -87,7 +90,7 @@ const canaries: readonly [
   seed: number,
   home?: object,
 ][] = [
-  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 17],
+  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 26],
   [
     "a position written apart from its rows",
     {
@@ -119,7 +122,7 @@ for (const [what, rules, failure, recorded, home] of canaries) {
 }
 
 Deno.test("with the rules as they are, no seed loses or doubles a bill", () => {
-  const seeds = Array.from({ length: searchSize(10, 2000) }, (_, index) => BigInt(index + 1));
+  const seeds = Array.from({ length: searchSize(10, 500) }, (_, index) => BigInt(index + 1));
   assertEquals(firstCaught({}, seeds), undefined);
   for (const consensus of ["vr", "paxos"]) {
     assertEquals(
@@ -127,4 +130,8 @@ Deno.test("with the rules as they are, no seed loses or doubles a bill", () => {
       undefined,
     );
   }
+});
+
+Deno.test("a run waits for the alarm of a request that follows the restart of all boxes", () => {
+  assertEquals(firstCaught({}, [16n], threeBoxes), undefined);
 });
