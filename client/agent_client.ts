@@ -34,6 +34,16 @@ import { OperationError } from "./operation_error.ts";
 import { errorOfFailure, formatPlain, formatTagged, kindOf, type Question } from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscriptions.ts";
+import type { IndexFields } from "../core/index_fields.ts";
+import {
+  type EntityList,
+  type Inspections,
+  type InspectionType,
+  type ListOptions,
+  type Results,
+  validateInspection,
+} from "../core/inspection.ts";
+import { fillPage } from "./pages.ts";
 
 /**
  * A type of agent, or its protocol.
@@ -80,6 +90,9 @@ export type AgentAnswer<P extends Protocol, K extends string> = string extends k
 
 /** An event of an agent with protocol `P`: any of its messages. */
 export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage : DirectMessage<P>;
+
+/** @internal */
+type IndexOf<A> = "~index" extends keyof A ? NonNullable<A["~index"]> : IndexFields;
 
 /** The options of a client. */
 export interface AgentClientOptions {
@@ -234,6 +247,56 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     return new Promise<AnyMessage>((answer, fail) => {
       this.#open(question as AnyMessage, options, answer, fail);
     }) as Promise<AgentAnswer<ProtocolOf<A>, K>>;
+  }
+
+  /**
+   * Lists the entities of an agent that declares `index`, in the order of their keys. A page has every write that was
+   * acknowledged before, and is full unless it is the last.
+   *
+   * @example
+   * ```ts ignore
+   * const { entities, next } = await client.list({ where: { customer: "ann" }, limit: 100 });
+   * ```
+   *
+   * @throws {OperationError} with the code `indexing` while the index is being built.
+   */
+  async list(
+    { where, limit, after }: ListOptions<IndexOf<A>> = {},
+    options?: Omit<QuestionOptions, "idempotencyKey">,
+  ): Promise<EntityList<IndexOf<A>>> {
+    // Such a filter would find the entities of all customers.
+    const [missing] = Object.entries(where ?? {}).find(([, value]) => value === undefined) ?? [];
+    if (missing !== undefined) {
+      throw new OperationError(
+        true,
+        `Cannot list where ${missing} is undefined, expected a value`,
+        "invalid",
+      );
+    }
+    const { items, next } = await fillPage(
+      { limit, after },
+      (paging) => this.inspect("ovid.list", { where: where as IndexFields, ...paging }, options),
+    );
+    return { entities: items, ...next !== undefined && { next } } as EntityList<IndexOf<A>>;
+  }
+
+  /**
+   * Asks one of the questions that the host of every agent answers.
+   *
+   * @internal
+   */
+  async inspect<T extends InspectionType>(
+    type: T,
+    fields: Inspections[T],
+    options?: QuestionOptions,
+  ): Promise<Results[T]> {
+    const question = { ...fields, type } as AnyMessage;
+    const problem = validateInspection(question);
+    if (problem !== undefined) throw new OperationError(true, problem, "invalid");
+    const { type: _, ...result } = await new Promise<AnyMessage>((answer, fail) =>
+      this.#open(question, options, answer, fail)
+    );
+    return result as Results[T];
   }
 
   /**

@@ -39,6 +39,8 @@ export {
 export { OperationError, type OperationErrorCode } from "./operation_error.ts";
 export type { SubscribeOptions, Subscription } from "./subscription.ts";
 export type { Missed } from "../core/events.ts";
+export type { IndexFields, IndexValue } from "../core/index_fields.ts";
+export type { EntityList, ListOptions, Paging } from "../core/inspection.ts";
 export { KvClient } from "./kv.ts";
 export type {
   Comparison,

@@ -5,6 +5,8 @@
  *
  * - `timeout`: no answer came in time.
  * - `invalid`: the agent's schema refuses the message.
+ * - `indexing`: the index of the agent is being built, so it cannot list yet.
+ * - `forbidden`: the client lacks the right.
  * - `tooOld`: the agent can no longer tell whether the request has taken effect.
  * - `keyReused`: the idempotency key was used for a different request.
  * - `keysFull`: the agent has no room for another idempotency key.
@@ -16,6 +18,8 @@
 export type OperationErrorCode =
   | "timeout"
   | "invalid"
+  | "indexing"
+  | "forbidden"
   | "tooOld"
   | "keyReused"
   | "keysFull"

@@ -7,6 +7,7 @@ import type { Served } from "../core/served.ts";
 import { requestField } from "../core/tags.ts";
 import type { Asked } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
+import { inspections, isInspection } from "../core/inspection.ts";
 
 /** A question without an answer so far. */
 export interface Question extends Asked {
@@ -31,6 +32,7 @@ export interface Question extends Asked {
 
 /** What the agent behind a box takes a message of this type for. */
 export function kindOf(type: string, { requests, queries }: Served): NonNullable<Question["kind"]> {
+  if (isInspection(type)) return inspections[type];
   return requests.includes(type) ? "request" : queries.includes(type) ? "query" : "plain";
 }
 

@@ -37,6 +37,8 @@ export interface Failure {
 const withoutEffect = {
   invalid: "all",
   keyReused: "all",
+  indexing: "all",
+  forbidden: "this",
   keysFull: "this",
   clockAhead: "this",
   tooOld: "unknown",

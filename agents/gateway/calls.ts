@@ -29,6 +29,8 @@ const firstNumberMax = 2 ** 40;
 const statuses: Readonly<Record<FailureCode, number>> = {
   invalid: 400,
   keyReused: 422,
+  indexing: 503,
+  forbidden: 403,
   keysFull: 503,
   clockAhead: 503,
   tooOld: 503,
