@@ -130,11 +130,16 @@ function followEmitters(storage: Catchers): void {
   });
   intercept(EventEmitter.prototype, "emit", (emit, emitter, args) => {
     const catcher = makers.get(emitter);
-    if (catcher === undefined && !("_handle" in emitter)) return emit.apply(emitter, args);
+    const isSocket = "_handle" in emitter;
+    if (catcher === undefined && !isSocket) return emit.apply(emitter, args);
     try {
       return storage.run(catcher, () => emit.apply(emitter, args));
     } catch (error) {
-      // The caller of `emit` may expect it.
+      // The runtime has no event for what a listener of "close" throws. Of other emitters, a caller may expect the error.
+      if (isSocket && catcher !== undefined && !isBrokenBelief(error)) {
+        catcher(error);
+        return true;
+      }
       thrown = { error, catcher };
       throw error;
     }

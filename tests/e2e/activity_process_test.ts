@@ -47,6 +47,7 @@ const loaded = failAll();
 const acts = {
   all: failAll,
   untraced: () => new Promise((done) => later(() => { done(); throw new Error("untraced"); })),
+  closed: () => new Promise((done) => dropped((socket) => socket.on("close", () => { done(); throw "closed"; }))),
   lazy: () => import(URL.createObjectURL(new Blob([""], { type: "text/javascript" }))),
   deno: () => Deno.exit(7), node: () => process.exit(7), named: () => exit(7),
   belief: () => setTimeout(() => { throw new Error("Broken belief: all is well"); }),
@@ -86,7 +87,7 @@ Deno.test("a box survives the stray errors and exits of activities, also after a
   for (const key of ["deno", "node", "named"]) {
     assertStringIncludes(await jobs.go(key), "Cannot call exit(7)");
   }
-  assertEquals([await jobs.go("untraced"), await jobs.go("all")], ["first", "first"]);
+  for (const key of ["untraced", "closed", "all"]) assertEquals(await jobs.go(key), "first");
   jobs.write("next.ts", straying("applied"));
   const { jobs: entry } = JSON.parse(Deno.readTextFileSync(jobs.grid));
   jobs.write(
@@ -104,7 +105,7 @@ Deno.test("a box survives the stray errors and exits of activities, also after a
   }
   await using client = new AgentClient({ agent: "jobs", boxes: [jobs.first] });
   client.ask({ type: "go", key: "belief" }).catch(() => {});
-  assertEquals((await box.end()).code, 1);
+  assertEquals([(await box.end()).code, box.stdout], [1, ""]);
   assertStringIncludes(box.stderr, "ends, because no code handles this failure: Broken belief");
 });
 
