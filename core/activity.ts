@@ -137,4 +137,6 @@ export type ActivityEvent =
   & (
     | { readonly type: "done"; readonly value?: Json }
     | { readonly type: "failed"; readonly error: string; readonly isFinal: boolean }
+    /** Its box stops gracefully. It may still end, or may never have started. */
+    | { readonly type: "stopping" }
   );

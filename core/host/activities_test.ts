@@ -158,3 +158,16 @@ test("nor does it delay handlers that have thrown", { throws: true }, (agent, fi
   agent.advance(1000);
   assertEquals(Object.fromEntries(agent.durable), { a: done, b: ["rang"] });
 });
+
+test(
+  "a graceful stop is neither a crash nor a timeout",
+  { attempts: 1, timeoutMs: 1000 },
+  (agent, _, startedIn) => {
+    for (let round = 0; round < 10; round++) {
+      agent.restart();
+      agent.end({ ...startedIn(1)[0], type: "stopping" });
+      agent.advance(5000);
+    }
+    assertEquals([errorOf(agent), agent.durable.size], [undefined, 0]);
+  },
+);

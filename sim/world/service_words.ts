@@ -105,6 +105,8 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
       return `gives up the attempt of ${shortId(told.id)}`;
     case "cancelAll":
       return "gives up all earlier attempts";
+    case "stopping":
+      return `${shortId(told.id)} waits for the next start`;
     case "done":
       return `${shortId(told.id)} returns ${JSON.stringify(told.value) ?? "nothing"}`;
     case "failed":

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../../../tests/rigs/fast_check.ts";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
 
