@@ -189,6 +189,8 @@ export const memberReport = z.object({
   records: count.optional(),
   /** It could keep the entities of its agent in a store, which the group does not do yet. */
   stores: z.boolean().optional(),
+  /** It has no store, and could follow the entry `newFormat`, which its journal has not had yet. */
+  newFormat: z.boolean().optional(),
   /** It was in no audit since it started again. */
   restarted: z.boolean().optional(),
   digest: z.object({ position: count, sum: count }).optional(),
@@ -247,12 +249,13 @@ export const groupProtocol = {
   follow: z.object({}),
   /**
    * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
-   * entities can move to stores.
+   * entities can move to stores. With `newFormat`, a journal without stores can have that entry.
    */
   leading: z.object({
     leads: z.boolean(),
     waits: z.boolean().optional(),
     stores: z.boolean().optional(),
+    newFormat: z.boolean().optional(),
   }),
 
   /** Reads a replica's own copy of the state, which may be out of date. */

@@ -242,7 +242,11 @@ function tellFollower(step: Step): void {
   if (state.follower === undefined) return;
   const { agent, told } = state.follower;
   const leading = leadingOf(step);
-  const now = leading.waits ? "waits" : leading.stores ? "stores" : leading.leads;
+  const now = leading.waits
+    ? "waits"
+    : leading.stores || leading.newFormat
+    ? "format"
+    : leading.leads;
   if (now === told) return;
   state.follower = { agent, told: now };
   ctx.sendTo(agent, { type: "leading", ...leading });

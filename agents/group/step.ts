@@ -37,12 +37,15 @@ export interface Versions {
       readonly version: number;
       readonly isUnfit: boolean;
       readonly stores?: true;
+      readonly newFormat?: true;
       readonly impaired?: true;
       readonly heardAt: number;
     }
   >;
   /** Since when this replica has led with other code than the group's. */
   ledAt: number | undefined;
+  /** Since when it has led a group whose format could be raised. */
+  awaitsFormatSince?: number | undefined;
   /** When it may next ask another member to lead. */
   handsOverAt: number;
   /** Whether it has noted that its code is older than its data. */
@@ -135,7 +138,7 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
 
   /** The agent that is told whether this replica leads, and what it was told last. */
   follower:
-    | { readonly agent: AgentId; readonly told: boolean | "waits" | "stores" | undefined }
+    | { readonly agent: AgentId; readonly told: boolean | "waits" | "format" | undefined }
     | undefined;
 
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */

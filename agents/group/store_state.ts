@@ -43,8 +43,6 @@ export interface Upkeep {
   /** Whether it has fetched a copy because of an audit, and whether it has seen its group raise its version. */
   hasDiffered?: true;
   hasUpgraded?: true;
-  /** Only at a leader: since when it has led a group without stores. */
-  ledAt?: number | undefined;
 }
 
 export function upkeepOf({ state }: { readonly state: { upkeep?: Upkeep } }): Upkeep {

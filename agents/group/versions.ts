@@ -23,7 +23,6 @@ import {
   type Step,
   storedPosition,
 } from "./step.ts";
-import { upkeepOf } from "./store_state.ts";
 
 /** The name under which a leader logs an upgrade. */
 const upgradeClient = "ovid/upgrade";
@@ -31,8 +30,8 @@ const upgradeClient = "ovid/upgrade";
 /** How often in a row a leader's store may refuse a transaction, as on a full disk. */
 const refusalsMax = 4;
 
-/** For how long a member's word counts that it could have a store. Its box may go back to an earlier release. */
-const storesValidMs = 1000;
+/** For how long a member's word counts that it could follow a new format. Its box may go back to an earlier release. */
+const formatValidMs = 1000;
 
 /** The version of this replica's code. */
 const codeVersion = ({ version = 1 }: AnyMachine): number => version;
@@ -82,9 +81,13 @@ function isImpaired({ store, state: { upkeep } }: Step): boolean {
   return damage !== undefined || refusals >= refusalsMax || upkeep?.copying?.why === "differs";
 }
 
-/** Whether this replica has a store, and its group still keeps the entities in memory. */
-const awaitsStores = (step: Step): boolean =>
-  step.store !== undefined && storedPosition(step) === undefined;
+/** The format that this replica could follow, and its group does not have yet. Stores include the new format of records. */
+function awaitedFormat(step: Step): "stores" | "newFormat" | undefined {
+  if (step.store !== undefined) return storedPosition(step) === undefined ? "stores" : undefined;
+  return step.machine.journal?.hasNewFormat(applicationOf(step).state) === false
+    ? "newFormat"
+    : undefined;
+}
 
 /** The disk of a replica has data that newer code has written. */
 export class NewerDataError extends TypeError {}
@@ -118,24 +121,26 @@ export function codeReport(step: Step): Report | undefined {
   const version = codeVersion(step.machine);
   const isUnfit = step.machine.journal !== undefined &&
     (step.state.toRedirect !== undefined || isUnable(step));
-  const stores = awaitsStores(step) ? { stores: true } : undefined;
-  if (isUnfit) return { version, unfit: true, ...stores };
+  const format = awaitedFormat(step);
+  const offer = format && { [format]: true };
+  if (isUnfit) return { version, unfit: true, ...offer };
   if (isImpaired(step)) return { version, impaired: true };
-  return version > 1 ? { version, ...stores } : stores;
+  return version > 1 ? { version, ...offer } : offer;
 }
 
-/** The leader notes what a member says of its code. While all have version 1, it notes nothing. */
+/** The leader notes what a member says of its code. While all have version 1 and the latest format, it notes nothing. */
 export function takeCodeReport(step: Step, report: Report | undefined): void {
   const { state, ctx, machine } = step;
   const { codes } = state.versions;
-  const { version = 1, unfit: isUnfit = false, stores, impaired } = report ?? {};
+  const { version = 1, unfit: isUnfit = false, stores, newFormat, impaired } = report ?? {};
   const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
-  if (isFirst && step.store === undefined && !codes.has(ctx.from)) return;
+  if (isFirst && step.store === undefined && !codes.has(ctx.from) && !awaitedFormat(step)) return;
   codes.set(ctx.from, {
     version,
     isUnfit,
     heardAt: ctx.now,
     ...stores && { stores },
+    ...newFormat && { newFormat },
     ...impaired && { impaired },
   });
 }
@@ -153,7 +158,7 @@ export function settleVersion(step: Step): void {
   if (!consensus.leads(step)) {
     if (versions.codes.size > 0) versions.codes.clear();
     versions.ledAt = undefined;
-    if (step.store !== undefined) upkeepOf(step).ledAt = undefined;
+    if (versions.awaitsFormatSince !== undefined) versions.awaitsFormatSince = undefined;
   } else if (machine.journal === undefined) proposeUpgrade(step);
   else if (!isFitToLead(step) && consensus.isCurrent(step)) {
     versions.ledAt ??= ctx.now;
@@ -211,26 +216,26 @@ function giveWay(step: Step): void {
 }
 
 /**
- * What to tell the executor beside this replica. The entities move to stores once all members could have one, which those of
- * an earlier release cannot. A new group does not wait for members that are down.
+ * What to tell the executor beside this replica. The format is raised once all members could follow, which those of an
+ * earlier release cannot. A new group does not wait for members that are down.
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
-  const { state: { versions: { codes } }, ctx, machine } = step;
+  const { state: { versions }, ctx, machine } = step;
   const leading = leadingByVersion(step);
-  if (!leading.leads || !awaitsStores(step)) return leading;
+  const format = leading.leads ? awaitedFormat(step) : undefined;
+  if (format === undefined) return leading;
   const others = othersOf(step);
-  const heard = others.flatMap((agent) => codes.get(agent) ?? []).filter(({ heardAt }) =>
-    ctx.now < heardAt + storesValidMs
-  );
-  if (heard.some(({ stores }) => !stores)) return leading;
-  if (heard.length === others.length) return { ...leading, stores: true };
-  const isEarly = ctx.now < (upkeepOf(step).ledAt ??= ctx.now) + ctx.attrs.viewChangeMs;
+  const heard = others.flatMap((agent) => versions.codes.get(agent) ?? [])
+    .filter(({ heardAt }) => ctx.now < heardAt + formatValidMs);
+  if (heard.some((code) => !code.stores && !code[format])) return leading;
+  const raising = { ...leading, [format]: true };
+  if (heard.length === others.length) return raising;
+  const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
   if (machine.journal?.agreed(applicationOf(step).state) !== undefined) {
-    return isEarly ? { leads: false } : leading;
+    // Only the move to stores would need a second takeover.
+    return isEarly && format === "stores" ? { leads: false } : leading;
   }
-  return isEarly || heard.length + 1 < quorumOf(step)
-    ? { leads: false }
-    : { ...leading, stores: true };
+  return isEarly || heard.length + 1 < quorumOf(step) ? { leads: false } : raising;
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   type ExecutorContext,
   type ExecutorStep,
   type Held,
+  isOldFormat,
   type Mail,
   nothingCopied,
   storeOf,
@@ -32,6 +33,7 @@ import {
   versionField,
 } from "./executor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
+import { cancelAttempts, commandAttempt, keepAttemptEnd } from "./attempts.ts";
 import { bundle } from "./bundle.ts";
 
 /** How long an executor that gave up waits before it may run the agent again. */
@@ -134,10 +136,12 @@ export function onUnsettled(
   stepAgent(step);
 }
 
-/** An attempt of an activity has ended. If this executor no longer runs the agent, the next one repeats it. */
+/** An attempt of an activity has ended. */
 export function onAttemptEnd(step: ExecutorStep, event: ActivityEvent): void {
   const { state, ctx } = step;
-  if (state.status !== "acting" || state.host === undefined || !hasData(step)) return;
+  if (state.status !== "acting" || state.host === undefined || !hasData(step)) {
+    return keepAttemptEnd(step, event);
+  }
   state.wallNow = ctx.wallNow;
   const input = {
     kind: "device",
@@ -145,6 +149,8 @@ export function onAttemptEnd(step: ExecutorStep, event: ActivityEvent): void {
     event: { device: "activity", event },
   } as const;
   holdUntilCommitted(step, state.host.step(ctx.now, [input]));
+  // Another handler of that step may have thrown first.
+  if (state.host === undefined) keepAttemptEnd(step, event);
 }
 
 /** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
@@ -158,7 +164,7 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   let length = listedLength(records);
   const isWhole = length <= stepLengthMax;
   if (!isWhole) {
-    if (state.overlay === undefined) records = holdApart(step, batch, mail);
+    if (isOldFormat(state)) records = holdApart(step, batch, mail);
     else holdBundle(state, records.splice(0), mail);
     length = listedLength(records);
   }
@@ -192,7 +198,7 @@ export function onGatheringEnd(step: ExecutorStep): void {
 }
 
 /**
- * Holds the records of a batch that no operation could hold, each handler's on their own. Its mail goes with the first,
+ * Without bundles: holds the records of a batch that no operation could hold, each handler's on their own. Its mail goes with the first,
  * since it must not be returned once any of them is committed. Returns the records of the last.
  */
 function holdApart({ state }: ExecutorStep, { appends }: Batch, mail: Mail | undefined): string[] {
@@ -289,10 +295,9 @@ export function onCommitResult(step: ExecutorStep, latest: number | undefined): 
 /** Sends what followed from committed records, through the proxies of its receivers' boxes, and starts its activities. */
 function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held): void {
   const { state, ctx } = step;
-  // An executor that has resigned would never hear how they end.
-  if (outputs !== undefined && state.status === "acting" && state.term === term) {
+  if (outputs !== undefined && hasOpenTerm(state) && state.term === term) {
     for (const { output: { device, output } } of outputs) {
-      if (device === "activity") internalsOf(ctx).commandActivity(output);
+      if (device === "activity") commandAttempt(step, output);
     }
   }
   for (const { to, message } of sends) {
@@ -323,13 +328,12 @@ export function resign(step: ExecutorStep): void {
   const { state, ctx } = step;
   const isFinal = state.status === "failing";
   // After a fault this executor most likely goes on, and takes over the attempts that still run.
-  const cancels = step.inner.activities !== undefined && state.status !== "faulted";
+  if (state.status !== "faulted") cancelAttempts(step);
   state.status = isFinal ? "failed" : "idle";
   state.host = state.building = state.text = undefined;
   if (state.supply ?? state.arriving) state.supply = state.arriving = undefined;
   state.overlay?.close();
   if (state.overlay !== undefined) state.overlay = state.rows = undefined;
-  if (cancels) internalsOf(ctx).commandActivity({ type: "cancelAll" });
   state.copied = nothingCopied();
   // What the group is committing comes first.
   if (state.committing === undefined) giveBack(step);

@@ -1,6 +1,7 @@
 // What an executor knows, and what each of its functions works with.
 
 import { z } from "zod";
+import type { ActivityEvent } from "../../core/activity.ts";
 import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import { internalsOf, passTo } from "../../core/host/context.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -12,6 +13,7 @@ import type { Handover } from "../../core/handover.ts";
 import type { Arrival, Piece } from "../../core/host/arrival.ts";
 import type { Audience } from "../../core/host/audience.ts";
 import type { Host } from "../../core/host/host.ts";
+import type { Attempts } from "../../core/host/step.ts";
 import type { Overlay } from "../../core/host/store/overlay.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -102,6 +104,14 @@ export interface Executor {
   overlay?: Overlay | undefined;
   /** For an agent with `keyedBy`: whether its entities are in stores, or can move there by what the replica has said. */
   stores?: "used" | "possible" | undefined;
+  /** Whether the journal is known to have had its entry `newFormat`. */
+  hasNewFormat?: boolean;
+  /** See attempts.ts: those that its hosts have started, how some have ended without a host, and the runs that this host took over. */
+  readonly attempts: {
+    readonly running: Map<AgentId, Attempts>;
+    readonly ended: Map<string, ActivityEvent>;
+    resumed: Set<number>;
+  };
   /** The subscribers of the agent. They outlast a host if no other executor has run the agent since, as after a fault. */
   readonly audiences: Map<AgentId, Audience>;
   held: Held[];
@@ -189,6 +199,7 @@ export function newExecutor(): Executor {
     busyAt: undefined,
     waitsUntil: 0,
     host: undefined,
+    attempts: { running: new Map(), ended: new Map(), resumed: new Set() },
     audiences: new Map(),
     held: [],
     gathers: false,
@@ -203,6 +214,10 @@ export function newExecutor(): Executor {
     ledAt: 0,
   };
 }
+
+/** Whether a replica of an earlier release may have to apply the agent's records. */
+export const isOldFormat = ({ hasNewFormat, stores }: Executor): boolean =>
+  !hasNewFormat && stores !== "used";
 
 /** The replicas on the executor's box. */
 export function replicasOf({ attrs: { replica, formerReplica } }: ExecutorContext): AgentId[] {
@@ -226,11 +241,15 @@ export function tellReplicas(ctx: ExecutorContext, type: "follow" | "lead" | "st
 }
 
 /** Asks the group to execute an operation of the journal. */
-export function submitToGroup({ state, ctx }: ExecutorStep, operation: Json): void {
+export function submitToGroup(
+  { state, ctx }: ExecutorStep,
+  operation: Json,
+  id: number = ++state.request,
+): void {
   const command = { kind: "apply", operation } as const;
   // Before a term, the client may not know the leader, so it asks all replicas. The answer to `take` names the leader.
   const urgent = state.status === "idle" || state.status === "taking";
-  passTo(ctx, ctx.attrs.client, { type: "invoke", id: ++state.request, command, urgent });
+  passTo(ctx, ctx.attrs.client, { type: "invoke", id, command, urgent });
 }
 
 /** The field by which an operation names the version of the code that wrote it. */

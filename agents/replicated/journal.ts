@@ -26,6 +26,7 @@ import { backlogError, backlogLengthMax } from "../../core/host/store/keyed_data
 import { upgraded } from "../../core/host/stored_state.ts";
 import { type Infer, validate } from "../../core/schema.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
+import { unbundle } from "./bundle.ts";
 import { journalOperation, journalResult } from "./protocol.ts";
 import { type ExecutorRules, executorRules } from "./rules.ts";
 
@@ -34,6 +35,11 @@ export interface Journal {
   term: number;
   /** The attrs of the latest executor, with which its records are applied. */
   attrs: Json;
+  /**
+   * Set by the entry "newFormat", in place of `attrs`: an earlier release refuses a checkpoint without that field. `rest` is
+   * the beginning of a bundle.
+   */
+  newFormat?: { attrs: Json; rest: string };
   /** The version of the durable state; 0 before the first record. */
   version: number;
   durable: Data;
@@ -71,6 +77,12 @@ export type JournalRules = Pick<ExecutorRules, "isLatest"> & Partial<ExecutorRul
 export function versionOf({ durable, version }: AgentDefinition): number {
   return durable === undefined ? 1 : version;
 }
+
+/** What has the attrs of the latest term. */
+export const termOf = (state: Journal): { attrs: Json } => state.newFormat ?? state;
+
+const hasNewFormat = ({ newFormat, stored }: Journal): boolean =>
+  (newFormat ?? stored) !== undefined;
 
 const heldVersion = ({ version, agreed = 1 }: Journal): number => Math.max(version, agreed);
 
@@ -132,19 +144,16 @@ export function journalOf(
     apply(state, operation) {
       catchUp(state, code);
       if (operation.kind === "copy") return copySlice(state, operation, code);
-      if (operation.kind === "take") {
-        code.cursors.delete(state);
-        if (state.term++ === 0) raiseAgreed(state, operation.version);
-        takeAttrs(state, operation.attrs);
-        delete state.next;
-        if (state.version === 0 && (operation.awaits || state.arrival)) state.arrival = [];
-      } else if (operation.kind === "read") {
+      if (operation.kind === "confirm") return summaryOf(state);
+      if (operation.kind === "take") beginTerm(state, operation, code);
+      else if (operation.kind === "newFormat") beginNewFormat(state);
+      else if (operation.kind === "read") {
         const { term, version, durable, adopted = false } = state;
         if (version === 0) return { term };
         return { term, snapshot: { version, durable: [encodeData(durable)] }, adopted };
       } else if (operation.kind === "store" || operation.kind === "rows") {
         throw new TypeError("its data were written with keyedBy");
-      } else if (operation.kind !== "confirm" && isLatest(operation.term, state.term)) {
+      } else if (isLatest(operation.term, state.term)) {
         if (mayWrite(state.closed ?? false)) applyWrite(state, operation, code);
       }
       return state.closed ? { term: state.term, closed: true } : { term: state.term };
@@ -162,6 +171,7 @@ export function journalOf(
       },
       shared: ({ version, agreed = 1, backlog, durable }) =>
         version === agreed && backlog === undefined ? durable : undefined,
+      hasNewFormat,
       open: (state) => catchUp(state, code),
     },
   });
@@ -176,11 +186,35 @@ function catchUp(state: Journal, code: Code): void {
   delete state.backlog;
   const { records = [], earlier = [] } = backlog ?? {};
   let start = 0;
-  for (const { attrs, end } of [...earlier, { attrs: state.attrs, end: records.length }]) {
-    state.attrs = attrs;
+  for (const { attrs, end } of [...earlier, { attrs: termOf(state).attrs, end: records.length }]) {
+    termOf(state).attrs = attrs;
     applyRecords(state, records.slice(start, end), code);
     start = end;
   }
+}
+
+function beginTerm(
+  state: Journal,
+  { version, attrs, awaits }: Operation<"take">,
+  code: Code,
+): void {
+  code.cursors.delete(state);
+  if (state.term++ === 0) raiseAgreed(state, version);
+  takeAttrs(state, attrs);
+  delete state.next;
+  if (state.newFormat !== undefined) state.newFormat.rest = "";
+  if (state.version === 0 && (awaits || state.arrival)) state.arrival = [];
+}
+
+function beginNewFormat(state: Journal): void {
+  if (hasNewFormat(state)) return;
+  state.newFormat = { attrs: state.attrs, rest: "" };
+  Reflect.deleteProperty(state, "attrs");
+}
+
+/** What the answers to `confirm` and `copy` begin with. */
+function summaryOf({ term, closed, newFormat }: Journal): Infer<typeof journalResult> {
+  return { term, ...closed && { closed }, ...newFormat && { newFormat: true } };
 }
 
 /** Begins a term with these attrs. Records that wait keep those of their own term. */
@@ -188,10 +222,13 @@ function takeAttrs(state: Journal, attrs: Json): void {
   const { backlog } = state;
   const end = backlog?.records.length ?? 0;
   const hasMore = end > (backlog?.earlier?.at(-1)?.end ?? 0);
-  if (backlog !== undefined && hasMore && JSON.stringify(attrs) !== JSON.stringify(state.attrs)) {
-    (backlog.earlier ??= []).push({ attrs: state.attrs, end });
+  if (
+    backlog !== undefined && hasMore &&
+    JSON.stringify(attrs) !== JSON.stringify(termOf(state).attrs)
+  ) {
+    (backlog.earlier ??= []).push({ attrs: termOf(state).attrs, end });
   }
-  state.attrs = attrs;
+  termOf(state).attrs = attrs;
 }
 
 function applyRecords(state: Journal, records: readonly string[], code: Code): void {
@@ -219,9 +256,12 @@ function applyWrite(
   cursors.delete(state);
   if (operation.kind === "upgrade") return takeUpgrade(state, operation);
   raiseAgreed(state, operation.version);
-  if (operation.kind === "arrive") takePieces(state, operation, code);
-  else if (heldVersion(state) > version) keepForLater(state, operation.records, version);
-  else applyRecords(state, operation.records, code);
+  if (operation.kind === "arrive") return takePieces(state, operation, code);
+  const records = state.newFormat
+    ? unbundle(state.newFormat, operation.records)
+    : operation.records;
+  if (heldVersion(state) > version) keepForLater(state, records, version);
+  else applyRecords(state, records, code);
 }
 
 function copySlice(
@@ -229,8 +269,8 @@ function copySlice(
   { term, slice }: Operation<"copy">,
   { cursors }: Code,
 ): Infer<typeof journalResult> {
-  const { version, adopted = false, agreed, closed } = state;
-  const result = { term: state.term, ...agreed && { agreed }, ...closed && { closed } };
+  const { version, adopted = false, agreed } = state;
+  const result = { ...summaryOf(state), ...agreed && { agreed } };
   if (state.arrival !== undefined) return { ...result, awaits: true };
   if (term !== state.term || version === 0) return result;
   const cursor = moveTo(slice, state.durable, cursors.get(state));
@@ -324,18 +364,18 @@ function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code)
 
 /** The attrs that the agent may have. The log may have those of older code. Then those of the grid fill in, as on a single box. */
 function candidatesOf(state: Journal, { definition, present }: Code): unknown[] {
-  const logged = validate(definition.attrs, state.attrs);
+  const logged = validate(definition.attrs, termOf(state).attrs);
   if (logged.ok) return [logged.value];
-  return present.flatMap((attrs) => readEarlierAttrs(definition, state.attrs, attrs) ?? [])
+  return present.flatMap((attrs) => readEarlierAttrs(definition, termOf(state).attrs, attrs) ?? [])
     .map(({ value }) => value);
 }
 
 /** The attrs with which the records of this term are applied. */
 function attrsOf(state: Journal, code: Code): unknown {
   const known = code.attrs.get(state);
-  if (known !== undefined && known.logged === state.attrs) return known.attrs;
+  if (known !== undefined && known.logged === termOf(state).attrs) return known.attrs;
   const [attrs = {}] = candidatesOf(state, code);
-  code.attrs.set(state, { logged: state.attrs, attrs });
+  code.attrs.set(state, { logged: termOf(state).attrs, attrs });
   return attrs;
 }
 

@@ -66,7 +66,7 @@ export const formerProtocol = {
 /** The length of such a part. As JSON it is at most twice as long, since it is JSON itself. */
 export const oldPartLength: number = Math.floor(lengths.operation * 0.4);
 
-/** How many characters the records of one handler may have, as JSON within JSON. The rest of the operation is short. */
+/** How many characters the records of one operation may have, as JSON within JSON. The rest of the operation is short. */
 export const stepLengthMax: number = lengths.operation - 200;
 
 /** The version of the executor's code; left out for 1. Earlier releases left it out for all. */
@@ -94,6 +94,8 @@ export const journalOperation = z.discriminatedUnion("kind", [
   formerProtocol["ovid.oldPart"].extend({ kind: z.literal("adopt"), term: count }),
   /** Takes pieces of the data that another place hands over, unless there are data already. The last one completes them. */
   z.object({ kind: z.literal("arrive"), term: count, pieces: z.array(pieceSchema), version }),
+  /** From now on, records may come in bundles, and be of kinds that earlier releases lack. These stop at this entry. */
+  z.object({ kind: z.literal("newFormat") }),
   /** For an agent with `keyedBy`: its entities are in stores from now on, and the group has this version. */
   z.object({ kind: z.literal("store"), term: count, version }),
   /** Like `arrive`, for rows that go to such stores. They come in bundles. */
@@ -125,6 +127,8 @@ export const journalResult = z.object({
   agreed: count.optional(),
   /** Set in place of `slice` if the entities are in stores: what these have. */
   stored: z.enum(["blank", "arriving", "filled"]).optional(),
+  /** In the answer to a read: the journal has had its entry `newFormat`. */
+  newFormat: z.boolean().optional(),
   closed: z.boolean().optional(),
   awaits: z.boolean().optional(),
 });

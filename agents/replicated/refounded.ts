@@ -21,7 +21,7 @@ import {
   survivorOf,
 } from "../stored_replica.ts";
 import { DraftStores } from "./draft_stores.ts";
-import type { Journal } from "./journal.ts";
+import { type Journal, termOf } from "./journal.ts";
 
 /** A replica whose store has all records of its log. */
 export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
@@ -86,14 +86,15 @@ function donorOf(
 }
 
 /** The journal for a store that is ahead of it. With its old count, the stores would skip the new group's first records. */
-function caughtUp({ term, attrs, version }: Journal, data: KeyedData): Journal {
+function caughtUp(journal: Journal, data: KeyedData): Journal {
+  const { term, version } = journal;
   const { position, isArriving, entities, ledger: { ledger } } = data;
   const agreed = data.group?.version ?? 1;
   const hasData = !isArriving && (version > 0 || entities.size > 0 || ledger !== undefined);
   return {
     // The first term would set the group's version, without a record for the stores.
     term: Math.max(term, 1),
-    attrs,
+    attrs: termOf(journal).attrs,
     version: hasData ? agreed : 0,
     ...agreed > 1 && { agreed },
     ...hasData && { adopted: true },

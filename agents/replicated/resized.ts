@@ -40,6 +40,7 @@ export function resizedJournal(
     attrs: { ...entry.attrs, bootstrap: true },
   }));
   const group = new OfflineGroup({ ...options, replicas, images: new Map() });
+  group.apply({ kind: "newFormat" });
   const { term } = journalResult.parse(group.apply({ kind: "take", attrs: {} }));
   const text = snapshot?.durable.join("") ?? "";
   const { version = 0 } = snapshot ?? {};

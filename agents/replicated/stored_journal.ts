@@ -12,7 +12,7 @@ import type { Beginning, ReplicaStore } from "../../core/host/store/replica_stor
 import type { Infer } from "../../core/schema.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
-import type { Journal, JournalRules } from "./journal.ts";
+import { type Journal, type JournalRules, termOf } from "./journal.ts";
 import type { journalOperation } from "./protocol.ts";
 import { executorRules } from "./rules.ts";
 
@@ -98,6 +98,8 @@ function begin(
 function beginVersion(execution: Execution, version: number): void {
   const { state } = execution;
   if (state.stored === undefined) {
+    state.attrs = termOf(state).attrs;
+    delete state.newFormat;
     state.stored = { position: 0, rest: "", isArriving: false };
     moveToStore(execution);
   }

@@ -17,12 +17,20 @@ import { type Copy, endCopy, takeStep } from "../../core/data/copy.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { storedAfter } from "../../core/host/arrival.ts";
-import { internalsOf } from "../../core/host/context.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, proxyOn, roleOf } from "../../core/parts.ts";
 import type { Infer } from "../../core/schema.ts";
-import { giveBack, hasData, holdUntilCommitted, lookMs, resign, stepAgent } from "./execution.ts";
+import { cancelAttempts, inheritAttempts } from "./attempts.ts";
+import {
+  giveBack,
+  hasData,
+  holdUntilCommitted,
+  lookMs,
+  onAttemptEnd,
+  resign,
+  stepAgent,
+} from "./execution.ts";
 import {
   type ExecutorStep,
   nothingCopied,
@@ -70,15 +78,19 @@ export function followReplica({ ctx }: ExecutorStep): void {
 /** The replica on this box says whether it leads. */
 export function onLeading(
   step: ExecutorStep,
-  { leads, waits, stores }: GroupMessage<"leading">,
+  { leads, waits, stores, newFormat }: GroupMessage<"leading">,
 ): void {
   const { state, ctx } = step;
   const isOneOfTwo = ctx.attrs.formerReplica !== undefined && replicasOf(ctx).includes(ctx.from);
   if (isOneOfTwo && leads) state.followsFormer = ctx.from === ctx.attrs.formerReplica;
   if (ctx.from !== replicaOf(step)) return;
   if (state.status === "acting" && !hasData(step)) return;
+  const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
+  // No answer is awaited. The replica repeats this until it has the entry, and then says so when it is asked for the term.
+  if (newFormat && (!isMoving || incoming(step) !== undefined)) {
+    submitToGroup(step, { kind: "newFormat" }, 0);
+  }
   if (state.status === "acting" && leads) {
-    const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
     return stores && state.overlay === undefined && !isMoving ? resign(step) : checkTerm(step);
   }
   if (state.status !== "idle") return;
@@ -174,7 +186,11 @@ function readSlice(step: ExecutorStep): void {
 /** The replica on this box has answered with a slice of the state, or with the term alone. */
 export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked">): void {
   const { state, ctx, inner } = step;
-  if (state.status === "acting" && parseResult(result).term > state.term) return resign(step);
+  if (state.status === "acting") {
+    const { term, newFormat } = parseResult(result);
+    if (newFormat) state.hasNewFormat = true;
+    if (term > state.term) return resign(step);
+  }
   if (id !== state.request || state.status !== "reading") return;
   const found = parseResult(result);
   const { term, slice, agreed = 1, closed, stored } = found;
@@ -184,6 +200,7 @@ export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked
   // Old code never runs on newer data. The replica on this box hands over to one with the new code.
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.agreed = agreed;
+  state.hasNewFormat = found.newFormat ?? false;
   if (closed) state.isClosed = true;
   const needsEntry = stored === undefined ? state.stores === "possible" : agreed < versionOf(inner);
   if (needsEntry && !closed) return beginStores(step);
@@ -261,11 +278,11 @@ function openIfArrived(step: ExecutorStep): void {
 
 /** The journal is closed, and this executor has the agent's last state. The new place repeats its activities. */
 function stayClosed(step: ExecutorStep): void {
-  const { state, ctx, inner, rules } = step;
+  const { state, rules } = step;
   state.isClosed = true;
   state.status = rules.mayWrite(state.isClosed) ? "acting" : "closed";
   if (state.status === "acting") return stepAgent(step);
-  if (inner.activities !== undefined) internalsOf(ctx).commandActivity({ type: "cancelAll" });
+  cancelAttempts(step);
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */
@@ -367,7 +384,9 @@ function startAgent(step: ExecutorStep, host: Host): void {
   state.status = "acting";
   state.wallNow = ctx.wallNow;
   announceTerm(step, "ovid.acting");
+  const ended = inheritAttempts(step);
   holdUntilCommitted(step, host.boot(ctx.now));
+  for (const event of ended) onAttemptEnd(step, event);
   if (incoming(step) === undefined) followHandover(step);
   else ctx.setTimer("look", settleMs);
 }

@@ -173,21 +173,18 @@ export class Effects {
     this.#notes.length = this.#marked.notes;
   }
 
-  /** @throws {RangeError} if the records since {@linkcode mark} are too long, as JSON within JSON. */
+  /** @throws {RangeError} if the records since {@linkcode mark} are too long. */
   requireLength(): void {
-    const lengthMax = this.#options.handlerLengthMax;
-    if (lengthMax === undefined) return;
     const [appends, first] = [this.#appends, this.#marked.appends];
     let length = 0;
     for (let at = first; at < appends.length; at++) length += appends[at]?.record.length ?? 0;
+    if (length > stepRecordsLengthMax) throw longStepError(length, `${stepRecordsLengthMax}`);
+    const lengthMax = this.#options.handlerLengthMax ?? Infinity;
     // Quoting at most doubles a text, and adds three characters.
-    if (2 * length + 3 * (appends.length - first) <= lengthMax) return;
+    if (2 * length + 3 * (appends.length - first) <= lengthMax || !this.isOldFormat) return;
     length = listedLength(appends.slice(first).map(({ record }) => record));
     if (length <= lengthMax) return;
-    throw new RangeError(
-      `Cannot append ${length} characters in one step, expected at most ${lengthMax} for an agent on ` +
-        "several boxes. Spread the records over several steps",
-    );
+    throw longStepError(length, `${lengthMax} until all boxes of the agent run this release`);
   }
 
   /** A handler of an agent has returned. What it asked for waits for the records that the agent may know of. */
@@ -506,3 +503,11 @@ function trimmed(message: AnyMessage, port = message.port): AnyMessage {
   if (typeof text !== "string") throw new TypeError("Cannot send text without a string in text");
   return { type: "text", port, text: oneLine(text) };
 }
+
+/** How many characters the records of one handler may have anywhere. No more may wait for the disk of a box. */
+export const stepRecordsLengthMax = 64 * 1024 * 1024;
+
+const longStepError = (length: number, limit: string): RangeError =>
+  new RangeError(
+    `Cannot append ${length} characters in one step, expected at most ${limit}. Spread the records over several steps`,
+  );

@@ -36,8 +36,8 @@ export interface HostOptions {
   /** Whether a message for an agent of this box is handed out all the same, as one for another shard is; default: never. */
   readonly leavesBox?: (message: AnyMessage) => boolean;
   /**
-   * How many characters the records of one handler may have, as JSON within JSON; one that appends more throws. With it,
-   * batches say where the records of each handler begin. Default: no limit.
+   * How many characters the records of one handler may have while `isOldFormat`, as JSON within JSON; one that appends more
+   * throws. With it, batches say where the records of each handler begin.
    *
    * @internal
    */

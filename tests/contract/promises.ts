@@ -105,14 +105,18 @@ export const everywhere: Rows<Deployed> = {
     assertEquals(grid.stopped(), []);
   },
 
-  async "a step that no log entry can hold is refused loudly, and the agent goes on"(
-    grid,
-    isReplicated,
-  ) {
-    await grid.ask(add(1, { padding: 200_000 }));
-    grid.tell(add(2, { padding: 300_000 }));
-    await grid.until("an effect", async () => grid.faults().length > 0 || await sumOf(grid) === 3);
-    assertEquals(await sumOf(grid), isReplicated ? 1 : 3);
-    if (isReplicated) assertMatch(grid.faults().join(), /^probe: Cannot append 300\d+ characters/);
+  async "a step that is longer than any message takes effect, and outlasts a crash"(grid) {
+    await grid.ask(add(1, { padding: 300_000 }));
+    await grid.ask(add(2, { padding: 1_200_000 }));
+    await grid.crash();
+    assertEquals([await sumOf(grid), grid.faults()], [3, []]);
+  },
+
+  async "a step of more than 64 Mi characters is refused loudly, and the agent goes on"(grid) {
+    await grid.ask(add(1));
+    grid.tell(add(2, { padding: 64 * 1024 * 1024 }));
+    await grid.until("the fault", () => grid.faults().length > 0);
+    assertEquals(await sumOf(grid), 1);
+    assertMatch(grid.faults().join(), /^probe: Cannot append \d+ characters .* at most 67108864\./);
   },
 };

@@ -20,6 +20,8 @@ export const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as const;
 export class ChangingCode {
   readonly world: World;
   readonly notes: Note[] = [];
+  /** The replicas that seem to be of an earlier release: the others do not hear their reports. */
+  readonly ofEarlierRelease = new Set<string>();
   readonly #definitions = new Map<string, AgentDefinition>();
   readonly #agents: Map<AgentId, AgentEntry>;
   readonly #install: (code: AgentDefinition) => void;
@@ -63,8 +65,9 @@ export class ChangingCode {
     if (status === undefined) return definition;
     const handlers = Object.entries(on).map(([type, handler]) => [
       type,
-      (state: object, message: unknown, ctx: { self: string }) => {
-        handler(state, message, ctx);
+      (state: object, message: object, ctx: { self: string; from: string }) => {
+        const isOld = "report" in message && this.ofEarlierRelease.has(ctx.from);
+        handler(state, isOld ? { ...message, report: undefined } : message, ctx);
         this.#statuses.set(ctx.self, status(state, ctx));
       },
     ]);

@@ -8,6 +8,7 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { stepRecordsLengthMax } from "../../core/host/effects.ts";
 import { makeAsker } from "../../sim/grid/asker.ts";
 import { World } from "../../sim/world/world.ts";
 
@@ -60,9 +61,9 @@ Deno.test("alarms that are due together may append more than one operation holds
 });
 
 Deno.test("an alarm that appends too much waits longer each time, and the others fire", () => {
-  const { said, faults } = run([1, 300_000, 50]);
+  const { said, faults } = run([1, stepRecordsLengthMax, 70]);
   assertEquals([said, faults], [
-    ['said {"length":1}', 'said {"length":51}'],
+    ['said {"length":1}', 'said {"length":71}'],
     Array(5).fill("rebuild"),
   ]);
 });
