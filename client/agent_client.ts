@@ -31,7 +31,14 @@ import { ById } from "./by_id.ts";
 import { possibleMs } from "./gobby_channel.ts";
 import { backoffMax, Lane, type Ways } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
-import { errorOfFailure, formatPlain, formatTagged, kindOf, type Question } from "./question.ts";
+import {
+  errorOfFailure,
+  formatPlain,
+  formatTagged,
+  isUnsent,
+  kindOf,
+  type Question,
+} from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import type { IndexFields } from "../core/index_fields.ts";
@@ -330,7 +337,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     // Without lanes, the end of one question cannot release the next.
     this.#lanes = [];
     for (const question of this.#questions.all()) {
-      this.#fail(question, new OperationError(question.sent === 0, "The client was closed"));
+      this.#fail(question, new OperationError(isUnsent(question), "The client was closed"));
     }
     await this.#links.close();
   }
@@ -348,20 +355,24 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   ): void {
     const { deadlineMs = 10_000, questionsMax = 100_000 } = this.#options;
     const signal = options?.signal;
-    if (this.#closed) throw new OperationError(true, "The client is closed");
+    const idempotencyKey = options?.idempotencyKey;
+    // An earlier call with the same key may have taken effect.
+    const isFirst = idempotencyKey === undefined;
+    if (this.#closed) throw new OperationError(isFirst, "The client is closed");
     signal?.throwIfAborted();
     if (this.#questions.size >= questionsMax) {
       const why = `${questionsMax} questions are open: wait for answers, or raise questionsMax`;
-      throw new OperationError(true, why);
+      throw new OperationError(isFirst, why);
     }
     const message = copyJson(given);
     const { type } = message;
     if (typeof type !== "string") throw new OperationError(true, "Cannot ask without a type");
     const json = JSON.stringify(message);
-    const idempotencyKey = options?.idempotencyKey;
     const problem = validateSize(message, lengths.part, json.length) ??
-      this.#validateKeyed({ type, idempotencyKey });
+      (isFirst ? undefined : validateIdempotencyKey(idempotencyKey));
     if (problem !== undefined) throw new OperationError(true, problem);
+    const refusal = this.#refuseKeyed({ type, idempotencyKey });
+    if (refusal !== undefined) throw refusal;
     const now = this.#clock.now();
     const question: Question = {
       id: ++this.#asked,
@@ -387,16 +398,16 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#lanes[question.shard]?.add(question, now);
   }
 
-  /** What is wrong with the idempotency key of a question, as far as the boxes have told. */
-  #validateKeyed(
+  /** Refuses an idempotency key for what is no request, as far as the boxes have told. It may have been one before. */
+  #refuseKeyed(
     { type, idempotencyKey }: Pick<Question, "type" | "idempotencyKey">,
-  ): string | undefined {
+  ): OperationError | undefined {
     if (idempotencyKey === undefined) return undefined;
     const told = [...this.#served.values()];
-    if (told.length === 0 || told.some(({ requests }) => requests.includes(type))) {
-      return validateIdempotencyKey(idempotencyKey);
-    }
-    return `Cannot ask ${type} with an idempotency key: ${this.#options.agent} does not declare it in requests`;
+    if (told.length === 0 || told.some(({ requests }) => requests.includes(type))) return undefined;
+    const why = `${this.#options.agent} does not declare it in requests`;
+    const isQuery = told.every(({ queries }) => queries.includes(type));
+    return new OperationError(isQuery, `Cannot ask ${type} with an idempotency key: ${why}`);
   }
 
   /** Returns whether the link has taken the question. */
@@ -484,8 +495,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #linked(place: number, { serves, subscribes }: Welcome): void {
     this.#served.set(place, readServed(serves));
     for (const question of this.#questions.all()) {
-      const problem = question.sent === 0 ? this.#validateKeyed(question) : undefined;
-      if (problem !== undefined) this.#fail(question, new OperationError(true, problem));
+      const refusal = question.sent === 0 ? this.#refuseKeyed(question) : undefined;
+      if (refusal !== undefined) this.#fail(question, refusal);
     }
     // First, so that a subscription hears what the questions after it cause.
     this.#subscriptions.linked(place, subscribes);
@@ -537,13 +548,14 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#wake(earliestAt);
   }
 
-  #late({ type, kind, sent, isDeferred }: Question): OperationError {
+  #late(question: Question): OperationError {
+    const { type, kind, sent, isDeferred } = question;
     const { agent } = this.#options;
     const fate = isDeferred
       ? `${agent} has taken ${type}, and not answered yet`
       : `if ${agent} dropped ${type}, the log of its box says why`;
     const reasons = [...this.#links.problems, ...sent === 0 ? [] : [fate]];
     const why = ["there was no answer in time", ...reasons].join("; ");
-    return new OperationError(sent === 0 || kind === "query", why, "timeout");
+    return new OperationError(isUnsent(question) || kind === "query", why, "timeout");
   }
 }

@@ -167,6 +167,7 @@ virtualTimeTest("AgentClient.subscribe() says why it is refused", async (clock) 
   await assertRejects(() => events.next(), OperationError, "it has no keyedBy");
   await keyless.client.subscribe().started();
   assertThrows(() => keyless.client.subscribe({ key: null as never }), TypeError, "key null");
+  assertThrows(() => keyless.client.subscribe({ key: 2 ** 53 }), RangeError, "as a string");
   assertThrows(() => keyless.client.subscribe({ bufferMax: 0 }), RangeError, "bufferMax 0");
 
   await using grid = await start(clock, { type: "closed", box: addresses[0] });

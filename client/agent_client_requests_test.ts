@@ -162,7 +162,7 @@ virtualTimeTest(
     // Before the box has greeted, and after.
     for (const type of ["get", "plain"] as const) {
       const asked = client.ask({ type }, { idempotencyKey: "a" });
-      assertEquals(await failure(asked, "does not declare it in requests"), [true, undefined]);
+      assertEquals(await failure(asked, "does not declare it in requests"), [false, undefined]);
     }
     for (const idempotencyKey of ["", "x".repeat(257)]) {
       await failure(
@@ -183,13 +183,23 @@ virtualTimeTest(
 
 Deno.test("errorOfFailure() is certain only if no copy of a request can have taken effect", () => {
   const certainOf = (sent: number) =>
-    ["invalid", "keyReused", "keysFull", "clockAhead", "tooOld", "later", "unheardOf"].filter((
+    [
+      "invalid",
+      "keyReused",
+      "keysFull",
+      "clockAhead",
+      "tooOld",
+      "later",
+      "tooLarge",
+      "deleted",
+      "unheardOf",
+    ].filter((
       code,
     ) =>
       errorOfFailure("till", { type: "add", kind: "request", sent }, { type: "", code }).certain
     );
   assertEquals(certainOf(1), ["invalid", "keyReused", "keysFull", "clockAhead"]);
-  assertEquals(certainOf(2), ["invalid", "keyReused"]);
+  assertEquals(certainOf(2), ["keyReused"]);
 });
 
 virtualTimeTest(

@@ -50,6 +50,11 @@ export function formatTagged(question: Question, { numbered }: Served, acked: nu
   return `${json.slice(0, -1)}${filled},"${requestField}":[${id},${stamp},${acked}${more}]}`;
 }
 
+/** Whether a question cannot have reached its agent. With an idempotency key, an earlier call may have. */
+export function isUnsent({ sent, idempotencyKey }: Question): boolean {
+  return sent === 0 && idempotencyKey === undefined;
+}
+
 /** The error for the failure (core/failure.ts) of a question to `agent`. */
 export function errorOfFailure(
   agent: string,

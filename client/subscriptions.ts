@@ -3,7 +3,7 @@
 
 import type { AnyMessage } from "../core/agent.ts";
 import type { Json } from "../core/data/data.ts";
-import { entityKeyOf } from "../core/entities.ts";
+import { entityKeyOf, inexactKey, isInexactKey } from "../core/entities.ts";
 import { describeRefusal, type Subscribe } from "../core/events.ts";
 import {
   hearAgent,
@@ -73,6 +73,7 @@ export class Subscriptions {
         `Cannot subscribe to key ${JSON.stringify(key)}, expected a string or a number`,
       );
     }
+    if (isInexactKey(key)) throw new RangeError(`Cannot subscribe to key ${key}: ${inexactKey}`);
     if (!(bufferMax >= 1)) {
       throw new RangeError(`Cannot subscribe with bufferMax ${bufferMax}, expected at least 1`);
     }

@@ -123,8 +123,17 @@ function entityRecordSchema(own: Schema<unknown>, quick: QuickChecks): Schema<un
   }, { type: "array" });
 }
 
+/** Whether a value is a number to which other whole numbers are rounded, so that they would share an entity. */
+export function isInexactKey(value: unknown): boolean {
+  return typeof value === "number" && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER);
+}
+
+export const inexactKey = "a number that JSON cannot hold exactly is no key; send it as a string";
+
 /** Why a message cannot reach an entity; undefined if it has a key. */
 export function validateEntityKey(message: unknown, keyedBy: string): string | undefined {
-  if (entityKeyOf(fieldsOf(message)[keyedBy]) !== undefined) return undefined;
+  const key = fieldsOf(message)[keyedBy];
+  if (isInexactKey(key)) return `${keyedBy}: ${inexactKey}`;
+  if (entityKeyOf(key) !== undefined) return undefined;
   return `${keyedBy}: expected a string or a number, since the agent is keyed by this field`;
 }

@@ -35,7 +35,8 @@ export interface Failure {
 
 /** For each code of a failure: whether no copy of the request has had an effect, only this one, or it is unknown. */
 const withoutEffect = {
-  invalid: "all",
+  // During an upgrade, another copy may meet another schema.
+  invalid: "this",
   keyReused: "all",
   indexing: "all",
   forbidden: "this",

@@ -1,5 +1,7 @@
 // The rules of the device `http` that its real driver and its simulated one share: which headers pass, and what is refused.
 
+import { corsHeaders } from "./devices.ts";
+
 /** Headers by their names in lower case. */
 export type HttpHeaders = { readonly [name: string]: string };
 
@@ -94,3 +96,65 @@ export const httpProblems = {
   manyHeaders: (max: number) => ({ status: 431, error: `There are more than ${max} headers` }),
   full: (max: number, what: string) => ({ status: 503, error: `There are ${max} ${what} already` }),
 };
+
+/** What the driver knows of a port from its `listen`. Only the gateways give more than `origins`. */
+export interface PortRules {
+  /** The web pages that may read an answer. */
+  readonly origins?: readonly string[];
+  /** Whether they may do so when they have sent credentials. */
+  readonly allowCredentials?: boolean;
+  /** Whether a request with an `Idempotency-Key` may repeat one that has taken effect. */
+  readonly takesKeys?: boolean;
+}
+
+/** The CORS headers of any answer to a page of `origin`. */
+export function accessHeaders(
+  { origins = [], allowCredentials }: PortRules,
+  origin: string | undefined,
+): HttpHeaders {
+  const headers = corsHeaders(origins, origin);
+  return allowCredentials && origins.includes(origin ?? "")
+    ? { ...headers, "access-control-allow-credentials": "true" }
+    : headers;
+}
+
+/** Without the charset, Python's `requests` reads events as Latin-1. */
+export const eventsContentType = "text/event-stream; charset=utf-8";
+
+/** Tells a reader how soon to come back when its stream ends. Alone, it is a stream that says "try again". */
+export const retryLine = "retry: 1000\n";
+
+/** Whether a refusal depends on the moment or on the grid, so that the same request may have passed before. */
+export function mayHavePassed(status: number): boolean {
+  return [401, 403, 404, 408, 503].includes(status);
+}
+
+/** What the driver knows of a request that it refuses. */
+export interface RefusedRequest {
+  /** Undefined if they have not all arrived. */
+  readonly headers: HttpHeaders | undefined;
+  readonly origin: string | undefined;
+  /** Whether the agent has got it. */
+  readonly isSeen: boolean;
+}
+
+/** The answer by which the driver refuses a request. */
+export function refusalOf(
+  { status, error }: HttpProblem,
+  { headers: given, origin, isSeen }: RefusedRequest,
+  rules: PortRules,
+): { status: number; contentType: string; headers: HttpHeaders; body: string } {
+  const headers = accessHeaders(rules, origin);
+  // After any status but 200, an EventSource never tries again.
+  if (status === 503 && given?.["last-event-id"] && asksForStream(given)) {
+    return { status: 200, contentType: eventsContentType, headers, body: retryLine };
+  }
+  const mayRepeat = rules.takesKeys && (given === undefined || "idempotency-key" in given);
+  const certain = !isSeen && !(mayRepeat && mayHavePassed(status));
+  return {
+    status,
+    contentType: "application/json",
+    headers,
+    body: JSON.stringify({ error, certain }),
+  };
+}

@@ -11,7 +11,7 @@ import { type FailureCode, failureType, readFailure } from "../../core/failure.t
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { answerField, requestField, type RequestTag, withoutTags } from "../../core/tags.ts";
-import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";
+import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import type { Question } from "./routes.ts";
 import type { Call, Gateway, GatewayContext, Session } from "./state.ts";
 
@@ -67,7 +67,7 @@ export function openCall(
   state: Gateway,
   ctx: GatewayContext,
   { id: exchange, headers: { origin } }: HttpRequest,
-  { agent, exposed: { type, kind, answer }, fields, key }: Question,
+  { agent, exposed: { type, kind, answer }, fields, key, refusal }: Question,
 ): void {
   const session = sessionWith(state, agent);
   const number = ++session.last;
@@ -82,6 +82,7 @@ export function openCall(
     agent,
     number,
     message: Object.assign(fields, { [requestField]: tag }),
+    refusal,
     exchange,
     origin,
     sent: 0,
@@ -154,6 +155,8 @@ function endCall(
 
 function failureAnswer(call: Call, failure: AnyMessage): GatewayAnswer {
   const { certain, why, code } = readFailure(call.agent, call, failure);
+  const { refusal } = call;
+  if (code === "invalid" && refusal !== undefined) return certain ? refusal : uncertain(refusal);
   // The schemas of a sandboxed agent are in its sandbox, which names the field at the start of its text.
   const field = code === "invalid" ? /^(\S+): /.exec(String(failure.why))?.[1] : undefined;
   return errorAnswer(code === undefined ? 500 : statuses[code], why, certain, { code, field });

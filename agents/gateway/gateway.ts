@@ -7,7 +7,14 @@ import { defineAgent } from "../../core/define.ts";
 import type { HttpRequest } from "../../core/devices.ts";
 import { gatewayType, listeningEvent } from "../../core/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { type GatewayAnswer, respond, stoppingAnswer, wrongMethod } from "../http/answer.ts";
+import { mayHavePassed } from "../../core/http_rules.ts";
+import {
+  type GatewayAnswer,
+  respond,
+  stoppingAnswer,
+  uncertain,
+  wrongMethod,
+} from "../http/answer.ts";
 import { guardAnswerOf } from "../http/guard.ts";
 import { listen } from "../http/port.ts";
 import {
@@ -57,7 +64,7 @@ export const gateway = defineAgent({
     "Serves the requests, queries and events of other agents by HTTP and JSON, with an OpenAPI document.",
   start(state, ctx) {
     beginLife(state, ctx);
-    listen(ctx);
+    listen(ctx, { takesKeys: true });
   },
   on: {},
   onTimer: {
@@ -78,7 +85,11 @@ export const gateway = defineAgent({
           return ctx.fail(event.reason);
         case "request": {
           const answer = serve(state, ctx, event);
-          return answer && respond(ctx, event.id, answer, event.headers["origin"]);
+          if (answer === undefined) return;
+          const { id, headers } = event;
+          // Only the agent knows whether an earlier call with this key has taken effect.
+          const isUnknown = "idempotency-key" in headers && mayHavePassed(answer.status);
+          return respond(ctx, id, isUnknown ? uncertain(answer) : answer, headers["origin"]);
         }
         case "closed":
           dropStream(state, ctx, event.id);
@@ -96,11 +107,11 @@ function serve(
 ): GatewayAnswer | undefined {
   const refusal = guardAnswerOf(request, ctx.attrs);
   if (refusal !== undefined) return refusal;
+  const target = targetOf(request.path, ctx);
+  if (target && isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   if (state.isStopping) return stoppingAnswer;
   if (request.path === openApiPath) return describe(request, ctx);
-  const target = targetOf(request.path, ctx);
   if (target === undefined) return unknownPath(request.path, ctx);
-  if (isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   const question = questionOf(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);

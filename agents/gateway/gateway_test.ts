@@ -5,6 +5,7 @@ import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { defineAgent } from "../../core/define.ts";
+import { httpLimits } from "../../core/devices.ts";
 import { seededRandom } from "../../core/random.ts";
 import { SimulatedHttp } from "../../sim/world/http.ts";
 import { World } from "../../sim/world/world.ts";
@@ -12,13 +13,13 @@ import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";
 import { withParts } from "../replicated/definitions.ts";
 
-const keyed = z.object({ name: z.string() });
+const keyed = z.object({ name: z.union([z.string(), z.number()]) });
 const counter = defineAgent({
   type: "counter",
   keyedBy: "name",
   protocol: {
     add: keyed.extend({ mark: z.int(), lines: z.array(z.object({ units: z.int() })).optional() }),
-    slow: keyed.extend({ ms: z.int() }),
+    slow: keyed.extend({ ms: z.int().default(1) }),
     reset: keyed,
     nudge: keyed,
     get: keyed,
@@ -273,6 +274,8 @@ Deno.test("gateway answers what is open before its box stops, and refuses the re
     error: "This box stops",
     certain: true,
   }]);
+  const repeated = post("/counter/add", { name: "a", mark: 1 }, { "idempotency-key": "k" });
+  assertEquals(repeated, [503, { error: "This box stops", certain: false }]);
   assertEquals(finish(soon)[0], 200);
   assertEquals([finish(late)[0], finish(late)[1].certain], [503, false]);
 });
@@ -288,4 +291,78 @@ Deno.test("gateway wants its token, and lets a page of its origins send an idemp
   const call = begin("/counter/get", { name: "a" }, { origin, authorization: `Bearer ${token}` });
   assertEquals(finish(call)[0], 200);
   assertEquals(call.answer?.headers?.["access-control-allow-origin"], origin);
+});
+
+Deno.test("gateway takes each spelling of an idempotency key for the same key", () => {
+  const { post, marks } = site();
+  const spellings = [["büro%41", "b\xc3\xbcro%41", '"büro%41"'], ["büroA"], ['a"\\', '"a\\"\\\\"']];
+  for (const [mark, keys] of spellings.entries()) {
+    for (const key of keys) {
+      assertEquals(post("/counter/add", { name: "a", mark }, { "idempotency-key": key })[0], 200);
+    }
+  }
+  assertEquals(marks(), [0, 1, 2]);
+});
+
+Deno.test("gateway skips a byte order mark, and gives a mistake in JSON its place", () => {
+  const { post } = site();
+  assertEquals(post("/counter/get", '\ufeff{"name":"a"}')[0], 200);
+  const mistakes = {
+    '{\r\n "name": "a",\r\n}': '"}" at line 3, column 1',
+    "\ufeff{name:1}": '"name" at line 1, column 2',
+    '{"name":': "end at line 1, column 9",
+    "{} // no": '"// no" at line 1, column 4',
+  };
+  for (const [body, place] of Object.entries(mistakes)) {
+    const { error } = post("/counter/get", body)[1];
+    assertEquals(error, `The body is not valid JSON: unexpected ${place}`);
+  }
+  assertMatch(post("/counter/get", "[".repeat(100_000))[1].error ?? "", /levels at line 1/);
+});
+
+Deno.test("gateway takes no rounded number for the key of an entity", () => {
+  const { post, marks } = site();
+  const add = (name: string) => post("/counter/add", `{"name":${name},"mark":1}`);
+  for (const name of ["9007199254740993", "-9007199254740992", "1.00000000000000001", "1e-999"]) {
+    const [status, { field, error = "" }] = add(name);
+    assertEquals([status, field], [400, "name"]);
+    assertMatch(error, /send it as a string/);
+  }
+  for (const name of ["9007199254740991", "1.5000000000000000000", "0.30000000000000004"]) {
+    assertEquals([add(name)[0], marks(String(Number(name)))], [200, [1]]);
+  }
+});
+
+Deno.test("gateway leaves it to the agent whether a request with a key has taken effect", () => {
+  const key = { "idempotency-key": "k" };
+  for (const home of Object.values(homes)) {
+    const { world, post, marks } = site(home, { timeoutMs: 5000 });
+    assertEquals([marks("a"), marks("d")], [[], []]);
+    for (const body of [{ name: "a", mark: "1" }, { mark: 1 }]) {
+      assertEquals(post("/counter/add", body, key), post("/counter/add", body));
+    }
+    for (const box of boxes.slice(0, "box" in home ? 1 : 3)) world.crash(box);
+    const outcomes = [post("/counter/add", {}, key), post("/hidden/add", {}, key)];
+    assertEquals(outcomes.map(([status, { certain }]) => [status, certain]), [[503, false], [
+      404,
+      false,
+    ]]);
+  }
+});
+
+Deno.test("gateway's full port promises nothing for a key, and allows credentials", () => {
+  const origin = "http://shop.example";
+  const { begin } = site(undefined, { origins: [origin], allowCredentials: true });
+  for (let count = 0; count < httpLimits.requests; count++) begin("/counter/get", {});
+  const { answer, body } = begin("/counter/add", {}, { origin, "idempotency-key": "k" });
+  assertEquals([answer?.status, JSON.parse(body).certain], [503, false]);
+  assertEquals(answer?.headers?.["access-control-allow-credentials"], "true");
+  assertEquals(JSON.parse(begin("/counter/add", {}).body).certain, true);
+});
+
+Deno.test("gateway's OpenAPI document requires no field that has a default", () => {
+  const { begin, finish } = site();
+  const exchange = begin("/openapi.json", "", {}, { method: "GET" });
+  finish(exchange);
+  assertEquals(JSON.parse(exchange.body).components.schemas["counter.slow"].required, ["name"]);
 });

@@ -3,10 +3,11 @@
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definition.ts";
 import { missed, takesSubscribers } from "../../core/events.ts";
-import { type Exposed, exposedBy } from "../../core/gateway.ts";
+import { type Exposed, exposedBy, findExposed } from "../../core/gateway.ts";
 import { type Schema, toJsonSchema } from "../../core/schema.ts";
 import { idempotencyKeyLengthMax } from "../../core/tags.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";
+import { started } from "./streams.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -23,7 +24,8 @@ const errorSchema = {
     error: { type: "string", description: "What went wrong" },
     certain: {
       type: "boolean",
-      description: "True if this call has had no effect, and will have none",
+      description:
+        "True if this call has had no effect, and will have none; nor has an earlier one with its key had any",
     },
     code: { type: "string", description: "The cause, such as invalid, keyReused or timeout" },
     field: { type: "string", description: "The first field of the body that is wrong" },
@@ -58,12 +60,13 @@ export function openApiOf(
   const paths = new Map<string, unknown>();
   const operationIds = new Set<string>();
   for (const [agent, definition] of agents) {
-    const added = new Map<string, Fields>();
-    const bodyOf = (type: string) =>
+    const added = new Map<string, string>();
+    const nameOf = (type: string) =>
       added.getOrInsertComputed(
         type,
-        () => jsonContent(addSchema(schemas, `${agent}.${type}`, definition.protocol[type])),
+        () => addSchema(schemas, `${agent}.${type}`, definition.protocol[type]),
       );
+    const bodyOf = (type: string) => jsonContent(nameOf(type));
     for (const exposed of exposedBy(definition)) {
       const operationId = freeName(`${agent}_${exposed.type}`, operationIds);
       operationIds.add(operationId);
@@ -73,7 +76,8 @@ export function openApiOf(
     if (!takesSubscribers(definition)) continue;
     const operationId = freeName(`${agent}_${eventsName}`, operationIds);
     operationIds.add(operationId);
-    const get = { operationId, tags: [agent], ...streamOf(definition, hasToken) };
+    const event = eventSchemaOf(definition, nameOf);
+    const get = { operationId, tags: [agent], ...streamOf(definition, event, hasToken) };
     const path = pathOf(agent, eventsName);
     paths.set(path, { ...fieldsOf(paths.get(path)), get });
   }
@@ -118,7 +122,19 @@ function operationOf(
   };
 }
 
-function streamOf({ keyedBy }: AgentDefinition, hasToken: boolean): Fields {
+/** The data of an event. An agent may publish any message, but questions that are closed to clients are not shown. */
+function eventSchemaOf(definition: AgentDefinition, nameOf: (type: string) => string): Fields {
+  const typed = (type: string): Fields => (
+    { type: "object", required: ["type"], properties: { type: { const: type } } }
+  );
+  const questions = { ...definition.requests, ...definition.queries };
+  const own = Object.keys(definition.protocol)
+    .filter((type) => !Object.hasOwn(questions, type) || findExposed(definition, type))
+    .map((type) => ({ allOf: [typed(type), { $ref: referenceTo(nameOf(type)) }] }));
+  return { oneOf: [...own, typed(started.type), typed(missed.type)] };
+}
+
+function streamOf({ keyedBy }: AgentDefinition, event: Fields, hasToken: boolean): Fields {
   const parameter = (name: string, place: string, description: string) => (
     { name, in: place, description, schema: { type: "string" } }
   );
@@ -139,7 +155,7 @@ function streamOf({ keyedBy }: AgentDefinition, hasToken: boolean): Fields {
         description: `The data of each event is a message with its type, or ${
           JSON.stringify(missed)
         } where some may be missing`,
-        content: { "text/event-stream": { schema: { type: "string" } } },
+        content: { "text/event-stream": { schema: event } },
       },
       ...Object.fromEntries(failures),
     },

@@ -12,10 +12,12 @@ import { takesSubscribers } from "../../core/events.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
+import { validateWrittenKey } from "../../core/json_input.ts";
 import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema.ts";
 import { validateIdempotencyKey } from "../../core/tags.ts";
-import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../http/answer.ts";
+import { errorAnswer, type GatewayAnswer, quote, uncertain, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
+import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
 import type { GatewayContext } from "./state.ts";
 
 /** What a path of the form `/AGENT/NAME` leads to. */
@@ -25,7 +27,7 @@ export interface Target {
   readonly name: string;
 }
 
-/** A request or a query that its agent will accept, as far as the gateway can tell. */
+/** A request or a query to send to its agent. */
 export interface Question {
   readonly agent: AgentId;
   readonly exposed: Exposed;
@@ -33,6 +35,8 @@ export interface Question {
   readonly fields: AnyMessage;
   /** The idempotency key of a request. */
   readonly key: string | undefined;
+  /** What the schema here says against it. With a key, the agent may have answered it under an earlier schema. */
+  readonly refusal: GatewayAnswer | undefined;
 }
 
 export const openApiPath = "/openapi.json";
@@ -90,17 +94,18 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
   const body = request.body === "" ? { fields: {} } : readBody(request, { code: "invalid" });
   if (body.refusal !== undefined) return body.refusal;
   const fields = { type, ...body.fields } as AnyMessage;
-  const key = exposed.kind === "request" ? keyOf(request) : undefined;
+  const key = exposed.kind === "request" ? idempotencyKeyOf(request.headers) : undefined;
   const keyProblem = key === undefined ? undefined : validateIdempotencyKey(key);
   if (keyProblem !== undefined) return errorAnswer(400, keyProblem, true, { code: "invalid" });
-  return refuseForm(fields, type) ?? refuseContent(fields, definition) ??
-    { agent, exposed, fields, key };
-}
-
-/** The IETF's draft of the header puts the key in quotes. Most clients do not. */
-function keyOf({ headers }: HttpRequest): string | undefined {
-  const key = headers["idempotency-key"];
-  return key?.startsWith('"') && key.endsWith('"') ? key.slice(1, -1) : key;
+  const malformed = refuseForm(fields, type);
+  if (malformed !== undefined) return malformed;
+  const { keyedBy } = definition;
+  const inexact = keyedBy && validateWrittenKey(request.body, fields, keyedBy);
+  const refusal = inexact ? invalid(inexact, keyedBy) : refuseContent(fields, definition);
+  if (refusal !== undefined && key === undefined) return refusal;
+  // The agent would see only the rounded number, which an earlier release has accepted.
+  if (refusal !== undefined && inexact) return uncertain(refusal);
+  return { agent, exposed, fields, key, refusal };
 }
 
 /** Refuses what no client may send, whatever the schema says. */
@@ -156,9 +161,5 @@ function notFound(path: string, known: readonly string[]): GatewayAnswer {
 
 /** A part of a path that is not valid percent-encoding names nothing. */
 export function decoded(text: string): string {
-  try {
-    return text.includes("%") ? decodeURIComponent(text) : text;
-  } catch {
-    return "";
-  }
+  return percentDecoded(text) ?? "";
 }

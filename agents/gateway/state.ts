@@ -6,7 +6,7 @@ import { httpLimits } from "../../core/devices.ts";
 import type { Exposed } from "../../core/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Subscriber, Topic } from "../../core/subscriber.ts";
-import { answerMs } from "../http/answer.ts";
+import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 
@@ -30,6 +30,8 @@ export interface Call extends Exposed {
   readonly number: number;
   /** With its tag. All copies are the same. */
   readonly message: AnyMessage;
+  /** The answer if the agent finds it invalid, as the gateway does. */
+  readonly refusal: GatewayAnswer | undefined;
   readonly exchange: number;
   readonly origin: string | undefined;
   /** How many copies have been sent. */
@@ -52,6 +54,8 @@ export interface Reader {
   readonly origin: string | undefined;
   /** Its `Last-Event-ID`. */
   readonly lastId: string | undefined;
+  /** Whether it asks as `EventSource` does. */
+  readonly isEventSource: boolean;
   readonly endsAt: number;
 }
 

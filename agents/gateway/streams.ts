@@ -9,6 +9,7 @@ import type { AnyMessage } from "../../core/agent.ts";
 import type { HttpRequest } from "../../core/devices.ts";
 import { describeRefusal, missed, type Refusal } from "../../core/events.ts";
 import { internalsOf } from "../../core/host/context.ts";
+import { asksForStream, retryLine } from "../../core/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   hearAgent,
@@ -22,6 +23,7 @@ import {
   unsubscribe,
 } from "../../core/subscriber.ts";
 import {
+  askToRetry,
   beginEvents,
   errorAnswer,
   type GatewayAnswer,
@@ -30,10 +32,11 @@ import {
   stoppingAnswer,
   wrongMethod,
 } from "../http/answer.ts";
+import { refuseEncoding } from "../http/encoding.ts";
 import type { Channel, Gateway, GatewayContext, Publisher, Reader } from "./state.ts";
 
-/** How soon a reader that has lost its stream should come back. */
-const retryMs = 1000;
+/** The first event of a stream without a gap. Some readers drop an id that comes without data. */
+export const started = { type: "ovid.started" } as const;
 
 /** How often each stream gets a comment, so that proxies keep it and a reader that has gone is noticed. */
 const heartbeatMs = 15_000;
@@ -59,15 +62,22 @@ export function openStream(
   agent: AgentId,
 ): GatewayAnswer | undefined {
   if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+  const refusal = refuseEncoding(query);
+  if (refusal !== undefined) return refusal;
   const [first, ...others] = new URLSearchParams(query);
   // A misspelt name must not subscribe to all keys.
   if (first !== undefined && (first[0] !== "key" || others.length > 0)) {
     return errorAnswer(400, `The query is ${quote(query)}, expected key=KEY or none`, true);
   }
+  const reader: Reader = {
+    origin: headers["origin"],
+    lastId: headers["last-event-id"] || undefined,
+    isEventSource: asksForStream(headers),
+    endsAt: ctx.now + ctx.attrs.timeoutMs,
+  };
+  if (state.isStopping) return void turnAway(state, ctx, id, reader, stoppingAnswer);
   const { streams } = state;
   const channel = channelOf(state, ctx, agent, first?.[1] ?? null);
-  const lastId = headers["last-event-id"] || undefined;
-  const reader = { origin: headers["origin"], lastId, endsAt: ctx.now + ctx.attrs.timeoutMs };
   streams.lingering.delete(channel);
   streams.channels.set(id, channel);
   if (channel.id === undefined) channel.waiting.set(id, reader);
@@ -230,9 +240,10 @@ function portsOf(
       addText(state, ctx, channel, `id: ${channel.latestId}\n${frameOf(event)}`);
     },
     refused(topic, why) {
-      for (const [id, { origin }] of channels.get(topic)?.waiting ?? []) {
-        respond(ctx, id, refusalAnswer(agent, why), origin);
-        dropStream(state, ctx, id);
+      for (const [id, reader] of channels.get(topic)?.waiting ?? []) {
+        // Only a lack of room is worth another try.
+        const lastId = why === "full" ? reader.lastId : undefined;
+        turnAway(state, ctx, id, { ...reader, lastId }, refusalAnswer(agent, why));
       }
     },
   };
@@ -258,25 +269,27 @@ function addText({ streams }: Gateway, ctx: GatewayContext, channel: Channel, te
 /** The id and the word of a gap are one frame. Otherwise a reader that is cut off between them would never hear of it. */
 function beginStream(ctx: GatewayContext, channel: Channel, id: number, reader: Reader): void {
   const isBehind = reader.lastId !== undefined && reader.lastId !== channel.id;
-  const text = `retry: ${retryMs}\nid: ${channel.id}\n${isBehind ? frameOf(missed) : "\n"}`;
+  // With a name, an event does not reach `onmessage`.
+  const frame = isBehind ? frameOf(missed) : `event: ${started.type}\n${frameOf(started)}`;
+  const text = `${retryLine}id: ${channel.id}\n${frame}`;
   beginEvents(ctx, id, reader.origin);
   ctx.output("http", { type: "chunk", id, text });
   channel.open.add(id);
 }
 
-/** `EventSource` gives up for good after an error. So a reader that comes back gets a short stream, and tries again. */
+/** A reader that comes back is asked to try again, and so is any `EventSource` while the box stops. */
 function turnAway(
   state: Gateway,
   ctx: GatewayContext,
   id: number,
-  { origin, lastId }: Reader,
+  { origin, lastId, isEventSource }: Reader,
   answer: GatewayAnswer,
 ): void {
   dropStream(state, ctx, id);
-  if (lastId === undefined) return respond(ctx, id, answer, origin);
-  beginEvents(ctx, id, origin);
-  ctx.output("http", { type: "chunk", id, text: `retry: ${retryMs}\n${frameOf(missed)}` });
-  ctx.output("http", { type: "end", id });
+  const retries = lastId !== undefined || (isEventSource && answer === stoppingAnswer);
+  if (!retries) return respond(ctx, id, answer, origin);
+  // No channel has this id, so the reader hears of the gap again when it is over.
+  askToRetry(ctx, id, origin, `id: 0\n${frameOf(missed)}`);
 }
 
 function lateAnswer(agent: AgentId): GatewayAnswer {

@@ -1,6 +1,7 @@
 // A gateway's streams of events in the simulator.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { Validator } from "@cfworker/json-schema";
 import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
@@ -40,7 +41,7 @@ const said = (key: string, count: number, text = "") => ({ type: "said", key, co
 function parse({ body }: SimulatedExchange) {
   const events: unknown[] = [];
   let id = "";
-  for (const line of body.split(/\r\n|\r|\n/)) {
+  for (const line of body.replace(/^event: ovid.started\ndata: .+$/m, "").split(/\r\n|\r|\n/)) {
     if (line.startsWith("data: ")) events.push(JSON.parse(line.slice(6)));
     else if (line.startsWith("id: ")) id = line.slice(4);
     else assertMatch(line, /^(|:|retry: \d+)$/);
@@ -87,6 +88,7 @@ function site(home: object = homes["one box"], attrs = {}) {
   };
   return {
     world,
+    http,
     begin,
     post,
     get: (...given: Parameters<typeof begin>) => answered(begin(...given)),
@@ -100,7 +102,10 @@ for (const [where, home] of Object.entries(homes)) {
     const { world, get, say } = site(home);
     say("a b");
     const [all, one] = [get(), get("key=a+b")];
-    assertEquals([one.answer?.status, one.answer?.contentType], [200, "text/event-stream"]);
+    assertEquals([one.answer?.status, one.answer?.contentType], [
+      200,
+      "text/event-stream; charset=utf-8",
+    ]);
     const forged = 'x\n\ndata: {"type":"forged"}\r\rid: 7\u2028';
     say("a b", forged);
     for (const key of "cdef") say(key);
@@ -151,7 +156,7 @@ Deno.test("gateway answers 503 while the agent is down, and lets a reader that c
   assertEquals([get().answer?.status, (get().json as { code: string }).code], [503, "timeout"]);
   const back = get("", { "last-event-id": "earlier" });
   assertEquals([back.answer?.status, back.state], [200, "answered"]);
-  assertEquals(parse(back), { events: [missed], id: "" });
+  assertEquals(parse(back), { events: [missed], id: "0" });
 });
 
 Deno.test("gateway refuses a wrong request for events", () => {
@@ -205,4 +210,37 @@ Deno.test("gateway ends its streams when its box stops, and lists them in its Op
   world.stop(front);
   world.runFor(100);
   assertEquals(stream.state, "answered");
+});
+
+Deno.test("gateway lets an EventSource retry while its box stops", () => {
+  const { world, http, begin, get } = site();
+  world.crash(boxes[0]);
+  const headers = { host: "localhost", "content-type": "application/json" };
+  http.request("web", { method: "POST", path: "/topics/say", headers, body: '{"key":"a"}' });
+  const accept = "text/event-stream";
+  const waiting = begin("", { accept });
+  world.runFor(100);
+  world.stop(front);
+  for (const each of [waiting, get("", { accept }), get("", { "last-event-id": "earlier" })]) {
+    assertEquals([each.answer?.status, parse(each)], [200, { events: [missed], id: "0" }]);
+  }
+  assertEquals(get().answer?.status, 503);
+});
+
+Deno.test("gateway reads the key of a stream as UTF-8, or refuses it", () => {
+  const { get, say } = site();
+  const streams = [get("key=b%C3%BCro"), get("key=5%")];
+  say("büro");
+  say("5%");
+  assertEquals(streams.map(eventsOf), [[said("büro", 1)], [said("5%", 1)]]);
+  assertMatch(get("key=b%FCro").body, /must be percent-encoded as UTF-8/);
+});
+
+Deno.test("gateway's OpenAPI document has the schemas of events", () => {
+  const { paths, components } = JSON.parse(site().get("", {}, "/openapi.json").body);
+  const { schema } = paths["/topics/events"].get.responses[200].content["text/event-stream"];
+  const validator = new Validator({ ...schema, components }, "2020-12");
+  const good = [said("a", 1), missed, { type: "ovid.started" }];
+  const bad = [{ ...said("a", 1), count: "1" }, { type: "unknown" }, { count: 1 }];
+  assertEquals([...good, ...bad].filter((event) => validator.validate(event).valid), good);
 });

@@ -1,6 +1,12 @@
 // How both gateways answer: in JSON, and with errors that say whether the operation certainly did not happen.
 
-import { corsHeaders, type HttpOutput } from "../../core/devices.ts";
+import type { HttpOutput } from "../../core/devices.ts";
+import {
+  accessHeaders,
+  eventsContentType,
+  type PortRules,
+  retryLine,
+} from "../../core/http_rules.ts";
 
 export interface GatewayAnswer {
   readonly status: number;
@@ -10,7 +16,7 @@ export interface GatewayAnswer {
 
 /** The part of a context that a gateway needs for its port. */
 export interface PortContext {
-  readonly attrs: { readonly origins: readonly string[] };
+  readonly attrs: PortRules;
   output(device: "http", output: HttpOutput): void;
 }
 
@@ -25,6 +31,11 @@ export function errorAnswer(
   more?: object,
 ): GatewayAnswer {
   return { status, body: JSON.stringify({ error, certain, ...more }) };
+}
+
+/** The same error, for an operation that may have been carried out. */
+export function uncertain(error: GatewayAnswer): GatewayAnswer {
+  return { ...error, body: JSON.stringify({ ...JSON.parse(error.body), certain: false }) };
 }
 
 /** The answer to new requests while the box stops. */
@@ -48,7 +59,7 @@ export function respond(
   { status, body, headers: own }: GatewayAnswer,
   origin: string | undefined,
 ): void {
-  const headers = { ...own, ...corsHeaders(ctx.attrs.origins, origin) };
+  const headers = { ...own, ...accessHeaders(ctx.attrs, origin) };
   const contentType = "application/json";
   ctx.output("http", { type: "respond", id, status, contentType, headers, body });
 }
@@ -56,6 +67,18 @@ export function respond(
 /** Begins an answer of server-sent events. */
 export function beginEvents(ctx: PortContext, id: number, origin: string | undefined): void {
   // Without this header, a proxy such as nginx would buffer events.
-  const headers = { ...corsHeaders(ctx.attrs.origins, origin), "x-accel-buffering": "no" };
-  ctx.output("http", { type: "begin", id, status: 200, contentType: "text/event-stream", headers });
+  const headers = { ...accessHeaders(ctx.attrs, origin), "x-accel-buffering": "no" };
+  ctx.output("http", { type: "begin", id, status: 200, contentType: eventsContentType, headers });
+}
+
+/** Answers by a stream that ends at once. `EventSource` then tries again, while after an error it gives up for good. */
+export function askToRetry(
+  ctx: PortContext,
+  id: number,
+  origin: string | undefined,
+  frame = "",
+): void {
+  beginEvents(ctx, id, origin);
+  ctx.output("http", { type: "chunk", id, text: retryLine + frame });
+  ctx.output("http", { type: "end", id });
 }

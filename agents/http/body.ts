@@ -1,8 +1,9 @@
 // Reads the body of a request to a gateway, which is a JSON object.
 
 import { isWithinDepth, messageDepthMax } from "../../core/data/data.ts";
-import { readJson } from "../../core/data/json.ts";
 import type { HttpRequest } from "../../core/devices.ts";
+import { messageOf } from "../../core/error.ts";
+import { readJsonInput } from "../../core/json_input.ts";
 import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";
 
 /** The fields of a body, or the answer that refuses it. */
@@ -19,14 +20,9 @@ export function readBody({ headers, body }: HttpRequest, invalid?: object): Body
   }
   let value: unknown;
   try {
-    value = readJson(body);
-  } catch {
-    // The parser's own words differ between runtimes, and a simulated run must not.
-    return refuse(
-      400,
-      'The body is not valid JSON, expected an object such as {"name":"value"}',
-      invalid,
-    );
+    value = readJsonInput(body);
+  } catch (error) {
+    return refuse(400, `The body is not valid JSON: ${messageOf(error)}`, invalid);
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     const found = value === null ? "null" : Array.isArray(value) ? "an array" : `a ${typeof value}`;

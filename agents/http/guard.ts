@@ -8,21 +8,22 @@ import { isLoopbackName, type PortAttrs } from "./port.ts";
 
 const hostForm = /^(?:\[([0-9a-f:.]+)\]|([0-9a-z._-]+))(?::\d{1,5})?$/;
 
-const preflightAnswer: GatewayAnswer = {
-  status: 204,
-  body: "",
-  headers: {
+/** What every page may send. Some stand-ins for EventSource send cache-control. */
+const usualHeaders =
+  "authorization, cache-control, content-type, idempotency-key, if-match, if-none-match, last-event-id";
+
+function preflightAnswer(allowHeaders: readonly string[]): GatewayAnswer {
+  const headers = {
     "access-control-allow-methods": "GET, PUT, POST, DELETE",
-    // Some stand-ins for EventSource send cache-control.
-    "access-control-allow-headers":
-      "authorization, cache-control, content-type, idempotency-key, if-match, if-none-match, last-event-id",
-  },
-};
+    "access-control-allow-headers": [usualHeaders, ...allowHeaders].join(", "),
+  };
+  return { status: 204, body: "", headers };
+}
 
 /** The answer to a preflight request, or to one that is refused regardless of its path; undefined for all others. */
 export function guardAnswerOf(
   { method, headers }: Pick<HttpRequest, "method" | "headers">,
-  attrs: Pick<PortAttrs, "hostname" | "hosts" | "origins" | "token">,
+  attrs: Pick<PortAttrs, "hostname" | "hosts" | "origins" | "token" | "allowHeaders">,
 ): GatewayAnswer | undefined {
   const host = headers["host"] ?? "";
   const [, sixth, other] = hostForm.exec(host.toLowerCase()) ?? [];
@@ -43,7 +44,7 @@ export function guardAnswerOf(
     return forbidden(`Sec-Fetch-Site is ${quote(site)}, expected no page of another site`);
   }
   // A preflight request, which browsers send without a token. The answer only says which headers a page may send.
-  if (method === "OPTIONS" && origin !== undefined) return preflightAnswer;
+  if (method === "OPTIONS" && origin !== undefined) return preflightAnswer(attrs.allowHeaders);
   if (attrs.token === undefined) return undefined;
   const [, token] = /^Bearer ([!-~]+)$/i.exec(headers["authorization"] ?? "") ?? [];
   if (token === undefined) {

@@ -1,6 +1,7 @@
 // The port of a gateway: the attrs that say where it listens and for whom, which both gateways have.
 
 import { z } from "zod";
+import type { PortRules } from "../../core/http_rules.ts";
 import type { PortContext } from "./answer.ts";
 
 /** Whether only this machine can reach `hostname`. */
@@ -35,6 +36,11 @@ export const portAttrs = {
     ),
   ).max(64).default([])
     .describe("Web pages that may use the gateway, by origin, such as http://127.0.0.1:8000"),
+  allowHeaders: z.array(z.string().regex(/^[\w.-]{1,128}$/, "expected the name of a header"))
+    .max(64).default([])
+    .describe("Further headers that those pages may send, such as traceparent"),
+  allowCredentials: z.boolean().default(false)
+    .describe("Let those pages send cookies and client certificates"),
 };
 
 export interface PortAttrs {
@@ -45,6 +51,8 @@ export interface PortAttrs {
   readonly token?: string | undefined;
   readonly hosts: readonly string[];
   readonly origins: readonly string[];
+  readonly allowHeaders: readonly string[];
+  readonly allowCredentials: boolean;
 }
 
 export const loopbackUnlessPublic = z.refine<Pick<PortAttrs, "public" | "hostname">>(
@@ -52,7 +60,15 @@ export const loopbackUnlessPublic = z.refine<Pick<PortAttrs, "public" | "hostnam
   { error: 'expected a name of loopback, or "public": true', path: ["hostname"] },
 );
 
-export function listen(ctx: PortContext & { readonly attrs: PortAttrs }): void {
-  const { hostname, port, origins } = ctx.attrs;
-  ctx.output("http", { type: "listen", hostname, port, ...origins.length > 0 && { origins } });
+export function listen(
+  ctx: PortContext & { readonly attrs: PortAttrs },
+  own?: Pick<PortRules, "takesKeys">,
+): void {
+  const { hostname, port, origins, allowCredentials } = ctx.attrs;
+  const rules: PortRules = {
+    ...own,
+    ...origins.length > 0 && { origins },
+    ...allowCredentials && { allowCredentials },
+  };
+  ctx.output("http", { type: "listen", hostname, port, ...rules });
 }

@@ -4,6 +4,7 @@
 import { fieldsOf } from "../../core/data/record.ts";
 import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/devices.ts";
 import { messageOf } from "../../core/error.ts";
+import type { PortRules } from "../../core/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import type { Backlog } from "../../transport/backlog.ts";
@@ -48,13 +49,13 @@ export class HttpServers {
     }
     if (this.#isClosed) return;
     const before = this.stop(agent);
-    const { hostname, port, origins = [] } = output;
+    const { hostname, port } = output;
     const { limits, filesMax } = this.#options;
     const server = new HttpServer({
       ...this.#options,
       capacity: this.#capacity ??= new HttpCapacity(limits, filesMax ?? openFilesMax()),
       address: formatAddress({ hostname, port }),
-      origins,
+      rules: output,
       event: (event) => {
         if (this.#servers.get(agent) === server) this.#options.event(agent, event);
       },
@@ -86,7 +87,7 @@ export class HttpServers {
 interface HttpServerOptions extends Omit<HttpServersOptions, "event"> {
   readonly capacity: HttpCapacity;
   readonly address: string;
-  readonly origins: readonly string[];
+  readonly rules: PortRules;
   readonly event: (event: HttpEvent) => void;
   readonly nextId: () => number;
 }
@@ -181,7 +182,7 @@ class HttpServer {
   }
 
   #makePort(): HttpPort {
-    const { limits, backlog, capacity, origins, nextId, event, note, clock } = this.#options;
+    const { limits, backlog, capacity, rules, nextId, event, note, clock } = this.#options;
     const notes = new NoteThrottle(
       noteEveryMs,
       (name, detail) => note(name, `${fieldsOf(detail).text}`),
@@ -193,7 +194,7 @@ class HttpServer {
       backlog,
       capacity,
       requests: capacity.requests(),
-      origins,
+      rules,
       nextId,
       ask: (request, connection) => {
         this.#exchanges.set(request.id, connection);

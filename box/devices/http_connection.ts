@@ -2,18 +2,15 @@
 // received has a limit and a deadline, which bound what an untrusted client can cost.
 
 import { Buffer, isUtf8 } from "node:buffer";
-import {
-  corsHeaders,
-  type HttpAnswer,
-  type HttpLimits,
-  type HttpRequest,
-} from "../../core/devices.ts";
+import type { HttpAnswer, HttpLimits, HttpRequest } from "../../core/devices.ts";
 import {
   asksForStream,
   finalStatus,
   hasBody,
   type HttpProblem,
   httpProblems,
+  type PortRules,
+  refusalOf,
 } from "../../core/http_rules.ts";
 import type { Backlog } from "../../transport/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
@@ -32,8 +29,7 @@ export interface HttpPort {
   readonly backlog: Backlog;
   readonly capacity: HttpCapacity;
   readonly requests: Quota;
-  /** The web pages that may read a refusal. */
-  readonly origins: readonly string[];
+  readonly rules: PortRules;
   nextId(): number;
   /** A complete request has arrived. */
   ask(request: HttpRequest, connection: HttpConnection): void;
@@ -75,6 +71,7 @@ export class HttpConnection {
   #exchange: { readonly id: number; quota: Quota } | undefined;
   /** Whether the current stream is sent in chunks. Otherwise it ends with the connection, or has no body. */
   #isChunked = false;
+  #hasStreamed = false;
 
   constructor(connection: Connection, port: HttpPort) {
     this.#connection = connection;
@@ -109,6 +106,7 @@ export class HttpConnection {
     }
     this.#releaseBody();
     this.#phase = "streaming";
+    this.#hasStreamed = true;
     this.#deadline.close();
     const isEmpty = !hasBody(head.method, finalStatus(answer.status));
     this.#isChunked = !isEmpty && !head.isOld;
@@ -133,7 +131,10 @@ export class HttpConnection {
   leave(): void {
     if (this.#exchange !== undefined || this.#phase === "lingering") return this.cut();
     if (this.#phase === "closed") return;
-    // An idle client is told, too: its next request may be on its way, and certainly does not happen.
+    // A refusal in advance would end an EventSource for good, and could promise nothing to a request with a key.
+    const mayMislead = this.#hasStreamed || this.#port.rules.takesKeys;
+    if (mayMislead && this.#phase !== "answered" && this.#head === undefined) return this.cut();
+    // Any other idle client is told: its next request may be on its way, and certainly does not happen.
     if (this.#phase !== "answered") this.#refuse({ status: 503, error: "The agent has stopped" });
     this.#then = "closed";
     this.#deadline.set(this.#port.limits.lingerMs);
@@ -165,7 +166,7 @@ export class HttpConnection {
     if (this.#then !== "idle") return this.#read();
     this.#parts = this.#parser.parse(bytes);
     this.#next = 0;
-    const { origins, limits } = this.#port;
+    const { rules: { origins = [] }, limits } = this.#port;
     const isRaw = this.#head === undefined && this.#parts[0]?.kind !== "head";
     if (isRaw && origins.length > 0 && this.#rawHead.length <= limits.headBytes) {
       this.#rawHead += Buffer.from(bytes).toString("latin1");
@@ -197,7 +198,7 @@ export class HttpConnection {
     const { method, headers, isOld } = head;
     // A browser asks by OPTIONS before it sends a GET with a token.
     const isPreflight = method === "OPTIONS" &&
-      this.#port.origins.includes(headers["origin"] ?? "");
+      this.#port.rules.origins?.includes(headers["origin"] ?? "");
     const isReading = method === "GET" || method === "HEAD" || isPreflight;
     const error = validateRight(this.#connection, isReading ? "read" : "write");
     if (error !== undefined) return this.#refuse({ status: 403, error });
@@ -277,17 +278,16 @@ export class HttpConnection {
     this.#refuse(problem);
   }
 
-  #refuse({ status, error }: HttpProblem): void {
-    const certain = this.#exchange === undefined;
+  #refuse(problem: HttpProblem): void {
     const origin = this.#head?.headers["origin"] ??
       /\r\norigin:[ \t]*([!-~]+)[ \t]*\r\n/i.exec(this.#rawHead)?.[1];
-    const headers = corsHeaders(this.#port.origins, origin);
+    const request = { headers: this.#head?.headers, origin, isSeen: this.#exchange !== undefined };
+    const { body, ...answer } = refusalOf(problem, request, this.#port.rules);
     // A close while the client still sends would be a reset, in which the refusal might be lost.
     this.#then = "lingering";
     this.#parts = [];
     this.#finishExchange(false);
-    const answer = { id: 0, status, contentType: "application/json", headers };
-    this.#answer(answer, JSON.stringify({ error, certain }));
+    this.#answer({ id: 0, ...answer }, body);
     this.#read();
   }
 

@@ -109,8 +109,7 @@ export class RequestParser {
     const isOld = minor === 0;
     const head = {
       method: methods[method] ?? "",
-      target,
-      headers,
+      ...inOriginForm(target, headers),
       isOld,
       // No upgrade is granted, but llhttp reads nothing after a request for one.
       keepsAlive: keepsAlive && !isUpgrade && !isOld,
@@ -127,6 +126,21 @@ export class RequestParser {
     // Tells llhttp to go on with the body.
     return 0;
   }
+}
+
+/** Makes a target a path in ASCII. The host of one in absolute form replaces `Host`, by RFC 9112, section 3.2.2. */
+function inOriginForm(
+  given: string,
+  headers: HttpHeaders,
+): Pick<RequestHead, "target" | "headers"> {
+  // curl sends a query as it was typed.
+  const target = given.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
+  const [, host, rest = ""] = /^https?:\/\/([^/?#@]+)([/?].*)?$/i.exec(target) ?? [];
+  if (host === undefined) return { target, headers };
+  return {
+    target: rest.startsWith("/") ? rest : `/${rest}`,
+    headers: Object.assign(headers, { host }),
+  };
 }
 
 /** What llhttp accepts and Ovid does not: what is too long, and what a browser or a proxy might have read differently. */

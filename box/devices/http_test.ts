@@ -137,7 +137,7 @@ const chunked = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n";
 const refused: readonly [number, string][] = [
   [400, "GET / HTTP/1.2\r\nHost: a\r\n\r\n"],
   [400, "GET / HTTP/1.0\r\n\r\n"],
-  [400, "GET http://a/ HTTP/1.1\r\nHost: a\r\n\r\n"],
+  [400, "GET http://user@a/ HTTP/1.1\r\nHost: a\r\n\r\n"],
   [400, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"],
   [400, "GET / HTTP/1.1\r\n\r\n"],
   [400, "GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n"],

@@ -7,9 +7,9 @@ import { show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/escape.ts";
-import { failureSender } from "../../core/failure.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import { failureSender, readFailure } from "../../core/failure.ts";
 import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
+import { readJsonInput, validateWrittenKey } from "../../core/json_input.ts";
 import { readMoves } from "../../core/moves.ts";
 import { proxyOn } from "../../core/parts.ts";
 import { describeMismatch } from "../../core/schema.ts";
@@ -72,13 +72,12 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const message = readMessage(text);
     const own = written?.type ?? first.type;
     const definition = loaded.types.get(own)?.definition;
-    if (definition !== undefined) {
-      requireAccepted(message, { ...first, id: agentId(name), type: own }, definition);
-    }
+    const key = call.value("key");
+    const refusal = definition &&
+      checkMessage({ text, message, key }, `${name} (${own})`, definition);
     const addresses = readAddresses(call, grid);
     const timeoutMs = call.integer("timeout", 1, 3_600_000) ?? timeoutMsDefault;
     const client = readClient(call.value("as"), [...grid.agents.keys(), ...draft.agents.keys()]);
-    const key = call.value("key");
     const problem = key === undefined ? undefined : validateIdempotencyKey(key);
     if (problem !== undefined) throw new UsageError(problem);
     const transport = await openClientTransport(grid, call);
@@ -102,6 +101,7 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const answer = typeof outcome !== "string" ? outcome : await askRepeatedly({
       ...question,
       kind: outcome,
+      refusal,
       addresses: [...places.values()],
       isById: key === undefined && call.value("as") !== undefined &&
         Number.isSafeInteger(message.id) &&
@@ -130,9 +130,13 @@ function readMessage(text: string): AnyMessage {
   const wanted = `expected JSON such as '{"type":"add","amount":2}'`;
   let message: unknown;
   try {
-    message = JSON.parse(text);
+    message = readJsonInput(text);
   } catch (error) {
-    throw new UsageError(`Cannot send ${text}: ${messageOf(error)}; ${wanted}`);
+    throw new UsageError(
+      `Cannot send ${printable(text)}: it is not valid JSON: ${
+        printable(messageOf(error))
+      }; ${wanted}`,
+    );
   }
   if (isMessage(message)) return message;
   const isObject = typeof message === "object" && message !== null && !Array.isArray(message);
@@ -145,21 +149,29 @@ function isMessage(value: unknown): value is AnyMessage {
     typeof value.type === "string";
 }
 
-/** Throws if the agent would drop the message, which only the log of its box would tell. */
-function requireAccepted(
-  message: AnyMessage,
-  { id, type }: AgentEntry,
-  { on, protocol }: AgentDefinition,
-): void {
-  const refusal = `Cannot send to agent ${id} (${type}): `;
+/**
+ * Throws if the agent would drop the message, which only the log of its box would tell. A request with a key may have been
+ * answered under an earlier schema, so its error is returned, for the case that the agent refuses it too.
+ */
+function checkMessage(
+  { text, message, key }: Pick<Question, "message" | "key"> & { readonly text: string },
+  agent: string,
+  { on, protocol, keyedBy, requests = {} }: AgentDefinition,
+): UsageError | undefined {
+  const refusal = `Cannot send to agent ${agent}: `;
   const taken = Object.keys(on);
   const schema = taken.includes(message.type) ? protocol[message.type] : undefined;
   if (schema === undefined) {
     const unknown = unknownWord(`message type ${message.type}`, message.type, taken);
     throw new UsageError(refusal + (taken.length === 0 ? "it takes no messages" : unknown));
   }
+  const inexact = keyedBy === undefined ? undefined : validateWrittenKey(text, message, keyedBy);
+  if (inexact !== undefined) throw new UsageError(refusal + inexact);
   const problem = describeMismatch(schema, message, message.type);
-  if (problem !== undefined) throw new UsageError(refusal + problem);
+  if (problem === undefined) return undefined;
+  const error = new UsageError(refusal + problem);
+  if (key !== undefined && Object.hasOwn(requests, message.type)) return error;
+  throw error;
 }
 
 /** The message has not left this program, so that it can be sent to another box. */
@@ -249,6 +261,12 @@ async function askWhere({ id, client, transport, address, learn }: Omit<Question
   await link.close();
 }
 
+function describeFailure(id: AgentId, type: string, failure: AnyMessage): string {
+  const { certain, why, code } = readFailure(id, { type, kind: "plain", sent: 1 }, failure);
+  const what = code === undefined ? `${id} threw ${JSON.stringify(failure.why)}` : printable(why);
+  return `Agent ${what}. The message ${certain ? "had no" : "may have had an"} effect`;
+}
+
 /** Sends the message once, since the agent may not expect duplicates from a person. */
 async function ask(
   { id, client, box, transport, address, message, timeoutMs, key, learn }: Question,
@@ -270,8 +288,7 @@ async function ask(
       if (envelope.to !== client) return;
       if (envelope.from === id) answer.resolve(envelope.message);
       if (envelope.from !== failureSender(id)) return;
-      const why = JSON.stringify(envelope.message["why"]);
-      answer.reject(new Error(`Agent ${id} threw ${why}. The message had no effect`));
+      answer.reject(new Error(describeFailure(id, message.type, envelope.message)));
     },
     up: (_box, { serves, moves }) => {
       const { isHere = true, places = [] } = readMoves(moves) ?? {};

@@ -33,6 +33,8 @@ export interface RepeatedQuestion {
   readonly key: string | undefined;
   /** Whether the client's name and the `id` of the message identify the request, in place of a key. */
   readonly isById: boolean;
+  /** The error for a message that the agent finds invalid, if the schema here does so too. */
+  readonly refusal: Error | undefined;
   readonly timeoutMs: number;
   /** When that time is over, by `performance.now()`. */
   readonly endsAt: number;
@@ -49,6 +51,18 @@ function identify({ client, message, kind, key: given, isById }: RepeatedQuestio
     ? [number, Date.now(), 0]
     : [number, Date.now(), 0, { key }];
   return { sent: { ...message, [requestField]: tag }, number, flag: `--key=${shellWord(key)}` };
+}
+
+function errorOf(
+  { id, message: { type }, kind, refusal }: RepeatedQuestion,
+  failure: AnyMessage,
+  sent: number,
+  advice: string,
+): Error {
+  const { certain, code, message } = errorOfFailure(id, { type, kind, sent }, failure);
+  if (code === "invalid" && certain && refusal !== undefined) return refusal;
+  const isFinal = certain || code === "tooOld" || code === "tooLarge" || code === "deleted";
+  return new Error(`Agent ${printable(message)}${isFinal ? "" : advice}`);
 }
 
 /** Returns the answer, without its tags. */
@@ -75,9 +89,7 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
 
   function receive(from: AgentId, message: AnyMessage): void {
     if (from === failureSender(id) && message.asked === number) {
-      const error = errorOfFailure(id, { type, kind, sent: copies }, message);
-      const mayHelp = !error.certain && error.code !== "tooOld";
-      answer.reject(new Error(`Agent ${printable(error.message)}${mayHelp ? advice : ""}`));
+      answer.reject(errorOf(question, message, copies, advice));
     } else if (from !== id) return;
     else if (message.type === receiptType) isTaken ||= message.asked === number;
     else if (answeredNumberOf(message) === number) answer.resolve(withoutTags(message));

@@ -2,7 +2,6 @@
 // simulated, and requests arrive whole; headers, limits, deadlines and disconnects work as in a real box.
 
 import {
-  corsHeaders,
   type DeviceEvent,
   type HttpAnswer,
   type HttpEvent,
@@ -21,6 +20,8 @@ import {
   isAnswerHeader,
   isHeaderValue,
   joinHeaders,
+  type PortRules,
+  refusalOf,
 } from "../../core/http_rules.ts";
 import type { Observer } from "./transcript.ts";
 
@@ -63,7 +64,7 @@ export class SimulatedExchange {
 /** An agent that listens. */
 interface Port {
   readonly box: string;
-  readonly origins: readonly string[];
+  readonly rules: PortRules;
   readonly open: Map<number, OpenExchange>;
   /** Those of `open` that count as streams. */
   readonly streams: Set<number>;
@@ -72,7 +73,7 @@ interface Port {
 interface OpenExchange {
   readonly exchange: SimulatedExchange;
   readonly method: string;
-  readonly origin: string | undefined;
+  readonly headers: HttpHeaders;
 }
 
 /**
@@ -142,7 +143,7 @@ export class SimulatedHttp {
     const { id } = exchange;
     const lines = Object.entries(headers).flat();
     const { headers: told, twice } = joinHeaders(lines);
-    const open = { exchange, method, origin: told["origin"] };
+    const open = { exchange, method, headers: told };
     const problem = validateSize([path, query], lines, body) ??
       (twice === undefined ? this.#validateRoom(port, told) : httpProblems.twice(twice));
     if (problem !== undefined) {
@@ -190,8 +191,8 @@ export class SimulatedHttp {
   #onOutput(box: string, agent: string, output: HttpOutput): void {
     if (output.type === "listen") {
       this.#close(agent);
-      const { hostname, port, origins = [] } = output;
-      this.#ports.set(agent, { box, origins, open: new Map(), streams: new Set() });
+      const { hostname, port } = output;
+      this.#ports.set(agent, { box, rules: output, open: new Map(), streams: new Set() });
       // Not within the current step.
       this.#world.at(this.#world.now, () => {
         if (this.#world.isUp(box)) this.#deliverEvent(agent, { type: "listening", hostname, port });
@@ -277,13 +278,14 @@ function asSent({ id, status, contentType, headers, cookies }: HttpAnswer): Http
 
 function refuse(
   port: Port,
-  { exchange, origin }: OpenExchange,
-  { status, error }: HttpProblem,
-  certain: boolean,
+  { exchange, headers }: OpenExchange,
+  problem: HttpProblem,
+  isUnseen: boolean,
 ): void {
-  const headers = corsHeaders(port.origins, origin);
-  exchange.answer = { id: exchange.id, status, contentType: "application/json", headers };
-  exchange.body = JSON.stringify({ error, certain });
+  const request = { headers, origin: headers["origin"], isSeen: !isUnseen };
+  const { body, ...answer } = refusalOf(problem, request, port.rules);
+  exchange.answer = { id: exchange.id, ...answer };
+  exchange.body = body;
   finish(port, exchange, "answered");
 }
 

@@ -21,7 +21,7 @@ for (const keyCount of [1, 5000]) {
     assertEquals(await site.post("get", { key: "k0" }), 1);
     await eventually(
       "all have an event",
-      () => readers.every(({ text }) => text.includes("data:")),
+      () => readers.every((reader) => eventsOf(reader).length > 0),
     );
     assertEquals(readers.map(eventsOf), keys.map((key) => [said(key, 1)]));
   });

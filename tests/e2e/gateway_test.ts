@@ -147,7 +147,7 @@ async function refuseStrangers(gateway: Gateway): Promise<void> {
 
 async function resume(gateway: Gateway): Promise<void> {
   const first = await gateway.fetch("/v1/watch?prefix=w/");
-  assertEquals(first.headers.get("content-type"), "text/event-stream");
+  assertEquals(first.headers.get("content-type"), "text/event-stream; charset=utf-8");
   const told = await gateway.put("w/a", "1");
   const seen = await read(first, (text) => revisions(text).includes(told));
   const missed = [await gateway.put("w/a", "2"), await gateway.put("w/b", "3")];

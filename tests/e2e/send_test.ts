@@ -73,7 +73,7 @@ Deno.test("ovid send: prints the answer of an agent, or says why the agent did n
       "Unknown message type total, expected one of add, ignored, who",
     ],
     ["kim", '{"amount":2}', "Cannot send a message without a type, expected JSON such as"],
-    ["kim", "add 2", "is not valid JSON"],
+    ["kim", "add 2", 'is not valid JSON: unexpected "add" at line 1, column 1'],
   ];
   const posing = await send("kim", '{"type":"who"}', "--as", "kim");
   assertEquals([posing.code, posing.stdout], [2, ""]);

@@ -1,5 +1,6 @@
 // Turns the outcome of a request into an HTTP answer. Every error says whether the operation certainly did not happen.
 
+import { retryLine } from "../../../core/http_rules.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { errorAnswer, type GatewayAnswer } from "../../http/answer.ts";
 import type { GobbyEvent } from "../machine/event.ts";
@@ -63,12 +64,9 @@ export function answerOf(
   return { status: 200, body, headers };
 }
 
-/** How soon a reader that lost its stream should come back. */
-const retryMs = 1000;
-
 /** The start of a stream. A reader that loses the stream before any event resumes at the same revision. */
 export function streamBegin(from: number): string {
-  return `retry: ${retryMs}\nid: ${from - 1}\nevent: watching\ndata: {"from":${from}}\n\n`;
+  return `${retryLine}id: ${from - 1}\nevent: watching\ndata: {"from":${from}}\n\n`;
 }
 
 /**

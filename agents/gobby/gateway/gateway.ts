@@ -8,7 +8,15 @@ import type { ContextOf } from "../../../core/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { defineAgent } from "../../../core/define.ts";
 import type { HttpRequest } from "../../../core/devices.ts";
-import { answerMs, beginEvents, errorAnswer, respond, stoppingAnswer } from "../../http/answer.ts";
+import { asksForStream } from "../../../core/http_rules.ts";
+import {
+  answerMs,
+  askToRetry,
+  beginEvents,
+  errorAnswer,
+  respond,
+  stoppingAnswer,
+} from "../../http/answer.ts";
 import { guardAnswerOf } from "../../http/guard.ts";
 import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
 import { agentIdAttr } from "../../ids.ts";
@@ -45,6 +53,8 @@ interface Asked {
 /** A watch, by the number of its exchange. */
 interface Stream {
   readonly origin: string | undefined;
+  /** Whether its reader has had an earlier stream. */
+  readonly isBack: boolean;
   /** Where a reader that reconnects goes on; undefined until the stream has begun. */
   next: number | undefined;
 }
@@ -132,6 +142,7 @@ export const gobbyGateway = defineAgent({
         const answer = end.limit === "keyLength"
           ? errorAnswer(413, "No key is as long as that", true)
           : errorAnswer(503, `There are too many watches: ${end.limit}`, true);
+        if (answer.status === 503 && stream.isBack) return askToRetry(ctx, id, stream.origin);
         return respond(ctx, id, answer, stream.origin);
       }
       beginStream(ctx, id, stream, streamEnd(end));
@@ -189,14 +200,18 @@ function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpReques
   const { id, headers: { origin } } = request;
   const answer = guardAnswerOf(request, ctx.attrs);
   if (answer !== undefined) return respond(ctx, id, answer, origin);
-  if (state.isStopping) return respond(ctx, id, stoppingAnswer, origin);
   const wanted = wantedOf(request);
+  const isBack = Boolean(request.headers["last-event-id"]);
+  if (state.isStopping) {
+    const retries = wanted.kind === "watch" && (isBack || asksForStream(request.headers));
+    return retries ? askToRetry(ctx, id, origin) : respond(ctx, id, stoppingAnswer, origin);
+  }
   switch (wanted.kind) {
     case "invalid":
       return respond(ctx, id, wanted.answer, origin);
     case "watch":
       if (state.streams.size === 0) ctx.setTimer("beat", beatMs);
-      state.streams.set(id, { origin, next: undefined });
+      state.streams.set(id, { origin, isBack, next: undefined });
       return ctx.sendTo(ctx.attrs.client, {
         type: "watch",
         id,

@@ -5,6 +5,7 @@ import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import { describeIssues, validate } from "../../../core/schema.ts";
 import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../../http/answer.ts";
 import { readBody } from "../../http/body.ts";
+import { refuseEncoding } from "../../http/encoding.ts";
 import {
   type EventTarget,
   eventTarget,
@@ -270,6 +271,8 @@ function queryOf(
   { query }: HttpRequest,
   known: readonly string[],
 ): Partial<Record<string, string>> {
+  const misencoded = refuseEncoding(query);
+  if (misencoded !== undefined) throw new RequestError(misencoded);
   const found: Record<string, string> = {};
   for (const [name, value] of new URLSearchParams(query)) {
     if (!known.includes(name) || Object.hasOwn(found, name)) {

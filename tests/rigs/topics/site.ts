@@ -97,5 +97,8 @@ export async function inTurn<T>(
 
 /** The events that a reader has so far. */
 export function eventsOf({ text }: Pick<Reader, "text">): Record<string, unknown>[] {
-  return Array.from(text.matchAll(/^data: (.*)\n/gm), ([, json = ""]) => JSON.parse(json));
+  return Array.from(
+    text.matchAll(/(?<!^event: .*\n)^data: (.*)\n/gm),
+    ([, json = ""]) => JSON.parse(json),
+  );
 }
