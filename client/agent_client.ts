@@ -398,7 +398,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#lanes[question.shard]?.add(question, now);
   }
 
-  /** Refuses an idempotency key for what is no request, as far as the boxes have told. It may have been one before. */
+  /** Refuses an idempotency key unless the boxes call the message a request. Before an upgrade they may have. */
   #refuseKeyed(
     { type, idempotencyKey }: Pick<Question, "type" | "idempotencyKey">,
   ): OperationError | undefined {

@@ -162,7 +162,11 @@ virtualTimeTest(
     // Before the box has greeted, and after.
     for (const type of ["get", "plain"] as const) {
       const asked = client.ask({ type }, { idempotencyKey: "a" });
-      assertEquals(await failure(asked, "does not declare it in requests"), [false, undefined]);
+      // Before an upgrade, a plain message may have been a request.
+      assertEquals(await failure(asked, "does not declare it in requests"), [
+        type === "get",
+        undefined,
+      ]);
     }
     for (const idempotencyKey of ["", "x".repeat(257)]) {
       await failure(

@@ -5,6 +5,7 @@ import { Validator } from "@cfworker/json-schema";
 import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { httpLimits } from "../../core/devices.ts";
 import { type SimulatedExchange, SimulatedHttp } from "../../sim/world/http.ts";
 import { World } from "../../sim/world/world.ts";
 import topic from "../../tests/rigs/topics/topic.ts";
@@ -243,4 +244,12 @@ Deno.test("gateway's OpenAPI document has the schemas of events", () => {
   const good = [said("a", 1), missed, { type: "ovid.started" }];
   const bad = [{ ...said("a", 1), count: "1" }, { type: "unknown" }, { count: 1 }];
   assertEquals([...good, ...bad].filter((event) => validator.validate(event).valid), good);
+});
+
+Deno.test("gateway's full port lets a reader that comes back retry", () => {
+  const { begin } = site();
+  const accept = "text/event-stream";
+  for (let count = 0; count < httpLimits.streams; count++) begin("", { accept });
+  const { answer, body } = begin("", { accept, "last-event-id": "earlier" });
+  assertEquals([answer?.status, body], [200, "retry: 1000\n"]);
 });

@@ -82,6 +82,8 @@ export class RequestParser {
     if (typeof result !== "number") {
       const problem = result.code === "HPE_HEADER_OVERFLOW"
         ? httpProblems.longHead(this.#limits.headBytes)
+        : result.code === "HPE_INVALID_URL"
+        ? bad(`${result.message}; a path and a query must be percent-encoded as UTF-8`)
         : bad(result.message);
       this.#parts.push({ kind: "problem", problem });
     }
@@ -128,13 +130,11 @@ export class RequestParser {
   }
 }
 
-/** Makes a target a path in ASCII. The host of one in absolute form replaces `Host`, by RFC 9112, section 3.2.2. */
+/** Makes a target a path. The host of one in absolute form replaces `Host`, by RFC 9112, section 3.2.2. */
 function inOriginForm(
-  given: string,
+  target: string,
   headers: HttpHeaders,
 ): Pick<RequestHead, "target" | "headers"> {
-  // curl sends a query as it was typed.
-  const target = given.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
   const [, host, rest = ""] = /^https?:\/\/([^/?#@]+)([/?].*)?$/i.exec(target) ?? [];
   if (host === undefined) return { target, headers };
   return {

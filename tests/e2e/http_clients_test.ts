@@ -139,12 +139,14 @@ Deno.test("an EventSource outlasts a restart behind the proxy of the docs (needs
   const page = Deno.readTextFileSync(projectPath("docs", "services", "events.md"));
   const locations = /```nginx\n([^`]+)/.exec(page)?.[1]?.replace("http://127.0.0.1:8080", till.url);
   const [front, log] = [`127.0.0.1:${freePorts(1)}`, till.workspace.file("error.log")];
+  // As root, nginx looks up a default group that may not exist.
+  const user = Deno.uid() === 0 ? "user root;" : "";
   const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) =>
     `${name}_temp_path ${name};`
   );
   Deno.writeTextFileSync(
     till.workspace.file("nginx.conf"),
-    `daemon off; master_process off; pid nginx.pid; error_log ${log}; events {}
+    `${user} daemon off; master_process off; pid nginx.pid; error_log ${log}; events {}
     http { access_log off; ${folders.join(" ")} server { listen ${front}; ${locations} } }`,
   );
   const args = ["-p", till.workspace.path, "-c", "nginx.conf", "-e", log];
@@ -178,7 +180,12 @@ Deno.test("keys outside ASCII are the same for all callers (needs curl, and Pyth
   const [key, first] = ['ü"là', '{"key":"büro","total":1}'];
   const curl = (...args: string[]) =>
     outputOf("curl", "-s", "--json", '{"key":"büro"}', `${till.url}/till/pay`, ...args);
-  const args = ["-sN", `${till.url}/till/events?key=büro`];
+  const events = `${till.url}/till/events`;
+  assertMatch(
+    await outputOf("curl", "-s", "--request-target", "/till/events?key=büro", events),
+    /percent-encoded/,
+  );
+  const args = ["-sNG", "--data-urlencode", "key=büro", events];
   const reader = new Deno.Command("curl", { args, stdout: "piped" }).spawn();
   const stream = reader.stdout.pipeThrough(new TextDecoderStream()).values();
   assertMatch((await stream.next()).value ?? "", /^retry/);

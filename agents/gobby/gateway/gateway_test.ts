@@ -556,3 +556,19 @@ Deno.test("gobby_gateway ends with a fault if it cannot listen", () => {
   assertStringIncludes(String(error), "the address is in use");
   assert(agent.stopped);
 });
+
+Deno.test("gobby_gateway lets a watch that comes back retry while its box stops", () => {
+  const agent = gateway();
+  request(agent, {});
+  agent.stop();
+  request(agent, { id: 2, path: "/v1/watch", query: "key=a", headers: { "last-event-id": "3" } });
+  assertEquals(agent.take().http.map(({ type }) => type), ["begin", "chunk", "end"]);
+});
+
+Deno.test("gobby_gateway skips a byte order mark, and refuses a query that is not UTF-8", () => {
+  const agent = gateway();
+  request(agent, { method: "POST", path: "/v1/ask", body: '\ufeff{"kind":"status"}' });
+  assertEquals(asked(agent)[0]?.["operation"], { kind: "status" });
+  request(agent, { id: 2, path: "/v1/keys", query: "prefix=b%FCro" });
+  assertEquals(answered(agent).status, 400);
+});
