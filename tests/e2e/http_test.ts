@@ -81,5 +81,6 @@ Deno.test("examples/hono: passes on keys, and has a status for each failure", as
   assertMatch(await patch(60_000, '{"by":1}', "k".repeat(257)), /^400 /);
   box.kill("SIGTERM");
   await box.end();
-  assertMatch(await patch(50, '{"by":1}', "d"), /^503 .*"certain":true/);
+  // An earlier call with this key may have taken effect.
+  assertMatch(await patch(50, '{"by":1}', "d"), /^503 .*"certain":false/);
 });
