@@ -1,6 +1,6 @@
 // The replicas of an agent with `keyedBy` have a store each.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { formatRequest } from "../../sim/grid/mail.ts";
 import { boxes } from "../../tests/rigs/changing_code.ts";
@@ -21,6 +21,22 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(calls.apply, 300);
     tills.world.crash(boxes[tills.leading]);
     assertEquals([tills.call("look", "t0").sales, calls.apply], [2, 300]);
+  });
+
+  test("an upgrade that is not deterministic is found by a check, and by the audit after the entity's next record", () => {
+    let count = 0;
+    const upgrade = (all) =>
+      new Map(all.entries().map(([key, till]) => [key, { ...till, count: count++ }]));
+    const tills = new Tills(consensus);
+    tills.sellAt(100);
+    tills.world.runFor(3000);
+    tills.start(boxes[0], next);
+    tills.store(0).requireFit();
+    tills.start(boxes[1], { ...next, upgrade });
+    assertThrows(() => tills.store(1).requireFit(), Error, "two calls of upgrade() gave different");
+    tills.start(boxes[2], { ...next, upgrade }, 5000);
+    tills.sellAt(1);
+    tills.world.runUntil(() => tills.noted("replicas.differ").length > 0, { withinMs: 5000 });
   });
 
   test("a throw takes back its own step alone, and the term goes on", () => {

@@ -9,6 +9,7 @@
 
 import { finish } from "../../data/capture.ts";
 import type { Data } from "../../data/data.ts";
+import { digestOf } from "../../data/digest.ts";
 import { readPieces } from "../../data/reader.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { Entities } from "../../entities.ts";
@@ -16,7 +17,7 @@ import type { DurableImage } from "../../envelope.ts";
 import type { AgentId } from "../../id.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
 import type { KeyedAnswer } from "../answer_table.ts";
-import { type EntityCode, formatRow, loadEntity, parseRow } from "../entity_row.ts";
+import { type EntityCode, formatRow, loadEntity, parseRow, versionOfRow } from "../entity_row.ts";
 import { type Checkpoint, checkpointOf, countRecords, piecesOf, recordsOf } from "../image.ts";
 import { ledgerField, ledgerOf, ownField, ownOf, type Work } from "../ledger.ts";
 import { attrsInRecord, firstAttrsRecord } from "../recorded_attrs.ts";
@@ -222,6 +223,29 @@ export function requireFit(
     }
   }
   if (!hasFit && misfit !== undefined) throw misfit.error;
+}
+
+/**
+ * Upgrades each of the first old entities twice, in two rounds, so that time passes between.
+ *
+ * @throws {Error} if the results differ.
+ */
+export function requireDeterministicUpgrade({ entities }: KeyedData, code: EntityCode): void {
+  const digests = new Map<string, number>();
+  for (let round = 0; round < 2; round++) {
+    for (const key of entityKeysIn(entities).take(sampleSize)) {
+      const row = entities.rowOf(key);
+      if (row === undefined || versionOfRow(row) === code.definition.version) continue;
+      const digest = digestOf(loadEntity(code, key, row) as Data);
+      if (digests.getOrInsert(key, digest) === digest) continue;
+      throw new Error(
+        `Cannot upgrade entity ${
+          JSON.stringify(key)
+        }: two calls of upgrade() gave different states, so its ` +
+          "replicas would differ. Use only the old state: no clock, random number or counter",
+      );
+    }
+  }
 }
 
 /** A state lacks what a new one has. That may be right for some entities, so it counts only if it holds for all. */

@@ -17,7 +17,7 @@ import { attrsInRecord } from "../recorded_attrs.ts";
 import type { ReceivedChunk } from "./chunk_parts.ts";
 import { blankMeta, KeyedData, type Meta, readMeta } from "./keyed_data.ts";
 import { MapStore } from "./map_store.ts";
-import { flushIfDue, type OpenOptions, requireFit } from "./open.ts";
+import { flushIfDue, type OpenOptions, requireDeterministicUpgrade, requireFit } from "./open.ts";
 import { Overlay } from "./overlay.ts";
 import type { RecordLog } from "./record_log.ts";
 import { parseBookmark } from "./stream.ts";
@@ -104,12 +104,19 @@ export class ReplicaStore {
   /**
    * Tries some code on the entities, and changes nothing.
    *
+   * @param starting The code with which its replica starts. `ovid check --data` leaves it out, and then an `upgrade` that
+   * is not deterministic is refused too. A start accepts that, as earlier releases did.
    * @throws {Error} if the code can read none of the first entities.
    */
-  requireFit({ definition, quick } = this.#options.code): void {
+  requireFit(starting?: OpenOptions["code"]): void {
+    const { definition, quick } = starting ?? this.#options.code;
     const { data } = this;
     if (data.isStopped || data.isArriving || data.versions.newest > definition.version) return;
-    this.reading(() => requireFit(data, { ...data.entities.code, definition, quick }, "any"));
+    const code = { ...data.entities.code, definition, quick };
+    this.reading(() => {
+      requireFit(data, code, "any");
+      if (starting === undefined) requireDeterministicUpgrade(data, code);
+    });
   }
 
   /** Its replica starts, or starts again with other code. */
