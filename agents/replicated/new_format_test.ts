@@ -12,16 +12,17 @@ const diaryWith = (more: object = {}) =>
   defineAgent({
     type: "diary",
     protocol: {
-      write: z.object({ key: z.string(), pages: z.int() }),
+      write: z.object({ key: z.string(), pages: z.int(), again: z.int().optional() }),
       has: z.object({ pages: z.int() }),
     },
     record: z.string(),
     durable: () => ({ pages: 0 }),
     apply: (durable, text) => void (durable.pages += text === page ? 1 : 1000),
     on: {
-      write({ durable }, { pages }, ctx) {
+      write({ durable }, { key, pages, again = 0 }, ctx) {
         for (let count = 0; count < pages; count++) ctx.append(page);
-        ctx.reply({ type: "has", pages: durable.pages });
+        if (again > 0) ctx.sendTo(ctx.self, { type: "write", key, pages, again: again - 1 });
+        if (ctx.from !== ctx.self) ctx.reply({ type: "has", pages: durable.pages });
       },
     },
     ...more,
@@ -76,6 +77,13 @@ for (const consensus of ["vr", "paxos"]) {
     for (const box of boxes) grid.world.crash(box);
     for (const box of boxes.slice(1)) grid.start(box, code);
     assertEquals([write(4), grid.noted("replicas.differ")], [9, []]);
+  });
+
+  Deno.test(`${consensus}: in the old format, the handlers of one batch have an operation each`, () => {
+    const { grid, write, journal } = open();
+    for (const each of replicas) grid.ofEarlierRelease.add(each);
+    grid.ask("diary", { type: "write", key: "a", pages: 1, again: 3 });
+    assertEquals([write(0), journal().newFormat], [4, undefined]);
   });
 
   for (const [kind, more] of Object.entries({ plain: {}, keyed: { keyedBy: "key" } })) {
