@@ -263,6 +263,10 @@ export const groupProtocol = {
   /** `result` is null if the operation was not a read. */
   looked: z.object({ id: count, result: json }),
 
+  /** An agent asks the leader on its box for a linearizable read. Without a lease, the answer has no result. */
+  leaseRead: z.object({ id: count, operation: json }),
+  leaseResult: z.object({ id: count, result: json.optional() }),
+
   /** An agent asks the replica on its box how far it is. It `votes` if it is a member that lacks nothing. */
   review: z.object({}),
   standing: z.object({
@@ -309,6 +313,8 @@ export const replicaProtocol = {
   leading,
   look,
   looked,
+  leaseRead: groupProtocol.leaseRead,
+  leaseResult: groupProtocol.leaseResult,
   review,
   standing,
   catchUp,

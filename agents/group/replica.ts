@@ -23,7 +23,7 @@ import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
 import { patienceOf } from "./leader.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
-import { onLook, onRequest, passBack, redirect } from "./requests.ts";
+import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
 import { takeShares } from "./shared_entry.ts";
 import {
@@ -198,6 +198,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       unsettled: open(onUnsettled),
       group: open(takeShares),
       look: open<GroupMessage<"look">>(onLook),
+      leaseRead: open(onLeaseRead),
       lead: open((step: Step<S, C, R>) => {
         // With other code than the group's, it would only hand over again. In a slow group, the agent that asks has
         // probably lost patience too early, and an election would slow the group further.

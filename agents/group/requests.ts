@@ -175,3 +175,14 @@ export function onLook(step: Step, { id, operation }: GroupMessage<"look">): voi
   const result = isRead ? applyTo(applicationOf(step), machine, operation) : null;
   ctx.reply({ type: "looked", id, result });
 }
+
+/** Answers a read on the same conditions as that of a client, but never logs it. So the caller needs no session. */
+export function onLeaseRead(step: Step, { id, operation }: GroupMessage<"leaseRead">): void {
+  const { machine, ctx, consensus } = step;
+  const isTaken = isOperation(machine, operation) &&
+    consensus.mayPropose(step, { kind: "apply", operation });
+  if (isTaken) noteRead(step, operation);
+  if (!isTaken || !mayRead(step, operation)) return ctx.reply({ type: "leaseResult", id });
+  ctx.note(`${consensus.name}.lease_read`);
+  ctx.reply({ type: "leaseResult", id, result: applyTo(applicationOf(step), machine, operation) });
+}

@@ -59,7 +59,7 @@ function afterThrow() {
       const result = structuredClone(journal.apply(state, (message.command ?? message).operation));
       const reply = message.command
         ? { type: "result", outcome: { kind: "applied", result } }
-        : { type: "looked", result };
+        : { type: message.type === "look" ? "looked" : "leaseResult", result };
       step(mail(to, id, { ...reply, id: message.id }));
     }
   }

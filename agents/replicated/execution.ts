@@ -27,6 +27,7 @@ import {
   isOldFormat,
   type Mail,
   nothingCopied,
+  replicaOf,
   storeOf,
   submitToGroup,
   tellReplicas,
@@ -261,8 +262,26 @@ export function commitHeld(step: ExecutorStep): void {
   const records: string[] = [];
   for (const held of steps) for (const record of held.records) records.push(record);
   const append = { kind: "append", term, records, ...versionField(step) };
-  submitToGroup(step, records.length === 0 ? { kind: "confirm" } : append);
+  if (records.length === 0) confirmByLease(step);
+  else submitToGroup(step, append);
   state.committing = { request: state.request, term, steps };
+}
+
+/** Asks the replica on this box for the term. It most likely leads, and has a lease. */
+function confirmByLease(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  passTo(ctx, replicaOf(step), {
+    type: "leaseRead",
+    id: ++state.request,
+    operation: { kind: "confirm" },
+  });
+  // The replica may restart meanwhile.
+  ctx.setTimer("confirm", lookMs, `${state.request}`);
+}
+
+/** That replica has not answered this request with the term. */
+export function confirmByClient(step: ExecutorStep, id: number): void {
+  if (id === step.state.committing?.request) submitToGroup(step, { kind: "confirm" }, id);
 }
 
 /** Whether the agent runs here, or has thrown or closes, and may have left steps that are still to be committed. */

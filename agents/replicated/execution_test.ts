@@ -11,12 +11,17 @@ import { executorOf } from "./executor.ts";
 
 const diary = defineAgent({
   type: "diary",
-  protocol: { write: z.object({ key: z.string() }), pass: z.object({ key: z.string() }) },
+  protocol: {
+    write: z.object({ key: z.string() }),
+    pass: z.object({ key: z.string() }),
+    echo: z.object({ key: z.string() }),
+  },
   record: z.string(),
   durable: () => ({}),
   apply() {},
   on: {
     write: (_state, { key }, ctx) => ctx.append(key),
+    echo: (_state, message, ctx) => ctx.reply(message),
     pass: (_state, { key }, ctx) => ctx.sendTo(ctx.self, { type: "write", key }),
   },
 });
@@ -35,8 +40,12 @@ function acting(more = {}) {
     isGuest: (other) => other !== id,
   });
   host.boot(0);
+  let now = 0;
   function deliver(from: string, ...messages) {
-    const batches = [host.step(0, messages.map((each) => mail(from, id, each))), host.step(0, [])];
+    const batches = [
+      host.step(now, messages.map((each) => mail(from, id, each))),
+      host.step(now, []),
+    ];
     assertEquals(batches.flatMap(({ faults }) => faults), []);
     return batches.flatMap(({ sends }) => sends.map(({ message }) => message));
   }
@@ -45,7 +54,13 @@ function acting(more = {}) {
   const result = { term: 1 };
   deliver(client, { type: "result", id: take.id, outcome: { kind: "applied", result } });
   deliver(replica, { type: "looked", id: take.id + 1, result });
-  return (...messages) => deliver(proxy, ...messages);
+  return Object.assign((...messages) => deliver(proxy, ...messages), {
+    fromReplica: (message) => deliver(replica, message),
+    after(ms: number) {
+      now += ms;
+      return deliver(replica);
+    },
+  });
 }
 
 const recordsIn = (sent) => sent.flatMap(({ command }) => command?.operation?.records ?? []);
@@ -66,4 +81,20 @@ Deno.test("a shard handles a message to its own name only if the key is its own"
     return recordsIn(sent).length;
   };
   assertEquals([appended(0), appended(1)], [1, 0]);
+});
+
+Deno.test("a read goes through the client only if the replica has no lease, or is silent", () => {
+  const sentAfter = (answer?: object) => {
+    const executor = acting();
+    const [{ id, type }] = executor(fromProxy({ type: "echo", key: "a" }));
+    assertEquals(type, "leaseRead");
+    const sent = answer ? executor.fromReplica({ type: "leaseResult", id, ...answer }) : [];
+    return [sent, executor.after(40)].map((messages) =>
+      messages.map(({ type }) => type).filter((type) => type !== "follow").join()
+    );
+  };
+  assertEquals(sentAfter({ result: { term: 1 } }), ["ovid.hand", ""]);
+  assertEquals(sentAfter({ result: { term: 2 } }), ["ovid.back", ""]);
+  assertEquals(sentAfter({}), ["invoke", ""]);
+  assertEquals(sentAfter(), ["", "invoke"]);
 });

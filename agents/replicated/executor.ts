@@ -9,6 +9,7 @@ import type { AgentId } from "../../core/id.ts";
 import { isPartOf, partType, proxyOn } from "../../core/parts.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import {
+  confirmByClient,
   onAttemptEnd,
   onCommitResult,
   onGatheringEnd,
@@ -71,6 +72,7 @@ export function executorOf(
     on: {
       leading: (state, message, ctx) => onLeading(stepOf(state, ctx), message),
       result: (state, message, ctx) => onResult(stepOf(state, ctx), message),
+      leaseResult: (state, message, ctx) => onLeaseResult(stepOf(state, ctx), message),
       looked: (state, message, ctx) => onSlice(stepOf(state, ctx), message),
       "ovid.oldPart": (state, part, ctx) => onOldPart(stepOf(state, ctx), part),
       "ovid.oldRows": (state, _, ctx) => onOldRows(stepOf(state, ctx)),
@@ -101,6 +103,7 @@ export function executorOf(
       resume: (state: Executor, ctx) =>
         (state.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
       commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),
+      confirm: (state: Executor, ctx, id) => confirmByClient(stepOf(state, ctx), Number(id)),
       prepare: (state: Executor, ctx) => prepareMore(state, ctx),
       pull: (state: Executor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
     },
@@ -134,6 +137,14 @@ function onResult(step: ExecutorStep, { id, outcome }: GroupMessage<"result">): 
   const isRefused = !rules.mayWrite(result?.closed ?? false);
   if (id === state.committing?.request) onCommitResult(step, isRefused ? Infinity : term);
   else if (id === state.request) onTakeoverResult(step, term);
+}
+
+function onLeaseResult(step: ExecutorStep, { id, result }: GroupMessage<"leaseResult">): void {
+  step.ctx.clearTimer("confirm", `${id}`);
+  if (result === undefined) confirmByClient(step, id);
+  else if (id === step.state.committing?.request) {
+    onResult(step, { type: "result", id, outcome: { kind: "applied", result } });
+  }
 }
 
 /** A proxy has messages for the agent, and asks who runs it. */

@@ -169,7 +169,7 @@ export const nothingCopied = (): Executor["copied"] => ({ copy: [[]], slices: 0 
 
 const protocol = { ...groupProtocol, ...proxyProtocol, ...formerProtocol, ...handoverProtocol };
 
-const timers = ["look", "wake", "resume", "commit", "prepare", "pull"] as const;
+const timers = ["look", "wake", "resume", "commit", "confirm", "prepare", "pull"] as const;
 
 export const parts = { attrs, protocol, timers } as const;
 

@@ -132,13 +132,11 @@ const hand = (port: number, to: string, total: number, term = 4) =>
   `at/${port} hand ${JSON.stringify({ term, to, message: { type: "total", total } })}`;
 const back = (port: number, from: string, message: Json) =>
   `at/${port} back ${JSON.stringify({ from, message })}`;
-const append = (id: number, ...amounts: number[]) =>
-  `c1 ${id} ${
-    JSON.stringify({
-      ...{ kind: "append", term: 4 },
-      records: amounts.map((amount) => JSON.stringify({ amount })),
-    })
-  }`;
+const confirm = (id: number) => `r1 leaseRead {"id":${id},"operation":{"kind":"confirm"}}`;
+function append(id: number, ...amounts: number[]): string {
+  const records = amounts.map((amount) => JSON.stringify({ amount }));
+  return `c1 ${id} ${JSON.stringify({ kind: "append", term: 4, records })}`;
+}
 
 Deno.test("an executor says what it needs until it runs the agent", () => {
   const agent = executor();
@@ -314,7 +312,7 @@ Deno.test("an executor hands out what the agent sends once the group has committ
   assertEquals([term, state, isCommitted], [4, { durable: { total: 16 } }, true]);
   // Another executor may run the agent by now, so that even an answer without records has to wait.
   mail(agent, get);
-  assertEquals(told(agent), [`c1 ${id + 3} {"kind":"confirm"}`]);
+  assertEquals(told(agent), [confirm(id + 3)]);
   answer(agent, id + 3, 4);
   assertEquals(told(agent), [hand(4, "ann", 16)]);
 });
@@ -407,7 +405,7 @@ Deno.test("a deposed executor returns the mail of which nothing was committed", 
     const next = act(agent, 6);
     mail(agent, get);
     answer(agent, id + 1, 6);
-    assertEquals(told(agent), [`c1 ${next + 1} {"kind":"confirm"}`]);
+    assertEquals(told(agent), [confirm(next + 1)]);
   }
 });
 
@@ -451,7 +449,7 @@ Deno.test("an executor commits again in a later term though an answer of the gro
   agent.deliver(proxy(4), { type: "ovid.who", door: proxy(4), term: 5 });
   const id = act(agent, 6);
   mail(agent, get);
-  assertEquals(told(agent), [`c1 ${id + 1} {"kind":"confirm"}`]);
+  assertEquals(told(agent), [confirm(id + 1)]);
 });
 
 Deno.test("an idle executor has its replica lead if a proxy on another box reaches no other", () => {
@@ -493,7 +491,7 @@ Deno.test("an agent on several boxes has its timers, and the time of day", () =>
   assertEquals(told(agent), []);
   agent.advance(1);
   assertEquals(agent.notes.map(({ event }) => event), ["rings"]);
-  assertEquals(told(agent), [`c1 ${id + 1} {"kind":"confirm"}`]);
+  assertEquals(told(agent), [confirm(id + 1)]);
   answer(agent, id + 1, 4);
   assertEquals(told(agent), [hand(4, "ann", agent.now + 500)]);
 });
