@@ -43,7 +43,7 @@ export function requireMachine(
     throw new TypeError(`The grid has changed the machine of these data: found ${names}`);
   }
   // A machine makes only the state of version 1.
-  const isFirstForm = version === 1 && !machine.journal?.hasNewFormat(state);
+  const isFirstForm = version === 1 && !machine.journal?.hasNewFormat?.(state);
   const problem = isFirstForm ? validateShape(machine.initial(), state) : undefined;
   if (problem !== undefined) throw new TypeError(`The data do not fit machine ${name}: ${problem}`);
 }

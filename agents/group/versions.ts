@@ -84,7 +84,7 @@ function isImpaired({ store, state: { upkeep } }: Step): boolean {
 /** The format that this replica could follow, and its group does not have yet. Stores include the new format of records. */
 function awaitedFormat(step: Step): "stores" | "newFormat" | undefined {
   if (step.store !== undefined) return storedPosition(step) === undefined ? "stores" : undefined;
-  return step.machine.journal?.hasNewFormat(applicationOf(step).state) === false
+  return step.machine.journal?.hasNewFormat?.(applicationOf(step).state) === false
     ? "newFormat"
     : undefined;
 }

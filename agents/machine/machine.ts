@@ -65,7 +65,7 @@ export interface JournalVersions<S, Op> {
   /** The part of the state that is the same on all replicas; undefined while this one has a form of its own. */
   shared(state: S): Data;
   /** Whether the group has left the format of earlier releases. It never goes back. */
-  hasNewFormat(state: S): boolean;
+  hasNewFormat?(state: S): boolean;
   /** Brings a state that was read from the disk to the version of the code, or throws. */
   open(state: S): void;
   /** Only for an agent with `keyedBy`: how many records the stores have; undefined while its data are in the state. */

@@ -38,7 +38,7 @@ export function commandAttempt(step: ExecutorStep, command: ActivityOutput): voi
   internalsOf(ctx).commandActivity(command);
 }
 
-/** Gives up all attempts. Whoever runs the agent next repeats them. */
+/** Gives up all attempts. The executor of the next term repeats them. */
 export function cancelAttempts({ state: { attempts }, ctx, inner }: ExecutorStep): void {
   if (inner.activities === undefined) return;
   attempts.running.clear();
