@@ -9,7 +9,7 @@ import type { Envelope } from "../core/envelope.ts";
 import type { Host } from "../core/host/host.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";
-import { validateBox, validateRight } from "../transport/identity.ts";
+import { validateBox, validateOperator } from "../transport/identity.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { GuestCaller } from "../transport/mesh_options.ts";
 import { Backups } from "./backup.ts";
@@ -70,13 +70,12 @@ export class Clients {
   /** Lets a client in, and answers it if its hello asks for the status. Returns the reason if it must be refused. */
   admit(to: AgentId, caller: GuestCaller): string | undefined {
     const { options, host, mesh, guests, clock, status } = this.#parts;
-    const isLimited = validateRight(caller, "control") !== undefined;
     const tell = (message: AnyMessage) => this.#tell(to, message);
     const follower = new Follower(caller.hello, { options, host, now: () => clock.now(), tell });
     const taken = guests.enter(to, (from, message) => {
       follower.guide();
       mesh.sendToGuest(to, { from, to, message });
-    }, isLimited);
+    }, caller);
     if (taken !== undefined) return taken;
     const problem = this.#admitApplier(to, caller) ?? this.#tracing.admit(to, caller) ??
       this.#backups.admit(to, caller);
@@ -97,8 +96,7 @@ export class Clients {
 
   #admitApplier(id: AgentId, caller: GuestCaller): string | undefined {
     if (fieldsOf(caller.hello).steward !== true) return undefined;
-    if (caller.trusted === false) return "it does not know the secret of this grid";
-    const problem = validateRight(caller, "control");
+    const problem = validateOperator(caller);
     if (problem !== undefined) return problem;
     if (this.#parts.options().stewardship === undefined) {
       return "this box was not started from a grid file, so its grid cannot be changed";

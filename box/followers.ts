@@ -11,7 +11,7 @@ import type { AgentEntry } from "../core/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import { movedType, type Moves } from "../core/moves.ts";
-import { proxyOn, wholeType } from "../core/parts.ts";
+import { proxyOn, roleOf, wholeType } from "../core/parts.ts";
 import { type Served, servedBy } from "../core/served.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { movesFor } from "./moves.ts";
@@ -30,12 +30,17 @@ export interface FollowerOptions {
 
 /**
  * What the box's hello tells a client of the agent that it follows: its requests and queries, if it has any, and whether
- * clients may subscribe. An older box says nothing of that.
+ * clients may subscribe and inspect. An older box says nothing of that.
  */
 export function welcomeFollower(
   hello: Json | undefined,
   options: BoxOptions,
-): { readonly serves?: Served; readonly subscribes?: boolean; readonly moves?: Moves } {
+): {
+  readonly serves?: Served;
+  readonly subscribes?: boolean;
+  readonly inspects?: boolean;
+  readonly moves?: Moves;
+} {
   const { box, grid: { agents }, definitions } = options;
   const moves = movesFor(hello, options);
   const { follows } = fieldsOf(hello);
@@ -45,7 +50,8 @@ export function welcomeFollower(
   const serves = definition && servedBy(definition);
   const subscribes = entry !== undefined && takesSubscribers(definition ?? {});
   const isServing = serves !== undefined && serves.requests.length + serves.queries.length > 0;
-  return { ...isServing && { serves }, subscribes, ...moves && { moves } };
+  const inspects = entry?.box === box && (roleOf(entry.type) ?? "proxy") === "proxy";
+  return { ...isServing && { serves }, subscribes, inspects, ...moves && { moves } };
 }
 
 /** A client of a box, which may follow some of its agents. */

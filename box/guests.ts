@@ -7,12 +7,19 @@ import { copyJson, isWithinDepth, messageDepthMax } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import type { Envelope } from "../core/envelope.ts";
 import { subscribeType, takesSubscribers } from "../core/events.ts";
-import { failureSender, failureType } from "../core/failure.ts";
+import { failureOf, failureSender, failureType } from "../core/failure.ts";
 import { type Grid, isOn } from "../core/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import { isInspection, needsControl } from "../core/inspection.ts";
 import { exporterOf, proxyOn } from "../core/parts.ts";
+import { requestTagOf } from "../core/tags.ts";
+import {
+  formatIdentity,
+  type Proof,
+  validateOperator,
+  validateRight,
+} from "../transport/identity.ts";
 import type { Guest } from "./box_options.ts";
-import { needsControl } from "../core/inspection.ts";
 
 /** Receives the mail for a guest. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;
@@ -38,11 +45,13 @@ interface Receiver {
 /** How many departed guests are remembered. */
 const leftMax = 10_000;
 
+/** How much of the name that an operator claims is logged. */
+const claimLengthMax = 100;
+
 export class Guests {
   #options: GuestsOptions;
   readonly #receivers = new Map<AgentId, Receive>();
-  /** Those that may not write to the parts of agents on several boxes. */
-  readonly #limited = new Set<AgentId>();
+  readonly #proofs = new Map<AgentId, Proof>();
   /** Those that run inside this program. */
   readonly inProcess = new Set<AgentId>();
   /** Guests that left most recently, oldest first. */
@@ -70,14 +79,14 @@ export class Guests {
   /**
    * Adds a guest. Returns the reason if its name is taken.
    *
-   * @param isLimited Whether it may not write to the parts of agents on several boxes.
+   * @param proof Decides its rights. Default: it has all.
    */
-  enter(id: AgentId, receive: Receive, isLimited = false): string | undefined {
+  enter(id: AgentId, receive: Receive, proof: Proof = {}): string | undefined {
     if (this.#isAgents(id) || this.#receivers.has(id)) {
       return `its name ${JSON.stringify(id)} is taken`;
     }
     this.#receivers.set(id, receive);
-    if (isLimited) this.#limited.add(id);
+    this.#proofs.set(id, proof);
     return undefined;
   }
 
@@ -108,7 +117,7 @@ export class Guests {
 
   leave(id: AgentId): void {
     this.#receivers.delete(id);
-    this.#limited.delete(id);
+    this.#proofs.delete(id);
     this.inProcess.delete(id);
     this.#left.add(id);
     if (this.#left.size <= leftMax) return;
@@ -118,10 +127,45 @@ export class Guests {
   /** Delivers a guest's mail to an agent of this box; other mail is dropped. */
   hear(envelope: Envelope): void {
     const why = this.#refusalOf(envelope);
-    if (why === undefined) return this.#options.deliver(envelope);
+    if (why === undefined) {
+      return isInspection(envelope.message.type)
+        ? this.#hearInspection(envelope)
+        : this.#options.deliver(envelope);
+    }
     const { from, to } = envelope;
     if (this.#options.isUnsettled?.() && this.#receiverNamed(to) === undefined) return;
     this.#options.dropped(`dropped mail of client ${from} for ${to}, which ${why}`);
+  }
+
+  #hearInspection(envelope: Envelope): void {
+    const { from, to, message } = envelope;
+    const why = this.#validateInspector(envelope);
+    if (why !== undefined) {
+      this.#options.dropped(`refused ${message.type} for ${to}: ${why}`);
+      const failure = { ...failureOf(requestTagOf(message)?.[0], why), code: "forbidden" };
+      return this.tell({ from: to, to: from, message: failure });
+    }
+    if (message.type !== "ovid.work") return this.#options.deliver(envelope);
+    const { identity } = this.#proofOf(from);
+    const claim = (typeof message.by === "string" ? message.by : from).slice(0, claimLengthMax);
+    const by = identity === undefined ? `${claim} (claimed)` : formatIdentity(identity);
+    this.#options.deliver({ ...envelope, message: { ...message, by } });
+  }
+
+  /** Why a guest may not ask this question of core/inspection.ts; undefined if it may. */
+  #validateInspector({ from, to, message: { type } }: Envelope): string | undefined {
+    const proof = this.#proofOf(from);
+    const { type: agentType = "", isPart } = this.#receiverNamed(to) ?? {};
+    if (needsControl(type) || isPart) {
+      const problem = validateOperator(proof);
+      return problem && `the client needs the right to control, but ${problem}`;
+    }
+    const isOpen = takesSubscribers(this.#options.definitions.get(agentType) ?? {});
+    return isOpen ? validateRight(proof, "write") : "the agent takes nothing from clients";
+  }
+
+  #proofOf(guest: AgentId): Proof {
+    return this.#proofs.get(guest) ?? { trusted: false };
   }
 
   #refusalOf({ from, to, message }: Envelope): string | undefined {
@@ -131,8 +175,10 @@ export class Guests {
     if (!isWithinDepth(message, messageDepthMax)) {
       return `takes nothing nested deeper than ${messageDepthMax}`;
     }
-    if (needsControl(type) && this.#limited.has(from)) return "needs the right to control";
-    if (receiver.isPart && this.#limited.has(from)) return "needs the right to control";
+    if (isInspection(type)) return undefined;
+    if (receiver.isPart && validateRight(this.#proofOf(from), "control") !== undefined) {
+      return "needs the right to control";
+    }
     const fromClients = this.#options.definitions.get(receiver.type)?.fromClients;
     if (fromClients === undefined || fromClients.includes(type)) return undefined;
     if (type === subscribeType && takesSubscribers({ fromClients })) return undefined;

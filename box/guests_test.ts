@@ -56,7 +56,7 @@ Deno.test("a client that may not control the boxes reaches an agent on several o
   });
   const here = [...grid.agents.values()].filter((agent) => agent.box === box).map(({ id }) => id);
   assert(here.length > 4);
-  guests.enter(agentId("kim"), () => {}, true);
+  guests.enter(agentId("kim"), () => {}, { identity: { role: "write", name: "kim" } });
   for (const to of [agentId("boss"), ...here]) {
     guests.hear({ from: agentId("kim"), to, message: { type: "invoke" } });
   }

@@ -46,6 +46,7 @@ import {
   type EntityList,
   type Inspections,
   type InspectionType,
+  isInspection,
   type ListOptions,
   type Results,
   validateInspection,
@@ -173,6 +174,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #ways: Ways<Question>;
   /** What each box with a link has said of the agent, by its place. */
   readonly #served = new Map<number, Served>();
+  /** Why boxes with a link cannot answer inspections, by their places. */
+  readonly #uninspectable = new Map<number, string>();
   readonly #head: string;
   readonly #questions = new ById<Question>();
   readonly #subscriptions: Subscriptions;
@@ -228,6 +231,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       up: ({ place }, welcome) => this.#linked(place, welcome),
       down: ({ place }) => {
         this.#served.delete(place);
+        this.#uninspectable.delete(place);
         this.#linksChanged();
       },
       moved: () => this.#beginAnew(),
@@ -371,7 +375,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const problem = validateSize(message, lengths.part, json.length) ??
       (isFirst ? undefined : validateIdempotencyKey(idempotencyKey));
     if (problem !== undefined) throw new OperationError(true, problem);
-    const refusal = this.#refuseKeyed({ type, idempotencyKey });
+    const refusal = this.#refuseKeyed({ type, idempotencyKey }) ??
+      this.#refuseInspection(type, true);
     if (refusal !== undefined) throw refusal;
     const now = this.#clock.now();
     const question: Question = {
@@ -410,6 +415,14 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     return new OperationError(isQuery, `Cannot ask ${type} with an idempotency key: ${why}`);
   }
 
+  /** Refuses an inspection once all boxes have told that they cannot answer it. */
+  #refuseInspection(type: string, certain: boolean): OperationError | undefined {
+    const reasons = this.#uninspectable;
+    if (reasons.size === 0 || !isInspection(type)) return undefined;
+    const [why = ""] = reasons.values();
+    return reasons.size < this.#links.open.length ? undefined : new OperationError(certain, why);
+  }
+
   /** Returns whether the link has taken the question. */
   #send(question: Question, place: number): boolean {
     const [link, served] = [this.#links.all[place]?.link, this.#served.get(place)];
@@ -422,6 +435,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (question.kind === "plain") return link.sendLine(this.#head + formatPlain(question));
     // A box with another version of the agent would not recognize a repetition. The copy counts as lost.
     if (kind !== question.kind) return true;
+    if (this.#uninspectable.has(place) && isInspection(question.type)) return true;
     while (this.#acked < question.id - 1 && !this.#questions.get(this.#acked + 1)) this.#acked++;
     return link.sendLine(this.#head + formatTagged(question, served, this.#acked));
   }
@@ -492,10 +506,17 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
   }
 
-  #linked(place: number, { serves, subscribes }: Welcome): void {
+  #linked(place: number, { serves, subscribes, inspects }: Welcome): void {
+    const lack = inspects === false
+      ? `has no agent ${this.#options.agent} with entities or work; a service such as Gobby has neither`
+      : "runs an earlier release of Ovid, which cannot list or inspect; upgrade it";
+    if (inspects === true) this.#uninspectable.delete(place);
+    else this.#uninspectable.set(place, `box ${this.#links.all[place]?.address} ${lack}`);
     this.#served.set(place, readServed(serves));
     for (const question of this.#questions.all()) {
-      const refusal = question.sent === 0 ? this.#refuseKeyed(question) : undefined;
+      const refusal =
+        this.#refuseInspection(question.type, question.sent === 0 || question.kind === "query") ??
+          (question.sent === 0 ? this.#refuseKeyed(question) : undefined);
       if (refusal !== undefined) this.#fail(question, refusal);
     }
     // First, so that a subscription hears what the questions after it cause.
@@ -554,7 +575,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const fate = isDeferred
       ? `${agent} has taken ${type}, and not answered yet`
       : `if ${agent} dropped ${type}, the log of its box says why`;
-    const reasons = [...this.#links.problems, ...sent === 0 ? [] : [fate]];
+    const lacks = isInspection(type) ? this.#uninspectable.values() : [];
+    const reasons = [...this.#links.problems, ...lacks, ...sent === 0 ? [] : [fate]];
     const why = ["there was no answer in time", ...reasons].join("; ");
     return new OperationError(isUnsent(question) || kind === "query", why, "timeout");
   }

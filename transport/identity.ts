@@ -82,6 +82,12 @@ export function validateRight({ identity }: Proof, right: Right): string | undef
     : `the certificate of ${describe(identity)} allows it to ${held}, not to ${right}`;
 }
 
+/** Why the other end of a connection is no operator, who needs the secret as well as the right; undefined if it is one. */
+export function validateOperator(proof: Proof): string | undefined {
+  if (proof.trusted === false) return "it does not know the secret of this grid";
+  return validateRight(proof, "control");
+}
+
 function describe({ role, name }: Identity): string {
   return `${role === "box" ? "box" : "client"} ${name}`;
 }

@@ -4,6 +4,7 @@
 import type { Json } from "../core/data/data.ts";
 import { assert } from "../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../core/id.ts";
+import { isInspection } from "../core/inspection.ts";
 import type { Clock, ClockTimer } from "./clock.ts";
 import { type Proof, validateBox, validateRight } from "./identity.ts";
 import { Link, type LinkLimits } from "./link.ts";
@@ -308,7 +309,8 @@ export class Session {
       return this.link.close("a client may send nothing but mail in its own name");
     }
     const problem = validateRight(this.#connection, "write");
-    if (problem !== undefined) {
+    // The box checks the rights for an inspection, and answers with a failure.
+    if (problem !== undefined && !isInspection(content.envelope.message.type)) {
       this.#owner.note(this, "client.refused", { client: content.envelope.from, reason: problem });
       return this.#refuse(problem);
     }

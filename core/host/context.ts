@@ -12,6 +12,7 @@ import { type DeviceName, requireOutput } from "../devices.ts";
 import type { Fault, Note } from "../envelope.ts";
 import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
+import { resultType } from "../inspection.ts";
 import { cancelActivity, runActivity } from "./activities.ts";
 import { clearAlarm, setAlarm } from "./alarms.ts";
 import { type Audience, type Published, publishedOf, sendEvent } from "./audience.ts";
@@ -182,6 +183,10 @@ export class RecordingContext implements HostingContext, Step {
 
   sendTo(agent: AgentId, message: AnyMessage): void {
     this.#requireOpen();
+    // A proxy would take it for a part of an inspection, and go on with that in the receiver's name.
+    if (message.type === resultType) {
+      throw new TypeError(`Cannot send ${resultType}: only Ovid does`);
+    }
     if (this.#effects.checks) this.instance.requireOwn(message);
     this.#effects.mail(this.self, agent, message, this.#early);
   }
