@@ -37,7 +37,7 @@ import { memoryJournal } from "./journal/memory.ts";
 import { enrol } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
-import { type BoxStatus, statusOf } from "./status.ts";
+import { type BoxStatus, describeHold, statusOf } from "./status.ts";
 import { TimeOfDay } from "./time_of_day.ts";
 import { type Network, waysOf } from "./ways.ts";
 
@@ -142,7 +142,6 @@ export class Box {
     this.host = new Host({
       ...this.#hostOptions(),
       grid: hostGridOf(box, options),
-      isGuest: (agent) => this.#guests.has(agent),
       isInProcess: (agent) => this.#guests.inProcess.has(agent),
       ...this.#time.hostOptions,
       storage: journal.stores && { stores: journal.stores },
@@ -207,9 +206,10 @@ export class Box {
 
   /** What the box's own host and those in sandboxes have in common. */
   #hostOptions() {
-    const { box, loss = 0 } = this.#options;
+    const { box, loss = 0, holdWork: holdsWork = false } = this.#options;
+    const [definitions, isGuest] = [this.#definitions, (agent: AgentId) => this.#guests.has(agent)];
     const takesTyped = (peer: BoxId) => peer === sandboxBox || this.#mesh.takesTyped(peer);
-    return { box, definitions: this.#definitions, seed: this.seed, loss, takesTyped };
+    return { box, definitions, seed: this.seed, loss, takesTyped, holdsWork, isGuest };
   }
 
   /** How those who drive a host report to the box. */
@@ -312,6 +312,7 @@ export class Box {
       const images = this.#images;
       await enrol(journal.folder, { grid, box, definitions, images });
     }
+    if (this.#options.holdWork) this.#log.warn(describeHold(this.#options));
     // The texts of large states would double the memory of the box.
     journal?.images.clear();
     // Before the others can reach this box, since large states take long.

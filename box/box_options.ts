@@ -43,6 +43,8 @@ export interface BoxOptions {
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   /** The code of the activities that its agents declare, by the names of these agents; read for each attempt. Default: none. */
   readonly activities?: ActivitiesByAgent | undefined;
+  /** Runs no activity, alarm or durable question until an operator retries it, as for trying out a backup. Default false. */
+  readonly holdWork?: boolean | undefined;
   /** The sources of plugin types, so that errors name the author's own file, line and column. */
   readonly sources?: ReadonlyMap<string, PluginSource>;
   /** The plugins whose agents run in sandboxes. Default: none. */

@@ -7,6 +7,7 @@ import { agentsOf } from "../core/grid.ts";
 import type { ClockOffset } from "../core/grid_clock.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
+import { asInCode } from "../core/option_name.ts";
 import { agentOfGroup, groupOf, roleOf } from "../core/parts.ts";
 import type { Infer } from "../core/schema.ts";
 import type { Mesh } from "../transport/mesh.ts";
@@ -103,6 +104,12 @@ const describeMissing = (replica: AgentId, missing: string) =>
   `has a grid file without ${missing}, which the group of ${replica} still counts as members, so it survives ` +
   'fewer losses. Name their boxes again, and read "Change the boxes" in docs/boxes.md';
 
+/** What the log and the status say of a box with `holdWork`. */
+export function describeHold({ nameOption = asInCode }: BoxOptions): string {
+  const option = nameOption("holdWork");
+  return `holds all activities, alarms and durable questions until it is started without ${option}`;
+}
+
 /** Describes a running box. */
 export function statusOf(
   { options, startedAt, now, isLinked, heard, founders, failures, clock, ...parts }: BoxParts,
@@ -163,7 +170,10 @@ export function statusOf(
     heard,
     founders,
     objections,
-    remarks: options.stewardship?.remarks ?? [],
+    remarks: [
+      ...options.stewardship?.remarks ?? [],
+      ...options.holdWork ? [describeHold(options)] : [],
+    ],
     ...clock && { clock: { aheadMs: clock.aheadMs, trouble: describeOffset(clock) } },
     ...running && { grid: running },
     links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (

@@ -44,3 +44,16 @@ export function indexFieldsOf(
   if (problem === undefined) return fields;
   throw new TypeError(`Cannot use the result of index(): ${problem}`);
 }
+
+/** The fields that a new entity has in the index, as far as that can be told without attrs; undefined without an index. */
+export function indexNamesOf(agent: {
+  index?(durable: unknown): IndexFields;
+  readonly "~entity"?: { durable(attrs: unknown): unknown };
+}): string[] | undefined {
+  try {
+    return agent.index && Object.keys(indexFieldsOf(agent, agent["~entity"]?.durable({})));
+  } catch {
+    // No entity need ever have the initial state.
+    return [];
+  }
+}

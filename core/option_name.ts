@@ -8,6 +8,7 @@ export type OptionName =
   | "deleteData"
   | "fromSurvivor"
   | "gatewayHost"
+  | "holdWork"
   | "identity"
   | "insecure"
   | "isNew"

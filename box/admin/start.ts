@@ -38,6 +38,7 @@ export interface StartBoxOptions extends
     | "acting"
     | "activities"
     | "debug"
+    | "holdWork"
     | "interactive"
     | "log"
     | "loss"

@@ -37,7 +37,7 @@ function schemaOf(json: SandboxShape["attrs"], judge: (value: unknown) => Issues
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
   const { type, version, doc, ports, routes, timers, devices, messages } = shape;
-  const { activities, requests, queries, fromClients, asks, keyedBy } = shape;
+  const { activities, requests, queries, fromClients, asks, keyedBy, indexed } = shape;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options }]) => [
       name,
@@ -60,6 +60,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...fromClients && { fromClients },
     ...asks && { asks },
     ...keyedBy !== undefined && { keyedBy },
+    ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
     ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
     ...shape.stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(

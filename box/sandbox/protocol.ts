@@ -50,6 +50,7 @@ export interface StartRequest {
   /** An unsigned 64-bit number, as text. */
   readonly seed: string;
   readonly loss: number;
+  readonly holdsWork: boolean;
   readonly image: DurableImage | undefined;
   readonly now: number;
   /** The boxes that take only text. */
@@ -114,6 +115,8 @@ export const shapeSchema = z.object({
   fromClients: z.array(name).max(10_000).optional(),
   asks: z.record(name, name).optional(),
   keyedBy: name.optional(),
+  /** Set if it has `index`: the fields of a new entity. */
+  indexed: z.array(boundedText).max(1000).optional(),
   keyChange: z.string().max(1000).optional(),
   /** Whether it has `onStop`. */
   stops: z.boolean(),

@@ -7,6 +7,7 @@ import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Snapshot } from "../../core/host/journal_format.ts";
+import { needsControl } from "../../core/inspection.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Elsewhere } from "../driver.ts";
 import { type Held, SandboxAgent, type SandboxAgentOptions } from "./agent.ts";
@@ -25,6 +26,8 @@ export interface SandboxesOptions
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   readonly seed: bigint;
   readonly loss: number;
+  readonly holdsWork: boolean;
+  readonly isGuest: (agent: AgentId) => boolean;
   readonly takesTyped: (box: BoxId) => boolean;
   readonly read: (agent: AgentId) => Promise<DurableImage>;
   readonly said: (agent: AgentId, text: string) => void;
@@ -83,6 +86,9 @@ export class Sandboxes implements Elsewhere {
   }
 
   take(agent: AgentId, input: Input): void {
+    // A sandbox takes each sender that it does not know for a client, also an agent with `boxes`.
+    const mail = input.kind === "mail" ? input.envelope : undefined;
+    if (mail && needsControl(mail.message.type) && !this.#options.isGuest(mail.from)) return;
     this.#agents.get(agent)?.take(input);
   }
 
@@ -125,7 +131,7 @@ export class Sandboxes implements Elsewhere {
   }
 
   #make(entry: AgentEntry, type: SandboxedType, image: DurableImage | undefined): SandboxAgent {
-    const { box, grid, sandboxes, definitions, seed, loss, takesTyped } = this.#options;
+    const { box, grid, sandboxes, definitions, seed, loss, holdsWork, takesTyped } = this.#options;
     const agent = entry.id;
     const others = [...grid.agents.values()].filter(({ id }) => id !== agent)
       .map(({ id, type, box }) => ({ id, type, box }));
@@ -144,6 +150,7 @@ export class Sandboxes implements Elsewhere {
         others,
         takes,
         loss,
+        holdsWork,
         seed: own,
         untyped: grid.boxes.filter((peer) => peer !== box && !takesTyped(peer)),
       }),

@@ -10,6 +10,7 @@ import { stackOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, type BoxId, virtualId } from "../../core/id.ts";
+import { indexNamesOf } from "../../core/index_fields.ts";
 import { readJson } from "../../core/data/json.ts";
 import { type Schema, stepsOf, toJsonSchema, validate } from "../../core/schema.ts";
 import { servedBy } from "../../core/served.ts";
@@ -136,6 +137,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     fromClients: definition.fromClients,
     asks: definition.asks,
     keyedBy: definition.keyedBy,
+    indexed: indexNamesOf(definition),
     keyChange: keyChangeOf(definition),
     stops: definition.onStop !== undefined,
     attrs: toJsonSchema(definition.attrs) ?? null,
@@ -183,6 +185,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
     box,
     definitions,
     loss,
+    holdsWork: request.holdsWork,
     queueMax,
     wallNow: timeOfDay,
     stepMailMax: handlersMax,

@@ -126,7 +126,7 @@ export function passOn(
   },
 ): string[] {
   const valued = ["port-offset", "at", "gateway-host", "plugins", "log-format", ...values];
-  const plain = ["debug", "insecure", "watch", ...switches];
+  const plain = ["debug", "hold-work", "insecure", "watch", ...switches];
   return [
     ...valued.flatMap((flag) => {
       const value = call.value(flag);

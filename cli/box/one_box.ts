@@ -93,6 +93,7 @@ export async function runOneBox(
     ...reach,
     gatewayHost: call.value("gateway-host"),
     isNew: call.has("new"),
+    holdWork: call.has("hold-work"),
     // A master starts all boxes from the same file, and each of its scripts with empty disks.
     join: call.has("join") || (supervised && flags.masterPort !== undefined ? false : undefined),
     onNews: supervised ? tellParent : undefined,

@@ -15,7 +15,8 @@ export const command: Command = {
 so boxes may have other addresses than before, and agents another number of "boxes". No box may have data yet, on any
 machine. Afterwards start all boxes, without --new. If they are on several machines, run this once, and copy to each
 machine the folders of its boxes. Gobby begins a new store with the old keys: all sessions have ended, and revisions and
-lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas.`,
+lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas.
+Work that was pending runs again. To try out a backup without that, start all boxes with --hold-work.`,
   operands: [2, 2],
   flags: {
     "--from-survivor":
@@ -45,6 +46,11 @@ lock tokens go on above all earlier ones. FOLDER must have the data of a majorit
       } have no data yet`;
     for (const warning of warnings) printError(`ovid: ${warning}`);
     print(`${restored}; ${how}`);
+    if (loaded.definitions.values().some(({ activities }) => activities !== undefined)) {
+      printError(
+        "Pending activities will run again. To only try out the backup, start with --hold-work",
+      );
+    }
     return exitCodes.fine;
   },
 };

@@ -20,6 +20,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { decodeSavedJson } from "../../core/config/saved_json.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { messageOf } from "../../core/error.ts";
+import { indexNamesOf } from "../../core/index_fields.ts";
 import { print, printError } from "../shell/output.ts";
 import { asFlag } from "../shell/flag_name.ts";
 
@@ -102,6 +103,8 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Requests", answered(definition.requests));
   section("Queries", answered(definition.queries));
   section("Keyed by", definition.keyedBy === undefined ? [] : [definition.keyedBy]);
+  const indexed = indexNamesOf(definition);
+  section("Index", indexed?.length === 0 ? ["(its fields depend on the state)"] : indexed ?? []);
   section("Activities", Object.entries(definition.activities ?? {}).flatMap(describeActivity));
   section("Timers", timers);
   section("Devices", devices);
@@ -167,6 +170,7 @@ function asJson({ name, definition, file }: KnownAgent) {
     requests: definition.requests ?? {},
     queries: definition.queries ?? {},
     keyedBy: definition.keyedBy ?? null,
+    index: indexNamesOf(definition) ?? null,
     activities: Object.fromEntries(
       Object.entries(definition.activities ?? {}).map(([name, { input, output, ...options }]) => {
         const schemas = {

@@ -125,7 +125,7 @@ function checkAgent(
   const { id, type } = instance.entry;
   const agent = roleOf(type) === "replica" ? definitions.get(wholeType(type)) : undefined;
   const ledger = checkLog(instance, agent) ?? instance.ledger;
-  checkRows(instance, onProgress);
+  checkRows(instance, agent ?? instance.definition, onProgress);
   if (agent === undefined && roleOf(type) !== undefined) return;
   const stored = instance.stores[0]?.ledger;
   const pending = stored?.queues.size

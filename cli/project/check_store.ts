@@ -1,6 +1,7 @@
 // `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in bounded memory, and writes nothing.
 
 import { finish } from "../../core/data/capture.ts";
+import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/image.ts";
@@ -10,6 +11,7 @@ import { readMeta } from "../../core/host/store/keyed_data.ts";
 import { MapStore } from "../../core/host/store/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/stored_state.ts";
+import { indexFieldsOf } from "../../core/index_fields.ts";
 import { keysIn, storeError, type StoreView, tables } from "../../core/store.ts";
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
@@ -61,9 +63,10 @@ export function storageToCheck(
   };
 }
 
-/** @throws {Error} if the code cannot read an entity, or the store is damaged. */
+/** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */
 export function checkRows(
   { stores: [data], replicaStore, entry }: AgentInstance,
+  agent: AgentDefinition,
   onProgress: OnProgress | undefined,
 ): void {
   if (data === undefined) return;
@@ -76,7 +79,7 @@ export function checkRows(
     count++;
     tell(() => `tried ${count} of ${entities.size} entities of ${entry.id}`);
     try {
-      entities.peek(key);
+      requireIndexable(agent, key, entities.peek(key));
     } catch (error) {
       if (failures++ === 0) first = messageOf(error);
     }
@@ -98,5 +101,15 @@ export function checkRows(
       rows.get(table, key);
       tell(() => `checking the table ${table} of ${entry.id}`);
     }
+  }
+}
+
+function requireIndexable(agent: AgentDefinition, key: string, durable: unknown): void {
+  try {
+    indexFieldsOf(agent, durable);
+  } catch (error) {
+    throw new Error(`index() fails for entity ${JSON.stringify(key)}: ${messageOf(error)}`, {
+      cause: error,
+    });
   }
 }
