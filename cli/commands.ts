@@ -58,6 +58,18 @@ const groups: Readonly<Record<string, Group>> = {
     ],
     watch: ["Watch a running grid in the browser", () => import("./operate/watch.ts")],
     trace: ["Print each message of a running grid", () => import("./operate/trace.ts")],
+    entities: [
+      "List the entities of a running agent, or find some",
+      () => import("./repair/entities.ts"),
+    ],
+    entity: [
+      "Show the state and the pending work of one entity",
+      () => import("./repair/entity.ts"),
+    ],
+    work: [
+      "List the work that fails, and retry, hold, cancel or resolve it",
+      () => import("./repair/work.ts"),
+    ],
     gobby: [
       "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
       () => import("./gobby/gobby.ts"),

@@ -72,6 +72,8 @@ export interface Inspections {
     readonly key?: string;
     /** For `resolve`: the output of the activity, or the fields of the answer to the question. */
     readonly value?: Json;
+    /** Skips work that no longer fails or has given up, and replaces no result. For actions on many. */
+    readonly ifFailing?: boolean;
     /** Who takes the action. The box of a client replaces it by what the client has proved. */
     readonly by?: string;
   };
@@ -84,7 +86,7 @@ export interface Results {
   "ovid.entity": EntityView;
   "ovid.failing": Page<WorkView>;
   /** The work as it was before; missing if none has this id. */
-  "ovid.work": { readonly work?: WorkView };
+  "ovid.work": { readonly work?: WorkView; readonly isSkipped?: true };
 }
 
 export type Page<Item> = { readonly items: readonly Item[]; readonly next?: string };

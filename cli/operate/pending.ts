@@ -11,6 +11,9 @@ const pendingSchema = z.object({
   alarms: z.number(),
   activities: z.number(),
   questions: z.number(),
+  failing: z.number().optional(),
+  held: z.number().optional(),
+  givenUp: z.number().optional(),
   nextAlarmAt: z.number().optional(),
   oldest: z.array(z.object({
     kind: z.string(),
@@ -26,6 +29,10 @@ const pendingSchema = z.object({
 /** How much of an error has room in a table. --json has the rest. */
 const errorLengthMax = 120;
 
+export function shortError(error: string): string {
+  return error.length > errorLengthMax ? `${error.slice(0, errorLengthMax)}...` : error;
+}
+
 function pendingIn(says: AgentStatus) {
   return pendingSchema.safeParse(says[pendingField]).data;
 }
@@ -33,6 +40,7 @@ function pendingIn(says: AgentStatus) {
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {
   const { alarms = 0, activities = 0, questions = 0, nextAlarmAt = NaN } = pendingIn(says) ?? {};
+  const { failing, held, givenUp } = pendingIn(says) ?? {};
   // Null for a time that no date can hold.
   const next: string | null = new Date(nextAlarmAt).toJSON();
   const when = next === null ? "" : ` (next at ${next.replace(/\.\d+Z$/, "Z")})`;
@@ -40,6 +48,9 @@ export function countPending(says: AgentStatus): string[] {
     ...activities === 0 ? [] : [`${activities} ${activities === 1 ? "activity" : "activities"}`],
     ...questions === 0 ? [] : [plural(questions, "durable question")],
     ...alarms === 0 ? [] : [plural(alarms, "alarm") + when],
+    ...failing ? [`${failing} failing`] : [],
+    ...held ? [`${held} held`] : [],
+    ...givenUp ? [`${givenUp} given up`] : [],
   ];
 }
 
@@ -54,11 +65,38 @@ export function listPending(
       key ?? "-",
       inSeconds(ageMs),
       `${attempt ?? "-"}`,
-      error.length > errorLengthMax ? `${error.slice(0, errorLengthMax)}...` : error,
+      shortError(error),
     ])
   );
   const columns = ["AGENT", "PENDING", "KEY", "AGE", "ATTEMPT", "LAST ERROR"];
   return rows.length === 0 ? [] : inColumns([columns, ...rows]);
+}
+
+/**
+ * For each agent, what that table lacks, and the commands that show it.
+ *
+ * @param statuses The shards of an agent have its name.
+ */
+export function pointToWork(
+  statuses: readonly { readonly agent: string; readonly says: AgentStatus }[],
+  lineOf: (command: string, ...operands: string[]) => string,
+): string[] {
+  return [...Map.groupBy(statuses, ({ agent }) => agent)].flatMap(([agent, shards]) => {
+    const all = shards.flatMap(({ says }) => pendingIn(says) ?? []);
+    const isCut = all.some(({ activities, questions, failing = 0, oldest }) =>
+      activities + questions > oldest.filter(({ kind }) => kind !== "alarm").length ||
+      failing > oldest.filter(({ error }) => error !== undefined).length
+    );
+    const hasErrors = all.some(({ failing, givenUp }) => failing || givenUp);
+    const hasKeys = all.some(({ oldest }) => oldest.some(({ key }) => key !== undefined));
+    return [
+      ...isCut ? [`the table has only the oldest work of ${agent}`] : [],
+      ...isCut || hasErrors ? [`to list all work that fails: ${lineOf("work", agent)}`] : [],
+      ...isCut && hasKeys
+        ? [`to list all work of one entity: ${lineOf("entity", agent, "KEY")}`]
+        : [],
+    ];
+  });
 }
 
 /** A duration, without its milliseconds. */

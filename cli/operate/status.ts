@@ -7,6 +7,7 @@ import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid.ts";
 import { pendingField } from "../../core/host/status.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, replicaPartOf, roleOf } from "../../core/parts.ts";
 import { pause } from "../../transport/pause.ts";
@@ -15,6 +16,7 @@ import { clientFlags, readAddresses, shiftedAddress, withBoxesOfAt } from "../gr
 import { answerMsMax, askStatus, type StatusAnswer } from "../../box/admin/ask_status.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { nextCommand } from "../grid/next_command.ts";
 import { requireBox } from "../grid/boxes.ts";
 import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
@@ -22,7 +24,7 @@ import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, WholeStatus } from "./whole_status.ts";
-import { countPending, inSeconds, listPending } from "./pending.ts";
+import { countPending, inSeconds, listPending, pointToWork } from "./pending.ts";
 
 const answerS = answerMsMax / 1000;
 
@@ -39,7 +41,7 @@ export const command: Command = {
 for each shard: where it runs, what it says of itself, and which of its replicas are down, behind or stand by. For other
 replicas it shows the leader, and how many operations each is behind. It names the boxes that an upgrade waits for, and
 exits with 1 if the states of two replicas differ. It counts the activities, durable questions and alarms that each agent
-has pending, and lists the oldest with their last errors.
+has pending, and lists the oldest with their last errors. ovid work lists all that fail.
 It shows the version of the grid that runs, or the change that is under way and what that waits for. It asks the boxes
 of that version, and says so if the file GRID differs from it.
 --live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
@@ -91,8 +93,11 @@ if batches of records are UNSYNCED, or if its last SYNC took long. PING is the l
     }
     const addressOf = (id: BoxId) => all.get(id) ?? shiftedAddress(call, id);
     const look = () => lookAt({ path, grid, only: box, transport, addressOf });
+    const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
     const show = ({ answers, grid, remarks }: Look) =>
-      call.has("json") ? asJson(answers, grid) : asText(answers, grid, call.has("parts"), remarks);
+      call.has("json")
+        ? asJson(answers, grid)
+        : asText(answers, grid, call.has("parts"), remarks, lineOf);
     if (!call.has("watch")) {
       const isFine = ({ answers }: Look) => troublesOf(answers).length === 0;
       const seen = await lookUntil(isFine, waitMs, look);
@@ -234,6 +239,7 @@ export function asText(
   grid?: Pick<Grid, "agents">,
   showsParts = false,
   ofVersion: readonly string[] = [],
+  lineOf = (name: string, ...operands: string[]) => `ovid ${name} GRID ${operands.join(" ")}`,
 ): string {
   const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
   const boxes = up.map(({ box, status }) => [
@@ -267,9 +273,11 @@ export function asText(
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
     ...troublesOf(answers).map((trouble) => `! ${trouble}`),
   ].map((remark) => whole.reword(remark));
-  const pending = listPending(
-    statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) })),
-  );
+  const names = new WholeAgents(grid?.agents.values() ?? []);
+  const pending = [
+    ...listPending(statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) }))),
+    ...pointToWork(statuses.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),
+  ];
   const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL SYNC LINKS PING".split(" ");
   return [
     ...inColumns(boxes.length === 0 ? [] : [columns, ...boxes]),
@@ -301,6 +309,10 @@ function describeStatus(
     ...behind === 0 ? [] : [`${behind} behind`],
     ...position === undefined ? [] : [`position ${position}`],
     ...Object.entries(rest).filter(([name]) => isShown(name)).map(([name, value]) => {
+      if (name === "holdsWork" && value === true) return "holds all work";
+      if (name === "indexed" && "entities" in rest) {
+        return `builds its index (${value} of ${rest.entities})`;
+      }
       if (typeof value === "boolean") return value ? name : `not ${name}`;
       return `${name} ${JSON.stringify(value)}`;
     }),

@@ -88,6 +88,8 @@ export interface Call {
   has(flag: string): boolean;
   /** The value of a flag; undefined if it was not given. */
   value(flag: string): string | undefined;
+  /** Each value of a repeatable flag. */
+  values(flag: string): readonly string[];
   /** The value of a flag as a whole number from `min` to `max`. */
   integer(flag: string, min: number, max: number): number | undefined;
 }
@@ -221,6 +223,7 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
     operands,
     has: (flag) => parsed[flag] === true,
     value: valueOf,
+    values: (flag) => [parsed[flag] ?? []].flat().map(String),
     integer(flag, min, max) {
       const text = valueOf(flag);
       return text === undefined ? undefined : wholeNumber(`--${flag}`, text, min, max);

@@ -15,10 +15,14 @@ import { viewOfWork } from "./views.ts";
 
 export function actOnWork(
   step: Step,
-  { action, work: id, value, by = step.from }: Inspections["ovid.work"],
+  { action, work: id, value, ifFailing, by = step.from }: Inspections["ovid.work"],
 ): Results["ovid.work"] {
   const work = findWork(step, id);
   if (work === undefined) return {};
+  const replacesResult = work.result !== undefined && (action === "cancel" || action === "resolve");
+  if (ifFailing && (work.error === undefined || work.isGivenUp || replacesResult)) {
+    return { work: viewOfWork(step, id, work), isSkipped: true };
+  }
   if (step.isOldFormat) throw new Refusal(oldFormatProblem);
   if (work.isGivenUp && action !== "cancel") {
     throw new Refusal("it has given up, and its handler was told so; cancel takes it off the list");

@@ -1,0 +1,61 @@
+// `ovid entity`: shows the state and the pending work of one entity of a running agent.
+
+import { quote } from "../../core/config/wording.ts";
+import { printable } from "../../core/escape.ts";
+import type { EntityView } from "../../core/inspection.ts";
+import { pastable } from "../grid/next_command.ts";
+import { type Command, exitCodes } from "../shell/command.ts";
+import { print } from "../shell/output.ts";
+import { exampleShop, type Inspector, inspectorFlags, openInspector } from "./inspector.ts";
+import { describeWork } from "./work_text.ts";
+
+export const command: Command = {
+  name: "entity",
+  synopsis: "GRID AGENT KEY",
+  doc:
+    `Shows its durable state, and its alarms, activities and durable questions, each with the id that ovid work takes.
+It needs the right to control. Exit code 1 if there is no such entity.`,
+  operands: [3, 3],
+  flags: inspectorFlags,
+  examples: {
+    "ovid entity examples/shop/grid.json orders a1": {
+      doc: "One order, and what it waits for",
+      ...exampleShop,
+    },
+  },
+  async run(call) {
+    const [, , key = ""] = call.operands;
+    await using inspector = await openInspector(call, "show an entity of");
+    const { agent, ask, lineOf } = inspector;
+    const view = await ask("ovid.entity", { key });
+    if (!view.exists && view.work.length === 0) {
+      throw new Error(
+        `Agent ${agent} has no entity ${quote(key)}\nTo list all: ${lineOf("entities")}`,
+      );
+    }
+    print(call.has("json") ? JSON.stringify(view) : describe(view, inspector).join("\n"));
+    return exitCodes.fine;
+  },
+};
+
+function describe(view: EntityView, { lineOf }: Inspector): string[] {
+  const { key, exists, state, excerpt, problem, index, work, hasMoreWork } = view;
+  const stuck = work.find(({ status, error }) =>
+    status === "held" || (error !== undefined && status !== "givenUp")
+  );
+  return [
+    `key    ${pastable(key)}`,
+    ...index === undefined ? [] : [`index  ${JSON.stringify(index)}`],
+    ...exists ? [] : ["state  none is stored"],
+    ...state === undefined ? [] : [`state  ${JSON.stringify(state, undefined, 2)}`],
+    ...excerpt === undefined ? [] : [`state  ${printable(excerpt)}...`],
+    ...problem === undefined ? [] : [`! ${printable(problem)}`],
+    ...work.flatMap((each) => ["", ...describeWork(each)]),
+    "",
+    ...work.length === 0 ? ["It has no pending work"] : [],
+    ...hasMoreWork ? [`It has more work than these ${work.length}`] : [],
+    stuck === undefined
+      ? `To list the agent's work that fails: ${lineOf("work")}`
+      : `To retry: ${lineOf("work", ["retry", stuck.id])}`,
+  ];
+}

@@ -1,0 +1,143 @@
+// What `ovid entities`, `ovid entity` and `ovid work` share: their flags, and their link to the agent as an operator.
+
+import { AgentClient } from "../../client/agent_client.ts";
+import { OperationError } from "../../client/operation_error.ts";
+import {
+  type Inspections,
+  type InspectionType,
+  pageLimits,
+  type Paging,
+  parseCursor,
+  type Results,
+} from "../../core/inspection.ts";
+import { quote } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import { printable } from "../../core/escape.ts";
+import type { Transport } from "../../transport/transport.ts";
+import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { gridFlags, refused } from "../grid/file.ts";
+import { readRunningFile } from "../grid/later.ts";
+import { nextCommand, pastable } from "../grid/next_command.ts";
+import { provingSecret } from "../grid/secret.ts";
+import { openClientTransport } from "../grid/security.ts";
+import { type Call, type Flags, unknownWord, UsageError } from "../shell/command.ts";
+
+const timeoutMsDefault = 10_000;
+
+export const inspectorFlags: Flags = {
+  "--json": "Print one JSON object",
+  "--timeout MS": `Time limit for each answer, in ms; default ${timeoutMsDefault}`,
+  ...clientFlags,
+  ...gridFlags,
+};
+
+export const pagingFlags: Flags = {
+  "--limit N": `List at most N, up to ${pageLimits.most}; default ${pageLimits.usual}`,
+  "--after CURSOR": "Continue a list where its last page has ended",
+};
+
+export function readPaging(call: Call): Paging {
+  const after = call.value("after");
+  if (after !== undefined && parseCursor(after) === undefined) {
+    throw new UsageError(
+      `Cannot use ${
+        quote(after)
+      } for --after, expected the cursor that an earlier page has printed`,
+    );
+  }
+  return { limit: call.integer("limit", 1, pageLimits.most), after };
+}
+
+/** The flags for the page that begins at `next`. */
+export function nextPageFlags(call: Call, next: string): string[] {
+  return [...call.values("limit").flatMap((limit) => ["--limit", limit]), "--after", next];
+}
+
+/** An operator's client of one agent. */
+export interface Inspector extends AsyncDisposable {
+  readonly agent: string;
+  ask<T extends InspectionType>(type: T, fields: Inspections[T]): Promise<Results[T]>;
+  /** Another command for this agent. */
+  lineOf(name: string, operands?: readonly string[], flags?: readonly string[]): string;
+}
+
+/**
+ * Connects to the agent that the operands GRID and AGENT name. It runs no code of the grid.
+ *
+ * @param purpose Completes "Cannot ..." in errors, before the name of the agent.
+ */
+export async function openInspector(call: Call, purpose: string): Promise<Inspector> {
+  const [path = "", agent = ""] = call.operands;
+  const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? timeoutMsDefault;
+  const { grid, draft, problems } = await readRunningFile(path, call, false);
+  if (grid === undefined) throw refused("ask", path, problems);
+  const entry = draft.agents.values().find(({ id }) => id === agent);
+  // Only the code of a service knows its agents, but they are on its boxes.
+  const home = entry ?? draft.agents.values().find(({ id }) => agent.startsWith(`${id}/`));
+  if (home === undefined) {
+    throw new UsageError(unknownWord(`agent ${agent}`, agent, [...draft.agents.keys()]));
+  }
+  const addresses = readAddresses(call, grid);
+  const boxes = [home.boxes ?? home.box ?? []].flat().map((box) => addresses.get(box) ?? box);
+  const transport = provingSecret(await openClientTransport(grid, call), grid, call);
+  const down = new AbortController();
+  const watched = reportingDown(transport, boxes.length, (reasons) => {
+    const lines = [`Cannot ${purpose} ${agent}: none of its boxes can be reached`, ...reasons];
+    down.abort(new Error([...lines, `To start the grid: ovid box ${pastable(path)}`].join("\n")));
+  });
+  const client = new AgentClient({ agent, boxes, transport: watched, deadlineMs });
+  return {
+    agent,
+    ask: (type, fields) =>
+      client.inspect(type, fields, { signal: down.signal }).catch((error) => {
+        if (!(error instanceof OperationError)) throw error;
+        const why = error.message.replace(`${agent} refused ${type}: `, "").replace(
+          /; the operation did not happen$/,
+          "",
+        );
+        const lines = [`Cannot ${purpose} ${agent}: ${printable(why)}`];
+        if (error.code === "timeout") {
+          lines.push(`To see what is wrong: ${nextCommand(call, "status", [])}`);
+        }
+        throw new (error.code === "invalid" ? UsageError : Error)(lines.join("\n"), {
+          cause: error,
+        });
+      }),
+    lineOf: (name, operands = [], flags = []) =>
+      nextCommand(call, name, [agent, ...operands], flags),
+    [Symbol.asyncDispose]: () => client.close(),
+  };
+}
+
+/** Calls `report` if all `count` boxes refuse a connection before any accepts one. A client would wait for its deadline. */
+function reportingDown(
+  transport: Transport,
+  count: number,
+  report: (reasons: string[]) => void,
+): Transport {
+  const reasons = new Map<string, string>();
+  let wasUp = false;
+  return {
+    listen: (address) => transport.listen(address),
+    async dial(address, signal) {
+      try {
+        const connection = await transport.dial(address, signal);
+        wasUp = true;
+        return connection;
+      } catch (error) {
+        // A box that is slow may only be busy.
+        if (!signal?.aborted) reasons.set(address, messageOf(error));
+        if (!wasUp && reasons.size === count) report([...reasons.values()]);
+        throw error;
+      }
+    },
+  };
+}
+
+/** What the examples of these commands need: a shop with one order. */
+export const exampleShop = {
+  beside: ["ovid box examples/shop/grid.json --new"],
+  after: [
+    `ovid send examples/shop/grid.json orders '{"type":"place","order":"a1","item":"tea","units":2}' --timeout 60000`,
+  ],
+};

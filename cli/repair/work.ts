@@ -1,0 +1,220 @@
+// `ovid work`: lists the work of a running agent that fails, and takes an operator's actions on it.
+
+import { userInfo } from "node:os";
+import { fillPage } from "../../client/pages.ts";
+import { quote } from "../../core/config/wording.ts";
+import { type Json, parseJson } from "../../core/data/data.ts";
+import { messageOf } from "../../core/error.ts";
+import { printable } from "../../core/escape.ts";
+import {
+  type Inspections,
+  type WorkAction,
+  workActions,
+  type WorkView,
+} from "../../core/inspection.ts";
+import { pastable } from "../grid/next_command.ts";
+import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { print } from "../shell/output.ts";
+import { Progress } from "../shell/progress.ts";
+import {
+  exampleShop,
+  type Inspector,
+  inspectorFlags,
+  nextPageFlags,
+  openInspector,
+  pagingFlags,
+  readPaging,
+} from "./inspector.ts";
+import { nameWork, tableOfWork } from "./work_text.ts";
+
+/** How many actions on failing work are open at once. */
+const concurrency = 100;
+
+const pastOf = {
+  retry: "retried",
+  hold: "held",
+  cancel: "cancelled",
+  resolve: "resolved",
+} satisfies Record<WorkAction, string>;
+
+type Action = Pick<Inspections["ovid.work"], "action" | "value" | "by">;
+
+export const command: Command = {
+  name: "work",
+  synopsis: "GRID AGENT [retry|hold|cancel ID | resolve ID JSON]",
+  doc:
+    `Without an action, lists the activities, alarms and durable questions that fail, or have given up lately.
+retry tries again now, and ends a hold. hold starts no further attempt. cancel ends the work: an alarm is cleared, and
+for other work the handler gets a failure. resolve gives the handler JSON as the result, if the schema accepts it.
+With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips what has given up, and
+neither cancels nor resolves what has its result already.
+It needs the right to control, and the box logs who took each action. Exit code 1 if there is no such work.`,
+  operands: [2, 5],
+  flags: {
+    "--failing NAME": "List, or act on, all failing work of this name",
+    ...pagingFlags,
+    ...inspectorFlags,
+  },
+  examples: {
+    "ovid work examples/shop/grid.json orders": { doc: "What fails, and why", ...exampleShop },
+    "ovid work examples/shop/grid.json orders retry --failing charge": {
+      doc: "Tries each failing charge again now",
+      ...exampleShop,
+      code: 1,
+    },
+  },
+  async run(call) {
+    const [, , verb, id = ""] = call.operands;
+    const name = call.value("failing");
+    const action = verb === undefined ? undefined : readAction(verb, call);
+    await using inspector = await openInspector(call, `${verb ?? "list"} the work of`);
+    const { json, lines } = action === undefined
+      ? await listFailing(inspector, call)
+      : name === undefined
+      ? await actOnOne(inspector, action, id)
+      : await actOnAll(inspector, action, name);
+    print(call.has("json") ? JSON.stringify(json) : lines.map(printable).join("\n"));
+    return exitCodes.fine;
+  },
+};
+
+/** What the command prints, with --json and without. */
+interface Report {
+  readonly json: object;
+  readonly lines: readonly string[];
+}
+
+function readAction(verb: string, call: Call): Action {
+  const action = workActions.find((each) => each === verb);
+  if (action === undefined) throw new UsageError(unknownWord(`action ${verb}`, verb, workActions));
+  const paged = ["limit", "after"].find((flag) => call.value(flag) !== undefined);
+  if (paged !== undefined) {
+    throw new UsageError(`Cannot use --${paged} with ${action}: it is for lists`);
+  }
+  const [rest, hasValue] = [call.operands.slice(3), action === "resolve"];
+  if (rest.length !== Number(call.value("failing") === undefined) + Number(hasValue)) {
+    const forms = ["ID", "--failing NAME"].map((which) =>
+      `${action} ${which}${hasValue ? " JSON" : ""}`
+    );
+    throw new UsageError(`Cannot ${action} with these operands, expected ${forms.join(", or ")}`);
+  }
+  return { action, by: userName(), ...hasValue && { value: readValue(rest.at(-1) ?? "") } };
+}
+
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // The user of a container may have no name.
+    return `user ${Deno.uid()}`;
+  }
+}
+
+function readValue(text: string): Json {
+  try {
+    return parseJson(text);
+  } catch (error) {
+    throw new UsageError(
+      `Cannot resolve with ${quote(text)}: ${
+        messageOf(error)
+      }; expected JSON, such as '"text"' or '{"n":1}'`,
+    );
+  }
+}
+
+async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promise<Report> {
+  const name = call.value("failing");
+  const { items, next } = await fillPage(
+    readPaging(call),
+    (page) => ask("ovid.failing", { ...page, ...name && { name } }),
+  );
+  const json = { work: items, next };
+  const [first] = items;
+  if (first === undefined) return { json, lines: [noneFails(agent, name)] };
+  const lines = [...tableOfWork(items), ""];
+  const open = items.find(({ status }) => status !== "givenUp");
+  if (open === undefined) {
+    lines.push(`To take one off the list: ${lineOf("work", ["cancel", first.id])}`);
+  } else {
+    lines.push(`To retry one: ${lineOf("work", ["retry", open.id])}`);
+    lines.push(`To retry all of its name: ${lineOf("work", ["retry"], ["--failing", open.name])}`);
+  }
+  if (next !== undefined) {
+    const flags = [...name ? ["--failing", name] : [], ...nextPageFlags(call, next)];
+    lines.push(`To list more: ${lineOf("work", [], flags)}`);
+  }
+  return { json, lines };
+}
+
+function noneFails(agent: string, name: string | undefined): string {
+  return `Agent ${agent} has no failing work${name === undefined ? "" : ` named ${quote(name)}`}`;
+}
+
+async function actOnOne(
+  { agent, ask, lineOf }: Inspector,
+  asked: Action,
+  id: string,
+): Promise<Report> {
+  const { work } = await ask("ovid.work", { ...asked, work: id });
+  const toList = `To list what fails: ${lineOf("work")}`;
+  if (work === undefined) {
+    throw new Error(
+      `Agent ${agent} has no work with the id ${pastable(id)}; it may have ended\n${toList}`,
+    );
+  }
+  const [{ action }, { key }] = [asked, work];
+  const next = action === "hold"
+    ? `To let it go on: ${lineOf("work", ["retry", id])}`
+    : key === undefined
+    ? toList
+    : `To see the outcome: ${lineOf("entity", [key])}`;
+  const done = `${pastOf[action]} ${nameWork(work)}${
+    key === undefined ? "" : ` of ${pastable(key)}`
+  }`;
+  return { json: { action, work }, lines: [done, next] };
+}
+
+async function actOnAll(
+  { agent, ask, lineOf }: Inspector,
+  asked: Action,
+  name: string,
+): Promise<Report> {
+  const { action } = asked;
+  const counts = { done: 0, skipped: 0 };
+  const summary = () => `${name}: ${pastOf[action]} ${counts.done}, skipped ${counts.skipped}`;
+  const progress = new Progress();
+  const actOn = async ({ id, key }: WorkView) => {
+    // The agent decides what to skip, since the work may have got its result after it was listed.
+    const { work, isSkipped } = await ask("ovid.work", {
+      ...asked,
+      work: id,
+      ifFailing: true,
+      ...key !== undefined && { key },
+    });
+    counts[work === undefined || isSkipped ? "skipped" : "done"]++;
+    progress.show(summary);
+  };
+  try {
+    let after: string | undefined;
+    do {
+      const { items, next } = await ask("ovid.failing", { name, limit: concurrency, after });
+      const failed = (await Promise.allSettled(items.map(actOn))).find((each) =>
+        each.status === "rejected"
+      );
+      if (failed !== undefined) throw failed.reason;
+      after = next;
+    } while (after !== undefined);
+  } catch (error) {
+    if (counts.done === 0) throw error;
+    throw new Error(`${messageOf(error)}\nIt has stopped early. ${summary()}`, { cause: error });
+  } finally {
+    progress.end();
+  }
+  const toList = `To list what fails: ${lineOf("work")}`;
+  if (counts.done + counts.skipped === 0) throw new Error(`${noneFails(agent, name)}\n${toList}`);
+  const why = counts.skipped === 0 ? "" : " (ended, given up, or with a result already)";
+  const next = action === "hold"
+    ? `To let them go on: ${lineOf("work", ["retry"], ["--failing", name])}`
+    : toList;
+  return { json: { action, name, ...counts }, lines: [summary() + why, next] };
+}

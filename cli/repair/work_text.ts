@@ -1,0 +1,52 @@
+// Pending work, as the terminal shows it.
+
+import { inColumns } from "../../core/config/wording.ts";
+import type { WorkView } from "../../core/inspection.ts";
+import { pastable } from "../grid/next_command.ts";
+import { shortError } from "../operate/pending.ts";
+
+const statusWords = {
+  waiting: "waiting",
+  running: "running",
+  held: "held",
+  ending: "has its result",
+  givenUp: "given up",
+} satisfies Record<WorkView["status"], string>;
+
+export function nameWork({ kind, name, to }: WorkView): string {
+  return `${kind} ${name}${to === undefined ? "" : ` to ${to}`}`;
+}
+
+/** An alarm may have a time that no date can hold. */
+function timeOf(at: number): string {
+  return new Date(at).toJSON()?.replace(/\.\d+Z$/, "Z") ?? `${at}`;
+}
+
+/** One row for each. */
+export function tableOfWork(all: readonly WorkView[]): string[] {
+  const hasKeys = all.some(({ key }) => key !== undefined);
+  return inColumns([
+    ["ID", "WORK", hasKeys ? "KEY" : "", "STATUS", "FAILURES", "LAST ERROR"],
+    ...all.map((work) => [
+      pastable(work.id),
+      nameWork(work),
+      work.key === undefined ? "" : pastable(work.key),
+      statusWords[work.status],
+      `${work.attempts}`,
+      shortError(work.error ?? "-"),
+    ]),
+  ]);
+}
+
+/** All that is known of it. */
+export function describeWork(work: WorkView): string[] {
+  const { id, status, since, nextAt, input, attempts, error } = work;
+  return inColumns([
+    ["work", `${nameWork(work)}, ${statusWords[status]}`],
+    ["  id", pastable(id)],
+    ...input === undefined ? [] : [["  input", JSON.stringify(input)]],
+    ["  since", timeOf(since)],
+    ...nextAt === undefined ? [] : [["  next at", timeOf(nextAt)]],
+    ...error === undefined ? [] : [["  failures", `${attempts}`], ["  last error", error]],
+  ]);
+}
