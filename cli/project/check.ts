@@ -128,7 +128,19 @@ function formatGrid({ agents, plugins }: Grid): string {
 async function readData(grid: Grid, file: GridFile, folder: string | undefined) {
   if (folder === undefined) return [];
   const { checkData } = await import("./check_data.ts");
-  return await checkData(folder, { grid, definitions: definitionsOf(file.loaded) }, printError);
+  const unchecked = [...grid.agents.values()].filter(({ type }) =>
+    file.loaded.types.get(type)?.sandboxed
+  ).map(({ id }) => id);
+  if (unchecked.length > 0) {
+    printError(
+      `not checked, because the code runs only in a sandbox: the data of ${unchecked.join(", ")}`,
+    );
+  }
+  return await checkData(
+    folder,
+    { grid, definitions: definitionsOf(file.loaded), unchecked },
+    printError,
+  );
 }
 
 async function judgeSimulation(

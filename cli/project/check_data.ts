@@ -41,6 +41,11 @@ export interface DataVerdict {
   readonly fault?: string;
 }
 
+interface CheckedGrid extends Pick<RunnableGrid, "grid" | "definitions"> {
+  /** The agents whose code cannot run in this program. */
+  readonly unchecked?: readonly string[];
+}
+
 /**
  * Reads the data of every box as a restart would, without changing anything.
  *
@@ -50,13 +55,14 @@ export interface DataVerdict {
  */
 export async function checkData(
   folder: string,
-  { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
+  { grid, definitions, unchecked = [] }: CheckedGrid,
   onProgress?: OnProgress,
 ): Promise<DataVerdict[]> {
   const found = new Set(await namesIn(folder));
   await requireWhole(folder);
   readSecret(folder);
   const verdicts: DataVerdict[] = [];
+  let hasUnchecked = false;
   for (const box of grid.boxes) {
     const name = folderNames(box).find((name) => found.has(name));
     if (name === undefined) continue;
@@ -74,6 +80,10 @@ export async function checkData(
         const definition = definitions.get(entry.type);
         const image = images.get(entry.id);
         if (definition === undefined || image === undefined) continue;
+        if (unchecked.includes(entry.id)) {
+          hasUnchecked = true;
+          continue;
+        }
         if (definition.durable === undefined && !hasLedger(image)) continue;
         const verdict = { box, agent: entry.id, records: countRecords(image) };
         try {
@@ -96,7 +106,7 @@ export async function checkData(
       verdicts.push({ box, fault: messageOf(error) });
     }
   }
-  if (verdicts.length > 0) return verdicts;
+  if (verdicts.length > 0 || hasUnchecked) return verdicts;
   const names = grid.boxes.map((box) => folderNames(box)[0]).join(", ");
   throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
 }
