@@ -5,6 +5,7 @@ import { dataDepthMax } from "../core/data/data.ts";
 import type { Envelope } from "../core/envelope.ts";
 import { agentId } from "../core/id.ts";
 import { boxA, boxB } from "../tests/rigs/hosts.ts";
+import type { Identity, Proof } from "../transport/identity.ts";
 import { Guests } from "./guests.ts";
 
 Deno.test("a client cannot speak in the name of an agent, nor of one that lives on several boxes", () => {
@@ -125,4 +126,42 @@ Deno.test("mail for an agent that is not here is reported, except while the grid
   };
   assertEquals(reportsOf(false), ["dropped mail of client kim for later, which is not here"]);
   assertEquals(reportsOf(true), []);
+});
+
+/** What becomes of a client's inspection: who its agent is told has asked, or the code of the failure. */
+function inspectAs(proof: Proof, type: string, fromClients = ["text"]): unknown[] {
+  const { grid } = parseGrid(JSON.stringify({ chat: { type: "chat", box: boxA } }), "g.json");
+  assert(grid !== undefined);
+  const seen: unknown[] = [];
+  const deliver = ({ message }: Envelope) => seen.push(message.by);
+  const definitions = new Map([["chat", { fromClients }]]);
+  const guests = new Guests({ box: boxA, grid, definitions, dropped() {}, deliver });
+  const from = agentId("kim");
+  guests.enter(from, (sender, { code, asked }) => seen.push(`${sender} ${asked} ${code}`), proof);
+  guests.hear({
+    from,
+    to: agentId("chat"),
+    message: { type, by: "ann", "ovid.request": [7, 0, 0] },
+  });
+  return seen;
+}
+
+const holding = (role: Identity["role"]): Proof => ({ identity: { role, name: "ops" } });
+const forbidden = ["chat/failed 7 forbidden"];
+
+Deno.test("only a client with the secret and the right to control inspects, and others are told so", () => {
+  for (const proof of [{ trusted: false }, holding("read"), holding("write"), holding("box")]) {
+    for (const type of ["ovid.entities", "ovid.entity", "ovid.failing", "ovid.work"]) {
+      assertEquals(inspectAs(proof, type), forbidden);
+    }
+  }
+  assertEquals(inspectAs({ trusted: true }, "ovid.work", []), ["ann (claimed)"]);
+  assertEquals(inspectAs(holding("control"), "ovid.work", []), ["ovid:control/ops"]);
+});
+
+Deno.test("a client may list where it may subscribe", () => {
+  assertEquals(inspectAs({ trusted: false }, "ovid.list"), ["ann"]);
+  assertEquals(inspectAs(holding("write"), "ovid.list"), ["ann"]);
+  assertEquals(inspectAs(holding("read"), "ovid.list"), forbidden);
+  assertEquals(inspectAs({}, "ovid.list", []), forbidden);
 });

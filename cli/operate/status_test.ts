@@ -160,3 +160,25 @@ Deno.test("ovid status names a replica that is down, behind or stands by, by its
       "agent votes (shard 1 of 2) (it needs to copy its state)",
   );
 });
+
+Deno.test("ovid status counts work that needs an operator, and says what its table lacks", () => {
+  const oldest = [{ kind: "activity", name: "charge", key: "a", ageMs: 0, error: "no" }];
+  const pending = {
+    alarms: 0,
+    activities: 15,
+    questions: 0,
+    failing: 9,
+    held: 2,
+    givenUp: 1,
+    oldest,
+  };
+  const text = asText([answer("orders", { entities: 90, indexed: 64, "ovid.pending": pending })]);
+  assertStringIncludes(
+    text,
+    "builds its index (64 of 90), 15 activities, 9 failing, 2 held, 1 given up",
+  );
+  assertStringIncludes(
+    text,
+    "only the oldest work of orders\nto list all work that fails: ovid work GRID orders",
+  );
+});
