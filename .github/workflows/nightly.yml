@@ -27,6 +27,6 @@ jobs:
         with:
           node-version: 24
       - name: Install the NATS server
-        run: sudo apt-get update && sudo apt-get install -y nats-server
+        run: sudo apt-get update && sudo apt-get install -y nats-server nginx-light python3-requests
       - name: Run the tests as root, since some make networks and change users
         run: sudo env "PATH=$PATH" CI=true npx -y deno@2.9.5 task ${{ matrix.task }}

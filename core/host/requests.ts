@@ -100,7 +100,12 @@ function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): S
   if (more.key !== undefined) {
     // A key belongs to its entity, so that it means the same with and without shards.
     const entity = keyedBy === undefined ? null : entityKeyOf(message[keyedBy]);
-    return ["keys", JSON.stringify([entity, more.key]), digestOf(message)];
+    const digest = digestOf(message);
+    const slotFor = (key: string): Slot => ["keys", JSON.stringify([entity, key]), digest];
+    if (!/[\x80-\uffff]/.test(more.key)) return slotFor(more.key);
+    // The gateway of 8cd9f530 has read the UTF-8 of a key as Latin-1.
+    const misread = slotFor(String.fromCharCode(...new TextEncoder().encode(more.key)));
+    return findAnswer(step, misread) === undefined ? slotFor(more.key) : misread;
   }
   if (more.durable) {
     return durableSlotOf(step, `${from} ${more.session ?? more.shard ?? ""}`, number);
