@@ -14,6 +14,7 @@ import { answerField, requestField, type RequestTag, withoutTags } from "../../c
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import type { Question } from "./routes.ts";
 import type { Call, Gateway, GatewayContext, Session } from "./state.ts";
+import { listBodyOf } from "./lists.ts";
 
 /** How often the gateway looks for calls that are late. */
 const lookMs = 50;
@@ -103,7 +104,8 @@ export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMess
   if (message.type === failureType) return endCall(state, ctx, call, failureAnswer(call, message));
   // The path names the type of the answer, as it does that of the question.
   const { type: _, ...fields } = withoutTags(message);
-  endCall(state, ctx, call, { status: 200, body: JSON.stringify(fields) });
+  const body = call.type === "ovid.list" ? listBodyOf(message) : fields;
+  endCall(state, ctx, call, { status: 200, body: JSON.stringify(body) });
 }
 
 /** Repeats the calls that are late, and ends those whose time is over. */

@@ -38,6 +38,7 @@ import {
   tickStreams,
   writeStreams,
 } from "./streams.ts";
+import { isForList, listQuestionOf } from "./lists.ts";
 
 /** What the agents send is in their protocols, which the gateway does not have. */
 const relaying = {
@@ -48,7 +49,7 @@ const relaying = {
 
 /** It keeps its port and its connections when it exposes other agents. */
 const following = {
-  "~liveAttrs": ["expose"],
+  "~liveAttrs": ["expose", "list"],
   "~regrid"(state: Gateway, ctx: GatewayContext) {
     regridCalls(state, ctx);
     regridStreams(state, ctx);
@@ -112,7 +113,7 @@ function serve(
   if (state.isStopping) return stoppingAnswer;
   if (request.path === openApiPath) return describe(request, ctx);
   if (target === undefined) return unknownPath(request.path, ctx);
-  const question = questionOf(request, target);
+  const question = (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);
 }
@@ -124,6 +125,10 @@ function describe({ method }: HttpRequest, ctx: GatewayContext): GatewayAnswer {
     const definition = internalsOf(ctx).declaredBy(agent);
     return definition === undefined ? [] : [[agent, definition] as const];
   });
-  const options = { title: ctx.self, hasToken: ctx.attrs.token !== undefined };
+  const options = {
+    title: ctx.self,
+    hasToken: ctx.attrs.token !== undefined,
+    listed: ctx.attrs.list,
+  };
   return { status: 200, body: JSON.stringify(openApiOf(new Map(agents), options)) };
 }

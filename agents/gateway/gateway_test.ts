@@ -17,6 +17,7 @@ const keyed = z.object({ name: z.union([z.string(), z.number()]) });
 const counter = defineAgent({
   type: "counter",
   keyedBy: "name",
+  index: (marks) => ({ limit: marks[0], count: marks.length }),
   protocol: {
     add: keyed.extend({ mark: z.int(), lines: z.array(z.object({ units: z.int() })).optional() }),
     slow: keyed.extend({ ms: z.int().default(1) }),
@@ -107,6 +108,36 @@ for (const [where, home] of Object.entries(homes)) {
       certain: true,
     }]);
     assertEquals(post("/counter/get", { name: "a" }), [200, { marks: [1, 1] }]);
+  });
+
+  Deno.test(`gateway lists the entities of an agent on ${where}, if the grid says so`, () => {
+    const lister = ({ http, finish }) => (query: string, path = "/counter/entities") =>
+      finish(http.request("web", { method: "GET", path, query, headers: { host: "localhost" } }));
+    assertEquals(lister(site(home))("")[0], 404);
+    const open = site(home, { list: ["counter"] });
+    const list = lister(open);
+    for (const [at, name] of [..."fedcba"].entries()) {
+      open.post("/counter/add", { name, mark: at % 2 });
+    }
+    const entitiesOf = (keys: string) =>
+      [...keys].map((key) => ({ key, index: { limit: 1, count: 1 } }));
+    const [, { entities, next }] = list("where.limit=1&count=1&limit=2");
+    assertEquals(entities, entitiesOf("ac"));
+    assertEquals(list(`where.limit=1&after=${next}`), [200, { entities: entitiesOf("e") }]);
+    for (
+      const query of [
+        "limit=x",
+        "after=a",
+        "cuont=1",
+        "count=1&count=2",
+        "count=%FC",
+        "__proto__=1",
+      ]
+    ) assertEquals(list(query)[0], 400, query);
+    assertEquals(
+      list("", "/openapi.json")[1].paths["/counter/entities"].get.operationId,
+      "counter_entities",
+    );
   });
 
   Deno.test(`gateway: an idempotency key outlives it and holds in another, on ${where}`, () => {

@@ -8,6 +8,7 @@ import { type Schema, toJsonSchema } from "../../core/schema.ts";
 import { idempotencyKeyLengthMax } from "../../core/tags.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";
 import { started } from "./streams.ts";
+import { listDescription, listName } from "./lists.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -15,6 +16,8 @@ export interface OpenApiOptions {
   readonly title: string;
   /** Whether requests need a token. */
   readonly hasToken: boolean;
+  /** The agents whose entities it lists. */
+  readonly listed: readonly string[];
 }
 
 const errorSchema = {
@@ -54,7 +57,7 @@ const idempotencyKey = {
 
 export function openApiOf(
   agents: ReadonlyMap<string, AgentDefinition>,
-  { title, hasToken }: OpenApiOptions,
+  { title, hasToken, listed }: OpenApiOptions,
 ): object {
   const schemas = new Map<string, unknown>([["Error", errorSchema]]);
   const paths = new Map<string, unknown>();
@@ -73,13 +76,19 @@ export function openApiOf(
       const post = { operationId, tags: [agent], ...operationOf(exposed, bodyOf, hasToken) };
       paths.set(pathOf(agent, exposed.type), { post });
     }
-    if (!takesSubscribers(definition)) continue;
-    const operationId = freeName(`${agent}_${eventsName}`, operationIds);
-    operationIds.add(operationId);
-    const event = eventSchemaOf(definition, nameOf);
-    const get = { operationId, tags: [agent], ...streamOf(definition, event, hasToken) };
-    const path = pathOf(agent, eventsName);
-    paths.set(path, { ...fieldsOf(paths.get(path)), get });
+    const addGet = (name: string, operation: Fields) => {
+      const operationId = freeName(`${agent}_${name}`, operationIds);
+      operationIds.add(operationId);
+      const path = pathOf(agent, name);
+      paths.set(path, {
+        ...fieldsOf(paths.get(path)),
+        get: { operationId, tags: [agent], ...operation },
+      });
+    };
+    if (listed.includes(agent)) addGet(listName, listOf(hasToken));
+    if (takesSubscribers(definition)) {
+      addGet(eventsName, streamOf(definition, eventSchemaOf(definition, nameOf), hasToken));
+    }
   }
   const versions = Array.from(agents, ([agent, { version }]) => `${agent} ${version}`);
   return {
@@ -134,13 +143,31 @@ function eventSchemaOf(definition: AgentDefinition, nameOf: (type: string) => st
   return { oneOf: [...own, typed(started.type), typed(missed.type)] };
 }
 
+function failuresOfGet(hasToken: boolean): Fields {
+  const failures = Object.entries({ ...errors, 400: "The query is invalid" })
+    .filter(([status]) => ["400", "403", "503"].includes(status) || (status === "401" && hasToken))
+    .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
+  return Object.fromEntries(failures);
+}
+
+function listOf(hasToken: boolean): Fields {
+  const { parameters, schema } = listDescription;
+  return {
+    summary: listName,
+    description:
+      "A page of entities, in the order of their keys. 503 while the index is being built.",
+    parameters,
+    responses: {
+      200: { description: "The page", content: { "application/json": { schema } } },
+      ...failuresOfGet(hasToken),
+    },
+  };
+}
+
 function streamOf({ keyedBy }: AgentDefinition, event: Fields, hasToken: boolean): Fields {
   const parameter = (name: string, place: string, description: string) => (
     { name, in: place, description, schema: { type: "string" } }
   );
-  const failures = Object.entries({ ...errors, 400: "The query is invalid" })
-    .filter(([status]) => ["400", "403", "503"].includes(status) || (status === "401" && hasToken))
-    .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
   return {
     summary: eventsName,
     description: "What the agent publishes from now on, as server-sent events.",
@@ -157,7 +184,7 @@ function streamOf({ keyedBy }: AgentDefinition, event: Fields, hasToken: boolean
         } where some may be missing`,
         content: { "text/event-stream": { schema: event } },
       },
-      ...Object.fromEntries(failures),
+      ...failuresOfGet(hasToken),
     },
   };
 }

@@ -13,6 +13,9 @@ import { agentIdAttr } from "../ids.ts";
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
     .describe("The agents whose requests, queries and events it serves"),
+  list: z.array(agentIdAttr).default([]).describe(
+    "Those of them whose entities it lists, by their index",
+  ),
   ...portAttrs,
   token: portAttrs.token.optional()
     .describe(

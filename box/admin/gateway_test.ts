@@ -87,3 +87,10 @@ Deno.test("a user's own type named gateway goes before the built-in one", async 
   Deno.writeTextFileSync(`${folder}/plugins/gateway.ts`, source);
   await requireOwn({ content: { agents } });
 });
+
+Deno.test("a gateway lists only agents that it exposes, and that have an index", async () => {
+  assertEquals(await problemsOf({ list: ["orders", "inner"] }), [
+    'list[0] is "orders", but open declares no index, expected an agent with keyedBy and index',
+    'list[1] is "inner", expected an agent that "expose" names',
+  ]);
+});

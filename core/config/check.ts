@@ -80,6 +80,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     checkTerminal(entry, path, shape, terminals, checking);
     if (!isGateway(shape)) continue;
     checkExposed(entry, path, checking);
+    checkListed(entry, path, checking);
     checkGuarded(entry, path, checking);
   }
   checkPlugins(checking);
@@ -303,6 +304,28 @@ function checkExposed({ id: self, attrs }: DraftEntry, path: Path, checking: Che
       ? `${type} declares no requests and no queries`
       : `fromClients of ${type} names none of its requests and queries`;
     report(place, { found: `${found}, but ${why}`, wanted: "an agent that clients can ask" });
+  }
+}
+
+/** Each agent that a gateway lists must be exposed, and have an index. */
+function checkListed(
+  { attrs }: DraftEntry,
+  path: Path,
+  { draft, options, report }: Checking,
+): void {
+  const [listed = [], exposed = []] = [attrs?.list, attrs?.expose].map((names) =>
+    Array.isArray(names) ? names.map(String) : []
+  );
+  for (const [at, name] of listed.entries()) {
+    const [place, found] = [[...path, "attrs", "list", at], `is ${quote(name)}`];
+    const shape = options.lookUp(draft.agents.get(name as AgentId)?.type ?? "");
+    if (!exposed.includes(name)) report(place, { found, wanted: 'an agent that "expose" names' });
+    else if (shape !== undefined && "on" in shape && shape.index === undefined) {
+      report(place, {
+        found: `${found}, but ${shape.type} declares no index`,
+        wanted: "an agent with keyedBy and index",
+      });
+    }
   }
 }
 

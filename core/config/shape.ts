@@ -35,6 +35,8 @@ export interface AgentShape {
    * @internal
    */
   readonly "~keyChange"?: string;
+  /** Set if its entities can be listed. */
+  readonly index?: unknown;
   /** The activities that it runs. */
   readonly activities?: Readonly<Record<string, unknown>>;
 }
