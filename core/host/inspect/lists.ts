@@ -28,7 +28,6 @@ export function listEntities(
   const index = data && baseOf(data).index;
   if (wanted.length > 0 || !showsWork) requireIndex(step);
   const changed = changedIn(step);
-  for (const [field] of wanted) requireField(step, field, changed);
   const fits = (fields: IndexFields | undefined) =>
     fields !== undefined &&
     wanted.every(([field, value]) =>
@@ -46,7 +45,7 @@ export function listEntities(
     source(from, limit).filter((key) => key.startsWith(first));
   const errorOf = showsWork ? failingOf(step) : undefined;
   const hasIndex = definition.index !== undefined && !index?.isBuilding;
-  return findItems(
+  const found = findItems(
     sources.map(within),
     { from: start > first ? start : first, limit },
     (rowKey) => {
@@ -60,6 +59,10 @@ export function listEntities(
       return { key, ...hasIndex && { index: fields }, ...work && { failing: work } };
     },
   );
+  return {
+    ...found,
+    problems: wanted.flatMap(([field]) => validateField(step, field, changed) ?? []),
+  };
 }
 
 function changedIn({ instance: { definition, data, state } }: Step): Changed {
@@ -95,11 +98,11 @@ function requireIndex({ instance: { definition, data } }: Step): void {
 }
 
 /** A typing error would otherwise look like an empty list. */
-function requireField(
+function validateField(
   { instance: { definition, data, attrs } }: Step,
   field: string,
   changed: Changed,
-): void {
+): string | undefined {
   let known: string[];
   try {
     known = Object.keys(indexFieldsOf(definition, definition["~entity"]?.durable(attrs)));
@@ -112,9 +115,8 @@ function requireField(
     changed.values().some((fields) => Object.hasOwn(fields ?? {}, field)) ||
     // It may be one that only some states have.
     String(definition.index).split(/[^\w$]+/).includes(field);
-  if (!isKnown) {
-    throw new Refusal(
-      `where: the index has no field ${JSON.stringify(field)}, expected one of ${known.join(", ")}`,
-    );
-  }
+  if (isKnown) return;
+  return `where: the index has no field ${JSON.stringify(field)}, expected one of ${
+    known.join(", ")
+  }`;
 }

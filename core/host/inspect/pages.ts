@@ -4,12 +4,15 @@ import { jsonLength, lengths } from "../../data/lengths.ts";
 import { formatCursor, type Page, pageLimits, type Paging, parseCursor } from "../../inspection.ts";
 import { keyAfter } from "../../store.ts";
 import type { KeySource } from "../store/rows.ts";
+import { Refusal } from "./refusal.ts";
 
 /** A page before it has its cursor. */
 export type Found<Item> = {
   readonly items: readonly (readonly [order: string, item: Item])[];
   /** Set if there may be more: the first place that is not covered. */
   readonly rest?: string | undefined;
+  /** What looks wrong with the question. It is refused only if all shards agree: one may have a field that others lack. */
+  readonly problems?: readonly string[] | undefined;
 };
 
 /** How many keys one step reads of each source at most. */
@@ -67,12 +70,16 @@ export function mergeFound<Item>(
   const end = items.findIndex((item, at) =>
     (length += jsonLength(item)) > lengths.part && at > 0 || at === limit
   );
+  const problems = parts[0]?.problems?.filter((each) =>
+    parts.every(({ problems }) => problems?.includes(each))
+  );
   return end < 0
-    ? { items, rest }
-    : { items: items.slice(0, end), rest: keyAfter(items[end - 1]?.[0] ?? "") };
+    ? { items, rest, problems }
+    : { items: items.slice(0, end), rest: keyAfter(items[end - 1]?.[0] ?? ""), problems };
 }
 
-export function pageOf<Item>({ items, rest }: Found<Item>): Page<Item> {
+export function pageOf<Item>({ items, rest, problems }: Found<Item>): Page<Item> {
+  if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
   return {
     items: items.map(([, item]) => item),
     ...rest !== undefined && { next: formatCursor(rest) },
