@@ -15,6 +15,7 @@ export type { Published } from "../core/host/audience.ts";
 export type { Effects, RigOptions, RigRequest, Sent, Written } from "./stories/rig.ts";
 export { type HttpWorld, SimulatedExchange, SimulatedHttp } from "./world/http.ts";
 export type { Failure, RunUntilOptions } from "./world/world.ts";
+export type { Operator } from "./world/operator.ts";
 export type { Delay } from "./world/chance.ts";
 export type { DiskCounters, DiskOptions } from "./world/disk.ts";
 export type { Late, NetworkCounters, NetworkOptions } from "./world/network.ts";

@@ -35,6 +35,10 @@ export const faultKinds = {
   lateAnswer: "an attempt of an activity acts or answers late, perhaps after its timeout",
   idle: "the time until the next alarm passes at once",
   wrongClock: "clocks are set hours or days ahead or behind, and later right again",
+  retryWork: "an operator retries an activity or a durable question at once",
+  holdWork: "an operator holds an activity or a durable question, and retries it later",
+  cancelWork: "an operator cancels an activity",
+  resolveWork: "an operator does an activity by hand, and enters its result",
   editedFile: "a box restarts from the new grid file before the change to it is finished",
   editedFileNoDisk: "a box restarts from the new grid file too early, and with an empty disk",
   olderFile: "a box restarts from an older grid file after a change",
@@ -54,6 +58,12 @@ export const fileFaults = [
   "olderFile",
   "olderFileNoDisk",
 ] as const;
+
+/** An operator's actions on pending work. */
+export const workFaults = ["retryWork", "holdWork", "cancelWork", "resolveWork"] as const;
+
+/** One of them. @internal */
+export type WorkFault = typeof workFaults[number];
 
 /** The kinds of faults that strike the attempts of activities. */
 export const activityFaults = ["failBefore", "failAfter", "runTwice", "lateAnswer"] as const;

@@ -138,6 +138,8 @@ export const simulationSchema = z.strictObject({
   faults: z.strictObject({
     spares: z.array(z.enum([...faultNames])).default([])
       .describe("Kinds of faults to leave out, because the agents do not promise to survive them"),
+    adds: z.array(z.enum(["cancelWork", "resolveWork"])).optional()
+      .describe("Kinds of faults that runs have only on request: cancelWork, resolveWork"),
     survivesWrongClocks: z.boolean().optional()
       .describe(
         "Whether all checks must hold under the fault wrongClock; default: only Ovid's own",

@@ -3,7 +3,12 @@
 import type { AgentDefinition } from "../definition.ts";
 import { fieldsOf } from "../data/record.ts";
 
+/** The note by which a host with checks tells the simulator that a handler takes the result of an activity. */
+export const resultNote = "activity.result";
+
 export const workRules = {
+  /** Whether the handler of cancelled work is told so, by whether it has had a result already. */
+  tellsCancelled: (hadResult: boolean): boolean => !hadResult,
   /** Whether the result of an activity is stored when its handler throws, by whether all replicas could read that. */
   keepsResult: (isPossible: boolean): boolean => isPossible,
   /** The latest time of day for which a wait can have been set. One that ends later was set by a clock that was ahead. */

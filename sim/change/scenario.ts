@@ -6,6 +6,7 @@ import { keepsData } from "../../core/keeps_data.ts";
 import { roleOf } from "../../core/parts.ts";
 import { InvariantWatch } from "../grid/invariant.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
+import { operated } from "../grid/operated.ts";
 import { PendingWatch } from "../grid/pending.ts";
 import { Replicated, sparableDisks } from "../grid/replicated.ts";
 import {
@@ -21,6 +22,7 @@ import { agreementIn } from "../rehearsal/play.ts";
 import { livenessMsDefault } from "../runs/run.ts";
 import { defineScenario, type Exposure, type Play, type Scenario } from "../runs/scenario.ts";
 import type { Sizes, Stage } from "../runs/scenario.ts";
+import { ownAgentsOf } from "../world/activities.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import type { World } from "../world/world.ts";
 import { type Itinerary, Plans, RunCourse } from "./course.ts";
@@ -64,6 +66,7 @@ export function changeScenario(parts: ChangeSimulation): Scenario {
     course,
     definitions: new Map([...programs.flatMap(({ definitions }) => [...definitions]), ...types]),
     hasAlarms: plain.some(({ hasAlarms }) => hasAlarms),
+    workFaults: plain.flatMap(({ workFaults = [] }) => workFaults),
     // Which groups there are depends on how far the change has come.
     spares: [...new Set(plain.flatMap(({ spares = [] }) => spares)), "coldStart"],
     exposure: () => exposure,
@@ -157,7 +160,11 @@ function playOf(
   };
   let isHealed = false;
   change.call = (box) => isHealed || play.call?.(box);
-  const whole = watched(play, watch, groups, new PendingWatch(world, own, livenessMs));
+  const pending = new PendingWatch(world, own, livenessMs);
+  const whole = operated(watched(play, watch, groups, pending), stage, pending, {
+    agents: plans.grids.flatMap((grid) => [...ownAgentsOf(grid, plans.definitionsFor(grid))]),
+    standIns: parts.standIns,
+  });
   const wrongFiles = new WrongFiles({
     stage,
     plans,

@@ -19,6 +19,7 @@ import type {
 import { assert } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import { Host } from "../../core/host/host.ts";
+import { resultNote } from "../../core/host/work_rules.ts";
 import { dueTimer, workTimer } from "../../core/host/work.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
@@ -341,7 +342,7 @@ class Run {
       appends,
       sends: batches.flatMap((batch) => batch.sends),
       outputs: batches.flatMap((batch) => batch.outputs),
-      notes: batches.flatMap((batch) => batch.notes),
+      notes: batches.flatMap((batch) => batch.notes).filter(({ event }) => event !== resultNote),
       faults: batches.flatMap((batch) => batch.faults),
       hasDrawn: this.#draws > 0,
     };

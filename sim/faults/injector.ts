@@ -1,6 +1,7 @@
 // Applies a schedule of faults to a world, heals it at the end, and counts the faults that had an effect. A crash of a
 // box that is already down, or a cut that no message tried to cross, proves nothing.
 
+import type { WorkFault } from "../../core/config/fault_kinds.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { drawSome } from "../world/chance.ts";
 import { boxesOf, type FaultAct, type FaultStep, type Groups, type WrongFile } from "./schedule.ts";
@@ -33,6 +34,7 @@ interface InjectedPlay {
   mayLose?(box: string): boolean;
   call?(box: string): void;
   lead?(box: string): void;
+  actOnWork?(kind: WorkFault, forMs: number): void;
   skipToAlarm?(beforeMs: number): boolean;
 }
 
@@ -167,6 +169,8 @@ export class Injector {
         return;
       case "call":
         return this.#play.call?.(act.box);
+      default:
+        return this.#play.actOnWork?.(act.kind, step.forUs / 1000);
     }
   }
 

@@ -4,8 +4,11 @@
 import {
   activityFaults,
   type FaultKind,
+  faultKinds,
   faultNames,
   fileFaults,
+  type WorkFault,
+  workFaults,
 } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { formatOffset } from "../../core/span.ts";
@@ -205,12 +208,14 @@ export type FaultAct =
     readonly way: "in" | "out" | "both";
     readonly percent: number;
   }
+  /** It waits until there is some work. */
+  | { readonly kind: WorkFault }
   /** Not a fault: the client on this box makes its next call now. Only scripts have it. */
   | { readonly kind: "call"; readonly box: string };
 
 /** A fault with a beginning and an end. */
 export interface FaultStep {
-  /** From 1, in the order of beginning; the steps of `snapshot`, `straggler`, `idle` and `wrongClock` come after all others. */
+  /** From 1, in the order of beginning; the steps of `snapshot`, `straggler`, `idle`, `wrongClock` and an operator come after all others. */
   readonly id: number;
   readonly atUs: number;
   /** Infinity: until all faults end. */
@@ -329,6 +334,10 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
     at(random, scene, (box) => ({ kind: "olderFileNoDisk", box })),
   snapshot: (random, scene) => at(random, scene, (box) => ({ kind: "snapshot", box })),
   idle: (random) => ({ kind: "idle", beforeUs: randomInteger(random, 0, 100_000) }),
+  retryWork: () => ({ kind: "retryWork" }),
+  holdWork: () => ({ kind: "holdWork" }),
+  cancelWork: () => ({ kind: "cancelWork" }),
+  resolveWork: () => ({ kind: "resolveWork" }),
   straggler(random, { groups }) {
     const box = groups && pick(random, groups.boxes);
     const way = pick(random, ["in", "out", "both"] as const) ?? "both";
@@ -347,6 +356,13 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
 
 /** Kinds that have as many steps in every run as others in a stormy one. They are numbered last, to keep out of the way. */
 const frequent: readonly string[] = ["snapshot", "straggler"];
+
+const numberedLast: readonly (readonly string[])[] = [
+  frequent,
+  ["idle"],
+  ["wrongClock"],
+  workFaults,
+];
 
 /** The schedule that a seed draws for its weather, in the order of the steps' numbers. */
 export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene): FaultStep[] {
@@ -374,7 +390,7 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
     }
   }
   const rank = ({ act }: Omit<FaultStep, "id">) =>
-    act.kind === "wrongClock" ? 3 : act.kind === "idle" ? 2 : Number(frequent.includes(act.kind));
+    numberedLast.findIndex((kinds) => kinds.includes(act.kind));
   steps.sort((a, b) => rank(a) - rank(b) || a.atUs - b.atUs);
   return steps.map((step, index) => ({ id: index + 1, ...step }));
 }
@@ -433,11 +449,13 @@ export function boxesOf(act: FaultAct): readonly string[] {
   if (act.kind === "clog") return [act.from, act.to];
   if (act.kind === "partition") return [...act.boxes, ...act.from ?? []];
   if (act.kind === "oneWay" || act.kind === "wrongClock") return act.boxes;
-  return act.kind === "ambush" || act.kind === "idle" ? [] : [act.box];
+  return "box" in act ? [act.box] : [];
 }
 
 export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
-  const isInstant = ["jump", "snapshot", "call", "idle", ...fileFaults].includes(act.kind);
+  const isInstant =
+    ["jump", "snapshot", "call", "idle", ...fileFaults, ...workFaults].includes(act.kind) &&
+    act.kind !== "holdWork";
   const hasLength = forUs < Infinity && !isInstant;
   return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
     hasLength ? `, for ${formatMs(forUs)} ms` : ""
@@ -507,5 +525,7 @@ export function describeAct(act: FaultAct): string {
       return `time passes until ${formatMs(act.beforeUs)} ms before the next alarm`;
     case "call":
       return `the client on ${act.box} makes a call`;
+    default:
+      return faultKinds[act.kind];
   }
 }

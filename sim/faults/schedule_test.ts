@@ -38,16 +38,18 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
       assert(atUs >= scene.fromUs && atUs <= scene.untilUs && forUs >= 1000);
     }
     const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
-    const { early = [], last = [], idle = [], wrongClock = [] } = Object.groupBy(
+    const { early = [], last = [], idle = [], wrongClock = [], work = [] } = Object.groupBy(
       byTime,
       ({ act }) =>
         act.kind === "idle" || act.kind === "wrongClock"
           ? act.kind
+          : act.kind.endsWith("Work")
+          ? "work"
           : act.kind === "snapshot"
           ? "last"
           : "early",
     );
-    assertEquals(steps, [...early, ...last, ...idle, ...wrongClock]);
+    assertEquals(steps, [...early, ...last, ...idle, ...wrongClock, ...work]);
   }
 });
 

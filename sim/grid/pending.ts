@@ -10,7 +10,7 @@ import type { Host } from "../../core/host/host.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/ledger.ts";
 import { dueTimer } from "../../core/host/work.ts";
 import type { AgentId } from "../../core/id.ts";
-import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
+import { describeGroup, groupOf, roleOf, shardIn } from "../../core/parts.ts";
 import { formatSpan } from "../../core/span.ts";
 import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
@@ -65,13 +65,13 @@ export class PendingWatch {
     this.#retries = new RetryWatch(world);
     world.observe((event) => {
       if (event.kind !== "note" || event.note.event !== "activity.acts") return;
-      if (world.failures.length > 0) this.#runners().forEach(checkResultsKept);
+      if (world.failures.length > 0) this.runners().forEach(checkResultsKept);
     });
   }
 
   /** While faults last: skips to `beforeMs` before the next alarm. Returns whether one was far enough. */
   skipToAlarm(beforeMs: number): boolean {
-    const waits = this.#runners().flatMap((runner) =>
+    const waits = this.runners().flatMap((runner) =>
       workOf(runner).filter(({ kind }) => kind === "alarm").map(({ at }) =>
         at - this.#wallOf(runner)
       )
@@ -83,7 +83,7 @@ export class PendingWatch {
   /** The faults are over. From now on time is skipped whenever the run waits only for what is far ahead. */
   heal(core: readonly string[], play: { committed(): number; done(): boolean }): void {
     const world = this.#world;
-    this.#runners();
+    this.runners();
     this.#core = core;
     this.#committed = () => play.committed();
     let committed = -1;
@@ -98,7 +98,7 @@ export class PendingWatch {
 
   /** Whether nothing is left that a run must wait for. Call it once all is answered. */
   isSettled(): boolean {
-    const runners = this.#runners();
+    const runners = this.runners();
     if (this.#services.size === 0) return true;
     if (this.#world.activities.isBusy || !this.#areWhole(runners)) return false;
     const work = runners.flatMap(workOf);
@@ -118,7 +118,7 @@ export class PendingWatch {
 
   /** The work that must end and has not, and why; undefined if all has. */
   waitsFor(): string | undefined {
-    const all = this.#runners().flatMap((runner) =>
+    const all = this.runners().flatMap((runner) =>
       workOf(runner).filter(mustEnd).map((work) => ({ runner, work }))
     );
     if (all[0] === undefined) return undefined;
@@ -134,9 +134,10 @@ export class PendingWatch {
     const world = this.#world;
     const isStuck = world.now - this.#movedAt >= patienceMs;
     if (!isStuck && !isAnswered) return;
-    const runners = this.#runners();
+    const runners = this.runners();
     const roomMs = this.#retries?.check(runners) ?? Infinity;
-    if (roomMs <= 0) return;
+    // The operator is about to retry held work.
+    if (roomMs <= 0 || runners.flatMap(workOf).some(({ isHeld }) => isHeld)) return;
     const [far, near]: [number[], number[]] = [[], []];
     const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
     for (const runner of runners) {
@@ -173,9 +174,15 @@ export class PendingWatch {
     return this.#services.isSubsetOf(running);
   }
 
-  #runners(): Runner[] {
+  /** All shards of an agent; none unless each of them runs among the healed boxes, with a quorum. */
+  shardsOf(agent: string): Runner[] {
+    const own = this.runners().filter((each) => each.agent === agent && this.#canRun(each.name));
+    return own.length >= (shardIn(own[0]?.name ?? "", agent)?.into ?? 1) ? own : [];
+  }
+
+  /** The agents and shards that run now. */
+  runners(): Runner[] {
     const runners = new Map<string, Runner>();
-    const executors = new Map<string, number>();
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
       const isExecutor = roleOf(type) === "executor";
@@ -183,7 +190,6 @@ export class PendingWatch {
       if (this.#core?.includes(box) === false) continue;
       const name = isExecutor ? groupOf(id) : ownNameOf(entry);
       const state = this.#world.stateOf(id);
-      if (isExecutor) executors.set(name, (executors.get(name) ?? 0) + 1);
       const runner = state && (isExecutor ? actingIn(state) : {
         term: 0,
         isCommitted: true,
@@ -192,22 +198,23 @@ export class PendingWatch {
         timers: () => this.#world.timersOf(id),
       });
       if (runner === undefined || (runners.get(name)?.term ?? 0) > runner.term) continue;
-      runners.set(name, { ...runner, name, box });
+      runners.set(name, { ...runner, agent: ownNameOf(entry), name, box });
       if (ledgerOf(runner.state) !== undefined) this.#services.add(name);
     }
     for (const name of this.#services) {
       // It has ended, or is left without a quorum.
-      if (this.#core && !runners.has(name) && !this.#canRun(name, executors)) {
+      if (this.#core && !runners.has(name) && !this.#canRun(name)) {
         this.#services.delete(name);
       }
     }
     return [...runners.values()];
   }
 
-  #canRun(name: string, inCore: ReadonlyMap<string, number>): boolean {
+  #canRun(name: string): boolean {
     const all = [...this.#grid.agents.values()]
       .filter(({ id, type }) => roleOf(type) === "executor" && groupOf(id) === name);
-    if (all.length > 0) return isMajority(inCore.get(name) ?? 0, all.length);
+    const inCore = all.filter(({ box }) => this.#core?.includes(box));
+    if (all.length > 0) return isMajority(inCore.length, all.length);
     // A change has removed it.
     if (!this.#grid.agents.has(name as AgentId)) return false;
     const { status = "idle" } = this.#world.inspect(name) ?? {};
@@ -216,7 +223,7 @@ export class PendingWatch {
   }
 }
 
-function actingIn(executor: object): Omit<Runner, "name" | "box"> | undefined {
+function actingIn(executor: object): Omit<Runner, "agent" | "name" | "box"> | undefined {
   const agent = agentIn(executor);
   return agent && { ...agent, timers: () => (fieldsOf(executor).host as Host).timers };
 }
@@ -225,6 +232,7 @@ function actingIn(executor: object): Omit<Runner, "name" | "box"> | undefined {
 const mustEnd = ({ kind, error }: Work) => kind !== "alarm" || error !== undefined;
 
 function whyPending(work: Work): string {
+  if (work.isHeld) return "it is on hold";
   if (work.kind === "question") return work.error ?? "it gets no answer";
   if (work.error === undefined) return "its attempt has not ended";
   return `${plural((work.failures ?? 0) + (work.throws ?? 0), "failure")}, last: ${work.error}`;

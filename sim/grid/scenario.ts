@@ -26,6 +26,7 @@ import { livenessMsDefault } from "../runs/run.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import { declaredIn, mailWorkload } from "./mail.ts";
+import { operated, workFaultsOf } from "./operated.ts";
 import { PendingWatch } from "./pending.ts";
 import { terminalWorkload } from "./terminal.ts";
 import type { Workload } from "./workload.ts";
@@ -63,6 +64,7 @@ export function gridScenario(parts: GridSimulation): Scenario {
   const types = new Map(definitions);
   for (const definition of workload.definitions ?? []) types.set(definition.type, definition);
   const firstGrid = asNew(grid, definitions);
+  const agents = ownAgentsOf(grid, definitions);
   return defineScenario({
     name,
     doc: simulation.doc ?? `The grid ${name}`,
@@ -72,7 +74,8 @@ export function gridScenario(parts: GridSimulation): Scenario {
     laterGrid: (sizes) => withAskers(grid, workload, sizes),
     definitions: types,
     ...standIns && { standIns },
-    hasAlarms: [...ownAgentsOf(grid, definitions).values()].some(maySetAlarms),
+    hasAlarms: [...agents.values()].some(maySetAlarms),
+    workFaults: workFaultsOf(agents, simulation.faults),
     ...wrongClocksOf(parts),
     livenessMs,
     // No lease survives a clock that jumps forward.
@@ -90,7 +93,10 @@ export function gridScenario(parts: GridSimulation): Scenario {
       const pending = new PendingWatch(stage.world, grid, livenessMs);
       const judging = model ?? play.model;
       return {
-        ...watched(play, watch, replicated, pending),
+        ...operated(watched(play, watch, replicated, pending), stage, pending, {
+          agents,
+          standIns,
+        }),
         ...play.core === undefined && !replicated.isAny ? {} : {
           core: (random) =>
             play.core?.(random) ?? replicated.core(random, simulation.faults.quorum),

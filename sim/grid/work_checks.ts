@@ -16,6 +16,8 @@ import type { World } from "../world/world.ts";
 
 /** An agent or a shard, where it runs now. */
 export interface Runner {
+  /** The name that the grid file has, and that of the shard. */
+  readonly agent: string;
   readonly name: string;
   readonly box: string;
   readonly term: number;
@@ -36,12 +38,18 @@ interface LongWait {
   overSince?: number;
 }
 
-function activitiesOf({ state }: Runner): [id: string, work: Activity][] {
+export function pendingIn({ state }: Runner): [id: string, work: Work][] {
   // Not by the Map's own method: see `workIn`.
   const all: Iterable<[string, Work]> = Map.prototype.entries.call(
     ledgerOf(state)?.work ?? new Map(),
   );
-  return [...all].filter((each): each is [string, Activity] => each[1].kind === "activity");
+  return [...all].filter(([, { isGivenUp }]) => !isGivenUp);
+}
+
+function activitiesOf(runner: Runner): [id: string, work: Activity][] {
+  return pendingIn(runner).filter((each): each is [string, Activity] =>
+    each[1].kind === "activity"
+  );
 }
 
 function attemptsOf(runner: Runner): Timer[] {

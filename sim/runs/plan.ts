@@ -6,6 +6,7 @@ import {
   type FaultKind,
   faultNames,
   fileFaults,
+  workFaults,
 } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import {
@@ -147,7 +148,14 @@ export function requireScript(
 function isAll(without: readonly FaultKind[]): boolean {
   // A state that survives its snapshot is not disturbed by it.
   // The faults of services leave boxes and links whole.
-  const all = withSpecialCases([...without, "snapshot", "idle", "wrongClock", ...activityFaults]);
+  const all = withSpecialCases([
+    ...without,
+    "snapshot",
+    "idle",
+    "wrongClock",
+    ...activityFaults,
+    ...workFaults,
+  ]);
   return all.length === faultNames.length;
 }
 
@@ -164,6 +172,7 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
       ...scenario.standIns === undefined ? activityFaults : [],
       ...scenario.course === undefined ? fileFaults : [],
       ...scenario.hasAlarms ? [] : ["idle"] as const,
+      ...workFaults.filter((kind) => !scenario.workFaults?.includes(kind)),
       ...hasWrongClocks(scenario) ? [] : ["wrongClock"] as const,
     ],
   };

@@ -1,7 +1,7 @@
 // A scenario: a grid of some size, a workload for it, and what must be true of the answers. It does not choose the
 // faults; it only says which ones it does not promise to survive.
 
-import type { FaultKind } from "../../core/config/fault_kinds.ts";
+import type { FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { isToken } from "../../core/id.ts";
@@ -134,6 +134,8 @@ export interface Play {
   lead?(box: string): void;
   /** For the fault `idle`: skips to this long before the next alarm, and returns whether there was one. */
   skipToAlarm?(beforeMs: number): boolean;
+  /** Lets an operator act on some pending work. @internal */
+  actOnWork?(kind: WorkFault, forMs: number): void;
   /** Which boxes to heal; default: any that hold a quorum. */
   core?(random: Random): readonly string[];
   /**
@@ -172,6 +174,8 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly standIns?: StandIns;
   /** Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`. */
   readonly hasAlarms?: boolean;
+  /** The faults that `Play.actOnWork` is called for; default: none. @internal */
+  readonly workFaults?: readonly WorkFault[];
   /**
    * Gives runs the fault `wrongClock`, and says which checks must hold under it. With "host", a run that fails any other
    * is repeated without the fault.

@@ -3,6 +3,8 @@
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
+import { seedMax } from "../../core/random.ts";
+import { requireProbability } from "./chance.ts";
 import type { DiskOptions } from "./disk.ts";
 import type { NetworkOptions } from "./network.ts";
 import type { Course } from "./staging.ts";
@@ -43,6 +45,8 @@ export interface WorldOptions {
   readonly checks?: boolean;
   /** Whether a run goes on after an agent has faulted; default false. Faults are listed in `failures` either way. */
   readonly allowFaults?: boolean;
+  /** Asked at each start of a box: whether it holds all work until an operator retries it; default: never. */
+  readonly holdsWork?: (box: string) => boolean;
   /** How many events the transcript keeps; default 1000. */
   readonly transcriptLines?: number;
   /**
@@ -65,10 +69,18 @@ export interface RunUntilOptions {
   readonly what?: string;
 }
 
+/** @throws {RangeError} if an option is out of range. */
+export function requireRanges({ seed, loss = 0 }: WorldOptions): void {
+  if (seed < 0n || seed > seedMax) {
+    throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
+  }
+  requireProbability(loss, "loss");
+}
+
 /** What a box takes from the options of its world, with the defaults. */
 export function optionsOfBox(box: BoxId, options: WorldOptions) {
   const { grid, laterGrid = grid, seed, checks = true, loss = 0, disk = {} } = options;
   const old = options.old?.boxes.includes(box) ? options.old : undefined;
-  const { sendBeforeSync = false } = options;
-  return { box, grid, laterGrid, old, seed, checks, loss, disk, sendBeforeSync };
+  const { sendBeforeSync = false, holdsWork } = options;
+  return { box, grid, laterGrid, old, seed, checks, loss, disk, sendBeforeSync, holdsWork };
 }

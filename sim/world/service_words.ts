@@ -11,7 +11,12 @@ import {
   parseEntityRow,
 } from "../../core/host/row_records.ts";
 import { isAttrsRecord } from "../../core/host/recorded_attrs.ts";
-import { isLedgerRecord, parseLedgerRecord, type Work } from "../../core/host/ledger.ts";
+import {
+  type Amendment,
+  isLedgerRecord,
+  parseLedgerRecord,
+  type Work,
+} from "../../core/host/ledger.ts";
 import { formatSpan } from "../../core/span.ts";
 
 /** The note of time that passes for all boxes at once. */
@@ -27,7 +32,7 @@ export const enteredNote = "grid.entered";
 export const applyNote = "story.apply";
 
 /** The end of an idempotency key, which is enough to tell the activities of a story apart. */
-const shortId = (id: string) => `#${id.slice(-4)}`;
+export const shortId = (id: string) => `#${id.slice(-4)}`;
 
 const nameOfWork = (id: string) => id.includes(" ") ? id : `activity ${shortId(id)}`;
 
@@ -83,15 +88,20 @@ export function describeRecord(text: string): string {
     }
     case "delayed":
       return `(${nameOfWork(record[1])} is put off: ${record[4]})`;
-    case "amended": {
-      const [, id, { error, ...fields }] = record;
-      return `(${nameOfWork(id)} ${
-        error ? `is put off: ${error}` : `now has ${JSON.stringify(fields)}`
-      })`;
-    }
+    case "amended":
+      return `(${nameOfWork(record[1])} ${describeAmendment(record[2])})`;
     case "ended":
       return `(${nameOfWork(record[1])} is over)`;
   }
+}
+
+function describeAmendment(fields: Amendment): string {
+  const { error, isHeld, result } = fields;
+  if (isHeld) return error ? `is on hold: ${error}` : "is on hold";
+  if (error) return `is put off: ${error}`;
+  if (result?.ok) return `is resolved with ${JSON.stringify(result.value) ?? "nothing"}`;
+  if (result?.cancelled) return "is cancelled";
+  return isHeld === null ? "may go on" : `now has ${JSON.stringify(fields)}`;
 }
 
 /** A command for an attempt, or how one has ended. */
@@ -122,9 +132,14 @@ const attemptNotes: ReadonlyMap<string, string> = new Map([
   ["fault.lateAnswer", "is held up"],
 ]);
 
-/** A note of the simulator about an attempt or about time; undefined for any other. */
+/** A note of the simulator about an attempt or about time, or one of an operator's action; undefined for any other. */
 export function describeServiceNote({ agent, event, detail }: Note): string | undefined {
-  const { name, id, ms } = fieldsOf(detail);
+  const { name, id, ms, action, kind, key } = fieldsOf(detail);
+  if (event === "work.action") {
+    const what = `${kind} ${name}${kind === "activity" ? ` ${shortId(String(id))}` : ""}`;
+    const verb = action === "retry" ? "retries" : `${action}s`;
+    return `${agent} *  an operator ${verb} ${what}${key === undefined ? "" : ` of ${key}`}`;
+  }
   if (event === skipNote && agent === undefined) return `${formatSpan(Number(ms))} pass`;
   if (event === remarkNote || event === applyNote) return String(detail);
   const words = attemptNotes.get(event);

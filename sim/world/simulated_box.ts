@@ -10,12 +10,15 @@ import { needsOwnClock } from "../../core/grid_clock.ts";
 import { discarding } from "../../core/host/discard.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
 import { type StoreLimits, type StoreRules, storeRules } from "../../core/host/store/rules.ts";
+import { resultNote } from "../../core/host/work_rules.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "./clock.ts";
 import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
 import { drive, type Happening } from "./driver.ts";
 import { Inbox } from "./inbox.ts";
+import { operatorName } from "./inspections.ts";
+import type { Operator } from "./operator.ts";
 import type { Load } from "./load.ts";
 import type { Network } from "./network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
@@ -49,6 +52,8 @@ export interface SimulatedBoxOptions
   readonly old: Code | undefined;
   /** Decides what it runs, if the grid changes in this run. */
   readonly staging: Staging | undefined;
+  readonly holdsWork: ((box: string) => boolean) | undefined;
+  readonly operator: Pick<Operator, "take" | "onResult">;
   readonly loss: number;
   readonly disk: DiskOptions;
   readonly sendBeforeSync: boolean;
@@ -205,7 +210,8 @@ export class SimulatedBox {
         limits: drawStoreLimits(lifeSeed),
         rules: this.#storeRules,
       },
-      ...staging && { isGuest: staging.isGuest },
+      holdsWork: this.#options.holdsWork?.(box),
+      isGuest: (agent) => agent === operatorName || staging?.isGuest(agent) === true,
       ...this.timeOfDay.start((agent) => this.#needsOwnClock(agent)),
     });
     this.#clock = new Clock(
@@ -444,7 +450,7 @@ export class SimulatedBox {
   }
 
   #drive(host: Host): CommitPath {
-    const { sendBeforeSync, network, staging } = this.#options;
+    const { sendBeforeSync, network, staging, operator } = this.#options;
     const { compactBytes = compactBytesDefault } = this.#options.disk;
     return drive({
       host,
@@ -461,13 +467,18 @@ export class SimulatedBox {
         this.#emitEvent({ kind: "wake", timer: host.nextTimer });
         this.#step([]);
       },
-      note: (note) => this.#emitEvent({ kind: "note", note }),
+      note: (note) =>
+        note.event === resultNote
+          ? operator.onResult(this.id, note)
+          : this.#emitEvent({ kind: "note", note }),
       fault: (fault) => {
         this.#emitEvent({ kind: "fault", fault });
         this.#options.fault(fault);
       },
       send: (outgoing) =>
-        staging?.isGuest(outgoing.to)
+        outgoing.to === operatorName
+          ? operator.take(outgoing.message)
+          : staging?.isGuest(outgoing.to)
           ? staging.take(this.id, outgoing)
           : outgoing.box === this.id && staging !== undefined
           ? this.visit(outgoing)

@@ -8,7 +8,7 @@ import { OvidError } from "../../core/error.ts";
 import type { Grid } from "../../core/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { deriveSeed, type Random, seededRandom, seedMax } from "../../core/random.ts";
+import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import type { Timer } from "../../core/host/timers.ts";
 import { ownAgentsOf, requireStandIns, SimulatedActivities } from "./activities.ts";
 import type { Action, Due } from "./due.ts";
@@ -21,7 +21,8 @@ import { Devices, Processes } from "./devices.ts";
 import type { DiskCounters } from "./disk.ts";
 import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
-import { optionsOfBox, type RunUntilOptions, type WorldOptions } from "./options.ts";
+import { Operator } from "./operator.ts";
+import { optionsOfBox, requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
 import { SimulatedBox } from "./simulated_box.ts";
 import { Staging } from "./staging.ts";
 import type { StackOf } from "./thrown.ts";
@@ -29,7 +30,6 @@ import { Timeline, toUs } from "./timeline.ts";
 import { type Observer, Transcript } from "./transcript.ts";
 import { formatMs, type Mail } from "./event.ts";
 import { describeFault, type Failure, isForClient } from "./failure.ts";
-import { requireProbability } from "./chance.ts";
 import type { OldCode } from "./upgrade.ts";
 
 /** After more events than this at the same time, the world is taken to be stuck. */
@@ -80,6 +80,11 @@ export class World {
   readonly failures: Failure[] = [];
   /** The stand-ins of activities, with their states and faults. */
   readonly activities: Pick<SimulatedActivities, "faults" | "states" | "isBusy">;
+  /** Lists entities, and acts on pending work. */
+  readonly operator: Operator = new Operator(
+    this,
+    (box, mail) => this.#boxes.get("ask", box).visit(mail),
+  );
   readonly #activities: SimulatedActivities;
   readonly #allowFaults: boolean;
   readonly #stackOf: StackOf;
@@ -100,10 +105,7 @@ export class World {
    */
   constructor(options: WorldOptions) {
     const { grid, seed } = options;
-    if (seed < 0n || seed > seedMax) {
-      throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
-    }
-    requireProbability(options.loss ?? 0, "loss");
+    requireRanges(options);
     this.seed = seed;
     this.random = seededRandom(deriveSeed(seed, "test"));
     this.transcript = new Transcript(options.transcriptLines);
@@ -136,6 +138,7 @@ export class World {
       ...optionsOfBox(box, options),
       definitions: this.#definitions,
       staging: this.staging,
+      operator: this.operator,
       timeline: this.#timeline,
       network: this.#network,
       output: (output) => this.#devices.take(this.#timeline.nowUs, box, output),
@@ -366,11 +369,7 @@ export class World {
     this.#network.interceptor = interceptor;
   }
 
-  /**
-   * From now on steps and messages take time as `load` says; undefined for none.
-   *
-   * @internal
-   */
+  /** From now on steps and messages take time as `load` says; undefined for none. @internal */
   burden(load: Load | undefined): void {
     this.#network.load = load;
     for (const box of this.#boxes.all()) box.load = load;

@@ -1,4 +1,4 @@
-// Activities under wrong clocks and under handlers that throw. Each canary breaks one rule of the host.
+// Activities under wrong clocks, handlers that throw, and an operator's actions. Each canary breaks one rule of the host.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
@@ -8,17 +8,19 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { scheduleWork } from "../../core/host/work.ts";
 import { withWorkRules } from "../../core/host/work_rules.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { makePlan } from "../../sim/runs/plan.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
+import { formatEvent } from "../../sim/world/event.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";
 
 const till = defineAgent({
   type: "till",
-  attrs: z.object({ throwShare: z.number() }),
+  attrs: z.object({ throwShare: z.number(), staysPending: z.boolean() }),
   protocol: { bill: z.object({ bill: z.string() }), taken: z.object({}) },
   requests: { bill: "taken" },
   activities: {
@@ -35,7 +37,13 @@ const till = defineAgent({
     },
   },
   onResult: {
-    charge(_state, _result, ctx) {
+    charge(_state, result, ctx) {
+      // As a host would that tells the handler, and forgets to end the activity.
+      if (ctx.attrs.staysPending && result.cancelled) {
+        const [id, { result: _, ...work }] = ctx.scope.work;
+        ctx.appendToLedger(["begun", id, work]);
+        scheduleWork(ctx, id);
+      }
       if (ctx.random() < ctx.attrs.throwShare) throw new Error("out of paper");
     },
   },
@@ -65,13 +73,14 @@ function scenarioOf(
     isReplicated = false,
     isKeyed = false,
     throwShare = 0,
+    staysPending = false,
     needsTime = false,
     faults = {},
     rules = {},
   },
 ): Scenario {
   const place = isReplicated ? { boxes } : { box: boxes[0] };
-  const it = { type: "./it.ts", attrs: { throwShare }, ...place };
+  const it = { type: "./it.ts", attrs: { throwShare, staysPending }, ...place };
   const { grid } = parseGrid(JSON.stringify({ agents: { it } }), "");
   assert(grid !== undefined);
   const own = withWorkRules(
@@ -108,6 +117,13 @@ const places = {
   "in replicated stores": { isReplicated: true, isKeyed: true },
 };
 
+const adds = ["cancelWork", "resolveWork"];
+
+const wrongResults = {
+  "onResult has not had its result": { rules: { tellsCancelled: () => false } },
+  "has reached onResult twice": { staysPending: true },
+};
+
 for (const [where, place] of Object.entries(places)) {
   Deno.test(`canary: a result that is not kept ${where} is noticed within 200 seeds`, () => {
     const parts = { ...place, throwShare: 0.2 };
@@ -124,7 +140,50 @@ for (const [where, place] of Object.entries(places)) {
     const whole = scenarioOf({ ...place, faults: { survivesWrongClocks: true } });
     assertEquals(firstCaught(whole, [BigInt(seed)]), undefined);
   });
+
+  for (const [what, mistake] of Object.entries(wrongResults)) {
+    Deno.test(`canary: "${what}" ${where} is noticed within 200 seeds`, () => {
+      const parts = { ...place, faults: { adds } };
+      const { seed = "", failure = "" } =
+        firstCaught(scenarioOf({ ...parts, ...mistake }), seeds) ?? {};
+      console.log(`${what} ${where}: seed ${seed}`);
+      assertMatch(failure, new RegExp(what));
+      assertEquals(firstCaught(scenarioOf(parts), [BigInt(seed)]), undefined);
+    });
+  }
 }
+
+Deno.test("an operator retries and holds in any grid, cancels and resolves on request, and stories say so", () => {
+  const verbsWith = (faults: object) => {
+    const [scenario, verbs] = [scenarioOf({ faults }), new Set<string | undefined>()];
+    const observer = (event) =>
+      event.note?.event === "work.action" &&
+      verbs.add(/an operator (\w+) activity charge #\w{4}$/.exec(formatEvent(event))?.[1]);
+    for (const seed of seeds.slice(0, 20)) {
+      assertEquals(runScenario(scenario, seed, { observer }).failure, undefined);
+    }
+    return [...verbs].sort();
+  };
+  assertEquals(verbsWith({}), ["holds", "retries"]);
+  assertEquals(verbsWith({ spares: ["lateAnswer"] }), ["retries"]);
+  assertEquals(verbsWith({ adds }), ["cancels", "holds", "resolves", "retries"]);
+});
+
+Deno.test("an activity that its host holds after many crashes is retried when the faults end", () => {
+  let isHeld = false;
+  const { failure, counters } = runScenario(scenarioOf({}), 1n, {
+    changes: { without: faultNames, sizes: { clients: 1 } },
+    world: (world) =>
+      world.observe(({ output, note }) => {
+        const waitMs = note?.event === "activity.set_aside" ? note.detail.waitMs : undefined;
+        isHeld ||= waitMs === null;
+        if (waitMs) world.at(world.now, () => world.skip(waitMs));
+        if (isHeld || output?.output.output.type !== "start") return;
+        world.at(world.now, () => world.restart(boxes[0]));
+      }),
+  });
+  assertEquals([failure, isHeld, counters["note.work.action"] > 0], [undefined, true, true]);
+});
 
 Deno.test("an agent that relies on the time of day fails only if its grid claims to survive wrong clocks", () => {
   const strict = scenarioOf({ needsTime: true, faults: { survivesWrongClocks: true } });

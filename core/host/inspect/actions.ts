@@ -10,6 +10,7 @@ import type { KeptResult, Work } from "../ledger.ts";
 import type { Step } from "../step.ts";
 import { readAnswer, readInput, readResult } from "../stored_work.ts";
 import { endWork, findWork, oldFormatProblem, releaseWork } from "../work.ts";
+import { workRulesOf } from "../work_rules.ts";
 import { Refusal } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
 
@@ -38,8 +39,9 @@ export function actOnWork(
 }
 
 function cancel(step: Step, id: string, work: Work): void {
+  const { tellsCancelled } = workRulesOf(step.instance.definition);
   if (work.kind === "alarm") clearAlarm(step, work.name, work.key);
-  else if (work.isGivenUp) endWork(step, id);
+  else if (!tellsCancelled(work.isGivenUp === true)) endWork(step, id);
   else releaseWork(step, id, work, cancelledResult);
 }
 

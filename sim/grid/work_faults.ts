@@ -1,0 +1,146 @@
+// An operator's actions on pending work, as faults of a run. The operator finds the work in the states of the agents,
+// and then sends a request as `ovid work` does, which meets all other faults on its way.
+
+import { type ActivityStart, optionOf } from "../../core/activity.ts";
+import type { WorkFault } from "../../core/config/fault_kinds.ts";
+import type { Json } from "../../core/data/data.ts";
+import type { Work } from "../../core/host/ledger.ts";
+import type { WorkAction } from "../../core/inspection.ts";
+import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
+import { pick } from "../faults/schedule.ts";
+import type { Stage } from "../runs/scenario.ts";
+import { playAttempt, type StandIns } from "../world/stand_in.ts";
+import { pendingIn, type Runner } from "./work_checks.ts";
+
+const actions = {
+  retryWork: "retry",
+  holdWork: "hold",
+  cancelWork: "cancel",
+  resolveWork: "resolve",
+} as const;
+
+/** How often it looks for held work once the faults are over. */
+const lookMs = 100;
+
+interface Target {
+  readonly runner: Runner;
+  readonly id: string;
+  readonly work: Work;
+}
+
+function isTarget(kind: WorkFault, { runner: { definition }, work }: Target): boolean {
+  // An agent may rely on the order of its alarms.
+  if (work.kind === "alarm") return false;
+  if (work.kind === "question") return kind === "retryWork" || kind === "holdWork";
+  if (kind !== "retryWork" || definition === undefined) return true;
+  // Early retries must not use up the attempts while the faults last.
+  return (work.failures ?? 0) + 2 < optionOf(definition, work.name, "attempts");
+}
+
+export class WorkFaults {
+  readonly #stage: Stage<string>;
+  readonly #runners: () => readonly Runner[];
+  readonly #standIns: StandIns;
+  readonly #random: Random;
+  /** The faults that have found no work yet. Most work is over within milliseconds. */
+  #waiting: (readonly [kind: WorkFault, forMs: number])[] = [];
+  /** The work whose release is under way. */
+  readonly #releasing = new Set<string>();
+  /** The latest attempt of each activity. */
+  readonly #starts = new Map<string, ActivityStart>();
+  #mayHold = false;
+  #isHealed = false;
+
+  constructor(stage: Stage<string>, runners: () => readonly Runner[], standIns: StandIns) {
+    const { world } = this.#stage = stage;
+    this.#runners = runners;
+    this.#standIns = standIns;
+    this.#random = seededRandom(deriveSeed(world.seed, "operator"));
+    if (world.activities.states.size === 0) return;
+    world.observe((event) => {
+      if (event.kind === "output" && event.output.output.device === "activity") {
+        const { output } = event.output.output;
+        if (output.type === "start") this.#starts.set(output.id, output);
+      }
+      if (event.kind !== "note" || !event.note.event.startsWith("activity.")) return;
+      if (event.note.event === "activity.set_aside") this.#expectHeld();
+      const next = this.#waiting.shift();
+      if (next !== undefined) world.at(world.now, () => this.strike(...next));
+    });
+  }
+
+  /** Acts on some work, as soon as there is any. Work that it holds is retried after `forMs`. */
+  strike(kind: WorkFault, forMs: number): void {
+    if (this.#isHealed) return;
+    const { world, count } = this.#stage;
+    const target = pick(this.#random, this.#targets().filter((each) => isTarget(kind, each)));
+    const fields = target && (kind === "resolveWork" ? this.#resultByHand(target) : {});
+    if (target === undefined || fields === undefined) return void this.#waiting.push([kind, forMs]);
+    if (kind === "holdWork") this.#expectHeld();
+    this.#act(actions[kind], target, fields, (isFound) => {
+      if (!isFound) return;
+      count(`fault.${kind}`);
+      if (kind === "holdWork" && forMs < Infinity) {
+        world.at(world.now + forMs, () => this.#release(target));
+      }
+    });
+  }
+
+  /** From now on all held work is retried, also that which a host has held after many crashes. */
+  heal(): void {
+    this.#isHealed = true;
+    this.#waiting = [];
+    if (this.#mayHold) this.#releaseAll();
+  }
+
+  #expectHeld(): void {
+    const { world } = this.#stage;
+    if (this.#isHealed && !this.#mayHold) world.at(world.now, () => this.#releaseAll());
+    this.#mayHold = true;
+  }
+
+  #releaseAll(): void {
+    const { world } = this.#stage;
+    for (const target of this.#targets()) if (target.work.isHeld) this.#release(target);
+    world.at(world.now + lookMs, () => this.#releaseAll());
+  }
+
+  #release(target: Target): void {
+    const key = `${target.runner.agent} ${target.id}`;
+    if (this.#releasing.has(key)) return;
+    this.#releasing.add(key);
+    this.#act("retry", target, {}, () => this.#releasing.delete(key));
+  }
+
+  #targets(): Target[] {
+    return this.#runners().flatMap((runner) =>
+      pendingIn(runner).map(([id, work]) => ({ runner, id, work }))
+    );
+  }
+
+  #act(
+    action: WorkAction,
+    { runner, id, work }: Target,
+    fields: object,
+    then: (isFound: boolean) => void,
+  ): void {
+    const key = this.#random() < 0.5 ? work.origin.entity : undefined;
+    const question = {
+      type: "ovid.work",
+      action,
+      work: id,
+      ...fields,
+      ...key !== undefined && { key },
+    };
+    this.#stage.world.operator.ask(runner.agent, question, ({ work }) => then(work !== undefined));
+  }
+
+  /** The operator calls the other system, with the same idempotency key. Undefined if that fails. */
+  #resultByHand({ runner, id, work }: Target): { value?: Json } | undefined {
+    const [standIn, start] = [this.#standIns[runner.agent], this.#starts.get(id)];
+    if (start === undefined || !standIn?.activities[start.name] || work.result) return undefined;
+    const state = this.#stage.world.activities.states.get(standIn.name);
+    const end = playAttempt(standIn, state, start, this.#random);
+    return end.type === "done" ? { ...end.value !== undefined && { value: end.value } } : undefined;
+  }
+}

@@ -1,0 +1,120 @@
+// The operator of a simulated world: a client that lists entities and acts on pending work. It is connected to every
+// box, and is no agent of the grid, so a run in which it asks nothing is the same as one without it.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import type { Json } from "../../core/data/data.ts";
+import type { Envelope, Note } from "../../core/envelope.ts";
+import type { Grid } from "../../core/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import type { EntityList, EntityView, ListOptions, WorkAction } from "../../core/inspection.ts";
+import { proxyOn } from "../../core/parts.ts";
+import { answerField, requestField } from "../../core/tags.ts";
+import {
+  askForAction,
+  askForEntity,
+  askForList,
+  type Exchange,
+  operatorName,
+} from "./inspections.ts";
+import type { RunUntilOptions } from "./options.ts";
+
+/** How long it waits for an answer before it asks again, through the next box. */
+const retryMs = 250;
+
+/**
+ * What an operator needs of its world.
+ *
+ * @internal
+ */
+export interface OperatedWorld {
+  readonly grid: Grid;
+  readonly now: number;
+  readonly wallNow: number;
+  isUp(box: string): boolean;
+  at(ms: number, act: () => void): void;
+  runUntil(reached: () => boolean, options: RunUntilOptions): void;
+}
+
+/** Lists the entities of a world's agents, and acts on their work. Time passes until each call has its answer. */
+export class Operator {
+  /** The only boxes that it asks; default: all. @internal */
+  boxes: readonly string[] | undefined;
+  /** Is told whenever a handler takes the result of an activity. @internal */
+  onResult: (box: BoxId, note: Note) => void = () => {};
+  readonly #world: OperatedWorld;
+  readonly #visit: (box: BoxId, envelope: Envelope) => void;
+  readonly #open = new Map<unknown, (answer: AnyMessage) => void>();
+  #number = 0;
+  #turn = 0;
+
+  /** @internal */
+  constructor(world: OperatedWorld, visit: (box: BoxId, envelope: Envelope) => void) {
+    this.#world = world;
+    this.#visit = visit;
+  }
+
+  /** A page of the entities of an agent with `index`, as `client.list` gives it. Waits for an index that is being built. */
+  list(agent: string, options: ListOptions = {}): EntityList {
+    return askForList(this.#exchangeWith(agent), agent, options);
+  }
+
+  /** The state and the pending work of an entity, as `ovid entity` shows them. */
+  entity(agent: string, key: string): EntityView {
+    return askForEntity(this.#exchangeWith(agent), agent, key);
+  }
+
+  /** Retries, holds, cancels or resolves some pending work, as `ovid work` does. */
+  work(agent: string, action: WorkAction, id: string, value?: Json): void {
+    askForAction(this.#exchangeWith(agent), action, id, value);
+  }
+
+  /** Repeats a question until it has a result or a failure, or until the returned function is called. @internal */
+  ask(agent: string, question: AnyMessage, then: (answer: AnyMessage) => void): () => void {
+    const [world, number] = [this.#world, ++this.#number];
+    const message = { ...question, [requestField]: [number, Math.floor(world.wallNow), 0] };
+    const send = () => {
+      if (!this.#open.has(number)) return;
+      const boxes = this.#boxesOf(agent).filter((box) =>
+        world.isUp(box) && this.boxes?.includes(box) !== false
+      );
+      const box = boxes[this.#turn++ % boxes.length];
+      if (box !== undefined) {
+        this.#visit(box, { from: operatorName, to: agent as AgentId, message });
+      }
+      world.at(world.now + retryMs, send);
+    };
+    this.#open.set(number, then);
+    send();
+    return () => void this.#open.delete(number);
+  }
+
+  /** Takes what a box sends to it. @internal */
+  take(answer: AnyMessage): void {
+    if (answer.code === "indexing") return;
+    const then = this.#open.get(answer[answerField]);
+    this.#open.delete(answer[answerField]);
+    // Not within the step of the box.
+    if (then !== undefined) this.#world.at(this.#world.now, () => then(answer));
+  }
+
+  #boxesOf(agent: string): BoxId[] {
+    const [{ agents, boxes }, id] = [this.#world.grid, agent as AgentId];
+    return boxes.filter((box) => agents.get(id)?.box === box || agents.has(proxyOn(box, id)));
+  }
+
+  #exchangeWith(agent: string): Exchange {
+    if (this.#boxesOf(agent).length === 0) {
+      throw new RangeError(`Cannot ask ${JSON.stringify(agent)}: the grid has no such agent`);
+    }
+    return (question) => {
+      const answers: AnyMessage[] = [];
+      const giveUp = this.ask(agent, question, (answer) => answers.push(answer));
+      try {
+        this.#world.runUntil(() => answers.length > 0, { what: `${agent} to answer an operator` });
+      } finally {
+        giveUp();
+      }
+      return answers[0] as AnyMessage;
+    };
+  }
+}
