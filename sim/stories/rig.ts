@@ -8,19 +8,19 @@ import type { Entities } from "../../core/entities.ts";
 import { finish } from "../../core/data/capture.ts";
 import { encodeData, type Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
-import type { DeviceEvent, HttpOutput, ProcessOutput } from "../../core/devices.ts";
+import type { DeviceEvent } from "../../core/devices.ts";
 import type { Batch, Input, Note } from "../../core/envelope.ts";
 import type { Published } from "../../core/host/audience.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import { readJson } from "../../core/data/json.ts";
+import type { EntityList, EntityView, ListOptions, WorkAction } from "../../core/inspection.ts";
 import { QuickChecks } from "../../core/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/replay.ts";
 import { validate } from "../../core/schema.ts";
 import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/activity.ts";
 import { outcomeOfThrow, outcomeWith } from "../../core/attempt_outcome.ts";
-import { isLedgerRecord, ledgerOf, ownOf } from "../../core/host/ledger.ts";
+import { ledgerOf, ownOf } from "../../core/host/ledger.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
 import { dueTimer } from "../../core/host/work.ts";
 import {
@@ -39,6 +39,8 @@ import {
   type PlainRoutes,
   routingTable,
 } from "../world/plain_grid.ts";
+import { askForAction, askForEntity, askForList, operatorName } from "../world/inspections.ts";
+import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
 
 /** The surroundings of the agent in a {@linkcode Rig}. */
 export interface RigOptions {
@@ -68,43 +70,7 @@ export interface RigRequest {
   repeat(): void;
 }
 
-/** A message that left the agent. */
-export interface Sent {
-  /** The name of the receiver. */
-  readonly to: string;
-  /** The whole message, with its type. */
-  readonly message: AnyMessage;
-}
-
-/** A text that the agent wrote to the device `file`. */
-export interface Written {
-  /** The path below the box's data folder. */
-  readonly path: string;
-  /** What was appended, or the lines of the whole file. */
-  readonly text: string;
-}
-
-/** Everything that an agent did, oldest first. */
-export interface Effects {
-  /** Messages to other agents. Those to itself have been delivered. */
-  readonly sent: Sent[];
-  /** Lines that it printed to the terminal or the console. */
-  readonly printed: string[];
-  /** What it prompted for at the terminal. */
-  readonly prompts: string[];
-  /** What it wrote to files. */
-  readonly written: Written[];
-  /** What it asked the device `process` to do. */
-  readonly processes: ProcessOutput[];
-  /** What it sent over HTTP. */
-  readonly http: HttpOutput[];
-  /** Its own records, without those that its host keeps for it. */
-  readonly appended: Json[];
-  /** What it noted, and what its host noted about it. */
-  readonly notes: Note[];
-  /** The events that it published; missing if there were none. */
-  published?: Published[];
-}
+export type { Effects, Sent, Written };
 
 const unlimited = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
 const stepsMax = 100_000;
@@ -176,6 +142,8 @@ export class Rig {
   readonly #tagged = new WeakMap<Sent, AnyMessage>();
   /** The attempts that run, by their ids. */
   readonly #attempts = new Map<string, ActivityStart>();
+  /** The latest question of {@linkcode list} and the like. */
+  #operator: { readonly number: number; answer?: AnyMessage } = { number: 0 };
   readonly #standIn: StandIn | undefined;
   readonly #random: Random;
   /** The state of the stand-in, if the rig has one. It survives restarts. */
@@ -216,6 +184,7 @@ export class Rig {
         checks: true,
         // Nothing is flushed, so each entity stays in memory.
         storage: { stores: new MapStores(), limits: unlimited },
+        isGuest: (agent) => agent === operatorName,
         takesTyped: (box) => !textBoxes.has(box),
         wallNow: () => this.wallNow,
         published: (each) => void (this.#effects.published ??= []).push(each),
@@ -321,6 +290,40 @@ export class Rig {
     return { kind: "device", agent: this.#id, event: { device: "activity", event } };
   }
 
+  /**
+   * A page of its entities, as `client.list` gives it.
+   *
+   * @throws {TypeError} if it has no `index`, or an option is wrong.
+   */
+  list(options: ListOptions = {}): EntityList {
+    return askForList(this.#inspect, this.id, options);
+  }
+
+  /** The state and the pending work of an entity, as `ovid entity` shows them. */
+  entity(key: string): EntityView {
+    return askForEntity(this.#inspect, this.id, key);
+  }
+
+  /**
+   * Retries, holds, cancels or resolves some pending work, as `ovid work` does. What is due then happens at once.
+   *
+   * @param id That of one of {@linkcode activities}, or of the work of an {@linkcode entity}.
+   * @throws {Error} if there is no such work, or its schema refuses the value.
+   */
+  work(action: WorkAction, id: string, value?: Json): void {
+    askForAction(this.#inspect, action, id, value);
+    this.advance(0);
+  }
+
+  readonly #inspect = (question: AnyMessage): AnyMessage => {
+    this.#operator = { number: this.#operator.number + 1 };
+    const { number } = this.#operator;
+    const message = { ...question, [requestField]: [number, Math.floor(this.wallNow), number - 1] };
+    this.#step([{ kind: "mail", envelope: { from: operatorName, to: this.#id, message } }]);
+    if (this.#operator.answer !== undefined) return this.#operator.answer;
+    throw new TypeError(`Cannot reach ${this.id}: it has ended`);
+  };
+
   /** Types a line at its terminal. */
   line(text: string): void {
     this.event({ device: "terminal", event: { type: "line", text } });
@@ -354,7 +357,7 @@ export class Rig {
     if (!(ms >= 0)) throw new RangeError(`Cannot advance by ${ms} ms, expected 0 or more`);
     const endMs = this.#nowMs + ms;
     let steps = 0;
-    for (let at = this.#dueAt; at !== undefined && at <= endMs; at = this.#dueAt) {
+    for (let at = this.#dueAt(); at !== undefined && at <= endMs; at = this.#dueAt()) {
       // Steps that take it a good way towards its end are as many as they must be.
       if ((at - this.#nowMs < strideMs || ms === Infinity) && steps++ === stepsMax) {
         throw new Error(`Cannot advance ${this.id} by ${ms} ms: its timers fire without end`);
@@ -366,16 +369,19 @@ export class Rig {
   }
 
   /** When the next step has something to do. A host also wakes each minute, only to look at the time of day. */
-  get #dueAt(): number | undefined {
+  #dueAt({ skipsGivenUp = false } = {}): number | undefined {
     if (this.#wakeAt === undefined || this.#host.nextTimer?.name !== dueTimer) return this.#wakeAt;
     const { timers } = this.#host;
     let at = timers.find(({ name }) => name !== dueTimer)?.at ?? Infinity;
+    let hasSkipped = false;
     for (const [id, work] of ledgerOf(this.#host.stateOf(this.#id))?.work ?? []) {
       const isUnderWay = work.at <= this.wallNow &&
-        (this.#attempts.has(id) || timers.some(({ key }) => key === id));
-      if (!isUnderWay) at = Math.min(at, Math.ceil(work.at - this.#aheadMs));
+        ((this.#attempts.has(id) && !work.result) || timers.some(({ key }) => key === id));
+      if (work.isHeld || (work.isGivenUp && skipsGivenUp)) hasSkipped = true;
+      else if (!isUnderWay) at = Math.min(at, Math.ceil(work.at - this.#aheadMs));
     }
-    return at === Infinity ? this.#wakeAt : Math.max(at, this.#wakeAt);
+    if (at < Infinity) return Math.max(at, this.#wakeAt);
+    return hasSkipped ? undefined : this.#wakeAt;
   }
 
   /** Suspends its machine: only the wall clock goes on, and no timer fires. */
@@ -453,7 +459,7 @@ export class Rig {
 
   /** In how many milliseconds its next timer is due; undefined if none is armed. */
   get nextTimerMs(): number | undefined {
-    const at = this.#dueAt;
+    const at = this.#dueAt({ skipsGivenUp: true });
     return at === undefined ? undefined : at - this.#nowMs;
   }
 
@@ -492,31 +498,24 @@ export class Rig {
     if (faulted) throw error;
   }
 
-  #collect({ sends, outputs, appends, notes }: Batch): void {
+  #collect(batch: Batch): void {
     const effects = this.#effects;
-    for (const { to, message } of sends) {
+    for (const { to, message } of batch.sends) {
+      if (to === operatorName) {
+        this.#operator.answer = message;
+        continue;
+      }
       const sent = { to, message: withoutTags(message) };
       effects.sent.push(sent);
       this.#tagged.set(sent, message);
       const number = Number(message[answerField]);
       if (this.#answers.has(number)) this.#answers.set(number, sent.message);
     }
-    for (const { record } of appends) {
-      this.#records.push(record);
-      if (!isLedgerRecord(record)) effects.appended.push(readJson(record) as Json);
+    for (const { record } of batch.appends) this.#records.push(record);
+    for (const { output: { device, output } } of batch.outputs) {
+      if (device === "activity") this.#command(output);
     }
-    for (const { output: { device, output } } of outputs) {
-      if (device === "process") effects.processes.push(output);
-      else if (device === "http") effects.http.push(output);
-      else if (device === "file") {
-        const text = output.type === "write" ? output.lines.join("\n") : output.text;
-        effects.written.push({ path: output.path, text });
-      } else if (device === "activity") this.#command(output);
-      else {
-        (output.type === "print" ? effects.printed : effects.prompts).push(output.text);
-      }
-    }
-    effects.notes.push(...notes);
+    addEffects(effects, batch);
   }
 
   #command(output: ActivityOutput): void {
@@ -567,17 +566,4 @@ export class Rig {
 
 function peerBox(peer: string): string {
   return `box-of-${peer}`;
-}
-
-function noEffects(): Effects {
-  return {
-    sent: [],
-    printed: [],
-    prompts: [],
-    written: [],
-    processes: [],
-    http: [],
-    appended: [],
-    notes: [],
-  };
 }

@@ -1,0 +1,96 @@
+import { assertEquals, assertObjectMatch, assertThrows } from "@std/assert";
+import { z } from "zod";
+import { defineAgent } from "../../core/define.ts";
+import { rig } from "./rig.ts";
+
+const parts = {
+  type: "job",
+  protocol: { set: z.object({ key: z.string(), word: z.string() }) },
+  activities: { call: { input: z.null(), output: z.string(), attempts: 2 } },
+  timers: ["ring"],
+  record: z.string(),
+  durable: () => ({ word: "" }),
+  apply: (durable, word) => void (durable.word = word),
+  on: {
+    set(_state, { word }, ctx) {
+      ctx.append(word);
+      if (word === "call") ctx.run("call", null);
+      if (word.startsWith("cancel ")) ctx.cancel(word.slice(7));
+      if (word === "alarm") ctx.setAlarm("ring", ctx.wallNow + 2 * dayMs);
+    },
+  },
+  onResult: { call: (_state, result, ctx) => ctx.append(result.value ?? result.error) },
+  onTimer: { ring() {} },
+} as const;
+
+const dayMs = 86_400_000;
+const keyed = defineAgent({ ...parts, keyedBy: "key", index: ({ word }) => ({ word }) });
+
+function rigWith(words: Record<string, string>, definition = keyed) {
+  const agent = rig(definition);
+  for (const [key, word] of Object.entries(words)) agent.deliver("job", { type: "set", key, word });
+  return agent;
+}
+
+Deno.test("rig.list() filters and pages, also after a restart, and leaves no effects", () => {
+  const agent = rigWith({ d: "x", b: "y", c: "x", a: "x" });
+  agent.restart();
+  agent.take();
+  const options = { where: { word: "x" }, limit: 2 };
+  const { entities, next } = agent.list(options);
+  assertEquals(entities.map(({ key }) => key), ["a", "c"]);
+  assertEquals(agent.list({ ...options, after: next }), {
+    entities: [{ key: "d", index: { word: "x" } }],
+  });
+  assertEquals([Object.values(agent.take()).flat(), agent.nextTimerMs], [[], undefined]);
+  assertThrows(() => agent.list({ limit: 0 }), TypeError, "Cannot list job: limit: expected");
+  assertThrows(() => agent.list({ where: { wrod: 1 } }), TypeError, 'no field "wrod"');
+});
+
+Deno.test("rig.list() fills a page that is too long for one message", () => {
+  const keys = Array.from({ length: 400 }, (_, at) => `${1000 + at}`.padEnd(2000, "€"));
+  const agent = rigWith(Object.fromEntries(keys.map((key) => [key, "x"])));
+  agent.restart();
+  assertEquals(agent.list({ limit: 399 }).entities.map(({ key }) => key), keys.slice(0, 399));
+});
+
+Deno.test("rig.work() holds, retries and resolves what rig.entity() shows, and sends nothing", () => {
+  const agent = rigWith({ a: "call" });
+  agent.fail("call", "down");
+  const [{ id, error }] = agent.entity("a").work;
+  agent.work("hold", id);
+  agent.advance(dayMs);
+  assertEquals([error, agent.activities, agent.nextTimerMs], ["down", [], undefined]);
+  agent.work("retry", id);
+  assertEquals(agent.activities.length, 1);
+  assertThrows(() => agent.work("resolve", id, 5), TypeError, "schema");
+  agent.work("resolve", id, "paid");
+  assertObjectMatch(agent.entity("a"), { state: { word: "paid" } });
+  assertEquals([agent.activities, agent.sent], [[], []]);
+  assertThrows(() => agent.work("cancel", id), RangeError, "no pending work");
+});
+
+for (const definition of [keyed, defineAgent(parts)]) {
+  Deno.test(`rig: ctx.cancel ends an attempt that runs, keyed by ${definition.keyedBy}`, () => {
+    const agent = rigWith({ a: "call" }, definition);
+    agent.deliver("job", { type: "set", key: "a", word: `cancel ${agent.activities[0].id}` });
+    agent.advance(0);
+    assertEquals([agent.activities, agent.appended.flat().at(-1)], [[], "it was cancelled"]);
+  });
+
+  Deno.test(`rig: an activity that has given up is no timer, keyed by ${definition.keyedBy}`, () => {
+    const agent = rigWith({ a: "call" }, definition);
+    agent.fail("call", "down");
+    agent.advance(agent.nextTimerMs);
+    agent.fail("call", "down");
+    assertEquals(agent.nextTimerMs, undefined);
+    agent.restart();
+    assertEquals(agent.nextTimerMs, undefined);
+    agent.deliver("job", { type: "set", key: "b", word: "alarm" });
+    assertEquals(agent.nextTimerMs, 2 * dayMs);
+    agent.take();
+    agent.advance(dayMs);
+    assertEquals([Object.values(agent.take()).flat(), agent.nextTimerMs], [[], dayMs]);
+    if (definition === keyed) assertEquals(agent.entity("a").work, []);
+  });
+}
