@@ -29,6 +29,10 @@ const parts = {
     consult: keyed.extend({ other: z.string(), about: z.enum(["defer", "refuse"]) }),
     /** Runs the activity, and is answered with its result. */
     work: keyed,
+    /** The same with an activity that waits an hour after a failure. */
+    toil: keyed,
+    /** Cancels an activity. */
+    abandon: keyed.extend({ run: z.string() }),
     /** Writes its message as the handler has got it. Version 2 takes no price above 10. */
     quote: quoted,
     /** A query whose answer has a line of this length. */
@@ -51,12 +55,15 @@ const parts = {
     wake: "diary",
     consult: "diary",
     work: "diary",
+    toil: "diary",
+    abandon: "diary",
     quote: "diary",
   },
   queries: { fill: "diary", read: "diary", scribble: "diary", blurt: "diary" },
   asks: { defer: "diary", refuse: "diary" },
   activities: {
     job: { input: z.object({}), output: z.string(), attempts: Infinity, retryMsMax: 100 },
+    chore: { input: z.object({}), output: z.string(), retryMs: 3_600_000, retryMsMax: 3_600_000 },
   },
   timers: ["ring"],
   record: z.object({ line: z.string(), request: z.string().optional() }),
@@ -94,6 +101,12 @@ export const clerkOf = (version: number) =>
     attrs: z.object({ colour: z.string().optional() }),
     durable: () => ({ ...parts.durable(), version }),
     upgrade: (durable) => ({ ...durable as ReturnType<typeof parts.durable>, version }),
+    index: ({ lines, version: own }) => ({
+      last: lines.at(-1)?.slice(0, 50),
+      version: own,
+      ...version === 2 && { count: lines.length },
+      ...lines[0]?.startsWith("#") && { [lines[0].slice(1)]: true },
+    }),
     apply(durable, { line, request }) {
       durable.lines.push(line);
       durable.request = request ?? durable.request;
@@ -131,6 +144,11 @@ export const clerkOf = (version: number) =>
         ctx.askTo(ctx.self, { type: about, key: other }, { durable: true, retryMs: 20 });
       },
       work: (_state, _, ctx) => ctx.append({ line: `began ${ctx.run("job", {})}` }),
+      toil: (_state, _, ctx) => ctx.append({ line: `began ${ctx.run("chore", {})}` }),
+      abandon(state, { run }, ctx) {
+        ctx.cancel(run);
+        answer(state, ctx);
+      },
       quote(state, { type: _, key: __, ...fields }, ctx) {
         ctx.append({ line: JSON.stringify(fields) });
         answer(state, ctx);
@@ -148,6 +166,7 @@ export const clerkOf = (version: number) =>
     onFailure: { refuse: (state, _question, ctx, why) => complete(state, ctx, why) },
     onResult: {
       job: (state, result, ctx) => complete(state, ctx, result.ok ? result.value : result.error),
+      chore: (state, result, ctx) => complete(state, ctx, result.ok ? result.value : result.error),
     },
     onTimer: { ring: (state, ctx, name) => complete(state, ctx, `${name} rang ${ctx.wallNow}`) },
   });

@@ -8,13 +8,14 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { Box } from "../../box/box.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 import { ClientLink } from "../../client/link.ts";
-import type { ActivityContext } from "../../core/activity.ts";
+import { type ActivityContext, NonRetryableError } from "../../core/activity.ts";
 import type { AnyMessage } from "../../core/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { eventType, subscribedType, subscribeType } from "../../core/events.ts";
 import { failureType } from "../../core/failure.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
+import { inspections, resultType } from "../../core/inspection.ts";
 import { roleOf } from "../../core/parts.ts";
 import { seededRandom } from "../../core/random.ts";
 import { shardOf } from "../../core/shard.ts";
@@ -50,7 +51,8 @@ function programOf(home: object, version: number, more = {}) {
   for (const { type, attrs } of grid.agents.values()) {
     if (roleOf(type) === "replica") Object.assign(attrs, { checkpointOperations });
   }
-  const asker = makeAsker("asker", [...clerkTakes, subscribeType], [
+  const asker = makeAsker("asker", [...clerkTakes, ...Object.keys(inspections), subscribeType], [
+    resultType,
     "diary",
     failureType,
     subscribedType,
@@ -98,6 +100,10 @@ export class Office implements AsyncDisposable {
   readonly attempts: Attempt[] = [];
   /** The entities whose activities succeed. Those of all others fail, and are tried again. */
   readonly served = new Set<string | undefined>();
+  /** The entities whose activities fail for good. */
+  readonly refused = new Set<string | undefined>();
+  /** Whether simulated boxes start with all work on hold. */
+  holdsWork = false;
   readonly #answers = new Map<unknown, AnyMessage>();
   readonly #ground: Ground;
   #number = 0;
@@ -243,6 +249,7 @@ export class Office implements AsyncDisposable {
   /** For the ground: the code of the activity. */
   job({ key, idempotencyKey }: Pick<ActivityContext, "key" | "idempotencyKey">): string {
     this.attempts.push({ key, idempotencyKey, disks: this.disksWith(idempotencyKey) });
+    if (this.refused.has(key)) throw new NonRetryableError("never");
     if (!this.served.has(key)) throw new Error("not yet");
     return `ended ${idempotencyKey}`;
   }
@@ -256,16 +263,18 @@ function simulated(home: object, office: Office): Ground {
   const ann = { ann: { type: "asker", box: askerBox } };
   const old = programOf(home, 1, ann);
   const boxes = old.grid.boxes.filter((box) => box !== askerBox);
+  const job = (_state, _input, context) => office.job(context);
   const world = new World({
     ...programOf(home, 2, ann),
     old: { ...old, boxes },
     seed: 1n,
     allowFaults: true,
+    holdsWork: () => office.holdsWork,
     standIns: {
       probe: {
         name: "office",
         state: () => null,
-        activities: { job: (_state, _input, context) => office.job(context) },
+        activities: { job, chore: job },
       },
     },
     disk: { compactBytes: 4096 },
@@ -325,6 +334,7 @@ function real(home: object, office: Office): Ground {
     });
     return link;
   });
+  const job = (_input, context) => office.job(context);
   const quiet = () => {};
   return {
     boxes,
@@ -339,7 +349,7 @@ function real(home: object, office: Office): Ground {
         definitions: program.definitions,
         transport,
         journal: memoryJournal(stores.get(box)),
-        activities: { probe: { job: (_input, context) => office.job(context) } },
+        activities: { probe: { job, chore: job } },
         seed: 1n,
         log: { debug: quiet, info: quiet, warn: quiet, error: quiet },
       });

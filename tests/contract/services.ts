@@ -8,10 +8,15 @@ import type { Office } from "./offices.ts";
 import { messageBytesMax } from "../../core/data/lengths.ts";
 
 /** `key` is the row's own entity. */
-type Row = (office: Office, key: string) => AsyncGenerator<void, void>;
+export type Row = (office: Office, key: string) => AsyncGenerator<void, void>;
 
-const write = (key: string, line: string) => ({ type: "write", key, line });
-const wake = (key: string, name: string, ms: number | null) => ({ type: "wake", key, name, ms });
+export const write = (key: string, line: string) => ({ type: "write", key, line });
+export const wake = (key: string, name: string, ms: number | null) => ({
+  type: "wake",
+  key,
+  name,
+  ms,
+});
 const linesIn = async (answer: Promise<AnyMessage>) => (await answer)["lines"];
 const monthMs = 30 * 24 * 3_600_000;
 
@@ -23,12 +28,12 @@ function neighbourOf(key: string, isSameShard: boolean): string {
 }
 
 /** Sends a request that is answered later, until the diary of `key` shows that it has begun. */
-async function begin(office: Office, request: AnyMessage, key = String(request["key"])) {
+export async function begin(office: Office, request: AnyMessage, key = String(request["key"])) {
   const { length } = await office.lines(key);
   await office.insist(request, async () => (await office.lines(key)).length > length);
 }
 
-const untilLine = (office: Office, key: string, start: string) =>
+export const untilLine = (office: Office, key: string, start: string) =>
   office.until(
     `${key} has "${start}"`,
     async () => (await office.lines(key)).some((line) => line.startsWith(start)),
@@ -234,8 +239,12 @@ export const upsets: Record<string, Upset> = {
 };
 
 /** Runs all rows on one grid, through these upsets. */
-export async function checkServices(office: Office, through: readonly Upset[]): Promise<void> {
-  const begun = Object.entries(rows).map(([promise, row], at) => ({
+export async function checkServices(
+  office: Office,
+  through: readonly Upset[],
+  promises = rows,
+): Promise<void> {
+  const begun = Object.entries(promises).map(([promise, row], at) => ({
     promise,
     steps: row(office, `row ${at}.`),
   }));

@@ -1,0 +1,43 @@
+// The contract's promises about indexes, lists, and actions on pending work, in the simulator.
+
+import { assertEquals } from "@std/assert";
+import { deployments } from "./deployments.ts";
+import { inspectionRows, workOf } from "./inspection.ts";
+import { Office } from "./offices.ts";
+import { begin, checkServices, untilLine, upsets, wake } from "./services.ts";
+
+for (const [where, home] of Object.entries(deployments)) {
+  // The protocol of a group matters only to the upsets themselves.
+  const ways = "consensus" in home
+    ? [Object.keys(upsets)]
+    : Object.keys(upsets).map((name) => [name]);
+  for (const names of ways) {
+    Deno.test(`contract of inspection, ${where}, simulated: through ${names.join(", ")}`, async () => {
+      await using office = await Office.open("simulated", home);
+      await checkServices(office, names.map((name) => upsets[name]), inspectionRows);
+    });
+  }
+
+  Deno.test(`contract of inspection, ${where}, simulated: a start with work on hold`, async () => {
+    await using office = await Office.open("simulated", home);
+    for (const key of ["a", "b"]) await begin(office, office.tagged({ type: "work", key }));
+    office.holdsWork = true;
+    await office.crash();
+    await office.ask(wake("c", "bell", 1));
+    await begin(office, office.tagged({ type: "consult", key: "d", other: "e", about: "defer" }));
+    await office.wait(10);
+    office.attempts.length = 0;
+    office.served.add("a").add("b");
+    await office.wait(300);
+    const [{ id: work }] = await workOf(office, "a");
+    await office.ask({ type: "ovid.work", action: "retry", work });
+    await untilLine(office, "a", "ended");
+    assertEquals([office.attempts.map(({ key }) => key), await office.lines("e")], [["a"], []]);
+    for (const key of "bcd") assertEquals((await workOf(office, key))[0].status, "held");
+    office.holdsWork = false;
+    await office.crash();
+    await untilLine(office, "b", "ended");
+    await untilLine(office, "c", "bell rang");
+    await untilLine(office, "e", "deferred");
+  });
+}
