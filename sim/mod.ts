@@ -15,6 +15,15 @@ export type { Published } from "../core/host/audience.ts";
 export type { Effects, RigOptions, RigRequest, Sent, Written } from "./stories/rig.ts";
 export { type HttpWorld, SimulatedExchange, SimulatedHttp } from "./world/http.ts";
 export type { Failure, RunUntilOptions } from "./world/world.ts";
+export type {
+  EntityList,
+  EntityView,
+  ListOptions,
+  Paging,
+  WorkAction,
+  WorkView,
+} from "../core/inspection.ts";
+export type { IndexFields, IndexValue } from "../core/index_fields.ts";
 export type { Operator } from "./world/operator.ts";
 export type { Delay } from "./world/chance.ts";
 export type { DiskCounters, DiskOptions } from "./world/disk.ts";

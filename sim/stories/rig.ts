@@ -375,8 +375,8 @@ export class Rig {
     let at = timers.find(({ name }) => name !== dueTimer)?.at ?? Infinity;
     let hasSkipped = false;
     for (const [id, work] of ledgerOf(this.#host.stateOf(this.#id))?.work ?? []) {
-      const isUnderWay = work.at <= this.wallNow &&
-        ((this.#attempts.has(id) && !work.result) || timers.some(({ key }) => key === id));
+      const isUnderWay = work.at <= this.wallNow && !work.result &&
+        (this.#attempts.has(id) || timers.some(({ key }) => key === id));
       if (work.isHeld || (work.isGivenUp && skipsGivenUp)) hasSkipped = true;
       else if (!isUnderWay) at = Math.min(at, Math.ceil(work.at - this.#aheadMs));
     }

@@ -114,8 +114,8 @@ function firstCaught(
 
 const canaries: readonly [what: string, breakage: Breakage, twice: string, seed?: number][] = [
   ["an activity started before its sync", { isOnOneBox: true, sendBeforeSync: true }, "charge", 7],
-  ["an activity started before its commit", { rules: { mayLeave: () => true } }, "charge", 11],
-  ["an answer forgotten at a failover", { drops: ([kind]) => kind === "served" }, "bill", 3],
+  ["an activity started before its commit", { rules: { mayLeave: () => true } }, "charge", 3],
+  ["an answer forgotten at a failover", { drops: ([kind]) => kind === "served" }, "bill", 1],
   [
     "an alarm fired twice",
     {
@@ -130,7 +130,11 @@ for (const [what, breakage, twice, recorded = 1] of canaries) {
   Deno.test(`canary: ${what} is noticed within 100 seeds`, () => {
     const caught = firstCaught(breakage, canarySeeds(recorded, 100));
     assert(caught !== undefined, "nothing was noticed");
-    assertMatch(caught.failure, new RegExp(`twice: ${twice} `));
+    // A crash that takes back a charge which has started also leaves it without a result.
+    assertMatch(
+      caught.failure,
+      new RegExp(`twice: ${twice} |activity ${twice} .* not had its result`),
+    );
     const whole = breakage.isOnOneBox ? { isOnOneBox: breakage.isOnOneBox } : {};
     assertEquals(firstCaught(whole, [caught.seed]), undefined);
   });
