@@ -52,7 +52,8 @@ export type EntityList<Index = IndexFields> = {
 
 export const workActions = ["retry", "hold", "cancel", "resolve"] as const;
 
-export type WorkAction = typeof workActions[number];
+/** What an operator can do with pending work. */
+export type WorkAction = "retry" | "hold" | "cancel" | "resolve";
 
 /** The fields of each question. */
 export interface Inspections {
@@ -99,6 +100,7 @@ export type EntitySummary = {
   readonly failing?: WorkView;
 };
 
+/** An entity with its pending work, as an operator sees it. */
 export type EntityView = {
   readonly key: string;
   /** Whether it is stored. One that is not may have work all the same. */

@@ -62,7 +62,11 @@ export const fileFaults = [
 /** An operator's actions on pending work. */
 export const workFaults = ["retryWork", "holdWork", "cancelWork", "resolveWork"] as const;
 
-/** One of them. @internal */
+/**
+ * One of them.
+ *
+ * @internal
+ */
 export type WorkFault = typeof workFaults[number];
 
 /** The kinds of faults that strike the attempts of activities. */

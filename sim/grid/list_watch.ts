@@ -1,7 +1,7 @@
 // Lists the entities of an agent with `index`, in small pages, during the faults and after them. A list must have its
 // keys in order, and each entity that was not written meanwhile must be as the agent had it when the list began.
 //
-// A crash may take back a write that nobody was told of. So the state with which the agent starts again counts too.
+// A crash may take back a write that no client was told of. So the state with which the agent starts again counts too.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Entities } from "../../core/entities.ts";

@@ -134,7 +134,11 @@ export interface Play {
   lead?(box: string): void;
   /** For the fault `idle`: skips to this long before the next alarm, and returns whether there was one. */
   skipToAlarm?(beforeMs: number): boolean;
-  /** Lets an operator act on some pending work. @internal */
+  /**
+   * Lets an operator act on some pending work.
+   *
+   * @internal
+   */
   actOnWork?(kind: WorkFault, forMs: number): void;
   /** Which boxes to heal; default: any that hold a quorum. */
   core?(random: Random): readonly string[];
@@ -174,7 +178,11 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly standIns?: StandIns;
   /** Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`. */
   readonly hasAlarms?: boolean;
-  /** The faults that `Play.actOnWork` is called for; default: none. @internal */
+  /**
+   * The faults that `Play.actOnWork` is called for; default: none.
+   *
+   * @internal
+   */
   readonly workFaults?: readonly WorkFault[];
   /**
    * Gives runs the fault `wrongClock`, and says which checks must hold under it. With "host", a run that fails any other

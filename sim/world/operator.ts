@@ -37,9 +37,17 @@ export interface OperatedWorld {
 
 /** Lists the entities of a world's agents, and acts on their work. Time passes until each call has its answer. */
 export class Operator {
-  /** The only boxes that it asks; default: all. @internal */
+  /**
+   * The only boxes that it asks; default: all.
+   *
+   * @internal
+   */
   boxes: readonly string[] | undefined;
-  /** Is told whenever a handler takes the result of an activity. @internal */
+  /**
+   * Is told whenever a handler takes the result of an activity.
+   *
+   * @internal
+   */
   onResult: (box: BoxId, note: Note) => void = () => {};
   readonly #world: OperatedWorld;
   readonly #visit: (box: BoxId, envelope: Envelope) => void;
@@ -68,7 +76,11 @@ export class Operator {
     askForAction(this.#exchangeWith(agent), action, id, value);
   }
 
-  /** Repeats a question until it has a result or a failure, or until the returned function is called. @internal */
+  /**
+   * Repeats a question until it has a result or a failure, or until the returned function is called.
+   *
+   * @internal
+   */
   ask(agent: string, question: AnyMessage, then: (answer: AnyMessage) => void): () => void {
     const [world, number] = [this.#world, ++this.#number];
     const message = { ...question, [requestField]: [number, Math.floor(world.wallNow), 0] };
@@ -88,7 +100,11 @@ export class Operator {
     return () => void this.#open.delete(number);
   }
 
-  /** Takes what a box sends to it. @internal */
+  /**
+   * Takes what a box sends to it.
+   *
+   * @internal
+   */
   take(answer: AnyMessage): void {
     if (answer.code === "indexing") return;
     const then = this.#open.get(answer[answerField]);

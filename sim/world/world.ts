@@ -369,7 +369,11 @@ export class World {
     this.#network.interceptor = interceptor;
   }
 
-  /** From now on steps and messages take time as `load` says; undefined for none. @internal */
+  /**
+   * From now on steps and messages take time as `load` says; undefined for none.
+   *
+   * @internal
+   */
   burden(load: Load | undefined): void {
     this.#network.load = load;
     for (const box of this.#boxes.all()) box.load = load;
@@ -521,9 +525,7 @@ export class World {
       return true;
     }
     const box = due.kind === "mail" ? due.link.addressee : due.box;
-    if (!box.waits || due.kind === "ready") {
-      return inHandlers(() => this.#reach(due));
-    }
+    if (!box.waits || due.kind === "ready") return inHandlers(() => this.#reach(due));
     box.defer(() => this.#reach(due));
     return due.kind === "input";
   }

@@ -108,10 +108,10 @@ export const inspectionRows: Record<string, Row> = {
     assertEquals(keysOf(await listAll(office, list)), keys.slice(2));
   },
 
-  async *"an entity that nobody has touched has the index of the present code"(office, key) {
+  async *"an untouched entity has the index of the present code"(office, key) {
     await office.ask(write(key, key));
     yield;
-    const { version } = await office.ask({ type: "read", key: "nobody" });
+    const { version } = await office.ask({ type: "read", key: "unused" });
     const index = { last: key, version, ...version === 2 && { count: 1 } };
     assertEquals(await listAll(office, { type: "ovid.list", where: index }), [{ key, index }]);
   },
