@@ -48,6 +48,8 @@ export interface PageParts {
   /** What to do without JavaScript. */
   readonly without: string;
   readonly script: string;
+  /** CSS besides that of all pages. */
+  readonly style?: string;
   /** What the script finds in `ovidTexts`. As a part of the script, a long text takes a browser far longer to read. */
   readonly texts?: readonly string[];
 }
@@ -56,7 +58,7 @@ const packed = (attribute: string, text: string): string =>
   `<script type="text/plain" ${attribute}>${gzipSync(text).toString("base64")}</script>`;
 
 /** A page that runs a script. It holds the script compressed, which makes it a third as long. */
-export function htmlPage({ title, without, script, texts = [] }: PageParts): string {
+export function htmlPage({ title, without, script, style = "", texts = [] }: PageParts): string {
   return `<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -64,7 +66,7 @@ export function htmlPage({ title, without, script, texts = [] }: PageParts): str
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeXml(title)}</title>
 <link rel="icon" href="data:,">
-<style>${css}</style>
+<style>${css}${style}</style>
 </head>
 <body>
 <noscript>This page needs JavaScript. ${escapeXml(without)}</noscript>
@@ -93,7 +95,7 @@ await import(ovidProgram);
 export const programs = {
   report: new URL("./report.ts", import.meta.url),
   play: new URL("./play.ts", import.meta.url),
-  watch: new URL("./watch.ts", import.meta.url),
+  watch: new URL("./watch/watch.ts", import.meta.url),
 } as const;
 
 /** What browsers from before 2026 lack. */

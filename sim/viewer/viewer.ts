@@ -33,6 +33,8 @@ export interface ViewerOptions {
   readonly internals?: () => Internals | undefined;
   /** Whether the run goes on: see {@linkcode Viewer.extend}. */
   readonly isLive?: boolean;
+  /** Where it is drawn; default: the body. */
+  readonly root?: HTMLElement;
   /** Ends it, before the page shows something else. */
   readonly signal?: AbortSignal;
 }
@@ -46,7 +48,7 @@ export function readPlace({ events }: Run, hash = location.hash): number | undef
   return place === undefined ? undefined : Math.min(Number(place), events.length - 1);
 }
 
-/** Shows a run once it is opened, and replaces everything on the page. */
+/** Shows a run once it is opened. */
 export class Viewer implements View {
   run: Run;
   cursor: number;
@@ -238,7 +240,7 @@ export class Viewer implements View {
     ];
     const alone = this.#isReport ? "report" : this.isLive ? "play live" : "play";
     const kind = other === undefined ? alone : "compared";
-    render(h("main", { class: kind }, page), document.body);
+    render(h("main", { class: kind }, page), this.#options.root ?? document.body);
     this.#drawMail();
   }
 
@@ -357,7 +359,8 @@ export class Viewer implements View {
     const { target } = event;
     const isControl = target instanceof HTMLElement &&
       target.matches("input:not([type=checkbox]), select");
-    const isPressed = target instanceof HTMLElement && target.matches("button, input") &&
+    const isPressed = target instanceof HTMLElement &&
+      target.matches("a, summary, button, input") &&
       /^( |Enter)$/.test(event.key);
     if (act === undefined || isControl || isPressed || event.ctrlKey || event.metaKey) return;
     event.preventDefault();

@@ -26,6 +26,7 @@ test("ovid watch --control: shows messages and states, and kills, pauses and sta
     const act = (name: string) =>
       page.locator(".acts").getByRole("button", { name, exact: true }).click();
     await boxes("2 of 2");
+    await page.locator('[aria-label="Events"] li:has-text("is up")').nth(1).waitFor();
     await box.type("put colour blue\n");
     await page.waitForSelector('[aria-label="Events"] li:has-text("200 -> 300")');
     await page.selectOption("select", "300");

@@ -1,0 +1,111 @@
+// The health of a grid, from the statuses of its boxes. A shard counts once, and one that cannot be reached is named.
+
+import { isSteward } from "../../core/change.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { AgentEntry } from "../../core/grid.ts";
+import { pendingField } from "../../core/host/status.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/parts.ts";
+import type { AgentHealth, Health } from "../../sim/viewer/watch/protocol.ts";
+import type { Look } from "./running_grid.ts";
+import { asText } from "./status.ts";
+import type { AgentStatus } from "../../core/agent.ts";
+import type { BoxStatus } from "../../box/status.ts";
+
+type Statuses = ReadonlyMap<string, BoxStatus>;
+
+/** Where an agent or a shard runs, and what it says. */
+type Running = { readonly box: string; readonly says: AgentStatus };
+
+/** For each agent, its replicas; or its own entry, if it has one box. */
+export function entriesByAgent({ grid }: Look): Map<string, AgentEntry[]> {
+  const whole = new WholeAgents(grid.agents.values());
+  const entries = [...grid.agents.values()].filter(({ id, type }) =>
+    roleOf(type) === "replica" ||
+    (roleOf(type) === undefined && !whole.isPart(id) && !isSteward(id))
+  );
+  return Map.groupBy(entries, (entry) => agentOfGroup(shardOf(entry)));
+}
+
+const shardOf = ({ id, type }: AgentEntry): string => roleOf(type) === "replica" ? groupOf(id) : id;
+
+export function healthOf(look: Look): Health {
+  const { answers, grid, remarks } = look;
+  const up: Statuses = new Map(
+    answers.flatMap((each) => "fault" in each ? [] : [[each.box, each.status]]),
+  );
+  return {
+    boxes: answers.map(({ box }) => {
+      const status = up.get(box);
+      if (status === undefined) return { box, condition: "down" };
+      const { awaits, version, upMs } = status;
+      return { box, condition: awaits.length === 0 ? "up" : "not ready", version, upMs };
+    }),
+    agents: Array.from(
+      entriesByAgent(look),
+      ([agent, entries]) => healthOfAgent(agent, entries, up),
+    ),
+    // The page must not call healthy what `ovid status` objects to.
+    troubles: asText(answers, grid).match(/(?<=^! ).*/gm) ?? [],
+    remarks,
+  };
+}
+
+function healthOfAgent(agent: string, entries: readonly AgentEntry[], up: Statuses): AgentHealth {
+  const shards = Array.from(Map.groupBy(entries, shardOf), ([name, own]) => (
+    { name, running: findRunning(name, own, up) }
+  ));
+  const hasEntities = (running?: Running) => typeof running?.says.entities === "number";
+  const isKeyed = shards.some(({ running }) => hasEntities(running));
+  // A new leader says nothing of its shard until it has begun to take over.
+  const unreached = shards.filter(({ running }) => isKeyed ? !hasEntities(running) : !running);
+  const all = shards.flatMap(({ running }) => running ?? []);
+  const sum = (read: (says: AgentStatus) => unknown) =>
+    all.reduce((total, { says }) => total + (Number(read(says)) || 0), 0);
+  const work = (field: string) => sum((says) => fieldsOf(says[pendingField])[field]);
+  return {
+    agent,
+    shards: shards.length,
+    runsOn: [...new Set(all.map(({ box }) => box))],
+    unreached: unreached.map(({ name }) => describeGroup(name)),
+    ...isKeyed && { entities: sum((says) => says.entities) },
+    pending: work("alarms") + work("activities") + work("questions"),
+    failing: sum(failingIn),
+    held: work("held"),
+    givenUp: work("givenUp"),
+    holdsWork: all.some(({ says }) => says.holdsWork === true),
+    isIndexing: isKeyed && all.some(({ says }) => says.indexed !== undefined),
+  };
+}
+
+/** A box of an earlier release has no count, and tells only the errors of its oldest work. */
+function failingIn(says: AgentStatus): unknown {
+  const { failing, oldest } = fieldsOf(says[pendingField]);
+  return failing ?? [oldest].flat().filter((work) => fieldsOf(work).error !== undefined).length;
+}
+
+function findRunning(
+  name: string,
+  entries: readonly AgentEntry[],
+  up: Statuses,
+): Running | undefined {
+  const statusAt = (box: string, id: string) =>
+    up.get(box)?.statuses.find(({ agent }) => agent === id);
+  const positionOf = ({ box, id }: AgentEntry) => Number(statusAt(box, id)?.says.position);
+  // A leader that has lost the others still calls itself one for a while.
+  const leads = ({ box, id }: AgentEntry) =>
+    statusAt(box, id)?.says.leader === id && !up.get(box)?.lacks?.includes(agentOfGroup(name));
+  const [runner] = entries.filter((entry) => entry.id === name ? up.has(entry.box) : leads(entry))
+    .sort((a, b) => positionOf(b) - positionOf(a));
+  if (runner === undefined) return undefined;
+  const { box, id } = runner;
+  // An agent that runs and has nothing to say has no status. An executor that fails has one under its own name.
+  const { life = "running", says = {}, needs } = statusAt(box, name) ??
+    up.get(box)?.statuses.find((each) =>
+      id !== name && groupOf(each.agent) === name && each.life !== "running"
+    ) ?? {};
+  // An agent may stop itself.
+  return (life === "running" || life === "stopped") && needs === undefined
+    ? { box, says }
+    : undefined;
+}

@@ -1,0 +1,115 @@
+import { assertEquals } from "@std/assert";
+import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { BoxStatus } from "../../box/status.ts";
+import type { AgentStatus } from "../../core/agent.ts";
+import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { partType } from "../../core/parts.ts";
+import type { Health } from "../../sim/viewer/watch/protocol.ts";
+import { findingsOf, firstViewOf } from "../../sim/viewer/watch/verdict.ts";
+import { healthOf } from "./watch_health.ts";
+
+const boxOf = (number: number) => `127.0.0.1:${number}` as BoxId;
+const entry = (id: string, type: string, box: number): AgentEntry => (
+  { id: id as AgentId, type, box: boxOf(box), attrs: {}, routes: new Map() }
+);
+const shardOf = (shard: number) => `orders/order/${shard}of2`;
+const entries = [
+  ...[1, 2].flatMap((shard) =>
+    [1, 2, 3].map((box) => entry(`${shardOf(shard)}/r${box}of3`, partType("order", "vr"), box))
+  ),
+  entry("web", "gateway", 3),
+];
+
+function leading(
+  shard: number,
+  box: number,
+  says?: AgentStatus,
+  position = 9,
+): BoxStatus["statuses"] {
+  const agent = `${shardOf(shard)}/r${box}of3`;
+  const own = says ? [{ agent: shardOf(shard), life: "running", says }] : [];
+  return [{ agent, life: "running", says: { leader: agent, position } }, ...own];
+}
+
+function health(...boxes: (Partial<BoxStatus> | "down")[]): Health {
+  const answers = boxes.map((told, at): StatusAnswer => {
+    const box = boxOf(at + 1);
+    if (told === "down") return { box, fault: "refused" };
+    const figures = { upMs: 0, agents: 1, queued: 0, held: 0, syncMs: 1, journalBytes: 0 };
+    const lists = { awaits: [], heard: [], links: [], statuses: [] };
+    return { box, status: { type: "status", box, version: "1", ...figures, ...lists, ...told } };
+  });
+  return healthOf({
+    answers,
+    grid: { agents: new Map(entries.map((each) => [each.id, each])) },
+    remarks: [],
+  });
+}
+
+const wordsOf = (health: Health) =>
+  findingsOf(health).map(({ level, words }) => `${level}: ${words}`);
+const first = { statuses: leading(1, 1, { entities: 5 }) };
+const second = { statuses: leading(2, 2, { entities: 5 }) };
+
+Deno.test("healthOf() sums the shards, and ignores a former leader", () => {
+  const says = {
+    entities: 5,
+    "ovid.pending": { alarms: 1, activities: 3, questions: 1, failing: 2, held: 1, givenUp: 3 },
+  };
+  const found = health({ statuses: leading(1, 1, { entities: 4 }, 8) }, {
+    statuses: leading(1, 2, says),
+  }, { statuses: leading(2, 3, says) });
+  assertEquals(found.agents.map(({ entities, pending }) => [entities, pending]), [[10, 10], [
+    undefined,
+    0,
+  ]]);
+  assertEquals(wordsOf(found), [
+    "failed: 4 work items failing",
+    "warned: 6 work items given up",
+    "warned: 2 work items held",
+  ]);
+});
+
+Deno.test("a shard that cannot be reached is never healthy", () => {
+  assertEquals(wordsOf(health(first, second, {})), []);
+  const taking = { agent: shardOf(2), life: "running", says: { entities: 1 }, needs: "its state" };
+  for (
+    const told of [{}, { statuses: leading(2, 2) }, { statuses: [...leading(2, 2), taking] }, {
+      ...second,
+      lacks: ["orders"],
+    }]
+  ) {
+    assertEquals(wordsOf(health(first, told, {})), ["failed: Cannot reach orders (shard 2 of 2)"]);
+  }
+  assertEquals(wordsOf(health(first, second, "down")), [
+    "failed: 1 box down",
+    "failed: Cannot reach web",
+  ]);
+});
+
+Deno.test("a trouble of ovid status is one of the page", () => {
+  const found = health(first, second, { objections: ["has a full disk"] });
+  assertEquals([found.troubles, wordsOf(found)], [["127.0.0.1:3 has a full disk"], [
+    "failed: 1 problem",
+  ]]);
+});
+
+Deno.test("the page opens with messages only if it knows of no entities and no work", () => {
+  const plain = (says?: AgentStatus) =>
+    health({ statuses: leading(1, 1, says) }, { statuses: leading(2, 2) }, {});
+  const all = [
+    plain(),
+    plain({ "ovid.pending": { alarms: 1 } }),
+    health(first, second, {}),
+    health("down", "down", {}),
+  ];
+  assertEquals(all.map(firstViewOf), ["messages", "health", "health", undefined]);
+});
+
+Deno.test("work that fails on a box of an earlier release is not healthy", () => {
+  const says = { entities: 5, "ovid.pending": { activities: 2, oldest: [{ error: "503" }, {}] } };
+  assertEquals(wordsOf(health(first, { statuses: leading(2, 2, says) }, {})), [
+    "failed: 1 work item failing",
+  ]);
+});

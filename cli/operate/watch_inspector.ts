@@ -1,0 +1,148 @@
+// Answers the questions of the page of `ovid watch`: health, entities, failing work, and actions on work.
+
+import { z } from "zod";
+import { AgentClient } from "../../client/agent_client.ts";
+import { OperationError } from "../../client/operation_error.ts";
+import { fillPage } from "../../client/pages.ts";
+import { messageOf } from "../../core/error.ts";
+import type { BoxId } from "../../core/id.ts";
+import { workActions } from "../../core/inspection.ts";
+import {
+  type Answers,
+  batchSize,
+  type Outcome,
+  type Question,
+} from "../../sim/viewer/watch/protocol.ts";
+import type { Transport } from "../../transport/transport.ts";
+import type { Look } from "./running_grid.ts";
+import { entriesByAgent, healthOf } from "./watch_health.ts";
+
+export interface InspectorOptions {
+  readonly transport: Transport;
+  readonly addressOf: (box: BoxId) => string;
+  readonly look: () => Promise<Look>;
+  readonly mayControl: boolean;
+}
+
+/** How long the search for one page may go on. */
+const searchMsMax = 20_000;
+
+const text = z.string();
+const paged = { agent: text, limit: z.number(), after: text.optional() };
+const questionSchema: z.ZodType<Question> = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("health") }),
+  z.object({
+    type: z.literal("entities"),
+    ...paged,
+    prefix: text,
+    where: z.record(text, text),
+    failing: z.boolean(),
+  }),
+  z.object({ type: z.literal("entity"), agent: text, key: text }),
+  z.object({ type: z.literal("failing"), ...paged, name: text.exactOptional() }),
+  z.object({
+    type: z.literal("work"),
+    agent: text,
+    action: z.enum(workActions),
+    items: z.array(z.object({ work: text, key: text.exactOptional() })).max(batchSize),
+    value: z.json().exactOptional(),
+    ifFailing: z.boolean().exactOptional(),
+  }),
+]);
+
+/** Keeps a client for each agent that a page has asked about. */
+export class Inspector implements AsyncDisposable {
+  readonly #options: InspectorOptions;
+  readonly #clients = new Map<string, AgentClient>();
+  #looking: Promise<Look> | undefined;
+  #seen: Look | undefined;
+
+  constructor(options: InspectorOptions) {
+    this.#options = options;
+  }
+
+  /** The answer as JSON, or the reason for a failure as text. */
+  async answer(request: Request): Promise<Response> {
+    const { data: question, error } = questionSchema.safeParse(
+      await request.json().catch(() => null),
+    );
+    if (question === undefined) {
+      return new Response(`Cannot read the question: ${z.prettifyError(error)}`, { status: 400 });
+    }
+    if (question.type === "work" && !this.#options.mayControl) {
+      return new Response(`Cannot ${question.action} work: start ovid watch with --control`, {
+        status: 403,
+      });
+    }
+    try {
+      return Response.json(await this.#ask(question));
+    } catch (error) {
+      // Whether a query has happened is of no interest.
+      return new Response(describeFailure(error).replace(/; the operation [^;.]*/, ""), {
+        status: 409,
+      });
+    }
+  }
+
+  async #ask(question: Question): Promise<Answers[keyof Answers]> {
+    if (question.type === "health") return healthOf(await this.#look());
+    const { agent, ...fields } = question;
+    const client = this.#clientOf(agent, this.#seen ?? await this.#look());
+    if (fields.type === "work") return await act(client, fields);
+    if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
+    const until = { signal: AbortSignal.timeout(searchMsMax) };
+    return fields.type === "failing"
+      ? await fillPage(
+        fields,
+        (paging) => client.inspect("ovid.failing", { ...fields, ...paging }, until),
+      )
+      : await fillPage(
+        fields,
+        (paging) => client.inspect("ovid.entities", { ...fields, ...paging, asText: true }, until),
+      );
+  }
+
+  /** Pages that ask at the same time share one look. */
+  async #look(): Promise<Look> {
+    this.#looking ??= this.#options.look().finally(() => this.#looking = undefined);
+    return this.#seen = await this.#looking;
+  }
+
+  #clientOf(agent: string, look: Look): AgentClient {
+    const { transport, addressOf } = this.#options;
+    const boxes = new Set(entriesByAgent(look).get(agent)?.map(({ box }) => addressOf(box)));
+    if (boxes.size === 0) throw new RangeError(`The grid has no agent ${JSON.stringify(agent)}`);
+    return this.#clients.getOrInsertComputed(
+      agent,
+      () => new AgentClient({ agent, boxes: [...boxes], transport }),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(Array.from(this.#clients.values(), (client) => client.close()));
+  }
+}
+
+async function act(
+  client: AgentClient,
+  { items, ...fields }: Omit<Extract<Question, { type: "work" }>, "agent">,
+): Promise<Outcome> {
+  const by = Deno.env.get("USER") || Deno.env.get("USERNAME") || `user ${Deno.uid()}`;
+  const results = await Promise.allSettled(
+    items.map((item) => client.inspect("ovid.work", { ...fields, ...item, by })),
+  );
+  const answers = results.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
+  const done = answers.filter((each) => each.work !== undefined && !("isSkipped" in each)).length;
+  const failed = results.find((each) => each.status === "rejected");
+  return {
+    done,
+    gone: answers.length - done,
+    ...failed && { problem: describeFailure(failed.reason) },
+  };
+}
+
+function describeFailure(error: unknown): string {
+  const isForbidden = error instanceof OperationError && error.code === "forbidden";
+  return messageOf(error).replace(/ refused ovid\.\w+:/, " refused:") +
+    (isForbidden ? ". Start ovid watch with an --identity that may control the grid" : "");
+}

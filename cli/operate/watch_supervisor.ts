@@ -1,0 +1,78 @@
+// What `ovid watch --control` does to the processes of boxes.
+
+import type { StartedBox } from "../../box/devices/processes.ts";
+import { messageOf } from "../../core/error.ts";
+import type { BoxId } from "../../core/id.ts";
+import type { Told } from "../../sim/viewer/live.ts";
+import { starterOf } from "../box/child_box.ts";
+import type { Call } from "../shell/command.ts";
+
+const signals = { kill: "SIGKILL", pause: "SIGSTOP", resume: "SIGCONT" } as const;
+
+/** Kills, pauses and starts the boxes of a grid on this machine, for the page of `ovid watch`. */
+export class BoxSupervisor implements AsyncDisposable {
+  readonly #starter: ReturnType<typeof starterOf>;
+  /** The processes of the boxes that are linked or paused. */
+  readonly #processes = new Map<BoxId, number>();
+  readonly #paused = new Set<BoxId>();
+  readonly #started = new Map<BoxId, StartedBox>();
+  readonly #followers = new Set<(told: Told) => void>();
+
+  constructor(path: string, call: Call) {
+    this.#starter = starterOf(path, call);
+  }
+
+  /** A box has said which process it is. */
+  came(box: BoxId, process: number): void {
+    this.#processes.set(box, process);
+  }
+
+  /** A box does not answer. */
+  gone(box: BoxId): void {
+    // The number may soon be that of another process; but one that stands still keeps it.
+    if (!this.#paused.has(box)) this.#processes.delete(box);
+  }
+
+  /** Tells which boxes stand still, now and later. */
+  follow(tell: (told: Told) => void): Disposable {
+    this.#followers.add(tell);
+    for (const box of this.#paused) tell({ kind: "pause", box, at: Date.now() });
+    return { [Symbol.dispose]: () => this.#followers.delete(tell) };
+  }
+
+  /** Does something to a box. Returns the reason if it cannot. */
+  act(act: string, box: BoxId): string | undefined {
+    try {
+      if (act === "start") return this.#start(box);
+      if (act !== "kill" && act !== "pause" && act !== "resume") return `Cannot ${act} a box`;
+      const process = this.#processes.get(box);
+      if (process === undefined) {
+        return `Cannot ${act} ${box}: it does not answer, or runs elsewhere`;
+      }
+      Deno.kill(process, signals[act]);
+      // The system may give its number to another process.
+      if (act === "kill") this.#processes.delete(box);
+    } catch (error) {
+      return `Cannot ${act} ${box}: ${messageOf(error)}`;
+    }
+    if (act === "pause") this.#paused.add(box);
+    else if (!this.#paused.delete(box)) return undefined;
+    const kind = act === "pause" ? "pause" : "resume";
+    for (const tell of this.#followers) tell({ kind, box, at: Date.now() });
+    return undefined;
+  }
+
+  #start(box: BoxId): string | undefined {
+    if (this.#started.has(box)) return `${box} is starting`;
+    const started = this.#starter.start(box, { loss: 0 });
+    this.#started.set(box, started);
+    started.ended.then(() => this.#started.delete(box));
+    return undefined;
+  }
+
+  /** Lets paused boxes go on, and ends those that it has started. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const box of this.#paused) this.act("resume", box);
+    await Promise.all(Array.from(this.#started.values(), (started) => started.stop()));
+  }
+}

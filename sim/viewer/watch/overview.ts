@@ -1,0 +1,67 @@
+// The view "Health": what is wrong, the agents with their work, and the boxes.
+
+import { type ComponentChild, h } from "preact";
+import { formatDuration, formatNumber, link, quiet, table, userText } from "./elements.ts";
+import type { AgentHealth, Health } from "./protocol.ts";
+
+export function overview({ agents, boxes, troubles, remarks }: Health): ComponentChild {
+  return [
+    troubles.length > 0 &&
+    h("div", { class: "note failed" }, troubles.map((each) => h("p", null, userText(each, 2000)))),
+    h("h2", null, "Agents"),
+    table(
+      "Agents",
+      ["Agent", "Condition", "Entities", "Pending", "Failing", "Held", "Given up"],
+      agents.map((each) => ({ id: each.agent, cells: cellsOf(each) })),
+    ),
+    h("h2", null, "Boxes"),
+    table(
+      "Boxes",
+      ["Box", "Condition", "Runs", "Up for", "Version"],
+      boxes.map(({ box, condition, upMs, version }) => ({
+        id: box,
+        cells: [
+          box,
+          h("span", { class: condition === "up" ? "" : "failed" }, condition),
+          agents.filter(({ runsOn }) => runsOn.includes(box)).map(({ agent }) => agent).join(", "),
+          upMs !== undefined && formatDuration(upMs),
+          version,
+        ],
+      })),
+    ),
+    remarks.map((remark) => quiet(userText(remark, 2000))),
+  ];
+}
+
+function cellsOf(health: AgentHealth): ComponentChild[] {
+  const { agent, shards, unreached, entities, pending, failing, held, givenUp } = health;
+  const figure = (amount: number) => {
+    if (unreached.length > 0) return amount === 0 ? "unknown" : `at least ${formatNumber(amount)}`;
+    return amount === 0 ? h("span", { class: "quiet" }, "0") : formatNumber(amount);
+  };
+  const failures = (amount: number, level: string) =>
+    amount === 0 ? figure(0) : link({ view: "failing", agent }, figure(amount), { class: level });
+  const [level, condition] = conditionOf(health);
+  return [
+    [
+      entities === undefined ? agent : link({ view: "entities", agent }, agent),
+      shards > 1 && h("small", null, `${shards} shards`),
+    ],
+    h("span", { class: level }, condition),
+    (entities !== undefined || unreached.length > 0) && figure(entities ?? 0),
+    figure(pending),
+    failures(failing, "failed"),
+    health.holdsWork ? "all" : figure(held),
+    failures(givenUp, "warned"),
+  ];
+}
+
+function conditionOf(
+  { shards, unreached, failing, holdsWork, isIndexing }: AgentHealth,
+): [level: string, words: string] {
+  if (unreached.length === shards) return ["failed", "unreachable"];
+  if (unreached.length > 0) return ["failed", `cannot reach ${unreached.join(", ")}`];
+  if (failing > 0) return ["failed", "work is failing"];
+  if (holdsWork) return ["warned", "work is on hold"];
+  return ["", isIndexing ? "building its index" : "running"];
+}

@@ -1,0 +1,52 @@
+// What the page shows, as the part of its address from `#` on.
+
+const views = ["health", "entities", "failing", "messages"] as const;
+const texts = ["agent", "key", "prefix", "name", "after"] as const;
+const wherePrefix = "where.";
+
+export type Place =
+  & {
+    /** Missing until the page has chosen its first view. */
+    readonly view?: typeof views[number] | undefined;
+    readonly where?: Readonly<Record<string, string>>;
+    readonly failing?: boolean;
+  }
+  & { readonly [Field in typeof texts[number]]?: string | undefined };
+
+/** A URL cannot hold half of a surrogate pair, but a key can. */
+const escapeText = (text: string): string =>
+  text.replace(
+    /\p{Cs}|\\(?=u)/gu,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+
+const unescapeText = (text: string): string =>
+  text.replace(/\\u([\da-f]{4})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+
+export function formatPlace(place: Place): string {
+  const fields = new URLSearchParams();
+  for (const field of ["view", ...texts] as const) {
+    if (place[field] !== undefined) fields.set(field, escapeText(place[field]));
+  }
+  for (const [field, value] of Object.entries(place.where ?? {})) {
+    fields.set(wherePrefix + field, escapeText(value));
+  }
+  if (place.failing) fields.set("failing", "on");
+  return `#${fields}`;
+}
+
+export function parsePlace(hash: string): Place {
+  const fields = new URLSearchParams(hash.slice(1));
+  const all = Array.from(fields, ([field, value]) => [field, unescapeText(value)] as const);
+  const isMessages = fields.has("internals") || fields.has("without");
+  return {
+    ...Object.fromEntries(all.filter(([field]) => texts.some((each) => each === field))),
+    view: isMessages ? "messages" : views.find((view) => view === fields.get("view")),
+    where: Object.fromEntries(
+      all.filter(([field]) => field.startsWith(wherePrefix)).map((
+        [field, value],
+      ) => [field.slice(wherePrefix.length), value]),
+    ),
+    failing: fields.has("failing"),
+  };
+}

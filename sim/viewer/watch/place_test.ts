@@ -1,0 +1,18 @@
+import { assertEquals } from "@std/assert";
+import { formatPlace, parsePlace, type Place } from "./place.ts";
+
+Deno.test("the address of a place keeps any key and any filter", () => {
+  for (
+    const key of ["", " a+b ", "&view=health#%", "\ud800", "\\ud800", "\\\ud800", "\\\\u", "😀\n\0"]
+  ) {
+    const place: Place = { view: "entities", agent: "a", key, where: { key }, failing: true };
+    assertEquals(parsePlace(new URL(formatPlace(place), "file:///").hash), place);
+  }
+});
+
+Deno.test("an address with settings of the messages opens that view", () => {
+  const views = ["#internals=on", "#without=ping", "#view=other", ""].map((hash) =>
+    parsePlace(hash).view
+  );
+  assertEquals(views, ["messages", "messages", undefined, undefined]);
+});

@@ -1,0 +1,83 @@
+// What the page of `ovid watch` asks its server, and the answers.
+
+import type { Json } from "../../../core/data/data.ts";
+import type { Paging, Results, WorkAction } from "../../../core/inspection.ts";
+import type { Homes } from "../trace.ts";
+
+/** What the server puts in front of the program. */
+export interface Settings {
+  readonly grid: string;
+  readonly homes: Homes;
+  /** The agent whose state is shown first. */
+  readonly subject: string;
+  readonly mayControl: boolean;
+  /** The flag that allows it. */
+  readonly controlFlag: string;
+}
+
+/** How many items of work one question may act on. */
+export const batchSize = 100;
+
+/** The id of some work, and the key of its entity. */
+export type WorkItem = { readonly work: string; readonly key?: string };
+
+export type Question =
+  | { readonly type: "health" }
+  | { readonly agent: string }
+    & (
+      | Paging & {
+        readonly type: "entities";
+        readonly prefix: string;
+        readonly where: Readonly<Record<string, string>>;
+        readonly failing: boolean;
+      }
+      | { readonly type: "entity"; readonly key: string }
+      | Paging & { readonly type: "failing"; readonly name?: string }
+      | {
+        readonly type: "work";
+        readonly action: WorkAction;
+        readonly items: readonly WorkItem[];
+        readonly value?: Json;
+        readonly ifFailing?: boolean;
+      }
+    );
+
+export interface Answers {
+  readonly health: Health;
+  readonly entities: Results["ovid.entities"];
+  readonly entity: Results["ovid.entity"];
+  readonly failing: Results["ovid.failing"];
+  readonly work: Outcome;
+}
+
+/** How many items an action has changed, how many had ended before, and why the first of the others has failed. */
+export type Outcome = { readonly done: number; readonly gone: number; readonly problem?: string };
+
+export interface Health {
+  readonly boxes: readonly {
+    readonly box: string;
+    readonly condition: "up" | "not ready" | "down";
+    readonly version?: string;
+    readonly upMs?: number;
+  }[];
+  readonly agents: readonly AgentHealth[];
+  /** What needs an operator, and what one should know, in the words of `ovid status`. */
+  readonly troubles: readonly string[];
+  readonly remarks: readonly string[];
+}
+
+/** Its numbers are sums over the shards that were reached. An agent without `shard` counts as one. */
+export interface AgentHealth {
+  readonly agent: string;
+  readonly shards: number;
+  readonly runsOn: readonly string[];
+  readonly unreached: readonly string[];
+  /** Missing without `keyedBy`, and if no shard was reached. */
+  readonly entities?: number;
+  readonly pending: number;
+  readonly failing: number;
+  readonly held: number;
+  readonly givenUp: number;
+  readonly holdsWork: boolean;
+  readonly isIndexing: boolean;
+}

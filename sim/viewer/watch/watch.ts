@@ -1,0 +1,156 @@
+// The program of `ovid watch`: a header with the health of a running grid, and the view that the address names.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h, render } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { useActions } from "./action_panel.ts";
+import { type Followed, useAnswer } from "./ask.ts";
+import { answered, formatNumber, link, quiet, replacePlace } from "./elements.ts";
+import { Entities } from "./entities.ts";
+import { Entity } from "./entity.ts";
+import { Failing } from "./failing.ts";
+import { Messages } from "./messages.ts";
+import { overview } from "./overview.ts";
+import { parsePlace, type Place } from "./place.ts";
+import type { AgentHealth, Health, Settings } from "./protocol.ts";
+import { type Finding, findingsOf, firstViewOf } from "./verdict.ts";
+import type { AgentProps } from "./work.ts";
+
+declare const ovidWatch: Settings;
+
+const { grid, mayControl, controlFlag } = ovidWatch;
+
+const tabs = [["health", "Health"], ["entities", "Entities"], ["failing", "Failing work"], [
+  "messages",
+  "Messages",
+]] as const;
+
+function Page(): ComponentChild {
+  const [place, setPlace] = useState(() => parsePlace(location.hash));
+  const { act, revision, panel } = useActions(place);
+  const health = useAnswer({ type: "health" }, revision);
+  const { view = "health", agent, key, after } = place;
+  useLayoutEffect(
+    () => addEventListener("hashchange", () => setPlace(parsePlace(location.hash))),
+    [],
+  );
+  useLayoutEffect(() => health.answer && completeAddress(health.answer), [place, health.answer]);
+  useLayoutEffect(() => {
+    scrollTo(0, 0);
+    // The link that had the focus may be gone.
+    if (document.activeElement === document.body) {
+      document.getElementById("view")?.focus({ preventScroll: true });
+    }
+  }, [view, agent, key, after]);
+  return [
+    h(Header, { health, view }),
+    view === "messages" ? h(Messages, ovidWatch) : h(
+      "main",
+      { id: "view", tabIndex: -1 },
+      view === "health"
+        ? answered(health, overview)
+        : agentView(health, { place, revision, controlFlag, act: mayControl ? act : undefined }),
+    ),
+    panel,
+  ];
+}
+
+/** Chooses the view and the agent once, so that they do not change while the operator reads. */
+function completeAddress(health: Health): void {
+  const place = parsePlace(location.hash);
+  const view = place.view ?? firstViewOf(health);
+  const choices = choicesOf(health, place);
+  const agent = place.agent ?? (choices.find(({ failing }) => failing > 0) ?? choices[0])?.agent;
+  if (view !== place.view || agent !== place.agent) replacePlace({ ...place, view, agent });
+}
+
+/** The agents that a view has something to show of. */
+function choicesOf({ agents }: Health, { view, agent }: Place): AgentHealth[] {
+  return agents.filter((each) =>
+    each.agent === agent || (view === "entities" && each.entities !== undefined) ||
+    (view === "failing" && each.failing + each.givenUp > 0)
+  );
+}
+
+function agentView(health: Followed<Health>, props: Omit<AgentProps, "agent">): ComponentChild {
+  const { view, agent, key } = props.place;
+  if (agent === undefined) {
+    return answered(health, ({ agents }) => {
+      const which = agents.some(({ unreached }) => unreached.length > 0)
+        ? " that can be reached"
+        : "";
+      return quiet(`No agent${which} has ${view === "failing" ? "failing work" : "entities"}.`);
+    });
+  }
+  const own = { ...props, agent, key: JSON.stringify([agent, key]) };
+  if (key !== undefined) return h(Entity, own);
+  const choice = (each: AgentHealth) => {
+    const amount = view === "failing" ? each.failing + each.givenUp : each.entities ?? 0;
+    const figure = each.unreached.length === 0 &&
+      h("span", { class: "quiet" }, formatNumber(amount));
+    return link({ view, agent: each.agent }, [each.agent, " ", figure], {
+      key: each.agent,
+      "aria-current": each.agent === agent,
+    });
+  };
+  return [
+    h(
+      "nav",
+      { "aria-label": "Agents" },
+      health.answer && choicesOf(health.answer, props.place).map(choice),
+    ),
+    h(view === "failing" ? Failing : Entities, own),
+  ];
+}
+
+function Header(
+  { health: { answer, problem }, view }: {
+    readonly health: Followed<Health>;
+    readonly view: Place["view"];
+  },
+): ComponentChild {
+  const findings: Finding[] | undefined = problem === undefined
+    ? answer && findingsOf(answer)
+    : [{ level: "failed", words: problem, place: { view: "health" } }];
+  const worst = findings?.[0];
+  useLayoutEffect(() => {
+    document.title = `${worst ? `${worst.words} - ` : ""}${grid} - ovid watch`;
+  }, [worst?.words]);
+  const up = answer?.boxes.filter(({ condition }) => condition !== "down").length;
+  return h(
+    "header",
+    { class: findings && (worst?.level ?? "fine") },
+    h("h1", null, grid),
+    h(
+      "p",
+      { class: "verdict", "aria-live": "polite" },
+      findings?.map(({ level, words, place }) => link(place, words, { class: level })) ??
+        "Asking the boxes…",
+      findings?.length === 0 && h("b", null, "Healthy"),
+      answer && problem === undefined && h(
+        "span",
+        null,
+        `${up} of ${answer.boxes.length} boxes are up. `,
+        up === 0 && ["This starts them: ", h("code", null, `ovid box ${grid}`)],
+      ),
+    ),
+    h(
+      "nav",
+      { "aria-label": "Views" },
+      tabs.map(([each, label]) =>
+        link({ view: each }, label, { "aria-current": each === view ? "page" : undefined })
+      ),
+    ),
+  );
+}
+
+addEventListener("keydown", (event) => {
+  const isTyping = event.target instanceof Element && event.target.matches("input, textarea");
+  const search = document.getElementById("search");
+  if (event.key !== "/" || isTyping || search === null) return;
+  event.preventDefault();
+  search.focus();
+});
+
+render(h(Page, null), document.body);
