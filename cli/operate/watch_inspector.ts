@@ -67,7 +67,9 @@ export class Inspector implements AsyncDisposable {
       await request.json().catch(() => null),
     );
     if (question === undefined) {
-      return new Response(`Cannot read the question: ${z.prettifyError(error)}`, { status: 400 });
+      const [issue] = error.issues;
+      const why = `${issue?.path.join(".") || "its JSON"}: ${issue?.message}`;
+      return new Response(`Cannot read the question: ${why}`, { status: 400 });
     }
     if (question.type === "work" && !this.#options.mayControl) {
       return new Response(`Cannot ${question.action} work: start ovid watch with --control`, {

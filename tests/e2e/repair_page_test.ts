@@ -215,3 +215,34 @@ test("ovid watch: finds one of 10,000 orders, shows the bank's error, and repair
     await eventually("the trace has ended", () => traces.size === 0);
   });
 });
+
+test("ovid watch: shows work that has given up, also of an agent on one box without entities", async () => {
+  using workspace = new Workspace();
+  const box = `127.0.0.1:${freePorts(1)[0]}`;
+  const grid = workspace.file("grid.json");
+  const plain = order.replace(/^ {2}(keyedBy|index):.*/gm, "").replace(
+    "retryMs:",
+    "attempts: 1, $&",
+  );
+  Deno.writeTextFileSync(
+    grid,
+    JSON.stringify({ till: { type: "./order.ts", activities: "./bank.ts", box } }),
+  );
+  Deno.writeTextFileSync(workspace.file("order.ts"), plain);
+  Deno.writeTextFileSync(workspace.file("bank.ts"), bank);
+  await using _box = new Running(["box", grid]);
+  await using watch = new Running(["watch", grid, "--control"]);
+  await using client = new AgentClient({ agent: "till", boxes: [box], deadlineMs: 60_000 });
+  await client.ask({ type: "place", order: "a", customer: "ann", pays: true });
+  await withPage(await addressOf(watch), async (page) => {
+    await see(page, "header.warned", "1 work item given up");
+    await follow(page, "1 work item given up");
+    await see(page, ".work", "the bank says 503");
+    assertEquals(await page.locator("main button").allTextContents(), ["Dismiss…"]);
+    await press(page, "Dismiss…");
+    await press(page, "Dismiss it");
+    await see(page, "header.fine", "Healthy");
+    await page.goto(page.url().replace("till", "toll"));
+    await see(page, "main", 'The grid has no agent "toll"');
+  });
+});
