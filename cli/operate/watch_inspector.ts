@@ -134,7 +134,7 @@ async function act(
     items.map((item) => client.inspect("ovid.work", { ...fields, ...item, by })),
   );
   const answers = results.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
-  const done = answers.filter((each) => each.work !== undefined && !("isSkipped" in each)).length;
+  const done = answers.filter((each) => each.work !== undefined && !each.isSkipped).length;
   const failed = results.find((each) => each.status === "rejected");
   return {
     done,
@@ -146,5 +146,7 @@ async function act(
 function describeFailure(error: unknown): string {
   const isForbidden = error instanceof OperationError && error.code === "forbidden";
   return messageOf(error).replace(/ refused ovid\.\w+:/, " refused:") +
-    (isForbidden ? ". Start ovid watch with an --identity that may control the grid" : "");
+    (isForbidden
+      ? ". Run ovid watch as the user of the boxes, without --insecure or --at; with certificates, choose another --identity"
+      : "");
 }

@@ -204,8 +204,8 @@ test("ovid watch: finds one of 10,000 orders, shows the bank's error, and repair
     await see(page, ".box", "runs orders");
     await assertFits(page, "messages");
     assert(traces.size > 0);
+    for (const box of boxes) await see(page, '[aria-label="Events"]', `${box} is up`);
     for (const box of boxes.slice(1)) {
-      await see(page, '[aria-label="Events"]', `${box} is up`);
       await page.locator(".box", { hasText: box }).click();
       await press(page, "Kill");
     }
