@@ -40,7 +40,8 @@ import { inStretches } from "../turns.ts";
 
 export type { Journal, JournalStats, OpenedJournal, SyncedFile };
 
-const waitingLengthDefault = 64 * 1024 * 1024;
+/** Room for the longest step, and for others beside it. */
+const waitingLengthDefault = 96 * 1024 * 1024;
 
 const markBytes = encodeSynced(0).length;
 
@@ -60,7 +61,7 @@ const snapshotStretchBytes = 4 * 1024 * 1024;
 export interface JournalOptions {
   /** Replaces the system's file operations, for tests. */
   readonly files?: JournalFiles;
-  /** How many characters of records may wait for the disk, 64 Mi by default. Beyond that the journal fails. */
+  /** How many characters of records may wait for the disk, 96 Mi by default. Beyond that the journal fails. */
   readonly waitingLengthMax?: number;
   /**
    * Whether long images are read only when they are needed, which must be before the first compaction; default false.
