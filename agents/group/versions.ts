@@ -231,7 +231,8 @@ export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
   const raising = { ...leading, [format]: true };
   if (heard.length === others.length) return raising;
   const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
-  if (machine.journal?.agreed(applicationOf(step).state) !== undefined) {
+  const { state } = applicationOf(step);
+  if (machine.journal?.agreed(state) !== undefined && !machine.journal.hasNewFormat?.(state)) {
     // Only the move to stores would need a second takeover.
     return isEarly && format === "stores" ? { leads: false } : leading;
   }

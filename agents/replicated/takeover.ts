@@ -87,7 +87,8 @@ export function onLeading(
   if (state.status === "acting" && !hasData(step)) return;
   const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
   // No answer is awaited. The replica repeats this until it has the entry, and then says so when it is asked for the term.
-  if (newFormat && (!isMoving || incoming(step) !== undefined)) {
+  // It also comes before the term that moves to stores: after a crash in between, no member that is down is waited for.
+  if ((newFormat || stores) && (!isMoving || incoming(step) !== undefined)) {
     submitToGroup(step, { kind: "newFormat" }, 0);
   }
   if (state.status === "acting" && leads) {

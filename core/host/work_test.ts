@@ -217,7 +217,7 @@ Deno.test("activities: the key stays over attempts and restarts, and the result 
   agent.advance(99);
   assertEquals(agent.started(), []);
   assertEquals(agent.status?.["ovid.pending"], {
-    ...{ alarms: 0, activities: 1, questions: 0 },
+    ...{ alarms: 0, activities: 1, questions: 0, failing: 1 },
     oldest: [{ kind: "activity", name: "charge", key: "a", ageMs: 99, attempt: 2, error: "503" }],
   });
   agent.restart();

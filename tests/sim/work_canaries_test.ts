@@ -212,3 +212,13 @@ Deno.test("a group keeps the true time, and refuses nothing, whichever box has a
     assert(failureWith(boxes, aheadMs) !== undefined);
   }
 });
+
+Deno.test("a new group keeps results, though its first term ends before it has stores", () => {
+  const scenario = scenarioOf({
+    isReplicated: true,
+    isKeyed: true,
+    throwShare: 0.1,
+    faults: { adds },
+  });
+  assertEquals(firstCaught(scenario, [521n])?.failure, undefined);
+});
