@@ -14,7 +14,7 @@ export function parseKeeping(
 ): Validation<unknown> {
   if (quick?.of(schema)(value)) return { ok: true, value };
   const verdict = validate(schema, value);
-  return verdict.ok ? { ok: true, value: restored(schema, value, verdict.value) } : verdict;
+  return verdict.ok ? { ok: true, value: restored(schema, value, verdict.value, false) } : verdict;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -26,20 +26,47 @@ const isObject = (value: unknown): value is Fields =>
 export const structureOf = (schema: unknown): Fields =>
   fieldsOf(fieldsOf(fieldsOf(schema)._zod).def);
 
-function restored(schema: unknown, input: unknown, output: unknown): unknown {
+/** @param mayDiffer Whether a function may have put other parts in place of those of the input, as by sorting them. */
+function restored(schema: unknown, input: unknown, output: unknown, mayDiffer: boolean): unknown {
   if (input === output || typeof input !== "object" || input === null) return output;
   const def = structureOf(schema);
   const accepts = (each: unknown) => validate(each as Schema<unknown>, input).ok;
   if (def.type === "catch" && !accepts(def.innerType)) return output;
-  if (def.innerType !== undefined) return restored(def.innerType, input, output);
-  if (typeof def.getter === "function") return restored(def.getter(), input, output);
-  if (Array.isArray(def.options)) return restored(def.options.find(accepts), input, output);
-  if (isObject(input) && isObject(output)) return restoredFields(def, input, output);
-  const isSameList = Array.isArray(input) && Array.isArray(output) &&
-    input.length === output.length;
-  if (!isSameList || isRewritten(def)) return output;
+  mayDiffer ||= isRewritten(def);
+  const inner = Array.isArray(def.options) ? def.options.find(accepts) : innerOf(def);
+  if (inner !== undefined) return restored(inner, input, output, mayDiffer);
+  if (isObject(input) && isObject(output)) return restoredFields(def, input, output, mayDiffer);
+  if (!Array.isArray(input) || !Array.isArray(output) || input.length !== output.length) {
+    return output;
+  }
+  const isUnsure = (mayDiffer || def.type === undefined) && input.length > 1;
+  if (isUnsure && !areInOrder(input, output)) return output;
   return output.map((each, at) =>
-    restored(def.element ?? fieldsOf(def.items)[at], input[at], each)
+    restored(def.element ?? fieldsOf(def.items)[at], input[at], each, mayDiffer)
+  );
+}
+
+/** The schema that reads the input for one that only wraps it. */
+function innerOf(def: Fields): unknown {
+  if (typeof def.getter === "function") return def.getter();
+  return def.innerType ?? (structureOf(def.in).type === "transform" ? def.out : def.in);
+}
+
+function areInOrder(input: readonly unknown[], output: readonly unknown[]): boolean {
+  const named = new Set(output.flatMap((each) => isObject(each) ? Object.keys(each) : []));
+  return input.every((sent, at) =>
+    isAlike(sent, output[at]) &&
+    Object.keys(fieldsOf(sent)).every((name) => !named.has(name) || name in fieldsOf(output[at]))
+  );
+}
+
+/** Whether all values that both have in the same place have the same text. */
+function isAlike(sent: unknown, read: unknown): boolean {
+  if (typeof sent !== "object" || typeof read !== "object" || sent === null || read === null) {
+    return typeof sent === "object" || typeof read === "object" || String(sent) === String(read);
+  }
+  return Object.entries(sent).every(([name, part]) =>
+    !Object.hasOwn(read, name) || isAlike(part, Reflect.get(read, name))
   );
 }
 
@@ -55,7 +82,7 @@ export function shapeOf(def: Fields): Fields | undefined {
   return shapeOf(structureOf(def.in)) ?? shapeOf(structureOf(def.out));
 }
 
-function restoredFields(def: Fields, input: Fields, output: Fields): Fields {
+function restoredFields(def: Fields, input: Fields, output: Fields, mayDiffer: boolean): Fields {
   const shape = shapeOf(def);
   const namesAll = shape === undefined && def.type !== undefined && def.type !== "intersection";
   // In the order in which they were sent.
@@ -64,7 +91,11 @@ function restoredFields(def: Fields, input: Fields, output: Fields): Fields {
       return namesAll || Object.hasOwn(shape ?? {}, name) ? [] : [[name, sent]];
     }
     const schema = shape?.[name] ?? def.valueType ?? def.catchall;
-    return [[name, isRewritten(def) ? output[name] : restored(schema, sent, output[name])]];
+    const read = output[name];
+    return [[
+      name,
+      mayDiffer && !isAlike(sent, read) ? read : restored(schema, sent, read, mayDiffer),
+    ]];
   });
   const added = Object.entries(output).filter(([name]) => !Object.hasOwn(input, name));
   return Object.fromEntries([...fields, ...added]);

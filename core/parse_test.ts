@@ -26,6 +26,23 @@ const cases = {
     [sent, { units: 1 }],
     [{ units: 1 }, { units: 5 }],
   ],
+  "does not mix them for another library": [
+    {
+      "~standard":
+        z.array(line.extend({ gift: z.boolean().optional() })).transform((all) =>
+          all.toReversed()
+        )["~standard"],
+    },
+    [{ units: 1, gift: true }, { units: 1 }],
+    [{ units: 1 }, { units: 1, gift: true }],
+  ],
+  "keeps unnamed fields below a transform": [z.object({ line }).transform((all) => all), {
+    line: sent,
+  }, { line: read }],
+  "keeps them below a preprocess": [z.preprocess((all) => all, z.array(line)), [sent, sent], [
+    read,
+    read,
+  ]],
   "adds nothing to a fallback": [line.catch({ units: 0 }), { units: "x", note: "x" }, { units: 0 }],
 };
 

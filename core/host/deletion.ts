@@ -11,6 +11,9 @@ import { failCaller, isSameSlot, isWaiting, readCaller } from "./requests.ts";
 import type { Step } from "./step.ts";
 import { workOfEntity } from "./work.ts";
 
+/** With more pending work than this in memory, not every deletion looks at it. */
+const searchedMax = 10_000;
+
 /** Drops the entity in hand, with its timers and alarms. Returns whether it was stored. */
 export function deleteEntity(step: Step, key: string): boolean {
   const scope = step.scope ??= {};
@@ -35,7 +38,7 @@ export function failOrphans(step: Step): void {
   const all = caller === undefined || isNamed ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));
   // Without a store, the work of one entity is found by a look at all of it.
-  if (waiting.length === 0 && step.instance.data === undefined) return;
+  if (waiting.length === 0 && (step.instance.ledger?.work.size ?? 0) > searchedMax) return;
   const holders: (Caller | undefined)[] = [];
   for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
     if (origin.caller === undefined || !isWaiting(step, origin.caller)) continue;

@@ -25,6 +25,7 @@ import {
 } from "./work.ts";
 import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./receipts.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
+import { failCaller, isWaiting } from "./requests.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
@@ -139,7 +140,12 @@ function endByResult(step: Step, question: DurableQuestion, result: KeptResult):
   const body = readQuestion(definition, bodyOf(question));
   closeQuestion(step, question);
   if (!result.ok) {
-    return (onFailure?.[body.type] ?? onTimeout?.[body.type])?.(state, body, step, result.error);
+    const handler = onFailure?.[body.type] ?? onTimeout?.[body.type];
+    const { caller } = question.origin;
+    if (handler === undefined && caller !== undefined && isWaiting(step, caller)) {
+      failCaller(step, caller, "later", `its question ${body.type} was cancelled`);
+    }
+    return handler?.(state, body, step, result.error);
   }
   const answer = readAnswer(definition, question, result.value);
   if (!answer.ok) throw new TypeError(`Cannot end question ${body.type}: ${answer.why}`);

@@ -145,8 +145,11 @@ export function completeWork(step: Step, id: string, work: Work, result?: KeptRe
 /** The ids of the work that goes on though its box holds all work. */
 const releasedOf = (step: Step) => volatilePart(step, "ovid.released", () => new Set<string>());
 
+const isCancelled = (result: KeptResult | undefined) =>
+  result?.ok === false && result.cancelled === true;
+
 export function isHeld(step: Step, id: string, work: Work): boolean {
-  return work.isHeld ?? (step.holdsWork && !releasedOf(step).has(id));
+  return work.isHeld ?? (step.holdsWork && !releasedOf(step).has(id) && !isCancelled(work.result));
 }
 
 /** Why pending work cannot be changed while `Step.isOldFormat`. */
@@ -162,7 +165,8 @@ export function releaseWork(step: Step, id: string, work: Work, result?: KeptRes
     ...result && { result },
   };
   step.appendToLedger(["amended", id, fields]);
-  if (step.holdsWork) releasedOf(step).add(id);
+  // A handler that cancels may still throw, and this would not be taken back.
+  if (step.holdsWork && !isCancelled(result)) releasedOf(step).add(id);
   scheduleWork(step, id);
 }
 

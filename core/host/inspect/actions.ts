@@ -8,7 +8,7 @@ import { clearAlarm } from "../alarms.ts";
 import { askAnew } from "../durable_questions.ts";
 import type { KeptResult, Work } from "../ledger.ts";
 import type { Step } from "../step.ts";
-import { readAnswer, readInput, readResult } from "../stored_work.ts";
+import { readAnswer, readInput, readResult, validateWork } from "../stored_work.ts";
 import { endWork, findWork, oldFormatProblem, releaseWork } from "../work.ts";
 import { workRulesOf } from "../work_rules.ts";
 import { Refusal } from "./refusal.ts";
@@ -40,6 +40,12 @@ export function actOnWork(
 
 function cancel(step: Step, id: string, work: Work): void {
   const { tellsCancelled } = workRulesOf(step.instance.definition);
+  // Its handler would take a card that was charged for one that was not.
+  if (work.result?.ok && validateWork(step.instance.definition, work) === undefined) {
+    throw new Refusal(
+      "it has succeeded, and only its handler is left to run; mend that and retry it, or resolve it",
+    );
+  }
   if (work.kind === "alarm") clearAlarm(step, work.name, work.key);
   else if (!tellsCancelled(work.isGivenUp === true)) endWork(step, id);
   else releaseWork(step, id, work, cancelledResult);

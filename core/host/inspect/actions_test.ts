@@ -212,3 +212,29 @@ test("an entity too large for a message is shown in part", "call:x", ({ agent })
   assertMatch(`${problem} ${excerpt}`, /^the state has 400027 characters.* \{"notes":\["€/);
   assertEquals([work.length, hasMoreWork], [200, true]);
 });
+
+test(
+  "a cancel that is taken back releases no work that its box holds",
+  "call:x",
+  ({ agent, id, within, notes }) => {
+    agent.options = { holdsWork: true };
+    agent.restart();
+    agent.act("a", `cancel:${id}`, "throw");
+    assertEquals(within(1000), []);
+    agent.act("a", `cancel:${id}`);
+    assertEquals([within(1), notes()], [[], ["cancel true", "x false"]]);
+  },
+);
+
+test("an activity that has succeeded cannot be cancelled", "call:x", ({ agent, act, end }) => {
+  agent.act("a", "note:broken");
+  end(done);
+  assertMatch(act("cancel").why, /^it has succeeded/);
+});
+
+Deno.test("a request fails if its question is cancelled, and no handler takes that", () => {
+  const agent = new Accounts();
+  const [{ id }] = agent.act("a", "ask", "wait");
+  agent.inspect("work", { action: "cancel", work: `question ${id}` });
+  assertEquals(agent.advance(1).map(({ why }) => why), ["its question ping was cancelled"]);
+});

@@ -35,6 +35,8 @@ export class EntityIndex {
   isBuilding: boolean;
   /** How many entities have been compared. */
   count = 0;
+  /** Whether other code may have compared the entities before `from`. */
+  #isResumed = false;
   #fingerprint: number;
   readonly #rows: Rows;
 
@@ -61,14 +63,15 @@ export class EntityIndex {
     if (fingerprint !== this.#fingerprint) [this.from, this.isBuilding] = ["", true];
     this.count = 0;
     this.#fingerprint = fingerprint;
+    this.#isResumed = !isEmpty && (this.from ?? "") !== "";
     if (isEmpty) this.finish();
     else if (this.isUsed) this.from ??= "";
   }
 
-  /** All entities have been compared. */
+  /** The last entity has been compared. */
   finish(): void {
-    this.from = undefined;
-    this.isBuilding = false;
+    this.from = this.#isResumed ? "" : undefined;
+    this.isBuilding = this.#isResumed = false;
   }
 
   textOf(rowKey: string): string {
