@@ -22,6 +22,7 @@ import { readsAttrs } from "./reads_attrs.ts";
 import { noFields, type Schema } from "./schema.ts";
 import { portMax } from "./text.ts";
 import type { IndexFields } from "./index_fields.ts";
+import { monitoredParts } from "./monitor.ts";
 
 export type { AgentDefinition };
 
@@ -105,6 +106,7 @@ export function defineAgent<
     throw new TypeError(`Cannot define agent ${JSON.stringify(erased.type)}: ${problem}`);
   }
   if (Object.isExtensible(erased)) {
+    Object.assign(erased, monitoredParts(erased));
     Object.assign(erased, entityParts(erased, quick, hasInit));
     Object.assign(erased, askingParts(erased));
     Object.assign(erased, { "~readsAttrs": readsAttrs(erased) });

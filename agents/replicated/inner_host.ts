@@ -51,6 +51,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     isGuest: (id) => !host.grid.agents.has(id),
     wallNow: () => state.wallNow,
     checks: internalsOf(ctx).checks,
+    monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
     audiences: state.audiences,
     needsCopies: true,

@@ -35,6 +35,7 @@ import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./re
 import type { Attempts, Scope, Step } from "./step.ts";
 import { deleteEntity, failOrphans } from "./deletion.ts";
 import { indexFieldsOf } from "../index_fields.ts";
+import type { Monitor } from "../monitor.ts";
 
 /** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
 export interface HostingContext {
@@ -42,6 +43,7 @@ export interface HostingContext {
   readonly checks: boolean;
   /** See `HostOptions.holdsWork`. */
   readonly holdsWork: boolean;
+  readonly monitor: Monitor | undefined;
   /** Whether the next thing that the box delivers in this step is mail for the same agent. */
   readonly hasMoreMail: boolean;
   /** See {@linkcode passTo}. */
@@ -93,6 +95,7 @@ export class RecordingContext implements HostingContext, Step {
   scope: Scope | undefined;
   /** What the handler has published; undefined if nothing. It is numbered and sent once the handler cannot throw. */
   published: Published[] | undefined;
+  readonly monitor: Monitor | undefined;
   readonly #effects: Effects;
 
   constructor(instance: AgentInstance, effects: Effects) {
@@ -100,6 +103,7 @@ export class RecordingContext implements HostingContext, Step {
     this.attrs = instance.attrs;
     this.instance = instance;
     this.#effects = effects;
+    this.monitor = effects.monitor;
   }
 
   rebind(binding: Binding): void {

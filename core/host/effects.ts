@@ -77,6 +77,7 @@ export interface EffectsOptions {
   /** See `HostOptions.checks`. */
   readonly checks: boolean;
   readonly holdsWork: boolean;
+  readonly monitor: HostOptions["monitor"];
   readonly reuseBatch: boolean;
   /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
   readonly handlerLengthMax: number | undefined;
@@ -116,6 +117,7 @@ export function settingsOf(
     leavesBox: options.leavesBox,
     checks: options.checks ?? false,
     holdsWork: options.holdsWork ?? false,
+    monitor: options.monitor,
     reuseBatch: options.reuseBatch ?? false,
     handlerLengthMax: options.handlerLengthMax,
     isOldFormat: options.isOldFormat,
@@ -227,6 +229,10 @@ export class Effects {
 
   get holdsWork(): boolean {
     return this.#options.holdsWork;
+  }
+
+  get monitor(): HostOptions["monitor"] {
+    return this.#options.monitor;
   }
 
   get audiences(): Map<AgentId, Audience> {

@@ -8,6 +8,7 @@ import type { Random } from "../random.ts";
 import type { Audience, Published } from "./audience.ts";
 import type { Storage } from "./store/storage.ts";
 import type { Attempts } from "./step.ts";
+import type { Monitor } from "../monitor.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -109,6 +110,12 @@ export interface HostOptions {
   readonly stepMailMax?: number;
   /** How many messages may wait inside the host; default 100,000. Further ones are dropped and counted. */
   readonly queueMax?: number;
+  /**
+   * Makes each call of a handler of a service.
+   *
+   * @internal
+   */
+  readonly monitor?: Monitor | undefined;
   /** Is told of each handler, so that another thread can notice one that never returns. */
   readonly acting?: Acting | undefined;
 }

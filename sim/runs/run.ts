@@ -35,6 +35,7 @@ import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade, sameVersionAdvice } from "../world/upgrade.ts";
 import { World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
+import { StepChecks } from "../purity/step_checks.ts";
 
 /**
  * How a run ended. `safety`: something happened that must not. `liveness`: something did not happen that must.
@@ -221,6 +222,7 @@ class Run {
   /** The replicas that have stood by at some time. */
   readonly #standingBy = new Set<string>();
   readonly #isBrief: boolean;
+  readonly #steps = new StepChecks();
   #play: Play | undefined;
   /** What to say if the run fails now. */
   #mismatch: () => Pick<Result, keyof Mismatch | "call"> | undefined = () => undefined;
@@ -248,6 +250,7 @@ class Run {
       allowFaults: scenario.allowFaults ?? false,
       sendBeforeSync: scenario.sendBeforeSync ?? false,
       ...scenario.stackOf === undefined ? {} : { stackOf: scenario.stackOf },
+      monitor: this.#steps.monitor,
       transcriptLines: eventsOfLine * storyLines,
     });
     this.world.activities.faults = plan.weather.activities ?? {};
@@ -363,6 +366,7 @@ class Run {
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
     play.conclude?.();
     if (play.model !== undefined) this.#explain(play.model);
+    this.#steps.conclude();
     if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
   }
 

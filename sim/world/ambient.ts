@@ -4,13 +4,37 @@
 
 import { fieldsOf } from "../../core/data/record.ts";
 
+/** Thrown for a step that breaks a rule of all agents. No workload can expect that. */
+export class StepError extends TypeError {}
+
 /** Thrown when a handler uses something that the seed does not control. */
-export class AmbientError extends TypeError {
+export class AmbientError extends StepError {
   override readonly name = "AmbientError";
 }
 
 /** Whether a handler may be running. Outside handlers these functions work as usual. */
 let isHandling = false;
+
+/** The first forbidden call that has not been reported. Its handler may have caught the error. */
+let refusal: AmbientError | undefined;
+
+export function takeRefusal(): AmbientError | undefined {
+  const taken = refusal;
+  refusal = undefined;
+  return taken;
+}
+
+let isMuted = false;
+
+/** Calls `act`, whose handlers print nothing. */
+export function muted<T>(act: () => T): T {
+  isMuted = true;
+  try {
+    return act();
+  } finally {
+    isMuted = false;
+  }
+}
 
 /**
  * Calls `act`, which runs handlers. Calls may nest, as when a box is started. Guards that it has to put up stay until the
@@ -33,6 +57,7 @@ function handling<T>(value: boolean, act: () => T): T {
 
 const chance = "ctx.random()";
 const clock = "ctx.now";
+const timeOfDay = "ctx.wallNow";
 const timer = "ctx.setTimer()";
 const mail = "messages to a program outside the grid";
 const file = "attrs or the file device";
@@ -42,10 +67,10 @@ const forbidden:
   readonly (readonly [owner: string, names: readonly string[] | "rest", instead: string])[] = [
     ["Math", ["random"], chance],
     ["crypto", ["getRandomValues", "randomUUID"], chance],
-    ["Date", ["now"], clock],
+    ["Date", ["now"], timeOfDay],
     ["performance", ["now"], clock],
     ["process", ["hrtime", "uptime"], clock],
-    ["Temporal.Now", "rest", clock],
+    ["Temporal.Now", "rest", timeOfDay],
     ["AbortSignal", ["timeout"], timer],
     ["", ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"], timer],
     ["process", ["nextTick"], timer],
@@ -111,11 +136,12 @@ function putUpGuards(): void {
   }
   // A date made from a given time is deterministic.
   const isGiven = (args: readonly unknown[], isNew: boolean) => isNew && args.length > 0;
-  const trap = refusing("Date()", clock, isGiven);
+  const trap = refusing("Date()", timeOfDay, isGiven);
   replace(surroundings, "Date", trap);
   // Node's console, and that of a test runner, use timers and clocks.
   const outside: ProxyHandler<AnyFunction> = {
-    apply: (target, self, args) => handling(false, () => Reflect.apply(target, self, args)),
+    apply: (target, self, args) =>
+      isMuted ? undefined : handling(false, () => Reflect.apply(target, self, args)),
   };
   for (const name of restOf(console, "console")) replace(console, name, outside);
 }
@@ -165,7 +191,9 @@ function refusing(
   isFine: (args: readonly unknown[], isNew: boolean) => boolean = () => false,
 ): ProxyHandler<AnyFunction> {
   const refuse = (call: string) => {
-    throw new AmbientError(`a handler must use ${instead} instead of ${call}`);
+    const error = new AmbientError(`a handler must use ${instead} instead of ${call}`);
+    refusal ??= error;
+    throw error;
   };
   return {
     apply(target, self, args) {

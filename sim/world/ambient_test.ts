@@ -39,10 +39,10 @@ const refused: readonly (readonly [use: () => unknown, instead: string, call: st
   [() => Math.random(), "ctx.random()", "Math.random()"],
   [() => crypto.randomUUID(), "ctx.random()", "crypto.randomUUID()"],
   [() => crypto.getRandomValues(new Uint8Array(1)), "ctx.random()", "crypto.getRandomValues()"],
-  [() => Date.now(), "ctx.now", "Date.now()"],
-  [() => new Date(), "ctx.now", "new Date()"],
-  [() => Date(), "ctx.now", "Date()"],
-  [() => takenAtTheTop(), "ctx.now", "Date.now()"],
+  [() => Date.now(), "ctx.wallNow", "Date.now()"],
+  [() => new Date(), "ctx.wallNow", "new Date()"],
+  [() => Date(), "ctx.wallNow", "Date()"],
+  [() => takenAtTheTop(), "ctx.wallNow", "Date.now()"],
   [() => performance.now(), "ctx.now", "performance.now()"],
   [() => setTimeout(() => {}, 1), "ctx.setTimer()", "setTimeout()"],
   [() => setInterval(() => {}, 1), "ctx.setTimer()", "setInterval()"],
@@ -50,7 +50,7 @@ const refused: readonly (readonly [use: () => unknown, instead: string, call: st
   [() => fetch("http://127.0.0.1:1/"), "messages to a program outside", "fetch()"],
   [() => new WebSocket("ws://127.0.0.1:1/"), "messages to a program outside", "new WebSocket()"],
   [() => AbortSignal.timeout(1), "ctx.setTimer()", "AbortSignal.timeout()"],
-  [() => Temporal.Now.plainTimeISO(), "ctx.now", "Temporal.Now.plainTimeISO()"],
+  [() => Temporal.Now.plainTimeISO(), "ctx.wallNow", "Temporal.Now.plainTimeISO()"],
   [() => Deno.readTextFileSync("deno.json"), "attrs or the file device", "Deno.readTextFileSync()"],
   [() => Deno.hostname(), "attrs or the file device", "Deno.hostname()"],
   [() => "a".localeCompare("b"), 'a locale such as "en"', "localeCompare() without one"],
@@ -83,7 +83,7 @@ Deno.test("World: a handler may use a given time or locale, and all else goes on
 
 Deno.test("rig: a handler that uses the clock fails as in a world", () => {
   const doer = rig(doing(() => Date.now()), { attrs: {} });
-  assertThrows(() => doer.line("now"), TypeError, "a handler must use ctx.now");
+  assertThrows(() => doer.line("now"), TypeError, "a handler must use ctx.wallNow");
 });
 
 Deno.test("World: an exception is shown with the line of the agent's own code that led to it", () => {

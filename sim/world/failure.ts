@@ -3,7 +3,7 @@
 import type { Fault } from "../../core/envelope.ts";
 import { type Grid, typeOf } from "../../core/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { AmbientError } from "./ambient.ts";
+import { StepError } from "./ambient.ts";
 import { describeThrown, type StackOf } from "./thrown.ts";
 
 /** An agent that faulted. */
@@ -18,7 +18,7 @@ export interface Failure {
 
 /** Whether only a message has failed, of an agent that stands for a client and hears of that. */
 export function isForClient({ client, then, error }: Fault, { agents }: Grid): boolean {
-  if (client === undefined || then === "stopped" || error instanceof AmbientError) return false;
+  if (client === undefined || then === "stopped" || error instanceof StepError) return false;
   return agents.get(client)?.isClient === true;
 }
 

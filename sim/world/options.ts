@@ -11,6 +11,7 @@ import type { Course } from "./staging.ts";
 import type { StandIns } from "./stand_in.ts";
 import type { StackOf } from "./thrown.ts";
 import type { OldCode } from "./upgrade.ts";
+import type { Monitor } from "../../core/monitor.ts";
 
 /** The options of a simulated world. */
 export interface WorldOptions {
@@ -47,6 +48,12 @@ export interface WorldOptions {
   readonly allowFaults?: boolean;
   /** Asked at each start of a box: whether it holds all work until an operator retries it; default: never. */
   readonly holdsWork?: (box: string) => boolean;
+  /**
+   * See `HostOptions.monitor`.
+   *
+   * @internal
+   */
+  readonly monitor?: Monitor | undefined;
   /** How many events the transcript keeps; default 1000. */
   readonly transcriptLines?: number;
   /**
@@ -81,6 +88,18 @@ export function requireRanges({ seed, loss = 0 }: WorldOptions): void {
 export function optionsOfBox(box: BoxId, options: WorldOptions) {
   const { grid, laterGrid = grid, seed, checks = true, loss = 0, disk = {} } = options;
   const old = options.old?.boxes.includes(box) ? options.old : undefined;
-  const { sendBeforeSync = false, holdsWork } = options;
-  return { box, grid, laterGrid, old, seed, checks, loss, disk, sendBeforeSync, holdsWork };
+  const { sendBeforeSync = false, holdsWork, monitor } = options;
+  return {
+    box,
+    grid,
+    laterGrid,
+    old,
+    seed,
+    checks,
+    loss,
+    disk,
+    sendBeforeSync,
+    holdsWork,
+    monitor,
+  };
 }

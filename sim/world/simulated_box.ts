@@ -28,6 +28,7 @@ import { TimeOfDay } from "./time_of_day.ts";
 import type { Timeline } from "./timeline.ts";
 import type { BoxEvent, WorldEvent } from "./event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
+import type { Monitor } from "../../core/monitor.ts";
 
 /** An event that a box has scheduled for itself. */
 export interface BoxWakeUp {
@@ -52,6 +53,7 @@ export interface SimulatedBoxOptions
   readonly old: Code | undefined;
   /** Decides what it runs, if the grid changes in this run. */
   readonly staging: Staging | undefined;
+  readonly monitor: Monitor | undefined;
   readonly holdsWork: ((box: string) => boolean) | undefined;
   readonly operator: Pick<Operator, "take" | "onResult">;
   readonly loss: number;

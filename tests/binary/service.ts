@@ -43,7 +43,7 @@ test("both entry points have one Ovid", () => {
 test("each call reads the files again, and a failure names their line", async () => {
   await write('console.log("a handler may print");');
   await assert.rejects(write('throw new Error("boom");'), { seed: "1", message: /boom at .*small\\/step.ts:3:9/ });
-  await assert.rejects(write("Date.now();"), { verdict: "determinism", message: /ctx.now .*step.ts:3:8/ });
+  await assert.rejects(write("Date.now();"), { verdict: "determinism", message: /ctx.wallNow .*step.ts:3:8/ });
   await assert.rejects(write("const = 1;"), { code: "grid.invalid", message: /step.ts:3:9/ });
   await assert.rejects(write('import("absent");'), { message: /run \`npm install absent\`/ });
 });
