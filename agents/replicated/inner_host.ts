@@ -53,6 +53,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     checks: internalsOf(ctx).checks,
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
+    acting: internalsOf(ctx).acting?.inner?.(),
     audiences: state.audiences,
     needsCopies: true,
     recordsAttrs: false,

@@ -39,6 +39,10 @@ export const faultKinds = {
   holdWork: "an operator holds an activity or a durable question, and retries it later",
   cancelWork: "an operator cancels an activity",
   resolveWork: "an operator does an activity by hand, and enters its result",
+  outage: "the system behind an activity is down or slow until the attempts run out",
+  slowReceiver: "a question or its answer arrives after the asker's timeout",
+  busyCrash: "a box is killed while an agent there has work pending",
+  alarmRace: "an alarm comes due while an activity runs, or just after it",
   editedFile: "a box restarts from the new grid file before the change to it is finished",
   editedFileNoDisk: "a box restarts from the new grid file too early, and with an empty disk",
   olderFile: "a box restarts from an older grid file after a change",
@@ -68,6 +72,16 @@ export const workFaults = ["retryWork", "holdWork", "cancelWork", "resolveWork"]
  * @internal
  */
 export type WorkFault = typeof workFaults[number];
+
+/** The faults that wait for some work of a service to begin. */
+export const aimedFaults = ["outage", "slowReceiver", "busyCrash", "alarmRace"] as const;
+
+/**
+ * One of them.
+ *
+ * @internal
+ */
+export type AimedFault = typeof aimedFaults[number];
 
 /** The kinds of faults that strike the attempts of activities. */
 export const activityFaults = ["failBefore", "failAfter", "runTwice", "lateAnswer"] as const;

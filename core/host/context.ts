@@ -44,6 +44,8 @@ export interface HostingContext {
   /** See `HostOptions.holdsWork`. */
   readonly holdsWork: boolean;
   readonly monitor: Monitor | undefined;
+  /** See `HostOptions.acting`. */
+  readonly acting: Effects["acting"];
   /** Whether the next thing that the box delivers in this step is mail for the same agent. */
   readonly hasMoreMail: boolean;
   /** See {@linkcode passTo}. */
@@ -324,6 +326,10 @@ export class RecordingContext implements HostingContext, Step {
   /** See {@linkcode HostingContext}. */
   get checks(): boolean {
     return this.#effects.checks;
+  }
+
+  get acting(): Effects["acting"] {
+    return this.#effects.acting;
   }
 
   get holdsWork(): boolean {

@@ -78,6 +78,7 @@ export interface EffectsOptions {
   readonly checks: boolean;
   readonly holdsWork: boolean;
   readonly monitor: HostOptions["monitor"];
+  readonly acting: HostOptions["acting"];
   readonly reuseBatch: boolean;
   /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
   readonly handlerLengthMax: number | undefined;
@@ -118,6 +119,7 @@ export function settingsOf(
     checks: options.checks ?? false,
     holdsWork: options.holdsWork ?? false,
     monitor: options.monitor,
+    acting: options.acting,
     reuseBatch: options.reuseBatch ?? false,
     handlerLengthMax: options.handlerLengthMax,
     isOldFormat: options.isOldFormat,
@@ -225,6 +227,10 @@ export class Effects {
 
   get checks(): boolean {
     return this.#options.checks;
+  }
+
+  get acting(): HostOptions["acting"] {
+    return this.#options.acting;
   }
 
   get holdsWork(): boolean {

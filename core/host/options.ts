@@ -126,4 +126,10 @@ export interface Acting {
   begin(agent: AgentId): void;
   /** It has returned, or thrown. */
   end(): void;
+  /**
+   * Makes the same for the host in which an executor runs its agent.
+   *
+   * @internal
+   */
+  inner?(): Acting;
 }

@@ -1,10 +1,17 @@
 // Applies a schedule of faults to a world, heals it at the end, and counts the faults that had an effect. A crash of a
 // box that is already down, or a cut that no message tried to cross, proves nothing.
 
-import type { WorkFault } from "../../core/config/fault_kinds.ts";
+import type { FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { drawSome } from "../world/chance.ts";
-import { boxesOf, type FaultAct, type FaultStep, type Groups, type WrongFile } from "./schedule.ts";
+import {
+  type AimedAct,
+  boxesOf,
+  type FaultAct,
+  type FaultStep,
+  type Groups,
+  type WrongFile,
+} from "./schedule.ts";
 import { Stragglers } from "./stragglers.ts";
 import { WrongClocks } from "./wrong_clocks.ts";
 import type { World } from "../world/world.ts";
@@ -28,9 +35,32 @@ interface Ambush {
   box?: string;
 }
 
+/**
+ * How an aimed fault brings a box down, for the length of its step.
+ *
+ * @internal
+ */
+export interface Crashes {
+  readonly victims: ReadonlySet<string>;
+  kill(box: string): void;
+}
+
+/**
+ * Aims faults at the work of a service.
+ *
+ * @internal
+ */
+export interface Aiming {
+  /** From now on the fault waits for its moment. */
+  arm(act: AimedAct, crashes: Crashes): void;
+  /** Those that still wait never strike. Returns whether the others are over. */
+  finish(): boolean;
+}
+
 /** What an injector asks of a play: see `Play`. */
 interface InjectedPlay {
   readonly change?: { restartFrom(act: WrongFile): boolean };
+  readonly aiming?: Aiming;
   mayLose?(box: string): boolean;
   call?(box: string): void;
   lead?(box: string): void;
@@ -132,11 +162,7 @@ export class Injector {
         (act.chasedFrom === undefined ? this.#ambushes : this.#chases).push({ step, act });
         return;
       case "fullDisk":
-        this.#world.limitDisk(act.box, act.roomBytes);
-        return this.#end(step, () => {
-          this.#world.limitDisk(act.box, Infinity);
-          if (!this.#downFor.has(act.box)) this.#restart(act.box);
-        });
+        return this.#fillDisk(step, act.box, act.roomBytes);
       case "pause":
         return this.#pause(step, act.box, act.isSuspended);
       case "slow":
@@ -167,11 +193,29 @@ export class Injector {
       case "idle":
         if (this.#play.skipToAlarm?.(act.beforeUs / 1000)) this.#count("fault.idle");
         return;
+      case "outage":
+      case "slowReceiver":
+      case "busyCrash":
+      case "alarmRace":
+        return this.#aim(step, act);
       case "call":
         return this.#play.call?.(act.box);
       default:
         return this.#play.actOnWork?.(act.kind, step.forUs / 1000);
     }
+  }
+
+  #fillDisk(step: FaultStep, box: string, roomBytes: number): void {
+    this.#world.limitDisk(box, roomBytes);
+    this.#end(step, () => {
+      this.#world.limitDisk(box, Infinity);
+      if (!this.#downFor.has(box)) this.#restart(box);
+    });
+  }
+
+  #aim(step: FaultStep, act: AimedAct): void {
+    const kill = (box: string) => this.#crash(step, "busyCrash", box);
+    this.#play.aiming?.arm(act, { victims: this.#victims, kill });
   }
 
   #stop(step: FaultStep, box: string): void {
@@ -188,10 +232,10 @@ export class Injector {
     else this.#at(this.#world.nowUs + retryUs, () => this.#loseDisk(step, box));
   }
 
-  #crash(step: FaultStep, kind: "kill" | "powerCut" | "lostDisk" | "ambush", box: string): void {
+  #crash(step: FaultStep, kind: FaultKind, box: string): void {
     if (!this.#world.isUp(box)) return;
     this.#count(`fault.${kind}`);
-    this.#world.crash(box, kind === "kill" ? "written" : "synced");
+    this.#world.crash(box, kind === "kill" || kind === "busyCrash" ? "written" : "synced");
     if (kind === "lostDisk") this.#world.loseDisk(box);
     this.#stayDown(step, box);
   }

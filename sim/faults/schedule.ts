@@ -3,6 +3,8 @@
 
 import {
   activityFaults,
+  type AimedFault,
+  aimedFaults,
   type FaultKind,
   faultKinds,
   faultNames,
@@ -60,6 +62,9 @@ const shares: { readonly [K in FaultKind]?: number } = {
 const specialCases: { readonly [K in FaultKind]?: readonly FaultKind[] } = {
   straggler: ["delay", "reorder"],
   coldStart: ["kill", "slow"],
+  slowReceiver: ["pause"],
+  busyCrash: ["kill"],
+  alarmRace: ["idle"],
   editedFile: ["kill"],
   editedFileNoDisk: ["kill", "lostDisk"],
   olderFile: ["kill"],
@@ -150,9 +155,21 @@ export interface WrongFile {
 
 export const isWithoutDisk = ({ kind }: WrongFile): boolean => kind.endsWith("NoDisk");
 
+/**
+ * A fault that waits for some work of a service.
+ *
+ * @internal
+ */
+export interface AimedAct {
+  readonly kind: AimedFault;
+  /** Decides which work it strikes, and how. So it stays the same when other steps are left out. */
+  readonly seed: number;
+}
+
 /** What happens at a step of a schedule. */
 export type FaultAct =
   | WrongFile
+  | AimedAct
   /** A crash, with a restart at the end of the step. */
   | { readonly kind: "kill" | "powerCut" | "lostDisk"; readonly box: string }
   /** The length of the step begins once the box is down. */
@@ -215,7 +232,7 @@ export type FaultAct =
 
 /** A fault with a beginning and an end. */
 export interface FaultStep {
-  /** From 1, in the order of beginning; the steps of `snapshot`, `straggler`, `idle`, `wrongClock` and an operator come after all others. */
+  /** From 1, in the order of beginning; the steps of `snapshot`, `straggler`, `idle`, `wrongClock`, an operator and aimed faults come after all others. */
   readonly id: number;
   readonly atUs: number;
   /** Infinity: until all faults end. */
@@ -362,6 +379,7 @@ const numberedLast: readonly (readonly string[])[] = [
   ["idle"],
   ["wrongClock"],
   workFaults,
+  aimedFaults,
 ];
 
 /** The schedule that a seed draws for its weather, in the order of the steps' numbers. */
@@ -389,10 +407,31 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
       steps.push({ atUs: scene.fromUs, forUs: Infinity, act: { kind, at, delayUs, chasedFrom } });
     }
   }
+  for (const kind of aimedFaults) {
+    if (weather.faults.includes(kind)) steps.push(...drawAimedAtWork(seed, kind, scene));
+  }
   const rank = ({ act }: Omit<FaultStep, "id">) =>
     numberedLast.findIndex((kinds) => kinds.includes(act.kind));
   steps.sort((a, b) => rank(a) - rank(b) || a.atUs - b.atUs);
   return steps.map((step, index) => ({ id: index + 1, ...step }));
+}
+
+/** The first step waits from the beginning: with few keys, most work is done early in a run. */
+function drawAimedAtWork(
+  seed: bigint,
+  kind: AimedFault,
+  scene: FaultScene,
+): Omit<FaultStep, "id">[] {
+  const random = faultRandom(seed, kind);
+  return Array.from({ length: randomInteger(random, 1, 3) }, (_, index) => {
+    const act = { kind, seed: randomInteger(random, 0, 2 ** 30) };
+    const step = timed(random, scene, Math.floor((scene.untilUs - scene.fromUs) / 4), act);
+    return {
+      act,
+      atUs: index === 0 ? scene.fromUs : step.atUs,
+      forUs: kind === "busyCrash" ? step.forUs : Infinity,
+    };
+  });
 }
 
 function timed(

@@ -31,6 +31,7 @@ export class Stragglers {
   /** By receiver and type. */
   readonly #held = new Map<string, Held[]>();
   #elections = 0;
+  #endIntercept: (() => void) | undefined;
   #movesLeader = false;
 
   /** @param lead See `Play.lead`. */
@@ -53,7 +54,7 @@ export class Stragglers {
   /** Holds back mail until {@linkcode end}. */
   begin(stall: Stall): void {
     this.#stalls.add(stall);
-    this.#world.intercept((mail, release) => this.#intercept(mail, release));
+    this.#endIntercept ??= this.#world.intercept((mail, release) => this.#intercept(mail, release));
     if (!this.#movesLeader) this.#moveLeader();
   }
 
@@ -74,7 +75,7 @@ export class Stragglers {
   /** All that is still held back arrives now. */
   heal(): void {
     this.#stalls.clear();
-    this.#world.intercept(undefined);
+    this.#endIntercept?.();
     for (const held of this.#held.values()) for (const { release } of held) release();
     this.#held.clear();
   }

@@ -1,5 +1,5 @@
 // What must always be true of a simulated grid: a user's own checks on the states of agents, run after
-// every event. They only read.
+// every handler and every event. They only read.
 
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/agent.ts";
@@ -10,6 +10,8 @@ import type { AgentEntry, Grid } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { statesToShow } from "./shown_states.ts";
 import type { StandIn } from "../world/stand_in.ts";
 import { describeThrown } from "../world/thrown.ts";
@@ -62,9 +64,9 @@ export interface View {
 export interface Invariant<M = unknown> {
   /** What must be true, as a sentence. */
   readonly doc: string;
-  /** What it remembers from one check to the next; new for each run. */
+  /** What it remembers from one check to the next; new for each run. Steps that a crash has undone are not held against it. */
   memory?(): M;
-  /** Checks the grid after every event, and throws an error if it finds something that must never happen. */
+  /** Checks the grid after every handler and every event, and throws an error if it finds something that must never happen. */
   always?(view: View, memory: M): Done;
   /**
    * True once everything that must happen has; before that false, or what is missing, in words. Called after every event
@@ -134,15 +136,21 @@ export interface NamedInvariant {
 /** What the invariants of a run look at. */
 export type Watched =
   & Pick<World, "grid" | "types" | "now" | "wallNow" | "inspect" | "printed" | "observe">
+  & Partial<Pick<World, "handlers">>
   & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
 
 /** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
 export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
 
-/** Wraps a state before others get it. */
-type Guard = (state: object | undefined, definition: AgentDefinition) => unknown;
+type Placed = readonly [agent: Sighting & { readonly isKeyed: boolean }, since: number];
 
-type Placed = readonly [view: AgentView<unknown>, since: number];
+type When = "always" | "eventually" | "atEnd";
+
+interface Kept extends NamedInvariant {
+  memory: unknown;
+  /** The `PastViews.revision` that the memory follows from. */
+  revision: number;
+}
 
 /** Checks the invariants of one run. */
 export class InvariantWatch {
@@ -159,7 +167,13 @@ export class InvariantWatch {
   readonly #world: Watched;
   readonly #grid: Grid;
   readonly #violated: (what: string, mismatch?: Mismatch) => never;
-  readonly #kept: readonly (NamedInvariant & { readonly memory: unknown })[];
+  readonly #kept: readonly Kept[];
+  /** Undefined unless an invariant has a memory. */
+  #past: PastViews<When> | undefined;
+  /** What a check in the middle of a step has thrown. A host would take it for a fault of its agent. */
+  #failure: { readonly error: unknown; readonly states: { [name: string]: Json } } | undefined;
+  /** The agents that have had an output since the last check. */
+  readonly #printers: AgentId[] = [];
   readonly #readOnly = new ReadOnly();
   /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
   readonly #terms = new Map<string, number>();
@@ -182,8 +196,41 @@ export class InvariantWatch {
     this.#world = world;
     this.#grid = grid;
     this.#violated = violated;
-    this.#kept = invariants.map((each, index) => ({ ...each, memory: memories[index] }));
+    this.#kept = invariants.map((each, index) => ({
+      ...each,
+      memory: memories[index],
+      revision: 0,
+    }));
     if (invariants.length > 0) world.observe((event) => this.#onEvent(event));
+    if (invariants.some(({ invariant }) => invariant.always)) this.#watchHandlers();
+  }
+
+  #watchHandlers(): void {
+    const { handlers } = this.#world;
+    if (handlers && this.#kept.some(({ invariant }) => invariant.memory)) {
+      this.#past = new PastViews();
+    }
+    const hook = (look: (box: string, agent: AgentId) => void) => (box: string, agent: AgentId) => {
+      if (this.#failure !== undefined || !this.#isOwn(agent)) return;
+      try {
+        look(box, agent);
+      } catch (error) {
+        this.#failure = { error, states: this.broken ? this.states(this.broken.seen) : {} };
+      }
+    };
+    handlers?.observe({
+      starting: hook((box) =>
+        this.#past && this.#agents(box).map((each) => this.#past?.follow(each))
+      ),
+      ended: hook((box, agent) => this.#checkAll("always", box, agent)),
+    });
+  }
+
+  /** Whether the grid file names an agent, and it is no replica. One with `boxes` has no entry of its own. */
+  #isOwn(agent: AgentId): boolean {
+    const entry = this.#grid.agents.get(agent);
+    if (entry === undefined) return !this.#world.grid.agents.has(agent);
+    return roleOf(entry.type) === undefined && !this.#world.inspect(agent)?.definition.replica;
   }
 
   /** Checks the grid after an event. */
@@ -200,10 +247,11 @@ export class InvariantWatch {
   /** The first invariant whose `eventually` is not true yet; undefined if all are true. */
   waitsFor(): string | undefined {
     if (!this.#kept.some(({ invariant }) => invariant.eventually)) return undefined;
-    const view = this.#view();
-    for (const { name, invariant, memory } of this.#kept) {
+    const view = this.#look("eventually");
+    for (const kept of this.#kept) {
+      const { name, invariant } = kept;
       if (invariant.eventually === undefined) continue;
-      const found = this.#run({ name, invariant }, () => invariant.eventually?.(view, memory));
+      const found = this.#run(kept, () => this.#ask(kept, "eventually", view));
       if (found === true) continue;
       const missing = typeof found === "string" ? found : undefined;
       this.broken = { expected: invariant.doc, seen: missing ?? "it never came true" };
@@ -214,25 +262,47 @@ export class InvariantWatch {
 
   /** The states of the agents and stand-ins, for a failure that has seen this. */
   states(seen: string): { [name: string]: Json } {
+    if (this.#failure !== undefined) return this.#failure.states;
     const whole = new WholeAgents(this.#grid.agents.values());
-    const keyed = new Set<string>();
-    const views = this.#agents((state, { type, keyedBy }) => {
-      if (keyedBy !== undefined) keyed.add(type);
-      return state;
-    }).filter(({ id }) => !whole.isPart(id)).map((view) => ({
-      ...view,
-      isKeyed: keyed.has(view.type),
-    }));
+    const views = this.#agents().filter(({ id }) => !whole.isPart(id));
     return statesToShow(views, this.#world.activities.states, seen);
   }
 
-  #checkAll(when: "always" | "atEnd"): void {
-    if (this.#kept.length === 0) return;
+  #checkAll(when: "always" | "atEnd", stepping?: string, actor?: string): void {
+    if (this.#failure !== undefined) throw this.#failure.error;
     this.broken = undefined;
-    const view = this.#view();
-    for (const { name, invariant, memory } of this.#kept) {
-      this.#run({ name, invariant }, () => invariant[when]?.(view, memory));
+    if (!this.#kept.some(({ invariant }) => invariant[when])) return;
+    const view = this.#look(when, stepping, actor);
+    for (const kept of this.#kept) this.#run(kept, () => this.#ask(kept, when, view));
+  }
+
+  /** An invariant that objects is asked once more, if its memory has steps that were undone. */
+  #ask(kept: Kept, when: When, view: View): unknown {
+    try {
+      const answer = kept.invariant[when]?.(view, kept.memory);
+      if (when !== "eventually" || answer === true || !this.#forgetUndone(kept)) return answer;
+    } catch (error) {
+      if (!this.#forgetUndone(kept)) throw error;
     }
+    return kept.invariant[when]?.(view, kept.memory);
+  }
+
+  /** Builds a memory again from the steps that still count. Returns false if it has seen no others. */
+  #forgetUndone(kept: Kept): boolean {
+    const [{ invariant }, past] = [kept, this.#past];
+    if (past === undefined || past.revision === kept.revision) return false;
+    const { earlier, revision } = past;
+    kept.revision = revision;
+    if (earlier === undefined || invariant.memory === undefined) return false;
+    kept.memory = invariant.memory();
+    for (const [when, scene] of earlier) {
+      try {
+        invariant[when]?.(this.#view(scene), kept.memory);
+      } catch {
+        // This check has passed with the states as they were.
+      }
+    }
+    return true;
   }
 
   #run({ name, invariant }: NamedInvariant, look: () => unknown): unknown {
@@ -253,13 +323,34 @@ export class InvariantWatch {
     return this.#violated(`Invariant ${name} is broken: ${broken}`, this.broken);
   }
 
-  #view(): View {
+  /** The present view, which becomes a part of the past. */
+  #look(when: When, stepping?: string, actor?: string): View {
     const world = this.#world;
-    let agents: readonly AgentView<unknown>[] | undefined;
-    const all = () => agents ??= this.#agents((state) => this.#readOnly.show(state));
-    const view: View = {
+    let agents: readonly Sighting[] | undefined;
+    const scene: Scene = {
       now: world.now + (world.skippedMs ?? 0),
       wallNow: world.wallNow,
+      standIns: world.activities.states,
+      agents: () => agents ??= this.#agents(stepping),
+      printed: (agent) => world.printed(agent),
+    };
+    for (const agent of this.#printers.splice(0)) {
+      if (this.#grid.agents.has(agent)) this.#past?.countLines(agent, world.printed(agent).length);
+    }
+    this.#past?.add(when, scene, actor);
+    return this.#view(scene);
+  }
+
+  #view(scene: Scene): View {
+    const world = this.#world;
+    let agents: readonly AgentView<unknown>[] | undefined;
+    const all = () =>
+      agents ??= scene.agents().map(({ id, box, type, state, synced }) => (
+        { id, box, type, state: this.#readOnly.show(state), synced }
+      ));
+    const view: View = {
+      now: scene.now,
+      wallNow: scene.wallNow,
       get agents() {
         return all();
       },
@@ -280,35 +371,36 @@ export class InvariantWatch {
         return new Map(entries) as Map<string, DeepReadonly<D>>;
       },
       standIn: <S>({ name }: StandIn<S>) => {
-        const { states } = world.activities;
+        const states = scene.standIns;
         if (!states.has(name)) throw new TypeError(`the grid names no stand-in "${name}"`);
         return this.#readOnly.show(states.get(name) as S);
       },
-      printed: (agent) => [...world.printed(agent)],
+      printed: (agent) => [...scene.printed(agent)],
     };
     return view;
   }
 
-  #agents(guard: Guard): AgentView<unknown>[] {
+  /** @param stepping The box that is in the middle of a step, whose records are not even appended yet. */
+  #agents(stepping?: string): Placed[0][] {
     const views: Placed[] = [];
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
       // The data that an agent has left on its old box have its type, but never change.
       if (roleOf(type) === "former" || roleOf(type) === "importer") continue;
-      const view = this.#agent(id, box, guard);
+      const view = this.#agent(id, box);
       if (view !== undefined) views.push([view, this.sinceOf(entry)]);
     }
-    views.push(...this.#replicated(guard));
+    views.push(...this.#replicated());
     for (const [{ id }, since] of views) {
       if (since > (this.#places.get(id) ?? 0)) this.#places.set(id, since);
     }
     return views.filter(([{ id }, since]) => since >= (this.#places.get(id) ?? 0)).map(([view]) =>
-      view
+      view.box === stepping ? { ...view, synced: false } : view
     );
   }
 
   /** The agents that live on several boxes, by their own names, as the latest executor of each shard has them. */
-  #replicated(guard: Guard): Placed[] {
+  #replicated(): Placed[] {
     const views = new Map<string, Placed>();
     for (const entry of this.#grid.agents.values()) {
       const { id: executor, type, box } = entry;
@@ -318,30 +410,36 @@ export class InvariantWatch {
       const since = this.sinceOf(entry);
       const shard = `${groupOf(executor)} ${since}`;
       if ((this.#terms.get(shard) ?? 0) > running.term) continue;
-      const { id, term, definition, isCommitted: synced } = running;
-      const shown = guard(this.shown(definition, running.state), definition);
+      const { id, term, definition, isCommitted, state: life } = running;
+      const shown = this.shown(definition, life);
+      // While an executor gathers steps for one commit, none is under way.
+      const synced = isCommitted && !fieldsOf(state).gathers;
+      const agent = { id, box, ...typeOf(definition), synced, name: groupOf(executor), life };
       this.#terms.set(shard, term);
       if (shown === undefined) views.delete(shard);
-      else views.set(shard, [{ id, box, type: definition.type, state: shown, synced }, since]);
+      else views.set(shard, [{ ...agent, state: shown }, since]);
     }
     return [...views.values()];
   }
 
-  #agent(id: AgentId, box: string, guard: Guard): AgentView<unknown> | undefined {
+  #agent(id: AgentId, box: string): Placed[0] | undefined {
     const inspected = this.#world.inspect(id);
     if (inspected?.status !== "running") return undefined;
     const shown = this.shown(inspected.definition, inspected.state);
     return shown && {
       id,
       box,
-      type: inspected.definition.type,
-      state: guard(shown, inspected.definition),
+      ...typeOf(inspected.definition),
+      state: shown,
+      name: this.#past && this.#isOwn(id) ? id : undefined,
+      life: inspected.state,
       synced: (this.#unsynced.get(box) ?? 0) === 0,
     };
   }
 
   #onEvent(event: WorldEvent): void {
     if (event.kind === "append") this.#add(event.box, 1);
+    else if (event.kind === "output" && this.#past) this.#printers.push(event.output.agent);
     else if (event.kind === "sync") this.#add(event.box, -event.records);
     else if (event.kind === "crash" || event.kind === "start") this.#unsynced.delete(event.box);
   }
@@ -350,6 +448,8 @@ export class InvariantWatch {
     this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
   }
 }
+
+const typeOf = ({ type, keyedBy }: AgentDefinition) => ({ type, isKeyed: keyedBy !== undefined });
 
 // Read-only views of data, for code that is shown the states of running agents. Types alone would not do, since a
 // plugin may be JavaScript.

@@ -1,6 +1,7 @@
 // Gives the play of a grid an operator, who acts on pending work and lists entities, and checks what comes of that.
+// It also gets the faults that are aimed at that work.
 
-import type { WorkFault } from "../../core/config/fault_kinds.ts";
+import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
@@ -8,21 +9,30 @@ import type { StandIns } from "../world/stand_in.ts";
 import { ListWatch } from "./list_watch.ts";
 import type { PendingWatch } from "./pending.ts";
 import { ResultWatch } from "./result_watch.ts";
+import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
 
 /** The agents that a grid file names, with their definitions. */
 type OwnAgents = Iterable<readonly [name: string, definition: AgentDefinition]>;
 
-/** The actions that the runs of a grid may have. To an agent, held work looks like a slow system or like lost mail. */
+/** The faults about work that the runs of a grid may have. To an agent, held work looks like a slow system or like lost mail. */
 export function workFaultsOf(
   agents: OwnAgents,
   { spares, adds = [] }: Simulation["faults"],
-): WorkFault[] {
-  if (![...agents].some(([, { activities, asks, requests }]) => activities ?? (asks && requests))) {
-    return [];
+): (WorkFault | AimedFault)[] {
+  const some = (has: (definition: AgentDefinition) => unknown) =>
+    [...agents].some(([, definition]) => has(definition));
+  const allows = (...kinds: FaultKind[]) => !kinds.some((kind) => spares.includes(kind));
+  if (!some(({ activities, requests }) => activities ?? requests)) return [];
+  const faults: (WorkFault | AimedFault)[] = ["busyCrash"];
+  if (some(({ asks }) => asks) && allows("idle", "delay", "reorder")) faults.push("slowReceiver");
+  if (some(({ activities }) => activities) && allows("idle", "lateAnswer")) {
+    faults.push("alarmRace");
+    if (allows("failBefore", "failAfter")) faults.push("outage");
   }
-  const mayWait = !spares.some((kind) => ["lateAnswer", "loss", "delay"].includes(kind));
-  return ["retryWork", ...mayWait ? ["holdWork"] as const : [], ...adds];
+  if (!some(({ activities, asks, requests }) => activities ?? (asks && requests))) return faults;
+  if (allows("lateAnswer", "loss", "delay")) faults.push("holdWork");
+  return [...faults, "retryWork", ...adds];
 }
 
 export function operated(
@@ -36,16 +46,24 @@ export function operated(
 ): Play {
   const runners = () => pending.runners();
   const faults = new WorkFaults(stage, runners, standIns);
+  const own = [...agents].filter(([, { replica }]) => replica === undefined);
+  const aiming = new WorkAims(
+    stage,
+    pending,
+    new Map(own.map(([name, { asks = {} }]) => [name, asks])),
+  );
   const results = new ResultWatch(stage);
   const indexed = new Set([...agents].flatMap(([name, { index }]) => index ? name : []));
   const lists = [...indexed].map((agent) => new ListWatch(stage, agent, runners));
   let awaited: ListWatch | undefined;
   const look = () => {
+    aiming.look();
     results.look();
     for (const list of lists) list.look();
   };
   return {
     ...play,
+    aiming,
     actOnWork: (kind, forMs) => faults.strike(kind, forMs),
     done: () => (look(), play.done()),
     healed(core) {

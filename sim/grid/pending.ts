@@ -96,6 +96,11 @@ export class PendingWatch {
     world.at(world.now + lookMs, look);
   }
 
+  /** Whether each service runs on a box that is not paused, and has committed its steps. */
+  get isWhole(): boolean {
+    return this.#areWhole(this.runners().filter(({ box }) => !this.#world.isPaused(box)));
+  }
+
   /** Whether nothing is left that a run must wait for. Call it once all is answered. */
   isSettled(): boolean {
     const runners = this.runners();

@@ -3,6 +3,7 @@
 
 import {
   activityFaults,
+  aimedFaults,
   type FaultKind,
   faultNames,
   fileFaults,
@@ -152,6 +153,7 @@ function isAll(without: readonly FaultKind[]): boolean {
     ...without,
     "snapshot",
     "idle",
+    "outage",
     "wrongClock",
     ...activityFaults,
     ...workFaults,
@@ -170,9 +172,9 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
       ...groups === undefined ? ["straggler", "coldStart"] as const : [],
       ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
       ...scenario.standIns === undefined ? activityFaults : [],
-      ...scenario.course === undefined ? fileFaults : [],
+      ...scenario.course === undefined ? fileFaults : aimedFaults,
       ...scenario.hasAlarms ? [] : ["idle"] as const,
-      ...workFaults.filter((kind) => !scenario.workFaults?.includes(kind)),
+      ...[...workFaults, ...aimedFaults].filter((kind) => !scenario.workFaults?.includes(kind)),
       ...hasWrongClocks(scenario) ? [] : ["wrongClock"] as const,
     ],
   };

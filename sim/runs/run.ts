@@ -338,6 +338,7 @@ class Run {
     world.runUntil(() => (play.done() && isChanged()) || world.now >= safetyMs, {
       withinMs: safetyMs,
     });
+    this.#awaitAimed(play);
     // An upgrade is over only when it has reached every box.
     const core = change?.core ??
       (this.#plan.isCalm || upgrades.length > 0
@@ -368,6 +369,13 @@ class Run {
     if (play.model !== undefined) this.#explain(play.model);
     this.#steps.conclude();
     if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
+  }
+
+  /** A fault that holds up some work ends by itself, and may take longer than the others. */
+  #awaitAimed(play: Play): void {
+    const { aiming } = play;
+    if (aiming === undefined) return;
+    while (!aiming.finish() && this.world.step()) play.done();
   }
 
   #awaitChange(play: Play, change: ChangePlay): void {

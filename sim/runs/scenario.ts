@@ -1,7 +1,7 @@
 // A scenario: a grid of some size, a workload for it, and what must be true of the answers. It does not choose the
 // faults; it only says which ones it does not promise to survive.
 
-import type { FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
+import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { isToken } from "../../core/id.ts";
@@ -11,7 +11,7 @@ import type { Mismatch } from "../checker/expected.ts";
 import type { History } from "../checker/history.ts";
 import type { Model } from "../checker/model.ts";
 import type { Aim } from "../faults/aimed.ts";
-import type { Count, Quorum } from "../faults/injector.ts";
+import type { Aiming, Count, Quorum } from "../faults/injector.ts";
 import type { Chase, Climate, Groups, Isolation, WrongFile } from "../faults/schedule.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { Course } from "../world/staging.ts";
@@ -104,6 +104,8 @@ export interface ChangePlay {
 export interface Play {
   /** @internal */
   readonly change?: ChangePlay;
+  /** @internal */
+  readonly aiming?: Aiming;
   /** How many operations were answered; a run that ends with none has failed. */
   committed(): number;
   /** Whether all requests are answered; called after every event. */
@@ -179,11 +181,11 @@ export interface Scenario<S extends string = string> extends Climate {
   /** Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`. */
   readonly hasAlarms?: boolean;
   /**
-   * The faults that `Play.actOnWork` is called for; default: none.
+   * The faults that `Play.actOnWork` and `Play.aiming` are called for; default: none.
    *
    * @internal
    */
-  readonly workFaults?: readonly WorkFault[];
+  readonly workFaults?: readonly (WorkFault | AimedFault)[];
   /**
    * Gives runs the fault `wrongClock`, and says which checks must hold under it. With "host", a run that fails any other
    * is repeated without the fault.

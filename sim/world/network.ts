@@ -129,7 +129,7 @@ export class Network {
     duplicated: 0,
     reordered: 0,
   };
-  interceptor: Interceptor | undefined;
+  #interceptors: readonly Interceptor[] = [];
   load: Load | undefined;
   readonly #options: Required<NetworkOptions>;
   #seed: bigint;
@@ -223,6 +223,12 @@ export class Network {
     this.#transcript.record({ kind: "heal", atUs: nowUs, from, to });
   }
 
+  /** See `World.intercept`. */
+  intercept(interceptor: Interceptor): () => void {
+    this.#interceptors = [...this.#interceptors, interceptor];
+    return () => this.#interceptors = this.#interceptors.filter((each) => each !== interceptor);
+  }
+
   /** From now on chance is that of another seed. */
   reseed(seed: bigint): void {
     this.#seed = seed;
@@ -268,7 +274,7 @@ export class Network {
     if (link.cut) return this.#meet(nowUs, packet, "cut");
     const clogged = (link.takenUntilUs - nowUs) > cloggedMax * link.intervalUs;
     if (lost || (clogged && link.intervalUs > 0)) return this.#meet(nowUs, packet, "lost");
-    if (this.interceptor?.(packet, () => this.#release(packet))) return;
+    for (const holds of this.#interceptors) if (holds(packet, () => this.#release(packet))) return;
     const leftUs = this.load === undefined ? nowUs : transmit(nowUs, link, envelope, this.load);
     if (leftUs === undefined) return this.#meet(nowUs, packet, "lost");
     packet.atUs = this.#arrival(leftUs, link);

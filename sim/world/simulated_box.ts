@@ -16,6 +16,7 @@ import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "./clock.ts";
 import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
 import { drive, type Happening } from "./driver.ts";
+import type { Handlers } from "./handlers.ts";
 import { Inbox } from "./inbox.ts";
 import { operatorName } from "./inspections.ts";
 import type { Operator } from "./operator.ts";
@@ -56,6 +57,7 @@ export interface SimulatedBoxOptions
   readonly monitor: Monitor | undefined;
   readonly holdsWork: ((box: string) => boolean) | undefined;
   readonly operator: Pick<Operator, "take" | "onResult">;
+  readonly handlers: Handlers;
   readonly loss: number;
   readonly disk: DiskOptions;
   readonly sendBeforeSync: boolean;
@@ -122,6 +124,9 @@ export class SimulatedBox {
   readonly #time: SimulatedTime;
   readonly #inbox: Inbox;
   #life: Life | undefined;
+  /** The host during its first step. */
+  #booting: Host | undefined;
+  #isRegridding = false;
   #starts = 0;
   #clock: Clock;
   #driftPpm = 0;
@@ -163,7 +168,7 @@ export class SimulatedBox {
 
   /** What checkers may see of the box's agents; undefined while the box is down. */
   get agents(): Pick<Host, "inspect" | "stateOf" | "timers" | "observer"> | undefined {
-    return this.#life?.host;
+    return this.#life?.host ?? this.#booting;
   }
 
   /** What an agent says of itself; undefined while the box is down. */
@@ -214,7 +219,7 @@ export class SimulatedBox {
       },
       holdsWork: this.#options.holdsWork?.(box),
       isGuest: (agent) => agent === operatorName || staging?.isGuest(agent) === true,
-      ...this.timeOfDay.start((agent) => this.#needsOwnClock(agent)),
+      ...this.#hooks(),
     });
     this.#clock = new Clock(
       seededRandom(lifeSeed),
@@ -224,7 +229,7 @@ export class SimulatedBox {
     );
     let batch: Batch;
     try {
-      batch = host.boot(this.#now, byPresentNames(images, grid, box));
+      batch = this.#boot(host, byPresentNames(images, grid, box));
     } catch (error) {
       if (this.#hasNewCode) throw refusal(box, error);
       if (this.#old === undefined || !isNewerData(error)) throw error;
@@ -239,6 +244,22 @@ export class SimulatedBox {
     this.#emitEvent({ kind: "start", records, tornBytes });
     commit.take(batch);
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
+  }
+
+  #hooks(): Pick<HostOptions, "wallNow" | "acting"> {
+    const hooks = this.timeOfDay.start((agent) => this.#needsOwnClock(agent));
+    const isIdle = (agent: AgentId) => this.#booting?.inspect(agent)?.status === "idle";
+    const isWhole = () => !this.#isRegridding && !this.#booting?.agents.some(isIdle);
+    return { ...hooks, acting: this.#options.handlers.actingOn(this.id, isWhole, hooks.acting) };
+  }
+
+  #boot(host: Host, images: Images): Batch {
+    this.#booting = host;
+    try {
+      return host.boot(this.#now, images);
+    } finally {
+      this.#booting = undefined;
+    }
   }
 
   /** Takes mail from a guest, unless it is down. */
@@ -267,7 +288,9 @@ export class SimulatedBox {
   }
 
   #regrid(life: Life, setting: Setting, images: Images): void {
+    this.#isRegridding = true;
     const { ended, batch } = life.host.regrid(this.#now, setting.grid, setting.definitions);
+    this.#isRegridding = false;
     life.setting = setting;
     this.#options.staging?.runs(this.id, setting, this.#time.nowUs, false);
     if (setting.title !== undefined) {

@@ -19,6 +19,7 @@ import { type Clock, driftPpmMax, firstWallMs } from "./clock.ts";
 import { definitionsOf, requireMessageType, typesIn } from "./definitions.ts";
 import { Devices, Processes } from "./devices.ts";
 import type { DiskCounters } from "./disk.ts";
+import { Handlers } from "./handlers.ts";
 import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
 import { Operator } from "./operator.ts";
@@ -79,12 +80,14 @@ export class World {
   /** Every agent that faulted, and when. */
   readonly failures: Failure[] = [];
   /** The stand-ins of activities, with their states and faults. */
-  readonly activities: Pick<SimulatedActivities, "faults" | "states" | "isBusy">;
+  readonly activities: Pick<SimulatedActivities, "faults" | "states" | "isBusy" | "troubleOf">;
   /** Lists entities, and acts on pending work. */
   readonly operator: Operator = new Operator(
     this,
     (box, mail) => this.#boxes.get("ask", box).visit(mail),
   );
+  /** @internal */
+  readonly handlers: Handlers = new Handlers();
   readonly #activities: SimulatedActivities;
   readonly #allowFaults: boolean;
   readonly #stackOf: StackOf;
@@ -139,12 +142,13 @@ export class World {
       definitions: this.#definitions,
       staging: this.staging,
       operator: this.operator,
+      handlers: this.handlers,
       timeline: this.#timeline,
       network: this.#network,
       output: (output) => this.#devices.take(this.#timeline.nowUs, box, output),
       transcript: this.transcript,
       fault: (fault) => this.failures.push({ atMs: this.now, box, fault }),
-      crashed: () => this.#takeBack(box),
+      crashed: () => this.#network.takeBack(this.nowUs, box, this.#packets()),
     });
   }
 
@@ -361,12 +365,12 @@ export class World {
   }
 
   /**
-   * Lets `interceptor` hold back mail between boxes from now on; undefined ends that.
+   * Lets `interceptor` hold back mail between boxes from now on. Returns what ends that.
    *
    * @internal
    */
-  intercept(interceptor: Interceptor | undefined): void {
-    this.#network.interceptor = interceptor;
+  intercept(interceptor: Interceptor): () => void {
+    return this.#network.intercept(interceptor);
   }
 
   /**
@@ -553,11 +557,6 @@ export class World {
 
   #packets(): Packet[] {
     return [...this.#timeline.pending()].flatMap((due) => due.kind === "mail" ? due : []);
-  }
-
-  /** A crashed box loses the mail that it has not handed over to the network. */
-  #takeBack(box: BoxId): void {
-    this.#network.takeBack(this.#timeline.nowUs, box, this.#packets());
   }
 
   /** Sends an agent an event of a device. It arrives when time passes. */

@@ -1,0 +1,142 @@
+// What the invariants of a run have seen, without the steps that a crash or a lost term has undone since. An invariant's
+// memory can be built again from it. A copy of the memory would not do: other agents go on, and their steps still count.
+
+import { isPlainObject } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+
+/** An agent or a shard at one moment. */
+export interface Sighting {
+  readonly id: string;
+  readonly box: string;
+  readonly type: string;
+  readonly state: object;
+  readonly synced: boolean;
+  /** The name of the agent or its shard; undefined for Ovid's own parts, whose states are not copied. */
+  readonly name: string | undefined;
+  /** Another object after each start. */
+  readonly life: object;
+}
+
+/** All that a view is made of. */
+export interface Scene {
+  readonly now: number;
+  readonly wallNow: number;
+  readonly standIns: ReadonlyMap<string, unknown>;
+  agents(): readonly Sighting[];
+  printed(agent: string): readonly string[];
+}
+
+/** The copy of a state. Once its step is undone, it is that of the last step which was not. */
+interface Version {
+  state: object;
+}
+
+interface Track {
+  life: object;
+  /** The last version that was synced, and all since. */
+  readonly open: Version[];
+}
+
+/** After this many checks the past is dropped, and memories stay as they are. */
+const checksMax = 100_000;
+
+/** @typeParam W Which part of the invariants a check has called. */
+export class PastViews<W> {
+  /** Grows whenever steps turn out to be undone. */
+  revision = 0;
+  #checks: (readonly [W, Scene])[] | undefined = [];
+  readonly #tracks = new Map<string, Track>();
+  #standIns: ReadonlyMap<string, unknown> | undefined;
+  #lines: ReadonlyMap<string, number> = new Map();
+
+  /** All checks before the latest; undefined if they were too many. */
+  get earlier(): readonly (readonly [W, Scene])[] | undefined {
+    return this.#checks?.slice(0, -1);
+  }
+
+  /** An agent has printed this many lines by now. */
+  countLines(agent: string, count: number): void {
+    if (this.#lines.get(agent) !== count) this.#lines = new Map(this.#lines).set(agent, count);
+  }
+
+  /** @param actor The agent whose handler has just run. No other state has changed since the last check. */
+  add(when: W, { now, wallNow, standIns, agents, printed }: Scene, actor?: string): void {
+    if (this.#checks?.length === checksMax) this.#checks = undefined;
+    if (this.#checks === undefined) return;
+    const seen = agents().map((each) => [each, this.follow(each, each.id === actor)] as const);
+    const lines = this.#lines;
+    this.#checks.push([when, {
+      now,
+      wallNow,
+      standIns: this.#standIns = copyOf(standIns, this.#standIns),
+      agents: () => seen.map(([each, { state }]) => ({ ...each, state })),
+      printed: (agent) => printed(agent).slice(0, lines.get(agent) ?? 0),
+    }]);
+  }
+
+  /** The present version of an agent. If it has started again, its state tells which steps have survived. */
+  follow(agent: Sighting, hasActed = false): Version {
+    const { name, life, synced } = agent;
+    if (name === undefined) return agent;
+    const track = this.#tracks.getOrInsertComputed(name, () => ({ life, open: [] }));
+    const { open } = track;
+    const hasStarted = track.life !== life;
+    let version = open.at(-1);
+    if (hasStarted) this.#undo(open, fieldsOf(agent.state).durable);
+    if (version === undefined || hasStarted || hasActed) {
+      const state = copyOf(ownFieldsOf(agent.state), version?.state);
+      if (state !== version?.state) open.push(version = { state });
+    }
+    track.life = life;
+    if (synced || hasStarted) open.splice(0, open.length - 1);
+    return version;
+  }
+
+  #undo(open: readonly Version[], recovered: unknown): void {
+    const survived = open.findLastIndex(({ state }) => {
+      const { durable } = fieldsOf(state);
+      return copyOf(recovered, durable) === durable;
+    });
+    const [last, ...undone] = open.slice(Math.max(0, survived));
+    if (last === undefined || undone.length === 0) return;
+    for (const version of undone) version.state = last.state;
+    this.revision++;
+  }
+}
+
+/** Unlike `ownState`, it does not read the ledger, which may be in a store. */
+function ownFieldsOf(state: object): object {
+  const fields = Object.keys(state).filter((field) => !field.startsWith("ovid."));
+  return Object.fromEntries(fields.map((field) => [field, Reflect.get(state, field)]));
+}
+
+/** A copy that shares all equal parts with an earlier one. Circles, and objects of other classes, stay as they are. */
+function copyOf<T>(value: T, earlier: unknown, path?: unknown[]): T;
+function copyOf(value: unknown, earlier: unknown, path: unknown[] = []): unknown {
+  if (typeof value !== "object" || value === null || path.includes(value)) return value;
+  const entries = entriesOf(value);
+  if (entries === undefined) return value;
+  const isAlike = earlier instanceof Object && kindOf(earlier) === kindOf(value);
+  const before = new Map(isAlike ? entriesOf(earlier) : []);
+  path.push(value);
+  const parts = entries.map(([key, part]) => [key, copyOf(part, before.get(key), path)] as const);
+  path.pop();
+  const isEqual = isAlike && parts.length === before.size &&
+    parts.every(([key, part]) => before.has(key) && Object.is(part, before.get(key)));
+  if (isEqual) return earlier;
+  if (value instanceof Map) return new Map(parts);
+  if (value instanceof Set) return new Set(parts.map(([, part]) => part));
+  if (value instanceof Date || value instanceof Uint8Array) return structuredClone(value);
+  return Array.isArray(value) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
+}
+
+const kindOf = (value: object): string => Object.prototype.toString.call(value);
+
+function entriesOf(value: object): (readonly [unknown, unknown])[] | undefined {
+  if (value instanceof Map) return [...value];
+  if (value instanceof Date) return [[0, value.getTime()]];
+  if (Array.isArray(value) || value instanceof Set || value instanceof Uint8Array) {
+    return [...[...value].entries()];
+  }
+  return isPlainObject(value) ? Object.entries(value) : undefined;
+}

@@ -1,0 +1,188 @@
+// Faults that are aimed at the work of a service. Most work is over within milliseconds, so a fault at a random time
+// would seldom meet it. Each of these waits for some work to begin. work_delays.ts has what most of them do then.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import type { AimedFault } from "../../core/config/fault_kinds.ts";
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { answeredNumberOf, requestTagOf } from "../../core/tags.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import type { Aiming, Crashes } from "../faults/injector.ts";
+import type { AimedAct } from "../faults/schedule.ts";
+import type { Stage } from "../runs/scenario.ts";
+import type { Attempt, Trouble } from "../world/activities.ts";
+import type { Mail } from "../world/event.ts";
+import type { PendingWatch } from "./pending.ts";
+import { type Course, type Letter, WorkDelay } from "./work_delays.ts";
+import { describeWait, keyOf, type Wait, waitsOf } from "./work_waits.ts";
+import { remarkNote } from "../world/service_words.ts";
+
+/** A step of the schedule that has not struck yet. */
+interface Armed {
+  readonly kind: AimedFault;
+  readonly random: Random;
+  readonly crashes: Crashes;
+  /** The work that it has let pass, and the sorts of that work. */
+  readonly passed: Set<string>;
+}
+
+/** How likely a fault strikes the first work of its sort. Later work has a third of that, so that rare sorts get their turn. */
+function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
+  if (fault === "busyCrash") return isDurable ? 0.15 : 0.75;
+  return kind === "question" && inMs === Infinity ? 0.15 : 0.6;
+}
+
+export class WorkAims implements Aiming {
+  readonly #stage: Stage<string>;
+  readonly #pending: PendingWatch;
+  readonly #armed = new Set<Armed>();
+  /** One at a time, since each decides how time passes. */
+  #running: WorkDelay | undefined;
+  /** The agents that have run a handler since the last look. */
+  readonly #actors = new Set<string>();
+  /** Undefined until a fault is armed. */
+  #whole: WholeAgents | undefined;
+  readonly #agents: ReadonlySet<string>;
+  /** The types of questions, and of their answers. */
+  readonly #asked: ReadonlySet<string>;
+
+  /** @param asks For each agent whose work is aimed at, its `asks`. */
+  constructor(
+    stage: Stage<string>,
+    pending: PendingWatch,
+    asks: ReadonlyMap<string, { readonly [question: string]: string }>,
+  ) {
+    this.#stage = stage;
+    this.#pending = pending;
+    this.#agents = new Set(asks.keys());
+    this.#asked = new Set([...asks.values()].flatMap((each) => Object.entries(each).flat()));
+  }
+
+  arm({ kind, seed }: AimedAct, crashes: Crashes): void {
+    const { world } = this.#stage;
+    const random = seededRandom(deriveSeed(BigInt(seed), kind));
+    this.#armed.add({ kind, random, crashes, passed: new Set() });
+    if (this.#whole !== undefined) return;
+    this.#whole = new WholeAgents(world.grid.agents.values());
+    world.handlers.observe({
+      ended: (_, agent) => this.#agents.has(agent) && this.#actors.add(agent),
+    });
+    world.activities.troubleOf = (attempt) => this.#onAttempt(attempt);
+    if (this.#asked.size > 0) world.intercept((mail, release) => this.#onMail(mail, release));
+  }
+
+  finish(): boolean {
+    this.#armed.clear();
+    if (this.#running !== undefined) this.#running.isLast = true;
+    return this.#running === undefined;
+  }
+
+  /** Call it after every event. */
+  look(): void {
+    if (this.#actors.size === 0) return;
+    const waits = this.#has("busyCrash") ? this.#waits((agent) => this.#actors.has(agent)) : [];
+    this.#actors.clear();
+    for (const wait of waits) {
+      const armed = this.#choose("busyCrash", wait);
+      if (armed !== undefined) return this.#crash(armed, wait);
+    }
+  }
+
+  #waits(isWanted = (agent: string) => this.#agents.has(agent)): Wait[] {
+    return this.#pending.runners().filter(({ agent }) => isWanted(agent))
+      .flatMap((runner) => waitsOf(runner, this.#stage.world));
+  }
+
+  #has(kind: AimedFault): boolean {
+    for (const armed of this.#armed) if (armed.kind === kind) return true;
+    return false;
+  }
+
+  /** The fault of a kind that wants to strike this work. Each is asked once. */
+  #choose(kind: AimedFault, wait: Wait): Armed | undefined {
+    const [key, sort] = [keyOf(wait), `${wait.kind} ${wait.name} in ${wait.runner.agent}`];
+    for (const armed of this.#armed) {
+      const { passed, random } = armed;
+      if (armed.kind !== kind || passed.has(key)) continue;
+      const chance = chanceOf(kind, wait) / (passed.has(sort) ? 3 : 1);
+      passed.add(key).add(sort);
+      if (random() < chance) return armed;
+    }
+    return undefined;
+  }
+
+  #crash(armed: Armed, wait: Wait): void {
+    const { world } = this.#stage;
+    const { random, crashes } = armed;
+    const { box } = wait.runner;
+    if (!crashes.victims.has(box)) return;
+    // A question may be answered within a millisecond of its commit. A timer is better lost after the commit.
+    const mostUs = 10 ** randomInteger(random, wait.kind === "question" ? 1 : 3, 4);
+    world.at((world.nowUs + randomInteger(random, 0, mostUs)) / 1000, () => {
+      const isPending = (each: Wait) => keyOf(each) === keyOf(wait) && each.runner.box === box;
+      if (!this.#waits().some(isPending) || !this.#armed.delete(armed)) return;
+      this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
+      crashes.kill(box);
+    });
+  }
+
+  #onAttempt(attempt: Attempt): Trouble | undefined {
+    if (this.#running === undefined && (this.#has("outage") || this.#has("alarmRace"))) {
+      const waits = this.#waits();
+      const wait = waits.find(({ id }) => id === attempt.start.id);
+      if (wait === undefined) return undefined;
+      const alarms = waits.filter(({ kind, inMs }) => kind === "alarm" && inMs > 0);
+      const alarm = alarms.find(({ entity }) => entity === wait.entity) ?? alarms[0];
+      const race = alarm && this.#choose("alarmRace", wait);
+      if (alarm && race) this.#begin(race, wait, (delay) => delay.alarmRace(alarm));
+      else this.#begin(this.#choose("outage", wait), wait, (delay) => delay.outage(attempt));
+    }
+    return this.#running?.troubleOf?.(attempt);
+  }
+
+  #onMail({ envelope }: Mail, release: () => void): boolean {
+    if (this.#running ? !this.#running.holds : !this.#has("slowReceiver")) return false;
+    const { type, message: inner } = envelope.message;
+    const isWrapped = type === "ovid.mail" || type === "ovid.hand";
+    const message = isWrapped ? inner as AnyMessage : envelope.message;
+    const own = this.#asked.has(message.type) && this.#whole?.ownMail(envelope, "crossings");
+    if (!own) return false;
+    const id = String(requestTagOf(message)?.[0] ?? answeredNumberOf(message));
+    const letter: Letter = { from: own.from, to: own.to, type: message.type, id };
+    if (this.#running === undefined) {
+      const wait = this.#waits((agent) => agent === own.from && this.#agents.has(agent))
+        .find((each) => each.kind === "question" && each.id === id && each.name === message.type);
+      if (wait === undefined) return false;
+      this.#begin(this.#choose("slowReceiver", wait), wait, (delay) => delay.slowReceiver(letter));
+    }
+    return this.#running?.holds?.(letter, release) ?? false;
+  }
+
+  #begin(armed: Armed | undefined, wait: Wait, courseOf: (delay: WorkDelay) => Course): void {
+    if (armed === undefined) return;
+    const { world, count } = this.#stage;
+    this.#armed.delete(armed);
+    count(`fault.${armed.kind}`);
+    const delay = new WorkDelay(wait, {
+      world,
+      random: armed.random,
+      waits: () => this.#waits(),
+      isWhole: () => this.#pending.isWhole,
+      remark: (words) => this.#remark(wait, words),
+    });
+    const course = courseOf(delay);
+    this.#running = delay;
+    const goOn = () => {
+      const { done, value: ms } = course.next();
+      if (done) this.#running = undefined;
+      else world.at(world.now + ms, goOn);
+    };
+    goOn();
+  }
+
+  #remark({ runner }: Wait, words: string): void {
+    const { transcript, nowUs: atUs, grid } = this.#stage.world;
+    const box = grid.boxes.find((each) => each === runner.box);
+    const note = { agent: undefined, event: remarkNote, detail: `${runner.agent}: ${words}` };
+    if (box !== undefined) transcript.record({ kind: "note", atUs, box, note });
+  }
+}

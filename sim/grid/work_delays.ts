@@ -1,0 +1,207 @@
+// Faults that hold up some work for minutes or hours. That time is skipped, from one thing that is due to the next, so
+// that alarms still fire on time and in order.
+
+import { optionOf } from "../../core/activity.ts";
+import { attemptTimer } from "../../core/host/activities.ts";
+import { type Random, randomInteger } from "../../core/random.ts";
+import { formatSpan } from "../../core/span.ts";
+import type { Attempt, Trouble } from "../world/activities.ts";
+import type { World } from "../world/world.ts";
+import { describeWait, keyOf, type Wait } from "./work_waits.ts";
+
+/** A fault from its beginning to its end. It yields how many milliseconds to wait, first from inside the step of a box. */
+export type Course = Generator<number, void>;
+
+/** A question or an answer on its way, with the number of the question. */
+export interface Letter {
+  readonly from: string;
+  readonly to: string;
+  readonly type: string;
+  readonly id: string;
+}
+
+export interface DelayOptions {
+  readonly world: World;
+  readonly random: Random;
+  /** All that the agents which run now wait for. */
+  waits(): Wait[];
+  /** Whether each service runs, and has committed its steps. */
+  isWhole(): boolean;
+  /** Tells the story something. */
+  remark(words: string): void;
+}
+
+const lookMs = 12;
+
+/** A fault ends once other faults have kept it from skipping time for this long. */
+const patienceMs = 1000;
+
+/** An outage outlasts up to so many attempts. */
+const attemptsMax = 1000;
+
+/** How often a fault stops at other alarms and timers. Frequent ones fire late after that. */
+const stopsMax = 20;
+
+/** No skip stops at a timer that is due sooner: agents poll and retry by those. */
+const timerMsMin = 10_000;
+
+export class WorkDelay {
+  /** What becomes of an attempt that begins now. */
+  troubleOf: ((attempt: Attempt) => Trouble | undefined) | undefined;
+  /** Whether it keeps a message, to release it later. */
+  holds: ((letter: Letter, release: () => void) => boolean) | undefined;
+  /** Set when the run waits only for this fault, before it heals all others. */
+  isLast = false;
+  readonly #target: Wait;
+  readonly #options: DelayOptions;
+  readonly #held: (() => void)[] = [];
+  readonly #since: number;
+  #stops = 0;
+  #isOver = false;
+
+  constructor(target: Wait, options: DelayOptions) {
+    this.#target = target;
+    this.#options = options;
+    this.#since = options.world.wallNow;
+  }
+
+  /** A stand-in fails or hangs, until the activity has no attempts left. Mostly the first attempt has acted. */
+  *outage(first: Attempt): Course {
+    const { random, remark } = this.#options;
+    const { runner: { definition = {} }, name } = this.#target;
+    const attempts = optionOf(definition, name, "attempts");
+    const [isSlow, hasActed] = [random() < 0.5, random() < 0.85];
+    const system = first.standIn?.name ?? "the other system";
+    this.troubleOf = (attempt) => {
+      if (attempt.standIn !== first.standIn) return undefined;
+      const acts = attempt === first && hasActed;
+      if (!isSlow) return { acts, error: `${system} is down` };
+      // An attempt that was given up does not act hours later, behind the back of its agent.
+      return { acts, hold: (goOn, isAwaited) => this.#hold(() => isAwaited() && goOn()) };
+    };
+    yield 0;
+    const when = `${hasActed ? "after" : "before"} ${describeWait(this.#target)} acts`;
+    remark(`${system} ${isSlow ? "stops answering" : "goes down"} just ${when}`);
+    if (isSlow) yield* this.#letClientsAsk();
+    if (attempts > attemptsMax) yield* this.#pass(this.#drawSpan());
+    else yield* this.#skipWhile((waits) => this.#nextAttemptMs(waits), 2 * attempts);
+    remark(`${system} is back, ${this.#span} after it failed ${describeWait(this.#target)}`);
+    this.#release();
+  }
+
+  /** A question, or else its answer, arrives only after the asker's timeout. */
+  *slowReceiver(question: Letter): Course {
+    const { random, remark, waits } = this.#options;
+    const { runner, name, entity, inMs } = this.#target;
+    const isTaken = random() < 0.7;
+    const late = isTaken
+      ? { from: question.to, to: question.from, type: runner.definition?.asks?.[name] }
+      : question;
+    this.holds = ({ from, to, type, id }, release) =>
+      id === question.id && from === late.from && to === late.to && type === late.type &&
+      this.#held.push(release) > 0;
+    yield 0;
+    const what = `${isTaken ? "the answer to " : ""}${describeWait(this.#target)}`;
+    remark(`${question.to} is slow, and ${what} is held up`);
+    if (random() < 0.25) yield* this.#letClientsAsk();
+    // An agent may also keep the time by itself.
+    const timeout = inMs < Infinity
+      ? this.#target
+      : waits().find((each) =>
+        isTimed(each) && each.runner.name === runner.name && each.entity === entity
+      );
+    yield* timeout === undefined ? this.#pass(this.#drawSpan()) : this.#reach(timeout);
+    yield lookMs;
+    remark(`${what} goes on, after ${this.#span}`);
+    this.#release();
+  }
+
+  /** An alarm comes due while an activity runs, or just after its result. */
+  *alarmRace(alarm: Wait): Course {
+    const { random, remark } = this.#options;
+    const [isDuring, acts] = [random() < 0.5, random() < 0.5];
+    const hold: Trouble["hold"] = (goOn) => this.#hold(goOn);
+    if (isDuring) {
+      this.troubleOf = ({ start }) => start.id === this.#target.id ? { acts, hold } : undefined;
+    }
+    yield lookMs;
+    const [activity, due] = [describeWait(this.#target), `${describeWait(alarm)} is due`];
+    remark(
+      isDuring ? `${activity} takes until ${due}` : `after ${activity}, time passes until ${due}`,
+    );
+    yield* this.#reach(alarm);
+    this.#release();
+  }
+
+  get #span(): string {
+    return formatSpan(this.#options.world.wallNow - this.#since);
+  }
+
+  /** From a minute to four hours. */
+  #drawSpan(): number {
+    return 60_000 * 2 ** randomInteger(this.#options.random, 0, 8);
+  }
+
+  /** An attempt may arrive after the end of the fault. */
+  #hold(goOn: () => void): void {
+    if (this.#isOver) goOn();
+    else this.#held.push(goOn);
+  }
+
+  #release(): void {
+    this.#isOver = true;
+    for (const goOn of this.#held.splice(0)) goOn();
+  }
+
+  /** No client asks in time that is skipped. */
+  *#letClientsAsk(): Course {
+    for (let turns = randomInteger(this.#options.random, 1, 30); turns > 0; turns--) {
+      if (!this.isLast) yield 100;
+    }
+  }
+
+  /** How soon the attempt of the activity times out, or the next one starts; undefined if it has ended. */
+  #nextAttemptMs(waits: readonly Wait[]): number | undefined {
+    const { world } = this.#options;
+    const wait = waits.find((each) => keyOf(each) === keyOf(this.#target));
+    const timer = wait?.runner.timers().find(({ name, key }) =>
+      name === attemptTimer && key === wait.id
+    );
+    return wait && timer ? timer.at - world.clock(wait.runner.box).now(world.nowUs) : wait?.inMs;
+  }
+
+  #pass(ms: number): Course {
+    const { world } = this.#options;
+    const end = world.wallNow + ms;
+    return this.#skipWhile(() => world.wallNow < end ? end - world.wallNow : undefined, 1);
+  }
+
+  /** Skips time until something is due, and waits for its handler. */
+  #reach(wait: Wait): Course {
+    return this.#skipWhile((waits) => waits.find((each) => keyOf(each) === keyOf(wait))?.inMs, 1);
+  }
+
+  /** @param aimOf How far to skip next; undefined if the fault is over. It is reached at most `aims` times. */
+  *#skipWhile(aimOf: (waits: readonly Wait[]) => number | undefined, aims: number): Course {
+    const { world, isWhole } = this.#options;
+    for (let movedAt = world.now; world.now - movedAt < patienceMs;) {
+      yield lookMs + Math.floor((world.now - movedAt) / 4);
+      if (world.activities.isBusy || !isWhole()) continue;
+      const waits = this.#options.waits();
+      const aimMs = aimOf(waits);
+      if (aimMs === undefined || (aims === 0 && aimMs > 0)) return;
+      const stops = this.#stops < stopsMax ? waits.filter(isStop) : [];
+      const ms = stops.reduce((least, { inMs }) => Math.min(least, inMs), aimMs);
+      if (ms <= 0) continue;
+      if (ms < aimMs) this.#stops++;
+      else aims--;
+      world.skip(Math.ceil(ms));
+      movedAt = world.now;
+    }
+  }
+}
+
+const isTimed = ({ kind }: Wait): boolean => kind === "alarm" || kind === "timer";
+
+const isStop = ({ kind, inMs }: Wait): boolean =>
+  kind === "alarm" || (kind === "timer" && inMs >= timerMsMin);

@@ -1,0 +1,91 @@
+// All that an agent waits for, in one form: the work in its ledger, and the timers and questions in its memory.
+
+import type { AnyMessage } from "../../core/agent.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { parseTimerKey } from "../../core/host/entities.ts";
+import { ledgerOf } from "../../core/host/ledger.ts";
+import type { World } from "../world/world.ts";
+import { pendingIn, type Runner } from "./work_checks.ts";
+
+/** Something that an agent waits for. */
+export interface Wait {
+  readonly runner: Runner;
+  readonly kind: "activity" | "alarm" | "question" | "timer" | "request";
+  /** Unique within its runner and kind. For a question it is its number. */
+  readonly id: string;
+  readonly name: string;
+  readonly entity?: string | undefined;
+  /** Whether it survives a crash. */
+  readonly isDurable: boolean;
+  /** How soon it is due; for a question, how soon it times out. */
+  readonly inMs: number;
+}
+
+/** What this file reads of a question of core/ask.ts. */
+interface PlainQuestion {
+  readonly id: number;
+  readonly message: AnyMessage;
+  readonly scope?: { readonly key?: string };
+}
+
+export const keyOf = ({ runner, kind, id }: Wait): string => `${runner.name} ${kind} ${id}`;
+
+/** `the alarm expire of key1`. */
+export function describeWait({ kind, name, entity, isDurable }: Wait): string {
+  if (kind === "request") return "the answer to a request";
+  const sort = kind !== "question" ? "" : isDurable ? "durable " : "plain ";
+  return `the ${sort}${kind} ${name}${entity === undefined ? "" : ` of ${entity}`}`;
+}
+
+export function waitsOf(runner: Runner, world: World): Wait[] {
+  const wallNow = world.timeOfDay(runner.box).agreed;
+  const stored = pendingIn(runner).map(([id, work]): Wait => ({
+    runner,
+    kind: work.kind,
+    id: work.kind === "question" ? String(work.number) : id,
+    name: work.kind === "question" ? work.message.type : work.name,
+    entity: work.origin.entity,
+    isDurable: true,
+    inMs: (work.kind === "question" ? work.endsAt ?? Infinity : work.at) - wallNow,
+  }));
+  return [...stored, ...volatileOf(runner, world), ...requestsOf(runner)];
+}
+
+function volatileOf(runner: Runner, world: World): Wait[] {
+  const { timers: names = [], keyedBy } = runner.definition ?? {};
+  const now = world.clock(runner.box).now(world.nowUs);
+  const timers = runner.timers();
+  const waits: Wait[] = [];
+  for (const { name, key, at } of timers) {
+    if (!names.includes(name) || /^(ask|ovid)\./.test(name)) continue;
+    const entity = keyedBy && key && parseTimerKey(key)[0];
+    const id = `${name} ${key}`;
+    waits.push({ runner, kind: "timer", id, name, entity, isDurable: false, inMs: at - now });
+  }
+  const { open } = fieldsOf(fieldsOf(runner.state)["ovid.questions"]);
+  const questions: Iterable<PlainQuestion> = open instanceof Map ? open.values() : [];
+  for (const { id: number, message: { type: name }, scope } of questions) {
+    const id = String(number);
+    const timeout = timers.find((each) => each.name === "ask.timeout" && each.key === id);
+    const inMs = (timeout?.at ?? Infinity) - now;
+    waits.push({ runner, kind: "question", id, name, entity: scope?.key, isDurable: false, inMs });
+  }
+  return waits;
+}
+
+/** The requests that have taken effect, and have no answer yet. */
+function requestsOf(runner: Runner): Wait[] {
+  const table = ledgerOf(runner.state)?.answers;
+  const waits: Wait[] = [];
+  for (const sessions of table === undefined ? [] : [table.sessions.recent, table.peers]) {
+    // Not by the Maps' own methods: see `workIn`.
+    for (const [session, { answers }] of Map.prototype.entries.call(sessions)) {
+      for (const [number, answer] of Map.prototype.entries.call(answers)) {
+        if (answer !== null) continue;
+        const id = `${session} ${number}`;
+        waits.push({ runner, kind: "request", id, name: "", isDurable: true, inMs: Infinity });
+      }
+    }
+  }
+  return waits;
+}

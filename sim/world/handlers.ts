@@ -1,0 +1,49 @@
+// Tells checkers of each handler that runs in a world. Events are too coarse for that: one step of a host may run many
+// handlers, and those of an agent with `boxes` run inside a handler of its executor.
+
+import type { Acting } from "../../core/host/host.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+
+/** It is called in the middle of a step, so it must neither throw nor change the world. */
+export interface HandlerObserver {
+  /** An agent has its stored state, and is about to run its first handler. */
+  starting?(box: BoxId, agent: AgentId): void;
+  /** A handler has returned, or has thrown and been taken back. An agent with `boxes` has its own name. */
+  ended(box: BoxId, agent: AgentId): void;
+}
+
+/** @internal */
+export class Handlers {
+  readonly #observers: HandlerObserver[] = [];
+
+  observe(observer: HandlerObserver): void {
+    this.#observers.push(observer);
+  }
+
+  /**
+   * The hooks for one host.
+   *
+   * @param isWhole Whether all agents of the box can be looked at.
+   * @param also Further hooks of that host.
+   */
+  actingOn(box: BoxId, isWhole: () => boolean, also?: Acting): Acting {
+    const observers = this.#observers;
+    const started = new Set<AgentId>();
+    let actor: AgentId;
+    return {
+      begin(agent) {
+        also?.begin(agent);
+        actor = agent;
+        if (observers.length === 0 || started.has(agent)) return;
+        started.add(agent);
+        for (const observer of observers) observer.starting?.(box, agent);
+      },
+      end() {
+        also?.end();
+        if (observers.length === 0 || !isWhole()) return;
+        for (const observer of observers) observer.ended(box, actor);
+      },
+      inner: () => this.actingOn(box, isWhole),
+    };
+  }
+}

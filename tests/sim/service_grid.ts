@@ -1,0 +1,61 @@
+// Simulates small services whose agents are given as definitions, on one box or on three.
+
+import { assert } from "@std/assert";
+import { vrClient } from "../../agents/group/client.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { simulationSchema } from "../../core/config/simulation.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Invariant } from "../../sim/grid/invariant.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
+import { makePlan } from "../../sim/runs/plan.ts";
+import { type Result, runScenario } from "../../sim/runs/run.ts";
+import type { StandIns } from "../../sim/world/stand_in.ts";
+
+export interface Service {
+  /** Each is named after its type. Clients send the first one `go`, which it answers with `ok`. */
+  readonly agents: readonly AgentDefinition[];
+  readonly invariant: Invariant;
+  readonly standIns?: StandIns;
+  readonly isReplicated?: boolean;
+  readonly faults?: object;
+}
+
+function scenarioOf({ agents, invariant, standIns, isReplicated, faults = {} }: Service) {
+  const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+  const entries = agents.map(({ type }, index) => [type, {
+    type: `./${type}.ts`,
+    ...isReplicated && index === 0 ? { boxes } : { box: `127.0.0.1:${10 + index}` },
+  }]);
+  const { grid } = parseGrid(JSON.stringify({ agents: Object.fromEntries(entries) }), "grid.json");
+  assert(grid !== undefined);
+  const types = new Map(agents.map((each) => [`./${each.type}.ts`, each]));
+  const messages = [{ message: { type: "go", key: "{key}" }, answers: ["ok"] }];
+  const workload = { type: "mail", to: agents[0]?.type, messages, requests: [8, 12] };
+  return gridScenario({
+    name: "service",
+    grid,
+    definitions: withParts(types.set(vrClient.type, vrClient), grid),
+    simulation: simulationSchema.parse({ workload, faults, livenessMs: 30_000 }),
+    invariants: [{ name: "it", invariant }],
+    ...standIns && { standIns },
+  });
+}
+
+/** The runs of the first seeds, one by one. With `only`, they have no other steps, and those without any are left out. */
+export function* runsOf(service: Service, seeds: number, only?: FaultKind): Generator<Result> {
+  const scenario = scenarioOf(service);
+  const without = faultNames.filter((kind) => ![only, "kill", "pause", "idle"].includes(kind));
+  for (let seed = 1n; seed <= seeds; seed++) {
+    const steps = makePlan(scenario, seed).schedule.flatMap(({ id, act }) =>
+      act.kind === only ? id : []
+    );
+    if (only === undefined) yield runScenario(scenario, seed);
+    else if (steps.length > 0) yield runScenario(scenario, seed, { changes: { without, steps } });
+  }
+}
+
+/** The first failure of these runs, or "". */
+export const failureOf = (runs: Iterable<Result>): string =>
+  Iterator.from(runs).find(({ failure }) => failure)?.failure ?? "";
