@@ -137,6 +137,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~liveAttrs"?: readonly string[];
+  /**
+   * For an executor: the same one, for a changed copy of the definition that it runs.
+   *
+   * @internal
+   */
+  readonly "~withInner"?: (change: (inner: AgentDefinition) => AgentDefinition) => AgentDefinition;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

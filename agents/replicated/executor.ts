@@ -113,6 +113,8 @@ export function executorOf(
     },
     ...{
       "~liveAttrs": ["former", "replica", "formerReplica", "preferred"],
+      "~withInner": (change: (inner: AgentDefinition) => AgentDefinition) =>
+        executorOf(change(inner), grid, definitions, rules),
       "~regrid"(state: Executor, ctx: ExecutorContext) {
         tellReplicas(ctx, "follow");
         rerouteAgent(stepOf(state, ctx));

@@ -11,6 +11,7 @@ import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.t
 import { isPartOf, roleOf } from "../../core/parts.ts";
 import { validate } from "../../core/schema.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
+import { withReads } from "./invariant_reads.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { groupsIn, quorumIn, Replicated, sparableDisks } from "./replicated.ts";
@@ -87,7 +88,8 @@ export function gridScenario(parts: GridSimulation): Scenario {
     ...stackOf === undefined ? {} : { stackOf },
     play(stage) {
       const play = workload.play(stage);
-      const watch = new InvariantWatch(stage.world, parts.invariants, stage.violated, grid);
+      const invariants = withReads(parts.invariants, stage);
+      const watch = new InvariantWatch(stage.world, invariants, stage.violated, grid);
       if (parts.shown !== undefined) watch.shown = parts.shown;
       const replicated = new Replicated(stage.world, grid, stage.violated);
       const pending = new PendingWatch(stage.world, grid, livenessMs);

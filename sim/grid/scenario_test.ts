@@ -321,7 +321,7 @@ Deno.test("gridScenario: invariants are asked after every event, and a run waits
   assertMatch(buggy.failure ?? "", /RangeError: .* at \/.*scenario_test\.ts:\d+:\d+$/);
   const never = run({ doc: "Pigs fly.", eventually: () => false });
   assertEquals(never.verdict, "liveness");
-  const missing = /waiting for an invariant after the last fault: .\/it.ts: (.*) \(seed/;
+  const missing = /^Invariant .\/it.ts stays false with all work done: (.*) \(seed/;
   assertEquals(missing.exec(never.failure ?? "")?.[1], "Pigs fly.");
   const told = run({ doc: "Pigs fly.", eventually: () => "pig 7 walks" });
   assertEquals(missing.exec(told.failure ?? "")?.[1], "pig 7 walks");

@@ -4,13 +4,10 @@ import type { Json } from "../../core/data/data.ts";
 import { outline } from "../../core/data/outline.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
-import { wordsOf } from "../world/service_words.ts";
+import { isInfrastructure, wordsOf } from "../world/service_words.ts";
 
 /** How many entities of an agent are shown, unless the failure names some. */
 const entitiesMax = 5;
-
-/** The states of these types are Ovid's own. */
-const builtInPattern = /^(gateway|(vr|paxos|gobby)_(replica|member|client|server|gateway))$/;
 
 /** An agent, or a shard of one. */
 interface Running {
@@ -31,7 +28,7 @@ export function statesToShow(
   seen: string,
 ): { [name: string]: Json } {
   const own = Map.groupBy(
-    agents.filter(({ type }) => !builtInPattern.test(type)),
+    agents.filter(({ type }) => !isInfrastructure(type)),
     ({ id }) => id,
   );
   const states = [...own].flatMap(([id, shards]): [string, unknown][] => {

@@ -4,11 +4,13 @@ import { type Changes, makePlan } from "./plan.ts";
 import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
+import { printable } from "../../core/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/schedule.ts";
 import { shorten } from "../diagram/mermaid.ts";
 import { countTable } from "./count_table.ts";
 import { ownEventsOf } from "./own_story.ts";
+import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
 import { tellBriefly, tellChange } from "./short_story.ts";
 import type { Result } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
@@ -27,6 +29,9 @@ export interface Named {
 /** How many states a failure shows, and how long the line of each may be. */
 const statesMax = 12;
 const stateLengthMax = 160;
+
+/** The length that the failure of a service aims at. The other lines are blank, or say how to repeat it. */
+const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 4 };
 
 /** The size of a screen, less the line with the first seed. */
 const screen = { lines: 23, columns: 100 };
@@ -86,10 +91,10 @@ function sparing({ counters }: Result): string[] {
 }
 
 /** The failure of a wrong answer says both already. */
-function mismatchLines({ expected, seen, call, states = {} }: Result): string[] {
+function mismatchLines({ expected, seen, call, states = {} }: Result, statesMax: number): string[] {
   if (expected === undefined || call?.returnUs !== undefined) return [];
   const rows = Object.entries(states).map(([name, state]) => [
-    `    ${name}`,
+    `    ${printable(name)}`,
     shorten(JSON.stringify(state), stateLengthMax),
   ]);
   return [
@@ -100,8 +105,12 @@ function mismatchLines({ expected, seen, call, states = {} }: Result): string[] 
   ];
 }
 
-/** The story of a failure: a title, and a line for each event. If an agent has `boxes`, this repeats the run. */
-export function tellStory(
+/** The story of a failure: a title, and its lines. For a service or an agent with `boxes`, this repeats the run. */
+export function tellStory(named: Named, result: Result, changes: Changes): string[] {
+  return partsOf(named, result, changes).story;
+}
+
+function tellEvents(
   { scenario, showsParts = false }: Named,
   result: Result,
   changes: Changes,
@@ -119,25 +128,56 @@ export function formatFailure(
   changes: Changes,
   isShrunk = false,
 ): string {
-  const { scenario, name, from } = named;
-  const { seed, verdict, failure = "", virtualMs, events } = result;
-  const command = repeatCommand(name, seed, changes, from);
-  // The long list of faults comes first, so that a terminal shows the rest.
+  const { seed, verdict } = result;
+  const command = repeatCommand(named.name, seed, changes, named.from);
+  const { head, story } = partsOf(named, result, changes);
   return [
-    `seed     ${seed}, after ${virtualMs} virtual ms and ${plural(events, "event")}`,
-    formatOptions(scenario, BigInt(seed), changes),
+    ...head,
     "",
-    `${describeVerdict[verdict]}`,
-    `  ${failure.replaceAll("\n", "\n  ")}`,
-    ...mismatchLines(result),
-    ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
-    "",
-    ...tellStory(named, result, changes),
+    ...story,
     "",
     "Again with:",
     `  ${command}`,
     ...isShrunk ? [] : [`  ${closerLook(command, verdict)}`],
   ].join("\n");
+}
+
+/** The story of a failure, and the lines above it. */
+function partsOf(
+  named: Named,
+  result: Result,
+  changes: Changes,
+): { head: string[]; story: string[] } {
+  const { scenario, name, showsParts } = named;
+  const { seed, verdict, failure = "", virtualMs, events } = result;
+  const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
+  const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
+  if (service !== undefined) {
+    const states = statesOf(service.focus, result);
+    const head = [...what, ...mismatchLines({ ...result, states }, serviceReport.statesMax)];
+    const room = serviceReport.lines - serviceReport.otherLines - head.length;
+    return { head, story: service.tell(Math.max(serviceReport.storyLinesMin, room)) };
+  }
+  // The long list of faults comes first, so that a terminal shows the rest.
+  const head = [
+    `seed     ${seed}, after ${virtualMs} virtual ms and ${plural(events, "event")}`,
+    formatOptions(scenario, BigInt(seed), changes),
+    "",
+    ...what,
+    ...mismatchLines(result, statesMax),
+    ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
+  ];
+  return { head, story: tellEvents(named, result, changes) };
+}
+
+/** The states of these entities, or all if the result has none of them. The story has what stand-ins did for them. */
+function statesOf(
+  focus: ServiceStory["focus"],
+  { states = {} }: Result,
+): NonNullable<Result["states"]> {
+  const names = focus.map(({ agent, key }) => key === undefined ? agent : `${agent} ${key}`);
+  const own = Object.entries(states).filter(([name]) => names.includes(name));
+  return own.length === 0 ? states : Object.fromEntries(own);
 }
 
 /** Which counts a summary has. */

@@ -28,7 +28,7 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import { describeStandingBy, unansweredIn } from "./liveness.ts";
+import { describeStandingBy, unansweredIn, withoutFalseTimeout } from "./liveness.ts";
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
@@ -264,7 +264,7 @@ class Run {
       this.#perform();
     } catch (error) {
       verdict = verdictOf(error);
-      failure = whatOf(error);
+      failure = withoutFalseTimeout(whatOf(error), this.#play);
       if (lacksUpgrade(error)) failure += `\n${upgradeAdvice}`;
       if (verdict === "liveness") failure += describeStandingBy(this.world, this.#standingBy);
       if (verdict === "safety" && this.calls.length === 0) {

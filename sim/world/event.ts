@@ -243,10 +243,11 @@ export function formatMs(us: number): string {
 
 /** An event as a line of the transcript. */
 export function formatEvent(event: WorldEvent): string {
-  return `${formatMs(event.atUs).padStart(12)}  ${describe(event)}`;
+  return `${formatMs(event.atUs).padStart(12)}  ${describeEvent(event)}`;
 }
 
-function describe(event: WorldEvent): string {
+/** The same without its time. */
+export function describeEvent(event: WorldEvent): string {
   switch (event.kind) {
     case "mail":
       return describeMail(event);

@@ -31,6 +31,10 @@ export const enteredNote = "grid.entered";
 /** The same as a remark, on what people do about a change. */
 export const applyNote = "story.apply";
 
+/** Whether the states and steps of this type of agent are Ovid's own. */
+export const isInfrastructure = (type: string): boolean =>
+  /^(gateway|(vr|paxos|gobby)_(replica|member|client|server|gateway))$/.test(type);
+
 /** The end of an idempotency key, which is enough to tell the activities of a story apart. */
 export const shortId = (id: string) => `#${id.slice(-4)}`;
 
@@ -132,17 +136,27 @@ const attemptNotes: ReadonlyMap<string, string> = new Map([
   ["fault.lateAnswer", "is held up"],
 ]);
 
+/** What a note says that an attempt does; undefined if it is about something else. */
+export function describeAttemptNote({ event }: Note): string | undefined {
+  return attemptNotes.get(event);
+}
+
+/** The detail of the note `work.action`. */
+export function describeAction(detail: Note["detail"]): string {
+  const { name, id, action, kind } = fieldsOf(detail);
+  const what = `${kind} ${name}${kind === "activity" ? ` ${shortId(String(id))}` : ""}`;
+  return `an operator ${action === "retry" ? "retries" : `${action}s`} ${what}`;
+}
+
 /** A note of the simulator about an attempt or about time, or one of an operator's action; undefined for any other. */
 export function describeServiceNote({ agent, event, detail }: Note): string | undefined {
-  const { name, id, ms, action, kind, key } = fieldsOf(detail);
+  const { name, id, ms, key } = fieldsOf(detail);
   if (event === "work.action") {
-    const what = `${kind} ${name}${kind === "activity" ? ` ${shortId(String(id))}` : ""}`;
-    const verb = action === "retry" ? "retries" : `${action}s`;
-    return `${agent} *  an operator ${verb} ${what}${key === undefined ? "" : ` of ${key}`}`;
+    return `${agent} *  ${describeAction(detail)}${key === undefined ? "" : ` of ${key}`}`;
   }
   if (event === skipNote && agent === undefined) return `${formatSpan(Number(ms))} pass`;
   if (event === remarkNote || event === applyNote) return String(detail);
-  const words = attemptNotes.get(event);
+  const words = describeAttemptNote({ agent, event });
   if (words === undefined || typeof id !== "string") return undefined;
   return `${agent} *  ${name} ${shortId(id)} ${words}`;
 }

@@ -43,12 +43,9 @@ Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own 
   assertEquals(code, 10);
   const [a, b] = Array.from(storyIn(stdout).matchAll(/add \{"amount":(\d)/g), ([, n]) => Number(n));
   assertMatch(stdout, new RegExp(`expected total to be ${a + b}, got ${b}\n`));
-  const call = (amount: number) => [
-    `client1 -> counter  add {"amount":${amount}}`,
-    `counter !  append {"amount":${amount}}`,
-    `counter -> client1  total {"value":${amount}}`,
-  ];
-  assertEquals(withoutTimes(storyIn(stdout)).split("\n"), [...call(a), ...call(b)]);
+  const call = (amount: number) =>
+    `counter  client1: add {"amount":${amount}} => append {"amount":${amount}}; answer total {"value":${amount}}`;
+  assertEquals(withoutTimes(storyIn(stdout)).split("\n"), [call(a), call(b)]);
   assertMatch((await counter.sim(...small, "--parts")).stdout, /counter\/r\dof3/);
   const { expected, seen, story } = JSON.parse((await counter.sim(...small, "--json")).stdout);
   assertEquals([expected, seen], [`total to be ${a + b}`, `${b}`]);
@@ -62,7 +59,7 @@ Deno.test("ovid sim: a call without an answer is named, with what its agent did 
   assertMatch(stdout, /expected: an answer to each call within 60 s of the last fault\n/);
   assertMatch(stdout, /seen: +client1 has had none since it asked \{.*\} at [\d.]+ ms/);
   assertMatch(stdout, /in this state:\n +counter +\{"value":\d+\}\n/);
-  assertMatch(storyIn(stdout), /counter ! {2}append \{"amount":\d\}$/);
+  assertMatch(storyIn(stdout), /=> append \{"amount":\d\}; \(add of client1 is never answered\)/);
   assert(storyIn(stdout).split("\n").length <= 18, stdout);
   assertNotMatch(stdout, ofParts);
   assertNotMatch(stdout, /stands by/);
@@ -80,9 +77,8 @@ Deno.test("ovid sim: a broken invariant shows the entity that it names, and its 
   const [, key] = /seen: +(\w+) was charged twice/.exec(stdout) ?? [];
   assertMatch(stdout, /expected: No order is charged twice/);
   assertMatch(stdout, new RegExp(`\n +orders ${key} +\\{"status":"paying"`));
-  assertMatch(stdout, /\n +bank +\{/);
-  assertEquals(new Set(storyIn(stdout).match(/key\d+/g)), new Set([key]));
-  assertMatch(storyIn(stdout), /charge #\w+ acts$/);
+  assertEquals(new Set(storyIn(stdout).match(/(?<=orders )key\d+/g)), new Set([key]));
+  assertEquals(storyIn(stdout).match(/bank acts, and now has/g)?.length, 2);
   assertNotMatch(stdout, ofParts);
 });
 

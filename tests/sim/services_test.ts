@@ -126,7 +126,7 @@ Deno.test("a charge that ignores its key is found, and its story is in words", (
 Deno.test("a long timer fires, unless a crash has lost it", () => {
   const parts = partsOf(orderWith("timer"), bank, { livenessMs: 30_000 });
   assertEquals(failuresOf(runsOf(parts, 3, { without: faultNames })), []);
-  assertMatch(failuresOf(runsOf(parts)).join(), /30000 virtual ms waiting for an invariant/);
+  assertMatch(failuresOf(runsOf(parts)).join(), /Invariant once stays false with all work done/);
 });
 
 Deno.test("a periodic alarm neither hides a later one nor keeps a run going", () => {

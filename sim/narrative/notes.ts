@@ -1,0 +1,49 @@
+// The entries for what hosts, operators and the simulator note beside the steps of agents.
+
+import { fieldsOf } from "../../core/data/record.ts";
+import { entityKeyOf } from "../../core/entities.ts";
+import type { Note } from "../../core/envelope.ts";
+import { describeAction, remarkNote } from "../world/service_words.ts";
+import { formatValue } from "./entry.ts";
+import type { Log } from "./log.ts";
+
+/** These say why a handler has not run, or a state has changed without one. */
+const warnings = [
+  "mail.invalid",
+  "mail.refused",
+  "mail.unknown",
+  "mail.unrouted",
+  "activity.unfit",
+  "answer.too_large",
+  "snapshot.differs",
+  "state.nan",
+];
+
+export function addNote(log: Log, box: string, { agent, event, detail }: Note): void {
+  const { key, action, from } = fieldsOf(detail);
+  const own = agent && log.whole.nameOf(agent);
+  if (event === "work.action") {
+    const entity = log.entity(own ?? "", entityKeyOf(key));
+    log.add("attempt", describeAction(detail), { entity, changes: action !== "retry" });
+  } else if (event === remarkNote) addRemark(log, box, String(detail));
+  else if (warnings.includes(event) && !log.whole.isPart(String(from))) {
+    log.add("fault", `${own ?? box} notes ${event} ${formatValue(detail ?? null)}`, {
+      isUnusual: true,
+    });
+  }
+}
+
+/** A fault that is aimed at some work says "AGENT: ... of KEY ...". It belongs to the step that has begun that work. */
+function addRemark(log: Log, box: string, text: string): void {
+  const [agent = ""] = text.split(": ", 1);
+  // The other remarks are on wrong clocks.
+  if (/\s/.test(agent)) return void log.add("fault", `${box}: ${text}`, { isUnusual: true });
+  const words = text.slice(agent.length + 2);
+  const cause = log.entries.findLast(({ kind, changes, entity }) =>
+    kind === "step" && changes && entity?.agent === agent &&
+    (entity.key === undefined || `${words} `.replaceAll(",", " ").includes(` of ${entity.key} `))
+  );
+  if (cause?.entity === undefined) return;
+  const { entity } = cause;
+  log.add("delay", words.replaceAll(` of ${entity.key}`, ""), { entity, cause });
+}

@@ -1,0 +1,49 @@
+// Says what has changed in a state that has no records, such as that of a stand-in.
+
+import { formatValue } from "./entry.ts";
+
+/** A copy of a state to compare with: its parts by their names, or the text of a plain value. */
+export type Snapshot = { readonly value: unknown; readonly parts: Map<string, Snapshot> } | string;
+
+const depthMax = 6;
+const changesMax = 3;
+
+export function snapshotOf(value: unknown, depth = 0): Snapshot {
+  const isPlain = typeof value !== "object" || value === null || value instanceof Date;
+  if (isPlain || depth === depthMax) return formatValue(value);
+  const parts = value instanceof Map
+    ? [...value]
+    : Object.entries(value instanceof Set ? [...value] : value);
+  return {
+    value,
+    parts: new Map(parts.map(([name, part]) => [String(name), snapshotOf(part, depth + 1)])),
+  };
+}
+
+/** `charges.a = 5`, or undefined if they are equal. The state must still be as it was for `after`. */
+export function describeChange(
+  before: Snapshot,
+  after: Snapshot,
+  rename = (name: string): string => name,
+): string | undefined {
+  const changes = changesOf(before, after, []).map(([path, now]) => {
+    const place = path.map(rename).join(".");
+    if (now === undefined) return `no ${place}`;
+    return `${place} = ${typeof now === "string" ? now : formatValue(now.value)}`;
+  });
+  if (changes.length > changesMax) changes.splice(changesMax, Infinity, "…");
+  return changes.join(", ") || undefined;
+}
+
+function changesOf(
+  before: Snapshot | undefined,
+  after: Snapshot | undefined,
+  path: readonly string[],
+): (readonly [path: readonly string[], now: Snapshot | undefined])[] {
+  if (typeof before !== "object" || typeof after !== "object") {
+    return before === after ? [] : [[path, after]];
+  }
+  return [...new Set([...after.parts.keys(), ...before.parts.keys()])].flatMap((name) =>
+    changesOf(before.parts.get(name), after.parts.get(name), [...path, name])
+  );
+}

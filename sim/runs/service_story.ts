@@ -1,0 +1,140 @@
+// The story of a failure in a grid with services. The run is repeated with traced handlers: see ../narrative/.
+
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Call } from "../checker/history.ts";
+import type { Entity, Entry } from "../narrative/entry.ts";
+import { focusOf, type InvariantReads } from "../narrative/focus.ts";
+import { Recorder } from "../narrative/recorder.ts";
+import { tell } from "../narrative/tell.ts";
+import { isService, type Tracer, tracing } from "../narrative/traced.ts";
+import { ownAgentsOf } from "../world/activities.ts";
+import { definitionsOf } from "../world/definitions.ts";
+import { type Changes, makePlan } from "./plan.ts";
+import { type Result, runScenario } from "./run.ts";
+import type { Scenario } from "./scenario.ts";
+
+export interface ServiceStory {
+  /** The entities that the failure is about; empty if it points to none. */
+  readonly focus: readonly Entity[];
+  /** Its title and lines, if possible no more than `room`. */
+  tell(room: number): string[];
+}
+
+/** Undefined if the grid has no service, if it changes during the run, or if no handler of it has run. */
+export function serviceStoryOf(
+  scenario: Scenario,
+  result: Result,
+  changes: Changes,
+): ServiceStory | undefined {
+  const seed = BigInt(result.seed);
+  const { sizes } = makePlan(scenario, seed, changes);
+  if (scenario.course !== undefined) return undefined;
+  const grid = scenario.grid(sizes);
+  const definitions = definitionsOf({
+    grid,
+    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+  });
+  const agents = ownAgentsOf(grid, definitions);
+  if (!agents.values().some(isService)) return undefined;
+  let recorder: Recorder | undefined;
+  let all: readonly Entry[] = [];
+  let calls: readonly Call[] = [];
+  const reads: InvariantReads = { entities: [] };
+  const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
+  const again = runScenario(traced(scenario, definitions, tracer, reads), seed, {
+    changes,
+    world: (world) => recorder = new Recorder(world, agents, scenario.standIns ?? {}),
+    // Further runs may follow, which are not told.
+    history: (_all, clash) =>
+      [calls, all, recorder] = [clash, recorder?.conclude() ?? [], undefined],
+  });
+  if (!all.some(({ kind }) => kind === "step")) return undefined;
+  const { failure = "", seen, call } = again.failure === undefined ? result : again;
+  calls = [...calls, ...call ? [call] : []];
+  const endUs = calls.length === 0
+    ? Infinity
+    : Math.max(...calls.map(({ returnUs = Infinity }) => returnUs));
+  const entries = all.filter(({ atUs }) => atUs <= endUs);
+  const isOfInvariant = /^Invariant |^Timed out .* an invariant /.test(failure);
+  const steps = isOfInvariant ? [] : stepsOf(entries, calls, failure);
+  const focus = focusOf(entries, {
+    text: steps.length > 0 ? "" : (seen ?? failure).replace(/ \(seed .*/, ""),
+    steps,
+    wasRead: ({ agent, key }) =>
+      isOfInvariant &&
+      reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type),
+  });
+  const heldAtUs = isOfInvariant && focus.length === 0 ? reads.heldAtUs : undefined;
+  if (heldAtUs !== undefined) addHeld(entries, heldAtUs);
+  return {
+    focus,
+    tell(room) {
+      const isSudden = result.verdict !== "liveness";
+      const [title = "", ...lines] = tell(entries, { focus, steps, room, isSudden, heldAtUs });
+      return [again.hash === result.hash ? title : `${title.slice(0, -1)}, ${differs}:`, ...lines];
+    },
+  };
+}
+
+const namedStepsMax = 8;
+
+const differs = "in a second run that went differently (does a module keep state?)";
+
+function traced(
+  scenario: Scenario,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+  tracer: Tracer,
+  reads: InvariantReads,
+): Scenario {
+  const trace = tracing(tracer);
+  const traceAll = (all: typeof definitions) =>
+    new Map(Array.from(all, ([type, each]) => [type, trace(each)]));
+  const { old } = scenario;
+  return {
+    ...scenario,
+    definitionsFor: () => traceAll(definitions),
+    ...old && {
+      old(sizes) {
+        const code = old.call(scenario, sizes);
+        return { ...code, definitions: traceAll(code.definitions) };
+      },
+    },
+    play: (stage) => scenario.play(Object.assign(stage, { reads })),
+  };
+}
+
+/** The steps that have thrown the failure, left its request unanswered, run the handler that it names, or served these calls. */
+function stepsOf(entries: readonly Entry[], calls: readonly Call[], failure: string): Entry[] {
+  const isNamed = (text: string | undefined) => text !== undefined && failure.includes(text);
+  const named = entries.findLast(({ thrown }) => isNamed(thrown)) ??
+    entries.find(({ unanswered }) => isNamed(unanswered));
+  if (named !== undefined) return [named];
+  if (calls.length === 0) {
+    return entries.filter(({ handler, entity: { agent, key } = {} }) =>
+      isNamed(`${handler} of ${agent} ${JSON.stringify(key) ?? ""}`)
+    ).slice(0, namedStepsMax);
+  }
+  return calls.flatMap(({ client, invokeUs, returnUs }) => {
+    const own = entries.filter(({ atUs, clients, isUndone }) =>
+      atUs >= invokeUs && atUs <= (returnUs ?? Infinity) && !isUndone &&
+      clients.includes(client.replace(/\.\d+$/, ""))
+    );
+    return returnUs === undefined ? own.filter(({ cause }) => !cause).slice(0, 1) : own.slice(-1);
+  });
+}
+
+function addHeld(entries: Entry[], atUs: number): void {
+  const index = entries.findLastIndex((entry) => entry.atUs < atUs);
+  const { skippedMs } = entries[index] ?? {};
+  if (skippedMs === undefined) return;
+  const head = "the invariant holds for the last time";
+  entries.splice(index + 1, 0, {
+    kind: "remark",
+    atUs,
+    skippedMs,
+    head,
+    effects: [],
+    losses: [],
+    clients: [],
+  });
+}
