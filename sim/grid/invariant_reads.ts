@@ -1,6 +1,6 @@
 // Notes which entities an invariant was looking at when it failed, for the story of that failure.
 
-import type { InvariantReads } from "../narrative/focus.ts";
+import type { InvariantReads, Lapse } from "../narrative/focus.ts";
 import type { World } from "../world/world.ts";
 import type { NamedInvariant, View } from "./invariant.ts";
 
@@ -14,17 +14,17 @@ export function withReads(
   if (reads === undefined) return invariants;
   return invariants.map(({ name, invariant }) => {
     // By how many agents ran: with some of them down, it may have held only because it saw nothing.
-    const heldAtUs = new Map<number, number>();
+    const lapses = new Map<number, Lapse>();
     const look = <T>(view: View, check: (view: View) => T): T => {
       const entities: Read[] = [];
       try {
         const found = check(observed(view, entities));
         if (found === false || typeof found === "string") {
-          Object.assign(reads, { entities, heldAtUs: heldAtUs.get(ownAgentsIn(view)) });
+          Object.assign(reads, { entities, lapse: lapses.get(ownAgentsIn(view)) });
         }
         return found;
       } catch (error) {
-        Object.assign(reads, { entities, heldAtUs: undefined });
+        Object.assign(reads, { entities, lapse: undefined });
         throw error;
       }
     };
@@ -43,11 +43,13 @@ export function withReads(
               look(view, (view) => eventually.call(invariant, view, memory)),
           },
         // With a memory, an early look could change what it says later.
-        ...eventually && invariant.memory === undefined && {
+        ...eventually && reads.looksEarly && invariant.memory === undefined && {
           always(view, memory) {
-            if (holds(() => eventually.call(invariant, view, memory))) {
-              heldAtUs.set(ownAgentsIn(view), world.nowUs);
-            }
+            const [said, agents] = [
+              tried(() => eventually.call(invariant, view, memory)),
+              ownAgentsIn(view),
+            ];
+            lapses.set(agents, lapseAfter(lapses.get(agents), said, world.nowUs));
             return look(view, (view) => always?.call(invariant, view, memory));
           },
         },
@@ -58,10 +60,19 @@ export function withReads(
 
 const ownAgentsIn = ({ agents }: View) => agents.filter(({ id }) => !id.includes("/")).length;
 
+function lapseAfter(lapse: Lapse | undefined, said: Lapse["said"], atUs: number): Lapse {
+  if (said === true || lapse === undefined) {
+    return { heldAtUs: said === true ? atUs : 0, said, changedAtUs: [] };
+  }
+  if (said !== lapse.said) lapse.changedAtUs.push(atUs);
+  lapse.said = said;
+  return lapse;
+}
+
 /** `eventually` is written for the end of a run, and may throw before. */
-function holds(eventually: () => unknown): boolean {
+function tried(eventually: () => boolean | string): boolean | string {
   try {
-    return eventually() === true;
+    return eventually();
   } catch {
     return false;
   }

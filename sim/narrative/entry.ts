@@ -44,6 +44,7 @@ export interface Entry {
   isUnusual?: boolean;
   /** The first line of the error, if its handler has thrown. */
   thrown?: string;
+  hasRecords?: boolean;
   isQuery?: boolean;
   /** Set for a step whose records were lost. */
   isUndone?: boolean;

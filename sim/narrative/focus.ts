@@ -7,8 +7,18 @@ import type { Entity, Entry } from "./entry.ts";
 export interface InvariantReads {
   /** The entities that it was looking at, with the types of their agents. */
   entities: readonly { readonly type: string; readonly key: string }[];
-  /** For `eventually`: when it was last true. */
-  heldAtUs?: number | undefined;
+  /** Whether `eventually` is asked all along. That may change the order in which it gets the entities. */
+  readonly looksEarly: boolean;
+  lapse?: Lapse | undefined;
+}
+
+/** Since when an `eventually` has been false. */
+export interface Lapse {
+  /** When it was last true. */
+  readonly heldAtUs: number;
+  /** What it said last, and when that has changed since. */
+  said: boolean | string;
+  readonly changedAtUs: number[];
 }
 
 /** What is known of a failure. */

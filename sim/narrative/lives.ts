@@ -103,6 +103,8 @@ function undoLostSteps({ steps, term, end }: Life, found: number, hasStore: bool
   for (const { step } of first < 0 ? [] : steps.slice(first)) {
     step.isUndone = true;
     const what = `a step that was not ${term === undefined ? "on disk" : "committed"}`;
-    if (step.entity) end?.losses.push({ entity: step.entity, what, step, isRepeated: true });
+    if (step.entity && step.changes) {
+      end?.losses.push({ entity: step.entity, what, step, isRepeated: true });
+    }
   }
 }

@@ -24,7 +24,10 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
   const own = agent && log.whole.nameOf(agent);
   if (event === "work.action") {
     const entity = log.entity(own ?? "", entityKeyOf(key));
-    log.add("attempt", describeAction(detail), { entity, changes: action !== "retry" });
+    log.add("attempt", describeAction(detail), {
+      entity,
+      changes: action !== "retry" && action !== "hold",
+    });
   } else if (event === remarkNote) addRemark(log, box, String(detail));
   else if (warnings.includes(event) && !log.whole.isPart(String(from))) {
     log.add("fault", `${own ?? box} notes ${event} ${formatValue(detail ?? null)}`, {

@@ -33,7 +33,6 @@ interface Running {
   readonly life: Life;
   /** The state that the handler has got, and how it was then. */
   seen?: { readonly state: object; readonly durable: Snapshot; readonly volatile: Snapshot };
-  hasRecords?: boolean;
 }
 
 /** A request or a query: its first step, the latest that served it, and those that answered. */
@@ -180,8 +179,10 @@ export class Recorder {
     const { entity } = step;
     if (entity === undefined) return;
     const effect = describeEffect(call, ctx);
-    if (effect !== undefined) addChange(step, effect);
-    running.hasRecords ||= method === "append" || method === "delete";
+    if (effect !== undefined) step.effects.push(effect);
+    // A record may leave the state as it is.
+    step.changes ||= effect !== undefined && method !== "append";
+    step.hasRecords ||= method === "append" || method === "delete";
     const timer = (key: unknown) =>
       `${method.endsWith("Alarm") ? "alarm" : "timer"} ${timerName(first, key)}`;
     switch (method) {
@@ -259,14 +260,19 @@ export class Recorder {
   }
 
   #finish(
-    { step, ctx, life, seen, hasRecords }: Running,
+    { step, ctx, life, seen }: Running,
     { part }: HandlerCall,
     before: number,
   ): void {
     const { entity } = step;
     if (entity === undefined || seen === undefined) return;
     const now = snapshotsOf(seen.state);
-    const unrecorded = hasRecords ? undefined : describeChange(seen.durable, now.durable);
+    const change = describeChange(seen.durable, now.durable);
+    const unrecorded = step.hasRecords ? undefined : change;
+    if (change !== undefined) step.changes = true;
+    else if (step.hasRecords && !step.changes && !step.thrown) {
+      step.effects.push("(state unchanged)");
+    }
     if (unrecorded !== undefined) {
       addChange(step, `sets ${unrecorded} without a record`);
       step.isUnusual = true;

@@ -2,21 +2,29 @@
 
 import { formatValue } from "./entry.ts";
 
-/** A copy of a state to compare with: its parts by their names, or the text of a plain value. */
-export type Snapshot = { readonly value: unknown; readonly parts: Map<string, Snapshot> } | string;
+/** A copy of a state to compare with: its parts by their names, or a text to compare. */
+export interface Snapshot {
+  readonly value: unknown;
+  readonly content: Map<string, Snapshot> | string;
+}
 
-const depthMax = 6;
+const depthMax = 8;
 const changesMax = 3;
 
 export function snapshotOf(value: unknown, depth = 0): Snapshot {
   const isPlain = typeof value !== "object" || value === null || value instanceof Date;
-  if (isPlain || depth === depthMax) return formatValue(value);
+  if (isPlain || depth === depthMax) {
+    return {
+      value,
+      content: typeof value === "string" ? JSON.stringify(value) : formatValue(value),
+    };
+  }
   const parts = value instanceof Map
     ? [...value]
     : Object.entries(value instanceof Set ? [...value] : value);
   return {
     value,
-    parts: new Map(parts.map(([name, part]) => [String(name), snapshotOf(part, depth + 1)])),
+    content: new Map(parts.map(([name, part]) => [String(name), snapshotOf(part, depth + 1)])),
   };
 }
 
@@ -29,7 +37,7 @@ export function describeChange(
   const changes = changesOf(before, after, []).map(([path, now]) => {
     const place = path.map(rename).join(".");
     if (now === undefined) return `no ${place}`;
-    return `${place} = ${typeof now === "string" ? now : formatValue(now.value)}`;
+    return `${place} = ${formatValue(now.value)}`;
   });
   if (changes.length > changesMax) changes.splice(changesMax, Infinity, "…");
   return changes.join(", ") || undefined;
@@ -40,10 +48,9 @@ function changesOf(
   after: Snapshot | undefined,
   path: readonly string[],
 ): (readonly [path: readonly string[], now: Snapshot | undefined])[] {
-  if (typeof before !== "object" || typeof after !== "object") {
-    return before === after ? [] : [[path, after]];
-  }
-  return [...new Set([...after.parts.keys(), ...before.parts.keys()])].flatMap((name) =>
-    changesOf(before.parts.get(name), after.parts.get(name), [...path, name])
+  const [was, is] = [before?.content, after?.content];
+  if (typeof was !== "object" || typeof is !== "object") return was === is ? [] : [[path, after]];
+  return [...new Set([...is.keys(), ...was.keys()])].flatMap((name) =>
+    changesOf(was.get(name), is.get(name), [...path, name])
   );
 }

@@ -6,6 +6,8 @@ import { formatSpan } from "../../core/span.ts";
 import { shorten } from "../diagram/mermaid.ts";
 import { formatMs } from "../world/event.ts";
 import { type Entity, type Entry, nameOf } from "./entry.ts";
+import type { Lapse } from "./focus.ts";
+import { lateMs } from "./messages.ts";
 
 /** How many lines a story has at most, with its title. */
 const linesMax = 30;
@@ -27,8 +29,8 @@ export interface TellOptions {
   readonly room: number;
   /** Whether the failure was seen as soon as it happened. */
   readonly isSudden: boolean;
-  /** When all was last known to be well. */
-  readonly heldAtUs?: number | undefined;
+  /** For an invariant that points to no entity. */
+  readonly lapse?: Lapse | undefined;
 }
 
 /** Entries that are told together, in the place of the first. */
@@ -39,10 +41,11 @@ interface Line {
 
 /** A title, and the lines. */
 export function tell(all: readonly Entry[], options: TellOptions): string[] {
-  const { focus, room, heldAtUs } = options;
+  const { focus, room, lapse } = options;
   const isOwn = (entity: Entity | undefined) =>
     entity !== undefined && (focus.length === 0 || focus.includes(entity));
   const ranked = rank(all, isOwn, options);
+  if (lapse !== undefined) lowerUnrelated(ranked, lapse);
   const lines = fold(all, ranked, isOwn);
   const needed = lines.filter((line) => line.rank >= ranks.change).length;
   const useful = lines.filter((line) => line.rank > ranks.idle).length;
@@ -53,8 +56,11 @@ export function tell(all: readonly Entry[], options: TellOptions): string[] {
     useful + idleLinesMax,
     Math.max(room - 1, isWorthMore ? needed : 0),
   );
-  const kept = new Set(byPriority(lines, heldAtUs).slice(0, count));
-  const omitted = lines.filter((line) => line.rank >= ranks.change && !kept.has(line)).length;
+  const kept = new Set(byPriority(lines, lapse?.heldAtUs).slice(0, count));
+  const omitted = lines.filter((line) =>
+    !kept.has(line) &&
+    line.entries.some(({ changes, isUndone, entity }) => changes && !isUndone && isOwn(entity))
+  ).length;
   const names = focus.length > 4 ? `${focus.length} entities` : focus.map(nameOf).join(", ");
   const title = `What happened${names && ` to ${names}`}${
     omitted === 0 ? "" : ` (${plural(omitted, "more change")} not shown)`
@@ -83,7 +89,7 @@ function rank(all: readonly Entry[], isOwn: IsOwn, { steps }: TellOptions): Map<
     for (const { step, isRepeated } of lossesOf(entry, isOwn)) if (!isRepeated) raise(step, own);
     if (own < ranks.unusual || !(entry.isUnusual || steps.includes(entry))) continue;
     raise(entry.cause, ranks.unusual);
-    if (entry.cause !== undefined) surprising.add(entry.cause);
+    if (entry.cause !== undefined && entry.isUnusual) surprising.add(entry.cause);
   }
   // What else came of a step whose question has timed out, or whose activity has failed.
   for (const entry of all) {
@@ -95,10 +101,28 @@ function rank(all: readonly Entry[], isOwn: IsOwn, { steps }: TellOptions): Map<
   return ranked;
 }
 
+/** A request matters less if neither it nor anything that it has led to has changed what the invariant says. */
+function lowerUnrelated(ranked: Map<Entry, number>, { heldAtUs, said, changedAtUs }: Lapse): void {
+  const rootOf = (entry: Entry): Entry => {
+    while (entry.cause !== undefined) entry = entry.cause;
+    return entry;
+  };
+  const moments = new Set(changedAtUs);
+  // If it gives no reason, any later step may have broken it too.
+  const isRelated = ({ atUs }: Entry) =>
+    said === false || moments.size === 0 ? atUs >= heldAtUs : moments.has(atUs);
+  const related = new Set(ranked.keys().filter(isRelated).map(rootOf));
+  for (const [entry, rank] of ranked) {
+    const isKept = entry.kind === "remark" ||
+      (entry.kind === "fault" ? entry.atUs >= heldAtUs : related.has(rootOf(entry)));
+    if (!isKept) ranked.set(entry, Math.min(rank, ranks.idle));
+  }
+}
+
 function rankAlone(entry: Entry, isOwn: IsOwn): number {
   const { kind, changes, cause, effects } = entry;
   if (kind === "remark") return ranks.failure;
-  if (entry.isUndone) return ranks.context;
+  if (entry.isUndone) return changes ? ranks.context : ranks.none;
   if (entry.isUnusual) return ranks.unusual;
   if (kind === "fault") {
     const losses = lossesOf(entry, isOwn);
@@ -111,8 +135,10 @@ function rankAlone(entry: Entry, isOwn: IsOwn): number {
   if (kind === "delay" && effects.length > 0) return ranks.none;
   // An answer that needs no handling says nothing that the step of its sender does not.
   if (effects.length === 0 && entry.handler?.startsWith("onAnswer")) return ranks.none;
-  if (cause !== undefined) return ranks.context;
-  return entry.isQuery ? ranks.query : ranks.idle;
+  // A refusal, or an outcome that is ignored, may be why a change stays half done.
+  if (cause?.changes && kind === "step") return ranks.change;
+  if (cause !== undefined || entry.hasRecords) return ranks.context;
+  return entry.isQuery || kind !== "step" ? ranks.query : ranks.idle;
 }
 
 /** What a lost step had made is lost with it, and needs no words. */
@@ -177,7 +203,7 @@ function format(lines: readonly Line[], isOwn: IsOwn): string[] {
   return lines.map(({ entries }, index) => {
     const [{ atUs, skippedMs, entity }] = entries;
     const ms = skippedMs - (lines[index - 1]?.entries[0].skippedMs ?? skippedMs);
-    const text = `${ms > 0 ? `(${formatSpan(ms)} pass) ` : ""}${textOf(entries, isOwn)}`;
+    const text = `${ms >= lateMs ? `(${formatSpan(ms)} pass) ` : ""}${textOf(entries, isOwn)}`;
     const name = entity ? `${nameOf(entity).padEnd(width)}  ` : "";
     return `${formatMs(atUs).padStart(12)}  ${name}${shorten(text, columnsMax)}`;
   });

@@ -3,7 +3,7 @@
 import type { AgentDefinition } from "../../core/define.ts";
 import type { Call } from "../checker/history.ts";
 import type { Entity, Entry } from "../narrative/entry.ts";
-import { focusOf, type InvariantReads } from "../narrative/focus.ts";
+import { focusOf, type InvariantReads, type Lapse } from "../narrative/focus.ts";
 import { Recorder } from "../narrative/recorder.ts";
 import { tell } from "../narrative/tell.ts";
 import { isService, type Tracer, tracing } from "../narrative/traced.ts";
@@ -20,57 +20,40 @@ export interface ServiceStory {
   tell(room: number): string[];
 }
 
-/** Undefined if the grid has no service, if it changes during the run, or if no handler of it has run. */
+/** Undefined if the grid has no service, if it changes during the run, or if nothing has happened to it. */
 export function serviceStoryOf(
   scenario: Scenario,
   result: Result,
   changes: Changes,
 ): ServiceStory | undefined {
-  const seed = BigInt(result.seed);
-  const { sizes } = makePlan(scenario, seed, changes);
-  if (scenario.course !== undefined) return undefined;
-  const grid = scenario.grid(sizes);
-  const definitions = definitionsOf({
-    grid,
-    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
-  });
-  const agents = ownAgentsOf(grid, definitions);
-  if (!agents.values().some(isService)) return undefined;
-  let recorder: Recorder | undefined;
-  let all: readonly Entry[] = [];
-  let calls: readonly Call[] = [];
-  const reads: InvariantReads = { entities: [] };
-  const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
-  const again = runScenario(traced(scenario, definitions, tracer, reads), seed, {
-    changes,
-    world: (world) => recorder = new Recorder(world, agents, scenario.standIns ?? {}),
-    // Further runs may follow, which are not told.
-    history: (_all, clash) =>
-      [calls, all, recorder] = [clash, recorder?.conclude() ?? [], undefined],
-  });
-  if (!all.some(({ kind }) => kind === "step")) return undefined;
+  const repeated = repeat(scenario, BigInt(result.seed), changes);
+  if (repeated === undefined) return undefined;
+  const { again, all, clash, wasRead } = repeated;
+
   const { failure = "", seen, call } = again.failure === undefined ? result : again;
-  calls = [...calls, ...call ? [call] : []];
+  const calls = [...clash, ...call ? [call] : []];
   const endUs = calls.length === 0
     ? Infinity
     : Math.max(...calls.map(({ returnUs = Infinity }) => returnUs));
   const entries = all.filter(({ atUs }) => atUs <= endUs);
   const isOfInvariant = /^Invariant |^Timed out .* an invariant /.test(failure);
   const steps = isOfInvariant ? [] : stepsOf(entries, calls, failure);
+  // What follows a step that has failed a check is no cause of that.
+  const last = result.verdict === "determinism" ? steps.at(-1) : undefined;
+  if (last !== undefined) entries.length = entries.indexOf(last) + 1;
   const focus = focusOf(entries, {
     text: steps.length > 0 ? "" : (seen ?? failure).replace(/ \(seed .*/, ""),
     steps,
-    wasRead: ({ agent, key }) =>
-      isOfInvariant &&
-      reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type),
+    wasRead: (entity) => isOfInvariant && wasRead(entity),
   });
-  const heldAtUs = isOfInvariant && focus.length === 0 ? reads.heldAtUs : undefined;
-  if (heldAtUs !== undefined) addHeld(entries, heldAtUs);
+  const isVague = isOfInvariant && focus.length === 0 && result.verdict === "liveness";
+  const lapse = isVague ? lapseOf(scenario, result, changes) : undefined;
+  if (lapse !== undefined) addHeld(entries, lapse.heldAtUs);
   return {
     focus,
     tell(room) {
       const isSudden = result.verdict !== "liveness";
-      const [title = "", ...lines] = tell(entries, { focus, steps, room, isSudden, heldAtUs });
+      const [title = "", ...lines] = tell(entries, { focus, steps, room, isSudden, lapse });
       return [again.hash === result.hash ? title : `${title.slice(0, -1)}, ${differs}:`, ...lines];
     },
   };
@@ -80,11 +63,50 @@ const namedStepsMax = 8;
 
 const differs = "in a second run that went differently (does a module keep state?)";
 
+/** Runs a seed again, and records its steps. */
+function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
+  if (scenario.course !== undefined) return undefined;
+  const { sizes } = makePlan(scenario, seed, changes);
+  const grid = scenario.grid(sizes);
+  const definitions = definitionsOf({
+    grid,
+    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+  });
+  const agents = ownAgentsOf(grid, definitions);
+  if (!agents.values().some(isService)) return undefined;
+  let recorder: Recorder | undefined;
+  let all: readonly Entry[] = [];
+  let clash: readonly Call[] = [];
+  const reads: InvariantReads = { entities: [], looksEarly: false };
+  const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
+  const again = runScenario(traced(noting(scenario, reads), definitions, tracer), seed, {
+    changes,
+    world: (world) => recorder = new Recorder(world, agents, scenario.standIns ?? {}),
+    // Further runs may follow, which are not told.
+    history: (_all, calls) =>
+      [clash, all, recorder] = [calls, recorder?.conclude() ?? [], undefined],
+  });
+  const wasRead = ({ agent, key }: Entity) =>
+    reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type);
+  return all.length === 0 ? undefined : { again, all, clash, wasRead };
+}
+
+/** Runs it a third time, to see when its `eventually` has become false. */
+function lapseOf(scenario: Scenario, { seed, hash }: Result, changes: Changes): Lapse | undefined {
+  const reads: InvariantReads = { entities: [], looksEarly: true };
+  const again = runScenario(noting(scenario, reads), BigInt(seed), { changes, brief: true });
+  return again.hash === hash ? reads.lapse : undefined;
+}
+
+/** See ../grid/invariant_reads.ts. */
+function noting(scenario: Scenario, reads: InvariantReads): Scenario {
+  return { ...scenario, play: (stage) => scenario.play(Object.assign(stage, { reads })) };
+}
+
 function traced(
   scenario: Scenario,
   definitions: ReadonlyMap<string, AgentDefinition>,
   tracer: Tracer,
-  reads: InvariantReads,
 ): Scenario {
   const trace = tracing(tracer);
   const traceAll = (all: typeof definitions) =>
@@ -99,7 +121,6 @@ function traced(
         return { ...code, definitions: traceAll(code.definitions) };
       },
     },
-    play: (stage) => scenario.play(Object.assign(stage, { reads })),
   };
 }
 
