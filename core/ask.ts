@@ -290,6 +290,11 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
   };
 }
 
+/** Undefined unless a plain question with this number is open. */
+export function typeOfOpenQuestion(state: object, number: number): string | undefined {
+  return questionsOf(state).open.get(number)?.message.type;
+}
+
 /** A receiver that declares no request answers by the `id` of the question, also if that is not its number. */
 function findByOwnId({ open, session }: Questions, answer: AnyMessage): Question | undefined {
   if (session === undefined || answer.id === undefined || answerField in answer) return undefined;

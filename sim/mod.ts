@@ -63,6 +63,7 @@ export {
 export { type Asked, defineWorkload, type Workload } from "./grid/workload.ts";
 export { gridScenario, type GridSimulation } from "./grid/scenario.ts";
 export { type CheckedSimulation, checkSimulation } from "./grid/check.ts";
+export type { GridObject } from "./simulate/grid_object.ts";
 export type { MailSettings, Simulation, TerminalSettings } from "../core/config/simulation.ts";
 export type { FaultKind } from "../core/config/fault_kinds.ts";
 export type { Chase, Climate, Groups, Isolation } from "./faults/schedule.ts";

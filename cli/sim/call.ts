@@ -32,7 +32,7 @@ export const changeFlags: Flags = {
 };
 
 /**
- * Finds the scenario by a built-in name, by a grid file that has a "simulation", or by a module whose default export is a
+ * Finds the scenario by a built-in name, by a grid file, or by a module whose default export is a
  * scenario, or a replica for a built-in one.
  *
  * @throws {UsageError} if there is no such scenario.
@@ -53,7 +53,7 @@ export async function findScenario(name: string, call: Call): Promise<Scenario> 
       [...caseScenarios.keys()],
     );
     throw new UsageError(
-      `${unknown}, or a grid file that has a "simulation"; \`ovid help sim\` lists more`,
+      `${unknown}, or a grid file; \`ovid help sim\` lists more`,
     );
   }
   const { exported: scenario, definition, variant } = await importModule(name);

@@ -1,5 +1,7 @@
 // `ovid sim NEW_GRID --apply-to GRID`: reads both grid files, and makes the rehearsal of `ovid apply GRID NEW_GRID`.
 
+import type { GridFile } from "../../box/admin/grid_file.ts";
+import { assert } from "../../core/error.ts";
 import { oneOf } from "../../core/config/wording.ts";
 import { rehearsalOfChange, type Rehearsed } from "../../sim/change/rehearsal.ts";
 import type { Applied } from "../../sim/runs/repeat_command.ts";
@@ -15,7 +17,7 @@ import { readSimulatedGrid, watchedCode, watchedSimulation } from "./grid_scenar
  * The scenario in which the grid of `path` is applied to a running one.
  *
  * @throws {UsageError} if one of them is no grid file, or a lost box is not one that leaves.
- * @throws {BadGridError} if one of them has mistakes, neither has a "simulation", or the change would be refused.
+ * @throws {BadGridError} if one of them has mistakes, or the change would be refused.
  */
 export async function loadChange(path: string, applied: Applied, call: Call): Promise<Scenario> {
   const other = [path, applied.to].find((each) => !each.endsWith(".json"));
@@ -26,7 +28,13 @@ export async function loadChange(path: string, applied: Applied, call: Call): Pr
     );
   }
   const watch = new HandlerWatch();
-  const [old, next] = [await read(applied.to, call, watch), await read(path, call, watch)];
+  const [before, after] = [
+    await readSimulatedGrid(applied.to, call),
+    await readSimulatedGrid(path, call),
+  ];
+  const isBare = (before.draft.simulation ?? after.draft.simulation) === undefined;
+  const old = await read(applied.to, before, watch, isBare);
+  const next = await read(path, after, watch, isBare);
   const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
   const stranger = applied.lost.find((box) => !leaving.includes(box));
   if (stranger !== undefined) {
@@ -44,7 +52,7 @@ export async function loadChange(path: string, applied: Applied, call: Call): Pr
     if (!(error instanceof RangeError)) throw error;
     throw new BadGridError(`${cannot}:\n${error.message}`);
   }
-  if (rehearsal === undefined) throw new BadGridError(`${cannot}: neither has a "simulation"`);
+  assert(rehearsal !== undefined, "one of the grids has a simulation");
   const { scenario, whyIdle } = rehearsal;
   if (whyIdle !== undefined && !applied.isIdle && !call.has("worker")) {
     printError(`ovid: the change has no clients, since ${whyIdle}`);
@@ -52,11 +60,16 @@ export async function loadChange(path: string, applied: Applied, call: Call): Pr
   return scenario;
 }
 
-async function read(path: string, call: Call, watch: HandlerWatch): Promise<Rehearsed> {
-  const file = await readSimulatedGrid(path, call);
+/** @param isBare Whether neither grid has a "simulation", so that both get the default one. */
+async function read(
+  path: string,
+  file: GridFile,
+  watch: HandlerWatch,
+  isBare: boolean,
+): Promise<Rehearsed> {
   const { grid, draft, loaded, problems } = file;
   if (grid === undefined) throw refused("simulate", path, problems);
-  if (draft.simulation === undefined) {
+  if (draft.simulation === undefined && !isBare) {
     return { grid, draft, parts: undefined, ...watchedCode(loaded, watch, "agent type") };
   }
   const { grid: _grid, definitions, ...parts } = watchedSimulation(

@@ -1,4 +1,4 @@
-// Builds the scenario of a grid file that has a "simulation", with the user's code under a watch.
+// Builds the scenario of a grid file, with the user's code under a watch.
 
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";

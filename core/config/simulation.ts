@@ -84,9 +84,24 @@ const terminal = z.strictObject({
 
 const message = z.looseObject({ type: z.string().min(1) });
 
+const clients = range(simulationLimits.clientsMax, "How many clients ask at once").default([1, 4]);
+const receivers = z.union([agent, z.array(agent).min(1).max(simulationLimits.clientsMax)]);
+const types = z.array(z.string().min(1)).max(simulationLimits.choicesMax).optional();
+const mayWait = types.describe("The types of declared requests and queries that may go unanswered");
+
+const generated = z.strictObject({
+  type: z.literal("generated"),
+  to: receivers.optional().describe("The agent that receives requests, or a list; default: all"),
+  mayThrow: types.describe("The types of requests and queries whose handlers may throw"),
+  mayWait,
+  clients,
+  requests,
+  keys: range(simulationLimits.keysMax, "How many keys are in use at a time").default([1, 3]),
+}).describe("Requests and queries that are generated from their schemas");
+
 const mail = z.strictObject({
   type: z.literal("mail"),
-  to: z.union([agent, z.array(agent).min(1).max(simulationLimits.clientsMax)])
+  to: receivers
     .describe("The agent that receives the requests, or a list; each request goes to one of them"),
   messages: z.array(z.strictObject({
     message: message.describe("The message that is sent, with its type"),
@@ -102,7 +117,8 @@ const mail = z.strictObject({
     .describe(
       "The requests to draw from, in which {key}, {otherKey}, {value}, {amount} and {id} are filled in",
     ),
-  clients: range(simulationLimits.clientsMax, "How many clients ask at once").default([1, 4]),
+  mayWait,
+  clients,
   requests,
   keys,
   patienceMs: millis.default(1000)
@@ -119,9 +135,10 @@ const mail = z.strictObject({
 export const simulationSchema = z.strictObject({
   doc: z.string().min(1).max(gridLimits.nameLengthMax).optional()
     .describe("The purpose of the simulation, in a sentence"),
-  workload: z.union([modulePath, z.discriminatedUnion("type", [terminal, mail])])
+  workload: z.union([modulePath, z.discriminatedUnion("type", [terminal, mail, generated])])
+    .prefault({ type: "generated" })
     .describe(
-      "The clients' requests: the workload mail or terminal, or a module with defineWorkload",
+      "The clients' requests: the workload generated, mail or terminal, or a module with defineWorkload",
     ),
   model: z.union([z.enum(modelNames), modulePath]).optional()
     .describe(
@@ -130,7 +147,9 @@ export const simulationSchema = z.strictObject({
   invariants: z.array(modulePath).max(simulationLimits.choicesMax).default([])
     .describe("Modules with defineInvariant: what must be true after every event"),
   activities: z.record(agent, modulePath).optional()
-    .describe("For each agent with activities, a module with defineStandIn that plays them"),
+    .describe(
+      "For each agent with activities, a module with defineStandIn that plays them; default: random results",
+    ),
   livenessMs: z.int().min(1).max(3_600_000).optional()
     .describe(
       "How long all may take after the faults, without the time that is skipped; default 60000",
@@ -168,6 +187,7 @@ interface Schemas {
   readonly simulation: typeof simulationSchema;
   readonly terminal: typeof terminal;
   readonly mail: typeof mail;
+  readonly generated: typeof generated;
 }
 
 /** The "simulation" of a grid file, with defaults filled in. */
@@ -178,6 +198,9 @@ export type TerminalSettings = Infer<Schemas["terminal"]>;
 
 /** Messages sent to agents. */
 export type MailSettings = Infer<Schemas["mail"]>;
+
+/** Requests that are generated from their schemas. */
+export type GeneratedSettings = Infer<Schemas["generated"]>;
 
 /** The placeholders in a template, with duplicates. */
 export function holesIn(template: unknown): string[] {

@@ -6,6 +6,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import { type AgentEntry, type Grid, ownNameOf, typeOf } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { roleOf } from "../../core/parts.ts";
+import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
 import { exposureOf, gridScenario, type GridSimulation } from "../grid/scenario.ts";
 import type { Workload } from "../grid/workload.ts";
 import type { Scenario } from "../runs/scenario.ts";
@@ -74,7 +75,7 @@ export function rehearsalOfChange(
     lost: options.lost ?? [],
   });
   return {
-    scenario,
+    scenario: isIdle ? { ...scenario, advice: () => [] } : scenario,
     isIdle,
     whyIdle,
     before: () => scenarioBefore({ ...old, ...parts }),
@@ -104,7 +105,7 @@ function whyNoClients(running: GridSimulation, old: Rehearsed, next: Rehearsed) 
     return `the change restarts ${ownNameOf(fragile)}, which "faults" keeps from being killed`;
   }
   // A person who types notices a crash, and nothing else.
-  const isMail = typeof workload === "object" && workload.type === "mail";
+  const isMail = typeof workload === "object" && workload.type !== "terminal";
   const typedAt = isMail
     ? undefined
     : [...old.grid.agents.values()].find((entry) =>
@@ -134,7 +135,13 @@ function standInsOf(old: Rehearsed, next: Rehearsed): StandIns | undefined {
   const absent = agents.flatMap(([name, { activities }]) =>
     activities === undefined ? [] : [[name, absentSystem(activities)] as const]
   );
-  const all = { ...Object.fromEntries(absent), ...old.parts?.standIns, ...next.parts?.standIns };
+  const played = withGeneratedStandIns(
+    [next, old].flatMap(({ grid, definitions, parts }) =>
+      parts ? [...ownAgentsOf(grid, definitions)] : []
+    ),
+    { ...old.parts?.standIns, ...next.parts?.standIns },
+  );
+  const all = { ...Object.fromEntries(absent), ...played };
   return Object.keys(all).length > 0 ? all : undefined;
 }
 

@@ -5,6 +5,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { keepsData } from "../../core/keeps_data.ts";
 import { roleOf } from "../../core/parts.ts";
 import { InvariantWatch } from "../grid/invariant.ts";
+import { generatedWorkload } from "../grid/generated.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
 import { operated } from "../grid/operated.ts";
 import { PendingWatch } from "../grid/pending.ts";
@@ -77,9 +78,12 @@ export function changeScenario(parts: ChangeSimulation): Scenario {
 /** Clients ask an agent only while it is there. */
 function workloadFor(parts: ChangeSimulation, versions: readonly GridSimulation[]): Workload {
   const { workload: settings } = parts.simulation;
-  if (parts.workload !== undefined || typeof settings === "string" || settings.type !== "mail") {
+  if (
+    parts.workload !== undefined || typeof settings === "string" || settings.type === "terminal"
+  ) {
     return workloadOf(versions[0] as GridSimulation);
   }
+  if (settings.type === "generated") return generatedWorkload(settings, versions);
   return mailWorkload(settings, declaredIn(settings, versions));
 }
 

@@ -16,6 +16,7 @@ import {
   withAskers,
   workloadOf,
 } from "../grid/scenario.ts";
+import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
 import { findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import type { Call } from "../checker/history.ts";
 import { InvariantWatch, type Watched } from "../grid/invariant.ts";
@@ -73,7 +74,11 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
   };
   const sizes = { clients, requests, keys: 1 };
   if (workload.asks === undefined) {
-    refuse("its workload is a module without `asks`, expected one that has it");
+    refuse(
+      parts.workload === undefined
+        ? 'it has no written requests, expected a "simulation" with a "workload" of the type mail or terminal'
+        : "its workload is a module without `asks`, expected one that has it",
+    );
   }
   const script: Script = Array.from(
     { length: clients },
@@ -84,7 +89,7 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
   if (several !== undefined) {
     refuse(`${several.attrs.name} has "boxes", expected agents on one box each`);
   }
-  const { standIns = {} } = parts;
+  const standIns = withGeneratedStandIns(ownAgentsOf(own, definitions), parts.standIns) ?? {};
   requireStandIns(ownAgentsOf(own, definitions), standIns);
   const laterGrid = withAskers(own, workload, sizes);
   const grid = withAskers(asNew(own, definitions), workload, sizes);

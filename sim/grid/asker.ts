@@ -37,16 +37,29 @@ function formatMessage({ type, ...body }: AnyMessage): string {
 
 type AskerContext = Context<unknown, Protocol, never, never, never, "terminal">;
 
-function show(_state: unknown, message: AnyMessage, ctx: AskerContext): Done {
+interface AskerState {
+  /** The latest request with a number, and when it was first sent. */
+  number?: number;
+  at?: number;
+  /** The same for all that have no answer. */
+  open?: Map<number, number>;
+}
+
+function show({ open }: AskerState, message: AnyMessage, ctx: AskerContext): Done {
+  open?.delete(Number(message[answerField]));
   const text = formatMessage(withoutTags(message)) + suffixOf(message[answerField]);
   ctx.output("terminal", { type: "print", text });
 }
 
-/** The type of agents that make requests, and accept answers, of these types of messages. */
+/**
+ * The type of agents that make requests, and accept answers, of these types of messages. With `keepsOpen` a request
+ * confirms only those before the oldest without an answer, so that one can still be repeated.
+ */
 export function makeAsker(
   type: string,
   requests: readonly string[],
   answers: readonly string[],
+  { keepsOpen = false } = {},
 ): AgentDefinition {
   const taken = [...new Set(answers)];
   const protocol: Protocol = Object.fromEntries(
@@ -57,8 +70,7 @@ export function makeAsker(
     doc: "Sends what is typed, AGENT TYPE JSON, and prints the answers, TYPE JSON.",
     protocol,
     devices: ["terminal"],
-    // The latest request with a number, and when it was first sent.
-    init: (): { number?: number; at?: number } => ({}),
+    init: (): AskerState => keepsOpen ? { open: new Map() } : {},
     on: Object.fromEntries(taken.map((each) => [each, show])),
     onDevice: {
       terminal(state, event, ctx) {
@@ -66,8 +78,15 @@ export function makeAsker(
         const [, to = "", message = ""] = /^(\S+) (.*)$/s.exec(event.text) ?? [];
         const number = numberIn(message);
         if (number === undefined) return ctx.sendTo(agentId(to), parseMessage(message));
-        if (number !== state.number) Object.assign(state, { number, at: Math.floor(ctx.wallNow) });
-        const tag = [number, state.at ?? 0, number - 1];
+        const { open } = state;
+        if (keepsOpen ? number > (state.number ?? 0) : number !== state.number) {
+          Object.assign(state, { number, at: Math.floor(ctx.wallNow) });
+          open?.set(number, Math.floor(ctx.wallNow));
+        }
+        const at = number === state.number ? state.at : open?.get(number);
+        // Its answer has just arrived.
+        if (at === undefined) return;
+        const tag = [number, at, Math.min(number, ...open?.keys() ?? []) - 1];
         const tagged: AnyMessage = { ...parseMessage(message), [requestField]: tag };
         ctx.sendTo(agentId(to), tagged);
       },

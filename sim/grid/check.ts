@@ -15,6 +15,7 @@ import {
 import { type AgentShape, fieldNamesOf, type LookUp } from "../../core/config/shape.ts";
 import {
   drawnHoles,
+  type GeneratedSettings,
   holesIn,
   idFieldOf,
   type MailSettings,
@@ -24,6 +25,7 @@ import {
   type TerminalSettings,
 } from "../../core/config/simulation.ts";
 import { oneOf, type Path, perhaps, quote } from "../../core/config/wording.ts";
+import { offeredBy } from "./generated_requests.ts";
 
 const root = "simulation";
 
@@ -46,11 +48,19 @@ export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): C
   const simulation = read && withDeclaredAnswers(read, checking);
   if (simulation !== undefined) {
     const { workload } = simulation;
-    if (typeof workload !== "string") {
+    if (typeof workload !== "string" && workload.type === "generated") {
+      checkGenerated(simulation, workload, checking);
+    } else if (typeof workload !== "string") {
       if (workload.type === "terminal") checkTerminals(workload, checking);
       else {
         checkMail(workload, checking);
         checkAnswers(workload, checking);
+        checkTypes(
+          "mayWait",
+          workload.mayWait,
+          workload.messages.map(({ message }) => message.type),
+          checking,
+        );
       }
       checkTemplates(simulation, workload, checking);
     }
@@ -100,7 +110,47 @@ function withDeclaredAnswers(simulation: Simulation, checking: Checking): Simula
   return { ...simulation, workload: { ...workload, messages } };
 }
 
-/** A simulation never runs the real activities, so each agent that has any needs a stand-in. */
+function checkGenerated(
+  { model }: Simulation,
+  { to, mayThrow, mayWait }: GeneratedSettings,
+  checking: Checking,
+): void {
+  if (modelNames.some((name) => name === model)) {
+    const found = `is ${quote(model ?? "")}, which knows no generated requests`;
+    checking.report(["model"], { found, wanted: 'a module, or a "workload" with operations' });
+  }
+  const offered = [to ?? [...checking.draft.agents.keys()]].flat().map((id) => {
+    const shape = checkAgent(id, ["workload", "to"], checking);
+    // A plugin that was not loaded may offer anything.
+    const types = shape?.on && offeredBy(shape);
+    if (to !== undefined && types?.length === 0) {
+      const wanted = "an agent that declares requests or queries for clients";
+      checking.report(["workload", "to"], { found: `has ${quote(id)}`, wanted });
+    }
+    return types;
+  });
+  if (offered.includes(undefined)) return;
+  const types = offered.flatMap((each) => each ?? []);
+  checkTypes("mayThrow", mayThrow, types, checking);
+  checkTypes("mayWait", mayWait, types, checking);
+}
+
+function checkTypes(
+  key: string,
+  named: readonly string[] | undefined,
+  sent: readonly string[],
+  { report }: Checking,
+): void {
+  for (const [index, type] of named?.entries() ?? []) {
+    if (sent.includes(type)) continue;
+    report(["workload", key, index], {
+      found: `is ${quote(type)}, which no client sends`,
+      wanted: sent.length === 0 ? "a declared request" : oneOf([...new Set(sent)]),
+      hint: perhaps(type, sent),
+    });
+  }
+}
+
 function checkActivities({ activities = {} }: Simulation, checking: Checking): void {
   const has = (shape: AgentShape) => Object.keys(shape.activities ?? {}).length > 0;
   for (const id of Object.keys(activities)) {
@@ -108,14 +158,6 @@ function checkActivities({ activities = {} }: Simulation, checking: Checking): v
     if (shape === undefined || has(shape)) continue;
     const found = `is for ${quote(id)}, whose type ${shape.type} has no activities`;
     checking.report(["activities", id], { found, wanted: "an agent that declares some" });
-  }
-  for (const id of checking.draft.agents.keys()) {
-    const shape = checkAgent(id, [], checking);
-    if (shape === undefined || !has(shape) || Object.hasOwn(activities, id)) continue;
-    checking.report([], {
-      found: `has no stand-in for the activities of ${quote(id)}`,
-      wanted: `"activities": { ${quote(id)}: "./stand_in.ts" }, a module with defineStandIn`,
-    });
   }
 }
 

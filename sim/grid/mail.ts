@@ -8,7 +8,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { randomInteger } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
 import { equalJson } from "../checker/model.ts";
-import { askerType, boxId, type PlainAgent } from "../world/plain_grid.ts";
+import { askerType, type PlainAgent } from "../world/plain_grid.ts";
 import type { Sizes, Stage } from "../runs/scenario.ts";
 import { usualShare } from "../runs/summary.ts";
 import { paceOf } from "./typist.ts";
@@ -19,10 +19,10 @@ import { type Answers, answersOf, drawHoles, fill, fixedHoles, type Holes } from
 import type { AgentDefinition } from "../../core/define.ts";
 import { failureType } from "../../core/failure.ts";
 import type { Grid } from "../../core/grid.ts";
-import { agentId } from "../../core/id.ts";
-import { proxyOn } from "../../core/parts.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
+import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_requests.ts";
+import { type Aim, type Rival, Rivals } from "./rivals.ts";
 
 export { formatRequest, makeAsker, parseMessage };
 
@@ -31,17 +31,11 @@ type MailSizes = "clients" | "requests" | "keys";
 /** How many requests a client may make in addition to its share, until one is answered after the faults. */
 const extraRequests = 20;
 
-/** The note of a request that was kept from old code, which would not understand it. */
-export const withheld = "upgrade.withheld";
-
-/** How long a client waits before it repeats a declared request: the default of AgentClient. */
-const retryMsDefault = 250;
-
 /** How soon a client looks again for an agent that a change has yet to add. */
 const absentMs = 20;
 
 /** The codes of failures after which a request may have taken effect. */
-const unknownOutcomes: readonly unknown[] = ["tooOld", "clockAhead", "later"];
+const unknownOutcomes: readonly unknown[] = ["tooOld", "clockAhead", "later", "deleted"];
 
 interface Request {
   readonly message: { readonly type: string; readonly [field: string]: unknown };
@@ -70,6 +64,17 @@ interface Sent {
   readonly isEarly: boolean;
   /** How many messages the network had duplicated before it. */
   readonly duplicated: number;
+  /** Where its latest copy went. */
+  target?: string;
+}
+
+/** What the clients of a run share. */
+interface Shared {
+  /** How many requests they have made. */
+  values: number;
+  readonly open: OpenRequests;
+  /** Undefined if no request is declared. */
+  readonly rivals: Rivals | undefined;
 }
 
 /** What clients send while boxes are upgraded, instead of the messages of their workload. */
@@ -142,7 +147,9 @@ export function mailWorkload(
   return {
     sizes: { clients, requests, keys },
     definitions: [
-      makeAsker(askerType, sent, declared.size > 0 ? [...answers, failureType] : answers),
+      makeAsker(askerType, sent, declared.size > 0 ? [...answers, failureType] : answers, {
+        keepsOpen: declared.size > 0,
+      }),
     ],
     // Every run has an answer to at least one request, which is drawn from all of them.
     sometimes: after.map(({ mark }) => ({ mark, share: Math.min(usualShare, 1 / after.length) })),
@@ -153,7 +160,8 @@ export function mailWorkload(
       return all.map((request) => askedIn(settings, request, holes, asker, turn + 1));
     },
     play(stage) {
-      const shared = { values: 0 };
+      const open = new OpenRequests(stage, settings.mayWait);
+      const shared = { values: 0, open, rivals: declared.size > 0 ? new Rivals(stage) : undefined };
       const asking = Array.from(
         { length: stage.sizes.clients },
         (_, index) => new MailClient(index + 1, settings, repertoire, stage, shared),
@@ -161,7 +169,8 @@ export function mailWorkload(
       stage.world.observe((event) => {
         for (const client of asking) client.see(event);
       });
-      return playOf(asking);
+      shared.rivals?.clients.push(...asking);
+      return open.awaitedBy(playOf(asking));
     },
   };
 }
@@ -287,7 +296,7 @@ function askersOf(
 
 const thinkMsMax = 15_000;
 
-class MailClient implements Client {
+class MailClient implements Client, Rival {
   committed = 0;
   readonly box: string;
   readonly #number: number;
@@ -296,7 +305,7 @@ class MailClient implements Client {
   /** With fewer old boxes than this, it uses what only the new code knows. */
   readonly #eagerBelow: number;
   readonly #stage: Stage<MailSizes>;
-  readonly #shared: { values: number };
+  readonly #shared: Shared;
   readonly #think: () => number;
   #asked = 0;
   #owed = false;
@@ -311,7 +320,7 @@ class MailClient implements Client {
     settings: MailSettings,
     repertoire: Repertoire,
     stage: Stage<MailSizes>,
-    shared: { values: number },
+    shared: Shared,
   ) {
     this.#number = number;
     this.box = `client${number}`;
@@ -343,6 +352,14 @@ class MailClient implements Client {
     this.#finished = false;
     this.#plans++;
     this.#beginRequest();
+  }
+
+  askAt({ key = "" }: Aim): boolean {
+    if (this.#sent !== undefined || this.#asked >= this.#stage.sizes.requests) return false;
+    const [, number] = /key(\d+)/.exec(key) ?? [];
+    this.#plans++;
+    this.#beginRequest(number === undefined ? undefined : Number(number));
+    return true;
   }
 
   heal(): void {
@@ -379,14 +396,11 @@ class MailClient implements Client {
 
   /** In a change, those that are there now. */
   #targets(): readonly string[] {
-    const { staging, grid: { agents } } = this.#stage.world;
-    return [this.#settings.to].flat().filter((name) =>
-      staging === undefined ||
-      [agentId(name), proxyOn(boxId(this.box), agentId(name))].some((id) => agents.has(id))
-    );
+    const asker = askerOf(this.#number, 1);
+    return [this.#settings.to].flat().filter((name) => isPresent(name, asker, this.#stage.world));
   }
 
-  #beginRequest(): void {
+  #beginRequest(key?: number): void {
     if (this.#targets().length === 0) return this.#plan(absentMs);
     const { random, sizes, history, world } = this.#stage;
     const { before, during, after, all, isOver } = this.#repertoire;
@@ -395,7 +409,7 @@ class MailClient implements Client {
     const request = among[randomInteger(random, 0, among.length - 1)];
     if (request === undefined) return;
     this.#asked++;
-    const holes = drawHoles(random, sizes.keys, ++this.#shared.values).set("id", this.#asked);
+    const holes = drawHoles(random, sizes.keys, ++this.#shared.values, key).set("id", this.#asked);
     const message = messageOf(request, holes);
     const operation = fill(request.operation, holes);
     const call = request.isJudged
@@ -404,7 +418,7 @@ class MailClient implements Client {
     const asker = askerOf(this.#number, haveIds(all) ? 1 : this.#asked);
     const { duplicated } = world.mail;
     const number = request.isDeclared ? this.#asked : undefined;
-    const sent = {
+    const sent: Sent = {
       asker,
       request,
       message,
@@ -416,7 +430,22 @@ class MailClient implements Client {
     };
     this.#sent = sent;
     this.#send(sent);
-    if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#giveUp(sent));
+    if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#leaveOpen(sent));
+    if (!request.isDeclared || !holesIn(request.message).includes("key")) return;
+    const aim = { agent: sent.target ?? "", key: String(holes.get("key")) };
+    this.#shared.rivals?.follow(aim, () => sent === this.#sent);
+  }
+
+  /** Goes on to the next request. A declared one must still be answered. */
+  #leaveOpen(sent: Sent): void {
+    if (sent !== this.#sent) return;
+    this.#giveUp(sent);
+    const { asker, number, message, target = [] } = sent;
+    if (number === undefined) return;
+    const { retryMs, to } = this.#settings;
+    const targets = [retryMs === undefined ? target : to].flat();
+    const onReply = (reply: AnyMessage) => reply.type !== failureType && this.#record(sent, reply);
+    this.#shared.open.add({ asker, number, message, targets, onReply });
   }
 
   /** The last agent that is left never gives up. */
@@ -432,6 +461,7 @@ class MailClient implements Client {
     const targets = this.#targets();
     if (targets.length === 0) return;
     const target = only ?? targets[randomInteger(random, 0, targets.length - 1)] ?? "";
+    sent.target = target;
     world.line(sent.asker, formatRequest(target, sent.message, sent.number));
     if (retryMs !== undefined) this.#later(retryMs, () => this.#send(sent));
     // Another agent would not know that it has seen the request.
@@ -489,11 +519,17 @@ class MailClient implements Client {
 
   #onReply(sent: Sent, reply: AnyMessage): void {
     if (reply.type === failureType) return this.#takeFailure(sent, reply);
-    const result = resultIn(sent, reply);
-    if (result === undefined) return;
+    if (!this.#record(sent, reply)) return;
     this.#sent = undefined;
     this.committed++;
     this.#owed = false;
+    this.#plan();
+  }
+
+  /** Returns whether the reply answers the request. */
+  #record(sent: Sent, reply: AnyMessage): boolean {
+    const result = resultIn(sent, reply);
+    if (result === undefined) return false;
     const { count, history, world } = this.#stage;
     count(sent.request.mark);
     // The model describes the new code. That the request has taken effect is all that it can say of this answer.
@@ -501,6 +537,6 @@ class MailClient implements Client {
     if (sent.call !== undefined) {
       history.answer(sent.call, isOldForm ? anyResult : result, world.nowUs);
     }
-    this.#plan();
+    return true;
   }
 }

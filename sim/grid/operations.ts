@@ -35,7 +35,9 @@ export interface WorkloadProblem extends Pick<Problem, "found" | "wanted" | "hin
 /** The operations and results that a built-in model does not know; none for a custom model. */
 export function validateOperations({ model, workload }: Simulation): WorkloadProblem[] {
   const machine = model === undefined ? undefined : builtInMachines.get(model);
-  if (machine === undefined || typeof workload === "string") return [];
+  if (machine === undefined || typeof workload === "string" || workload.type === "generated") {
+    return [];
+  }
   const [key, requests] = workload.type === "terminal"
     ? ["lines", workload.lines.map((each) => typeof each === "string" ? { line: each } : each)]
     : ["messages", workload.messages];
@@ -85,7 +87,7 @@ export function validateMessages(
   { workload }: Simulation,
   schemaOf: (agent: string, type: string) => Schema<unknown> | undefined,
 ): WorkloadProblem[] {
-  if (typeof workload === "string" || workload.type === "terminal") return [];
+  if (typeof workload === "string" || workload.type !== "mail") return [];
   const targets = typeof workload.to === "string" ? [workload.to] : workload.to;
   return workload.messages.flatMap(({ message }, index) => {
     const sent = fill(message, sample);

@@ -26,6 +26,9 @@ import type { StackOf } from "../world/thrown.ts";
 import { livenessMsDefault } from "../runs/run.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import type { StandIns } from "../world/stand_in.ts";
+import { adviceFor, Coverage } from "./coverage.ts";
+import { generatedWorkload } from "./generated.ts";
+import { withGeneratedStandIns } from "./generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "./mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
 import { PendingWatch } from "./pending.ts";
@@ -57,7 +60,26 @@ export interface GridSimulation {
 }
 
 /** The scenario of a grid. */
-export function gridScenario(parts: GridSimulation): Scenario {
+export function gridScenario(given: GridSimulation): Scenario {
+  const agents = ownAgentsOf(given.grid, given.definitions);
+  const standIns = withGeneratedStandIns(agents, given.standIns);
+  const parts = { ...given, ...standIns && { standIns } };
+  const { workload } = parts.simulation;
+  if (typeof workload === "string" || workload.type !== "generated") return scenarioOf(parts);
+  // A rehearsal brings its own workload, and runs other definitions too.
+  const coverage = parts.workload === undefined ? new Coverage(parts) : undefined;
+  const plain = scenarioOf({ ...parts, definitions: (coverage ?? parts).definitions });
+  return defineScenario({
+    ...plain,
+    advice: (isReached) => adviceFor(parts, workload, isReached, coverage?.unreached(isReached)),
+    play(stage) {
+      if (coverage !== undefined) coverage.count = stage.count;
+      return plain.play(stage);
+    },
+  });
+}
+
+function scenarioOf(parts: GridSimulation): Scenario {
   const { name, grid, definitions, simulation, stackOf, standIns } = parts;
   const { livenessMs = livenessMsDefault } = simulation;
   const workload = workloadOf(parts);
@@ -132,12 +154,12 @@ function hasLeases({ grid, definitions }: GridSimulation): boolean {
   });
 }
 
-export function workloadOf(
-  { simulation: { workload }, grid, definitions, workload: own }: GridSimulation,
-): Workload {
+export function workloadOf(parts: GridSimulation): Workload {
+  const { simulation: { workload }, grid, definitions, workload: own } = parts;
   if (own !== undefined) return own;
   if (typeof workload === "string") throw new TypeError(`Cannot simulate: no ${workload} is given`);
   if (workload.type === "terminal") return terminalWorkload(workload, grid);
+  if (workload.type === "generated") return generatedWorkload(workload, [parts]);
   return mailWorkload(workload, declaredIn(workload, [{ grid, definitions }]));
 }
 

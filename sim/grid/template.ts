@@ -12,8 +12,12 @@ export type Holes = ReadonlyMap<string, Json>;
 const amountMax = 9;
 
 /** Draws what fills the holes of one request; `number` counts the requests of the whole run. */
-export function drawHoles(random: Random, keys: number, number: number): Map<string, Json> {
-  const key = randomInteger(random, 1, keys);
+export function drawHoles(
+  random: Random,
+  keys: number,
+  number: number,
+  key: number = randomInteger(random, 1, keys),
+): Map<string, Json> {
   // Takes no randomness, so that templates without it give the runs that they always gave.
   const step = 1 + number % Math.max(1, keys - 1);
   const drawn: { readonly [hole in keyof typeof drawnHoles]: Json } = {

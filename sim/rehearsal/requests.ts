@@ -15,7 +15,8 @@ import { type Schema, validate } from "../../core/schema.ts";
 import { equalJson } from "../checker/model.ts";
 import { sample } from "../grid/operations.ts";
 import { answersOf, fill } from "../grid/template.ts";
-import { type MailTransition, withheld } from "../grid/mail.ts";
+import type { MailTransition } from "../grid/mail.ts";
+import { withheld } from "../grid/open_requests.ts";
 import type { Program } from "./mismatch.ts";
 
 type Request = MailSettings["messages"][number];

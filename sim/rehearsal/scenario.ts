@@ -8,6 +8,8 @@ import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { partType, proxyOn, roleOf, wholeType } from "../../core/parts.ts";
 import { type Schema, validate } from "../../core/schema.ts";
+import { generatedWorkload } from "../grid/generated.ts";
+import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
 import {
   exposureOf,
@@ -19,6 +21,7 @@ import {
 import { terminalWorkload } from "../grid/terminal.ts";
 import type { Workload } from "../grid/workload.ts";
 import { defineScenario, type Scenario, type Sizes } from "../runs/scenario.ts";
+import { ownAgentsOf } from "../world/activities.ts";
 import { differenceOf } from "../world/difference.ts";
 import type { StackOf } from "../world/thrown.ts";
 import { consensusOf } from "../world/upgrade.ts";
@@ -61,8 +64,11 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
     throw new RangeError([...mismatches, rule].join("\n"));
   }
   const { workload, notices } = workloadFor(next, old);
+  const agents = [next, old].flatMap((each) => [...ownAgentsOf(each.grid, each.definitions)]);
+  const standIns = withGeneratedStandIns(agents, next.standIns);
   const plain = gridScenario({
     ...next,
+    ...standIns && { standIns },
     workload,
     shown: asUpgraded(next, old),
     definitions: withOpenProxies(next.definitions, next, old),
@@ -134,6 +140,9 @@ function workloadFor(
   const { workload: settings } = next.simulation;
   if (typeof settings === "string") return { workload: workloadOf(next), notices: [] };
   const isOver = upgradeTest(next);
+  if (settings.type === "generated") {
+    return { workload: generatedWorkload(settings, [old, next], isOver), notices: [] };
+  }
   if (settings.type === "terminal") {
     const { transition, notices } = terminalTransition(settings, old);
     return {

@@ -13,8 +13,9 @@ export type CountsShown = "all" | { readonly rowsMax: number; readonly askForAll
 const columnWidth = 49;
 const figureWidth = 9;
 
-/** The counts of messages, and the notes of Ovid's own protocols. */
-const ofProtocols = /^(mail|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
+/** The counts of messages and handlers, and the notes of Ovid's own protocols. */
+const ofProtocols =
+  /^(mail|handler|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
 
 /**
  * The lines of the table, with its heading if `headings` has any.

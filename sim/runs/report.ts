@@ -195,12 +195,23 @@ function countsShown({ askForAll }: CountOptions, otherLines: number) {
 
 /** The result of a single run without a failure. */
 export function formatRun(result: Result, options: CountOptions): string {
+  const advice = adviceLines(options.scenario.advice?.((mark) => mark in result.counters));
   return [
     `fine: ${
       plural(result.events, "event")
     } in ${result.virtualMs} virtual ms, hash ${result.hash}`,
-    ...countTable(Object.entries(result.counters), [], options.scenario, countsShown(options, 2)),
+    ...countTable(
+      Object.entries(result.counters),
+      [],
+      options.scenario,
+      countsShown(options, 2 + advice.length),
+    ),
+    ...advice,
   ].join("\n");
+}
+
+function adviceLines(advice: readonly string[] = []): string[] {
+  return advice.length === 0 ? [] : ["", ...advice.map((line) => `  ${line}`)];
 }
 
 /** The marks that a batch should have reached. */
@@ -254,6 +265,7 @@ export function formatSummary(
     ...rare.length > 0
       ? ["", `  ${listWithin("to be reached by larger batches:", rare, columns)}`]
       : [],
+    ...adviceLines(summary.advice),
   ];
   const rows = Array.from(tallies, ([mark, { count, runs }]) => [mark, count, runs] as const);
   const shown = countsShown(options, lines.length + remarks.length + 2);

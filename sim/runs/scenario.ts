@@ -237,6 +237,12 @@ export interface Scenario<S extends string = string> extends Climate {
    * fewer than one in eight seeds reach comes with its share, and is required only of batches that are large enough.
    */
   readonly sometimes?: readonly (string | Seldom)[];
+  /**
+   * The last lines of a summary: what runs with these marks have not tested.
+   *
+   * @internal
+   */
+  advice?(isReached: (mark: string) => boolean): readonly string[];
 }
 
 /** A mark that only few seeds reach. */

@@ -111,6 +111,11 @@ export class Summary {
     });
   }
 
+  /** What the runs have not tested, and what to write next. */
+  get advice(): readonly string[] {
+    return this.#scenario.advice?.((mark) => this.#tallies.has(mark)) ?? [];
+  }
+
   /** Hash of the hashes of all runs: equal batches have equal hashes. */
   get hash(): string {
     const hash = new RunningHash();

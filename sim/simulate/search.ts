@@ -5,6 +5,8 @@ import { inspectGrid } from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
 import { definitionsOf } from "../../box/loader.ts";
 import { plural, show } from "../../core/config/wording.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { seedAfter } from "../../core/random.ts";
 import { gridScenario } from "../grid/scenario.ts";
@@ -18,6 +20,7 @@ import { placeOfFailure, shrink, shrunkStoryLines } from "../runs/shrink.ts";
 import { isFailure, Summary } from "../runs/summary.ts";
 import { guardHandlers } from "../world/ambient.ts";
 import { SimulationError } from "./error.ts";
+import { type GridObject, type GridSource, sourceOfObject } from "./grid_object.ts";
 import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
 import { requireSimulation } from "./simulation_file.ts";
 import { Stretches } from "./stretches.ts";
@@ -37,20 +40,22 @@ export interface SimulationSummary {
   readonly hash: string;
   /** How often each mark was reached, such as `fault.kill`. */
   readonly reached: { readonly [mark: string]: number };
+  /** With a generated workload: the handlers that were never reached, and what to write next, as lines to print. */
+  readonly advice?: readonly string[];
 }
 
 /** A longer story is better than a test that times out without any. */
 const shrinkMsMax = 15_000;
 
 export async function search(
-  grid: string | URL,
+  grid: string | URL | GridObject,
   options: SimulateOptions,
 ): Promise<SimulationSummary> {
   const settings = readOptions(options);
   const { runs, first, without, signal } = settings;
-  const path = pathOf(grid);
+  const source = sourceOf(grid);
   using modules = openUserModules();
-  const scenario = await loadScenario(path, modules);
+  const scenario = await loadScenario(source, modules);
   const changes = { without };
   const summary = new Summary(scenario);
   using stretches = new Stretches({ isMuted: runs > 1 });
@@ -65,47 +70,89 @@ export async function search(
   stretches[Symbol.dispose]();
   // Otherwise a run that was too hard to judge.
   failed ??= summary.failures[0];
-  if (failed !== undefined) throw await explain(path, failed, settings);
+  if (failed !== undefined) throw await explain(source, failed, settings);
   if (summary.missed.length > 0) {
-    const message = `${plural(runs, "seed")} of ${path} ${formatMissed(summary.missed)}`;
+    const message = `${plural(runs, "seed")} of ${source.path} ${formatMissed(summary.missed)}`;
     throw new OvidError("sim.unreached", message);
   }
-  const { events, virtualMs, hash, tallies } = summary;
+  const { events, virtualMs, hash, tallies, advice } = summary;
   const reached = Object.fromEntries(Array.from(tallies, ([mark, { count }]) => [mark, count]));
-  return { runs, seed: String(first), events, virtualMs, hash, reached };
+  return {
+    runs,
+    seed: String(first),
+    events,
+    virtualMs,
+    hash,
+    reached,
+    ...advice.length > 0 && { advice },
+  };
 }
 
-/** The path for a command line. */
-function pathOf(grid: string | URL): string {
-  if (typeof grid === "string") return grid;
+function sourceOf(grid: string | URL | GridObject): GridSource {
+  if (typeof grid === "string") return { path: grid };
+  if ("agents" in fieldsOf(grid)) return sourceOfObject(grid as GridObject);
   // The URL of a test that runs in a simulated browser is of another class.
-  if (String(grid).startsWith("file:")) return relative(Deno.cwd(), fromFileUrl(String(grid)));
-  throw new TypeError(`Cannot simulate ${show(grid)}, expected the path of a grid file`);
+  if (String(grid).startsWith("file:")) {
+    return { path: relative(Deno.cwd(), fromFileUrl(String(grid))) };
+  }
+  throw new TypeError(
+    `Cannot simulate ${show(grid)}, expected the path of a grid file, or an object with "agents"`,
+  );
 }
 
-async function loadScenario(path: string, { importModule }: UserModules): Promise<Scenario> {
+async function loadScenario(
+  { path, given, ...content }: GridSource,
+  { importModule }: UserModules,
+): Promise<Scenario> {
   const release = guardHandlers();
   try {
     // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-    const file = await inspectGrid(path, { insecure: true, sandbox: "ignored", importModule });
-    const { grid, parts } = await requireSimulation(path, file, { importModule });
+    const file = await inspectGrid(path, {
+      ...content,
+      insecure: true,
+      sandbox: "ignored",
+      importModule,
+    });
+    const { grid, parts } = await requireSimulation(path, file, { importModule, given });
     const sources = sourcesOf(file.loaded.types);
     return gridScenario({
       ...parts,
+      invariants: parts.invariants.map((each) =>
+        given?.has(each.name) ? { ...each, name: each.name.replace(/\.ts$/, "") } : each
+      ),
       grid,
       definitions: definitionsOf(file.loaded),
-      stackOf: (type, error) => sources.get(type)?.stackOf(error),
+      stackOf: (type, error) =>
+        sources.get(type)?.stackOf(error) ?? (given && stackWithUrls(error)),
     });
   } finally {
     release();
   }
 }
 
+/** In vitest, the frames of imported modules have plain paths. */
+function stackWithUrls(error: unknown): string {
+  return String(fieldsOf(error).stack).replace(/^(\s+at (?:.*? \()?)\//gm, "$1file:///");
+}
+
+/** What repeats a failure of a grid that has no file. */
+function repeatCall(seed: string, { without }: Settings): string {
+  const kinds = faultNames.every((kind) => without.includes(kind)) ? "all" : without;
+  const more = kinds.length === 0 ? "" : `, without: ${JSON.stringify(kinds)}`;
+  return `simulate(grid, { seed: "${seed}", runs: 1${more} })`;
+}
+
 /** Repeats a failure with modules that are loaded again, as its command would, and shortens it. */
-async function explain(path: string, failed: Result, settings: Settings): Promise<SimulationError> {
+async function explain(
+  source: GridSource,
+  failed: Result,
+  settings: Settings,
+): Promise<SimulationError> {
   const { without, signal } = settings;
+  const { path } = source;
+  const call = source.given && repeatCall(failed.seed, settings);
   using modules = openUserModules();
-  const scenario = await loadScenario(path, modules);
+  const scenario = await loadScenario(source, modules);
   using stretches = new Stretches({ isMuted: true });
   const seed = BigInt(failed.seed);
   let changes: Changes = { without };
@@ -114,7 +161,9 @@ async function explain(path: string, failed: Result, settings: Settings): Promis
     ? failed
     : confirmFailure(failed, inOwnFiles(checkDeterminism(scenario, seed, { changes }), modules));
   let isShrunk = false;
-  const notes = modules.needsNpx ? ["In your project, put npx before ovid."] : [];
+  const notes = modules.needsNpx && call === undefined
+    ? ["In your project, put npx before ovid."]
+    : [];
   if (settings.shrink && (result.verdict === "safety" || result.verdict === "liveness")) {
     const enough = new AbortController();
     const tried = async () => {
@@ -136,11 +185,12 @@ async function explain(path: string, failed: Result, settings: Settings): Promis
   const named = { scenario, name: path };
   const { verdict, failure = "" } = inOwnFiles(result, modules);
   assert(verdict !== "fine", "a shrunk run still fails");
-  const report = modules.inOwnFiles(formatFailure(named, result, changes, isShrunk));
+  const report = modules.inOwnFiles(formatFailure(named, result, changes, isShrunk))
+    .replace(/(?<=\nAgain with:\n {2}).*/s, (commands) => call ?? commands);
   const title = `${path} fails with seed ${seed}: ${failure.split("\n", 1)[0]}`;
   const message = [title, "", report, ...notes].join("\n");
   const story = tellStory(named, result, changes).slice(1).map(modules.inOwnFiles);
-  const command = repeatCommand(path, result.seed, changes);
+  const command = call ?? repeatCommand(path, result.seed, changes);
   return withPlace(
     new SimulationError(message, { seed: result.seed, verdict, failure, story, command }),
   );

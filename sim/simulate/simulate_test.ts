@@ -39,6 +39,4 @@ Deno.test("simulate() refuses options and grids that it cannot use", async () =>
     assertMatch((await assertRejects(call, Error)).message, text);
   }
   await assertRejects(() => simulate(counter("none.json")), OvidError, "there is no such file");
-  const plain = projectPath("examples", "kvs", "grid.json");
-  await assertRejects(() => simulate(plain), OvidError, 'it has no "simulation"');
 });

@@ -1,7 +1,6 @@
 // Validates the "simulation" of a grid file, and loads the modules that it names.
 
 import { basename, resolve } from "@std/path";
-import { gridError } from "../../box/admin/error.ts";
 import { type GridFile, refused } from "../../box/admin/grid_file.ts";
 import { findBelow } from "../../box/loader.ts";
 import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
@@ -27,6 +26,12 @@ export interface SimulationFile {
   readonly problems: readonly Problem[];
   /** Modules that were found but not run. */
   readonly notRun: readonly string[];
+}
+
+/** How the modules of a simulation are loaded. */
+export interface ModuleOptions extends LoadOptions {
+  /** What a test has imported itself, by the paths that the grid has in its place. */
+  readonly given?: ReadonlyMap<string, unknown> | undefined;
 }
 
 /** What modules export, by kind. */
@@ -55,9 +60,11 @@ export async function readSimulation(
   path: string,
   file: GridFile,
   runModules = true,
-  options: LoadOptions = {},
+  options: ModuleOptions = {},
 ): Promise<SimulationFile> {
-  const { simulation, problems } = checkSimulation(file.draft, file.source, file.lookUp);
+  const { simulation: written = {} } = file.draft;
+  const draft = { ...file.draft, simulation: written };
+  const { simulation, problems } = checkSimulation(draft, file.source, file.lookUp);
   if (simulation === undefined) return { parts: undefined, problems, notRun: [] };
   const modules = new Modules(resolve(path), file, runModules, options);
   const parts = await loadParts(simulation, modules);
@@ -115,9 +122,9 @@ class Modules {
   readonly #gridFile: string;
   readonly #file: GridFile;
   readonly #run: boolean;
-  readonly #options: LoadOptions;
+  readonly #options: ModuleOptions;
 
-  constructor(gridFile: string, file: GridFile, run: boolean, options: LoadOptions) {
+  constructor(gridFile: string, file: GridFile, run: boolean, options: ModuleOptions) {
     this.#options = options;
     this.#run = run;
     this.#gridFile = gridFile;
@@ -143,13 +150,14 @@ class Modules {
     const { form, validateDefinition } = kinds[kind];
     let hint: string | undefined;
     try {
-      const module = findBelow(path, this.#gridFile);
+      const find = () => findBelow(path, this.#gridFile);
       if (!this.#run) {
-        await Deno.stat(module);
+        await Deno.stat(find());
         this.notRun.push(path);
         return undefined;
       }
-      const loaded = await importDefault(module, kind, this.#options);
+      const loaded = this.#options.given?.get(path) ??
+        await importDefault(find(), kind, this.#options);
       hint = loaded === undefined ? "it has no default export" : validateDefinition(loaded);
       hint ??= validateUse?.(loaded as Exports[K]);
       if (hint === undefined) return loaded as Exports[K];
@@ -170,42 +178,13 @@ class Modules {
 /**
  * A grid file that is to be simulated, with the modules that it names.
  *
- * @throws {OvidError} `grid.invalid` with all problems, one for each line, or with what to add to a grid without a
- * simulation.
+ * @throws {OvidError} `grid.invalid` with all problems, one for each line.
  */
-export async function requireSimulation(path: string, file: GridFile, options: LoadOptions = {}) {
+export async function requireSimulation(path: string, file: GridFile, options: ModuleOptions = {}) {
   const { parts, problems } = await readSimulation(path, file, true, options);
   const all = [...file.problems, ...problems].sort(compareProblems);
-  const { grid, draft } = file;
-  if (grid === undefined || problems.length > 0) throw refused("simulate", path, all);
-  if (draft.simulation === undefined || parts === undefined) {
-    throw gridError(
-      "grid.invalid",
-      `Cannot simulate grid ${JSON.stringify(path)}: it has no "simulation", expected one beside ` +
-        `"agents", such as\n${smallest(file)}`,
-    );
-  }
+  const { grid } = file;
+  if (grid === undefined || parts === undefined) throw refused("simulate", path, all);
   const name = basename(path).replace(/\.json$/, "").replace(/\s+/g, "_") || "grid";
   return { file, grid, parts: { ...parts, name } };
-}
-
-function smallest({ draft, lookUp }: GridFile): string {
-  for (const { id, type } of draft.agents.values()) {
-    const shape = type === undefined ? undefined : lookUp(type);
-    if (shape === undefined || "error" in shape) continue;
-    if (shape.devices?.includes("terminal")) {
-      const workload = { type: "terminal", agents: [id], lines: ["hello"] };
-      return `  "simulation": { "workload": ${JSON.stringify(workload)} }`;
-    }
-    const [message] = Object.keys(shape.on ?? {});
-    if (message === undefined) continue;
-    const workload = {
-      type: "mail",
-      to: id,
-      messages: [{ message: { type: message }, answers: ["TYPE"] }],
-    };
-    return `  "simulation": { "workload": ${JSON.stringify(workload)} }\n` +
-      `with the other fields of ${message}, and the type of the message that answers it`;
-  }
-  return `  "simulation": { "workload": "./workload.ts" }`;
 }

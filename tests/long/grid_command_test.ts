@@ -361,8 +361,8 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
     model.err,
     "simulation.workload.messages[0].operation is an object, expected an operation of the model counter; kind: ",
   );
-  assertStringIncludes(bare.err, 'it has no "simulation", expected one beside "agents", such as');
-  assertStringIncludes(bare.err, '"simulation": { "workload": {"type":"mail","to":"a",');
+  assertEquals(bare.code, 0, bare.err);
+  assertStringIncludes(bare.out, "Next");
 });
 
 Deno.test("ovid sim GRID: an invariant that throws is a failure with its words, and modules may be one's own", async () => {

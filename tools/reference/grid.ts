@@ -19,6 +19,7 @@ export function gridBlocks(): Record<string, string> {
     grid: tableOf(definitions.grid),
     agent: tableOf(definitions.agent),
     simulation: tableOf(simulation),
+    generated: tableOf(workloads.find(({ properties }) => properties?.mayThrow)),
     mail: tableOf(workloads.find(({ properties }) => properties?.messages)),
     terminal: tableOf(workloads.find(({ properties }) => properties?.lines)),
   };

@@ -1,0 +1,105 @@
+// What the runs of a generated workload have not tested, and what the user can write to change that.
+
+import { withParts } from "../../agents/replicated/definitions.ts";
+import type { AnyMessage } from "../../core/agent.ts";
+import { typeOfOpenQuestion } from "../../core/ask.ts";
+import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
+import type { AgentDefinition } from "../../core/define.ts";
+import type { Grid } from "../../core/grid.ts";
+import { roleOf, wholeType } from "../../core/parts.ts";
+import { answeredNumberOf } from "../../core/tags.ts";
+import { ownAgentsOf } from "../world/activities.ts";
+import { offersIn } from "./generated.ts";
+import { waitingMark } from "./open_requests.ts";
+
+interface Simulated {
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  readonly simulation: Simulation;
+}
+
+const groups = ["on", "onAnswer", "onResult", "onTimer"] as const;
+
+const markOf = (handler: string) => `handler.${handler}`;
+
+/** Counts the calls of the user's handlers. */
+export class Coverage {
+  /** The definitions to run. */
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  /** That of the current run. */
+  count: (mark: string) => void = () => {};
+  readonly #handlers = new Set<string>();
+
+  constructor({ grid, definitions }: Simulated) {
+    const used = new Set(Array.from(grid.agents.values(), ({ type }) => wholeType(type)));
+    const all = new Map(definitions);
+    for (const [type, definition] of definitions) {
+      const isUsers = definition.requests ?? definition.queries ?? /\.[jt]s$/.test(type);
+      // An executor has the definition of its agent within it, and is made again.
+      if (roleOf(type) === "executor") all.delete(type);
+      else if (used.has(type) && isUsers) all.set(type, this.#counted(definition));
+    }
+    this.definitions = withParts(all, grid);
+  }
+
+  unreached(isReached: (mark: string) => boolean): string[] {
+    return [...this.#handlers].filter((handler) => !isReached(markOf(handler)));
+  }
+
+  #counted(definition: AgentDefinition): AgentDefinition {
+    const { type, asks = {} } = definition;
+    const counted = groups.filter((group) => definition[group]).map((group) => {
+      const handlers = Object.entries(definition[group] ?? {}).map(([name, handler]) => {
+        if (group === "onTimer" && /^(ask|ovid)\./.test(name)) return [name, handler];
+        const isAnswer = group === "on" && Object.values(asks).includes(name);
+        if (!isAnswer) this.#handlers.add(`${type}.${group}.${name}`);
+        const mark = markOf(`${type}.${group}.${name}`);
+        return [name, (state: object, second: AnyMessage, ...rest: unknown[]) => {
+          // The answer to a plain question reaches `onAnswer` from here, and not through the definition.
+          const asked = isAnswer && typeOfOpenQuestion(state, answeredNumberOf(second) ?? NaN);
+          if (asked) this.count(markOf(`${type}.onAnswer.${asked}`));
+          else if (!isAnswer) this.count(mark);
+          return Reflect.apply(handler, undefined, [state, second, ...rest]);
+        }];
+      });
+      return [group, Object.fromEntries(handlers)];
+    });
+    return Object.freeze({ ...definition, ...Object.fromEntries(counted) });
+  }
+}
+
+/** The last lines of a summary. */
+export function adviceFor(
+  parts: Simulated,
+  settings: GeneratedSettings,
+  isReached: (mark: string) => boolean,
+  unreached: readonly string[] = [],
+): string[] {
+  const { invariants, model, activities = {} } = parts.simulation;
+  const types = [...new Set(offersIn(settings, [parts]).map(({ type }) => type))];
+  if (types.length === 0) {
+    return [
+      "Nothing was asked: no agent declares requests or queries for clients. The grid only ran under faults.",
+      'Next: declare "requests" in an agent, or write a "workload" in the "simulation" of the grid.',
+    ];
+  }
+  const waiting = types.filter((type) => isReached(waitingMark(type)));
+  const [unplayed] =
+    [...ownAgentsOf(parts.grid, parts.definitions)].find(([name, definition]) =>
+      Object.keys(definition.activities ?? {}).length > 0 && !Object.hasOwn(activities, name)
+    ) ?? [];
+  const steps = [
+    unreached.length > 0 &&
+    '"workload", or `examples` in the schemas, if more seeds do not reach those handlers',
+    invariants.length === 0 && model === undefined &&
+    '"invariants": ["./invariant.ts"], with defineInvariant: what must be true of your data',
+    unplayed !== undefined &&
+    `"activities": { "${unplayed}": "./stand_in.ts" }, with defineStandIn: results were random`,
+  ].flatMap((step) => step ? `  ${step}` : []);
+  return [
+    "The requests were generated from the schemas.",
+    ...unreached.length > 0 ? [`Handlers never reached: ${unreached.join(", ")}`] : [],
+    ...waiting.length > 0 ? [`Still waiting at the end of a run: ${waiting.join(", ")}`] : [],
+    ...steps.length > 0 ? ['Next, add to the "simulation" of the grid:', ...steps] : [],
+  ];
+}

@@ -1,0 +1,90 @@
+// A grid that a test gives as an object, with imported values where a file has paths. It is turned into the text of a
+// file, so that both are checked alike.
+
+import { fieldsOf } from "../../core/data/record.ts";
+import { type AgentDefinition, validateDefinition } from "../../core/define.ts";
+import type { Model } from "../checker/model.ts";
+import type { Invariant } from "../grid/invariant.ts";
+import type { Workload } from "../grid/workload.ts";
+import type { StandIn } from "../world/stand_in.ts";
+
+/** What a grid file has. In place of the path of a module it may have the default export of that module. */
+export interface GridObject {
+  /** The agents by their names. */
+  readonly agents: {
+    readonly [name: string]: {
+      readonly type: string | AgentDefinition;
+      readonly [key: string]: unknown;
+    };
+  };
+  /** Default: a generated workload. */
+  readonly simulation?: {
+    readonly workload?: string | Workload | {
+      readonly type: string;
+      readonly [key: string]: unknown;
+    };
+    readonly model?: string | Model<unknown>;
+    readonly invariants?: readonly (string | Invariant)[];
+    readonly activities?: { readonly [agent: string]: string | StandIn };
+    readonly [key: string]: unknown;
+  };
+  /** The other keys of a grid file. */
+  readonly [key: string]: unknown;
+}
+
+/** A grid to load. Only an object has more than a path. */
+export interface GridSource {
+  readonly path: string;
+  readonly text?: string;
+  readonly definitions?: readonly AgentDefinition[];
+  /** See `ModuleOptions.given`. */
+  readonly given?: ReadonlyMap<string, unknown>;
+}
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+/** @throws {TypeError} if a type is neither a name nor a definition. */
+export function sourceOfObject(grid: GridObject): GridSource {
+  const definitions: AgentDefinition[] = [];
+  const agents = mapParts(grid.agents, (entry, name) => {
+    if (!isObject(entry)) return entry;
+    const { type, activities } = fieldsOf(entry);
+    if (!isObject(type)) return entry;
+    const definition = type as AgentDefinition;
+    const problem = validateDefinition(definition);
+    if (problem !== undefined) {
+      throw new TypeError(
+        `Cannot simulate: agents.${name}.type is not the result of defineAgent: ${problem}`,
+      );
+    }
+    definitions.push(definition);
+    // No simulation runs the real activities.
+    return {
+      ...entry,
+      type: definition.type,
+      activities: isObject(activities) ? undefined : activities,
+    };
+  });
+  const given = new Map<string, unknown>();
+  const asPath = (value: unknown, name: string) => {
+    if (!isObject(value)) return value;
+    given.set(`${name}.ts`, value);
+    return `${name}.ts`;
+  };
+  const simulation = mapParts(grid.simulation, (value, key) => {
+    if (key === "model" || (key === "workload" && "play" in fieldsOf(value))) {
+      return asPath(value, key);
+    }
+    if (key !== "invariants" && key !== "activities") return value;
+    return mapParts(value, (each, name) => asPath(each, `${key}[${name}]`));
+  });
+  const text = JSON.stringify({ ...grid, agents, simulation }, undefined, 2);
+  return { path: "grid", text, definitions, given };
+}
+
+/** Maps a list or an object. Anything else is left for the checks of a grid to refuse. */
+function mapParts(value: unknown, map: (part: unknown, key: string) => unknown): unknown {
+  if (Array.isArray(value)) return value.map((part, index) => map(part, String(index)));
+  if (!isObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, map(part, key)]));
+}
