@@ -465,6 +465,8 @@ class Run {
       get what() {
         const pending = play.pending?.();
         if (pending !== undefined) return `pending work after the last fault: ${pending}`;
+        // The work that a request was waiting for has ended without an answer.
+        if (!play.done()) return over("all answers");
         return over(
           play.waitsFor?.() === undefined ? "all boxes to agree" : "an invariant",
         );
