@@ -53,8 +53,12 @@ export interface Crashes {
 export interface Aiming {
   /** From now on the fault waits for its moment. */
   arm(act: AimedAct, crashes: Crashes): void;
-  /** Those that still wait never strike. Returns whether the others are over. */
-  finish(): boolean;
+  /** Whether one holds up some work now. It ends by itself. */
+  readonly isStriking: boolean;
+  /** The other faults are over, and no box crashes any more. Work is still held up: much of it begins only now. */
+  heal(): void;
+  /** Those that still wait never strike. */
+  disarm(): void;
 }
 
 /** What an injector asks of a play: see `Play`. */
@@ -351,6 +355,7 @@ export class Injector {
     this.#over = true;
     for (const step of [...this.#partings.keys()]) this.#countParting(step);
     this.#stragglers?.heal();
+    this.#play.aiming?.heal();
     const world = this.#world;
     world.activities.faults = {};
     this.#clocks.set(world.grid.boxes, 0);

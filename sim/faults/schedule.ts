@@ -56,6 +56,7 @@ const shares: { readonly [K in FaultKind]?: number } = {
   straggler: 1 / 4,
   coldStart: 1 / 4,
   wrongClock: 1 / 4,
+  outage: 2 / 3,
 };
 
 /** Kinds that are a special case of others. A run that leaves out one of those leaves them out too. */
@@ -428,7 +429,7 @@ function drawAimedAtWork(
     const step = timed(random, scene, Math.floor((scene.untilUs - scene.fromUs) / 4), act);
     return {
       act,
-      atUs: index === 0 ? scene.fromUs : step.atUs,
+      atUs: index === 0 ? 0 : step.atUs,
       forUs: kind === "busyCrash" ? step.forUs : Infinity,
     };
   });

@@ -39,6 +39,8 @@ const workOf = ({ state }: Runner): Work[] => [...workIn(ledgerOf(state))];
 
 /** Watches the pending work and the timers of one run. */
 export class PendingWatch {
+  /** False while a fault decides how time passes. */
+  maySkip = true;
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
@@ -88,9 +90,9 @@ export class PendingWatch {
     this.#committed = () => play.committed();
     let committed = -1;
     const look = () => {
-      if (committed !== play.committed()) this.#movedAt = world.now;
+      if (committed !== play.committed() || !this.maySkip) this.#movedAt = world.now;
       committed = play.committed();
-      this.#skipIfIdle(play.done());
+      if (this.maySkip) this.#skipIfIdle(play.done());
       world.at(world.now + lookMs, look);
     };
     world.at(world.now + lookMs, look);

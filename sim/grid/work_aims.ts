@@ -28,7 +28,7 @@ interface Armed {
 /** How likely a fault strikes the first work of its sort. Later work has a third of that, so that rare sorts get their turn. */
 function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
   if (fault === "busyCrash") return isDurable ? 0.15 : 0.75;
-  return kind === "question" && inMs === Infinity ? 0.15 : 0.6;
+  return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
 }
 
 export class WorkAims implements Aiming {
@@ -41,6 +41,7 @@ export class WorkAims implements Aiming {
   readonly #actors = new Set<string>();
   /** Undefined until a fault is armed. */
   #whole: WholeAgents | undefined;
+  #healedAt = Infinity;
   readonly #agents: ReadonlySet<string>;
   /** The types of questions, and of their answers. */
   readonly #asked: ReadonlySet<string>;
@@ -70,10 +71,17 @@ export class WorkAims implements Aiming {
     if (this.#asked.size > 0) world.intercept((mail, release) => this.#onMail(mail, release));
   }
 
-  finish(): boolean {
+  get isStriking(): boolean {
+    return this.#running !== undefined;
+  }
+
+  heal(): void {
+    this.#healedAt = this.#stage.world.now;
+    for (const armed of this.#armed) if (armed.kind === "busyCrash") this.#armed.delete(armed);
+  }
+
+  disarm(): void {
     this.#armed.clear();
-    if (this.#running !== undefined) this.#running.isLast = true;
-    return this.#running === undefined;
   }
 
   /** Call it after every event. */
@@ -166,6 +174,7 @@ export class WorkAims implements Aiming {
       world,
       random: armed.random,
       waits: () => this.#waits(),
+      healedAt: () => this.#healedAt,
       isWhole: () => this.#pending.isWhole,
       remark: (words) => this.#remark(wait, words),
     });
@@ -173,6 +182,7 @@ export class WorkAims implements Aiming {
     this.#running = delay;
     const goOn = () => {
       const { done, value: ms } = course.next();
+      this.#pending.maySkip = done === true;
       if (done) this.#running = undefined;
       else world.at(world.now + ms, goOn);
     };

@@ -27,13 +27,15 @@ export interface DelayOptions {
   waits(): Wait[];
   /** Whether each service runs, and has committed its steps. */
   isWhole(): boolean;
+  /** When the other faults have ended; Infinity until then. */
+  healedAt(): number;
   /** Tells the story something. */
   remark(words: string): void;
 }
 
 const lookMs = 12;
 
-/** A fault ends once other faults have kept it from skipping time for this long. */
+/** Once the other faults are over, a fault ends if it cannot skip time for this long. */
 const patienceMs = 1000;
 
 /** An outage outlasts up to so many attempts. */
@@ -50,8 +52,6 @@ export class WorkDelay {
   troubleOf: ((attempt: Attempt) => Trouble | undefined) | undefined;
   /** Whether it keeps a message, to release it later. */
   holds: ((letter: Letter, release: () => void) => boolean) | undefined;
-  /** Set when the run waits only for this fault, before it heals all others. */
-  isLast = false;
   readonly #target: Wait;
   readonly #options: DelayOptions;
   readonly #held: (() => void)[] = [];
@@ -155,9 +155,7 @@ export class WorkDelay {
 
   /** No client asks in time that is skipped. */
   *#letClientsAsk(): Course {
-    for (let turns = randomInteger(this.#options.random, 1, 30); turns > 0; turns--) {
-      if (!this.isLast) yield 100;
-    }
+    yield randomInteger(this.#options.random, 100, 3000);
   }
 
   /** How soon the attempt of the activity times out, or the next one starts; undefined if it has ended. */
@@ -183,16 +181,16 @@ export class WorkDelay {
 
   /** @param aimOf How far to skip next; undefined if the fault is over. It is reached at most `aims` times. */
   *#skipWhile(aimOf: (waits: readonly Wait[]) => number | undefined, aims: number): Course {
-    const { world, isWhole } = this.#options;
-    for (let movedAt = world.now; world.now - movedAt < patienceMs;) {
-      yield lookMs + Math.floor((world.now - movedAt) / 4);
+    const { world, isWhole, healedAt } = this.#options;
+    for (let movedAt = world.now; world.now - Math.max(movedAt, healedAt()) < patienceMs;) {
+      yield lookMs + Math.min(100, Math.floor((world.now - movedAt) / 4));
       if (world.activities.isBusy || !isWhole()) continue;
       const waits = this.#options.waits();
       const aimMs = aimOf(waits);
       if (aimMs === undefined || (aims === 0 && aimMs > 0)) return;
       const stops = this.#stops < stopsMax ? waits.filter(isStop) : [];
       const ms = stops.reduce((least, { inMs }) => Math.min(least, inMs), aimMs);
-      if (ms <= 0) continue;
+      if (ms <= 0 || aims === 0) continue;
       if (ms < aimMs) this.#stops++;
       else aims--;
       world.skip(Math.ceil(ms));

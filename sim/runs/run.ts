@@ -33,7 +33,7 @@ import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade, sameVersionAdvice } from "../world/upgrade.ts";
-import { World } from "../world/world.ts";
+import { type RunUntilOptions, World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
 import { StepChecks } from "../purity/step_checks.ts";
 
@@ -338,7 +338,6 @@ class Run {
     world.runUntil(() => (play.done() && isChanged()) || world.now >= safetyMs, {
       withinMs: safetyMs,
     });
-    this.#awaitAimed(play);
     // An upgrade is over only when it has reached every box.
     const core = change?.core ??
       (this.#plan.isCalm || upgrades.length > 0
@@ -363,6 +362,7 @@ class Run {
     }
     if (!this.#plan.isCalm) this.#cutLink(play);
     this.#awaitAnswers(play);
+    play.aiming?.disarm();
     if (upgrades.length === 0) this.#startCold(play, exposure, core, injector);
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
     play.conclude?.();
@@ -371,11 +371,13 @@ class Run {
     if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
   }
 
-  /** A fault that holds up some work ends by itself, and may take longer than the others. */
-  #awaitAimed(play: Play): void {
-    const { aiming } = play;
-    if (aiming === undefined) return;
-    while (!aiming.finish() && this.world.step()) play.done();
+  /** Like `World.runUntil`. An aimed fault may still strike, and the time then counts from its end. */
+  #await(play: Play, reached: () => boolean, options: RunUntilOptions): void {
+    const isStriking = () => play.aiming?.isStriking === true;
+    do {
+      while (isStriking() && this.world.step()) play.done();
+      this.world.runUntil(() => isStriking() || reached(), options);
+    } while (isStriking());
   }
 
   #awaitChange(play: Play, change: ChangePlay): void {
@@ -448,7 +450,7 @@ class Run {
         ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
       };
     };
-    this.world.runUntil(() => play.done(), {
+    this.#await(play, () => play.done(), {
       withinMs,
       get what() {
         return over("all answers");
@@ -460,7 +462,7 @@ class Run {
       if (seen === undefined) return play.broken?.();
       return { expected: `all pending work to end ${inTime}`, seen };
     };
-    this.world.runUntil(() => play.converged?.() ?? true, {
+    this.#await(play, () => play.converged?.() ?? true, {
       withinMs,
       get what() {
         const pending = play.pending?.();
