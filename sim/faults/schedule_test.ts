@@ -15,7 +15,7 @@ import {
   formatStep,
   withoutFaults,
 } from "./schedule.ts";
-import { faultNames } from "../../core/config/fault_kinds.ts";
+import { aimedFaults, faultNames } from "../../core/config/fault_kinds.ts";
 
 const scene: FaultScene = {
   fromUs: 1000,
@@ -34,12 +34,13 @@ const schedules = Array.from(
 Deno.test("drawSchedule(): steps have numbers in the order of time, and fall into the safety phase", () => {
   for (const steps of schedules) {
     assertEquals(steps.map(({ id }) => id), steps.map((_, index) => index + 1));
-    for (const { atUs, forUs } of steps) {
-      assert(atUs >= scene.fromUs && atUs <= scene.untilUs && forUs >= 1000);
+    const isAimed = ({ kind }: FaultStep["act"]) => aimedFaults.some((each) => each === kind);
+    for (const { atUs, forUs, act } of steps) {
+      assert(atUs >= (isAimed(act) ? 0 : scene.fromUs) && atUs <= scene.untilUs && forUs >= 1000);
     }
     const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
     const { early = [], last = [], idle = [], wrongClock = [], work = [] } = Object.groupBy(
-      byTime,
+      byTime.filter(({ act }) => !isAimed(act)),
       ({ act }) =>
         act.kind === "idle" || act.kind === "wrongClock"
           ? act.kind
@@ -49,7 +50,8 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
           ? "last"
           : "early",
     );
-    assertEquals(steps, [...early, ...last, ...idle, ...wrongClock, ...work]);
+    const aimed = byTime.filter(({ act }) => isAimed(act));
+    assertEquals(steps, [...early, ...last, ...idle, ...wrongClock, ...work, ...aimed]);
   }
 });
 

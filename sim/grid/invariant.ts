@@ -174,6 +174,8 @@ export class InvariantWatch {
   #failure: { readonly error: unknown; readonly states: { [name: string]: Json } } | undefined;
   /** The agents that have had an output since the last check. */
   readonly #printers: AgentId[] = [];
+  /** Before the first check, boxes start one by one. A grid without crashes must never be seen in part. */
+  #hasBegun = false;
   readonly #readOnly = new ReadOnly();
   /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
   readonly #terms = new Map<string, number>();
@@ -211,7 +213,7 @@ export class InvariantWatch {
       this.#past = new PastViews();
     }
     const hook = (look: (box: string, agent: AgentId) => void) => (box: string, agent: AgentId) => {
-      if (this.#failure !== undefined || !this.#isOwn(agent)) return;
+      if (!this.#hasBegun || this.#failure !== undefined || !this.#isOwn(agent)) return;
       try {
         look(box, agent);
       } catch (error) {
@@ -235,6 +237,7 @@ export class InvariantWatch {
 
   /** Checks the grid after an event. */
   checkAlways(): void {
+    this.#hasBegun = true;
     this.#checkAll("always");
   }
 

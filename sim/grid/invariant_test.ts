@@ -115,7 +115,7 @@ Deno.test("an invariant knows what a crash may still take back, and who is down"
   looking.checkAlways();
   world.start("b1");
   looking.checkAlways();
-  assertEquals(states, ["a0 b0", "a1? b0", "a1 b0", "a2? b0", "b0", "a1 b0"]);
+  assertEquals(states, ["a0 b0", "a1? b0", "a1 b0", "a2? b0", "b0", "a1? b0", "a1 b0"]);
 });
 
 Deno.test("an invariant remembers from look to look, and not from run to run", () => {

@@ -41,6 +41,8 @@ export class WorkAims implements Aiming {
   readonly #actors = new Set<string>();
   /** Undefined until a fault is armed. */
   #whole: WholeAgents | undefined;
+  /** The crashes that wait for a commit. Each returns whether its wait is over. */
+  #cues: (() => boolean)[] = [];
   #healedAt = Infinity;
   readonly #agents: ReadonlySet<string>;
   /** The types of questions, and of their answers. */
@@ -86,6 +88,7 @@ export class WorkAims implements Aiming {
 
   /** Call it after every event. */
   look(): void {
+    if (this.#cues.length > 0) this.#cues = this.#cues.filter((isOver) => !isOver());
     if (this.#actors.size === 0) return;
     const waits = this.#has("busyCrash") ? this.#waits((agent) => this.#actors.has(agent)) : [];
     this.#actors.clear();
@@ -123,14 +126,22 @@ export class WorkAims implements Aiming {
     const { random, crashes } = armed;
     const { box } = wait.runner;
     if (!crashes.victims.has(box)) return;
-    // A question may be answered within a millisecond of its commit. A timer is better lost after the commit.
-    const mostUs = 10 ** randomInteger(random, wait.kind === "question" ? 1 : 3, 4);
-    world.at((world.nowUs + randomInteger(random, 0, mostUs)) / 1000, () => {
+    const kill = () => {
       const isPending = (each: Wait) => keyOf(each) === keyOf(wait) && each.runner.box === box;
       if (!this.#waits().some(isPending) || !this.#armed.delete(armed)) return;
       this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
       crashes.kill(box);
-    });
+    };
+    // A question may be answered within a millisecond.
+    const delayUs = wait.kind === "question" ? 0 : randomInteger(random, 0, 5000);
+    // Before the commit, a crash would take back the whole step, and no work would be pending.
+    const isOver = () => {
+      const runner = this.#pending.runners().find(({ name }) => name === wait.runner.name);
+      if (runner?.box === box && !runner.isCommitted) return false;
+      world.at((world.nowUs + delayUs) / 1000, kill);
+      return true;
+    };
+    if (!isOver()) this.#cues.push(isOver);
   }
 
   #onAttempt(attempt: Attempt): Trouble | undefined {

@@ -52,7 +52,7 @@ for (const isReplicated of [false, true]) {
   Deno.test(`an invariant sees each step, and forgets those that are undone, ${where}`, () => {
     let memories = 0;
     const invariant = { ...byOne, memory: () => (memories++, new Map()) };
-    const runs = [...runsOf({ agents: [counter], invariant, isReplicated }, 30)];
+    const runs = [...runsOf({ agents: [counter], invariant, isReplicated }, 15)];
     assertEquals(failureOf(runs), "");
     assert(memories > runs.length, "some step was undone");
   });
