@@ -176,6 +176,7 @@ export class InvariantWatch {
   readonly #printers: AgentId[] = [];
   /** Before the first check, boxes start one by one. A grid without crashes must never be seen in part. */
   #hasBegun = false;
+  readonly #own = new Map<AgentId, boolean>();
   readonly #readOnly = new ReadOnly();
   /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
   readonly #terms = new Map<string, number>();
@@ -230,9 +231,12 @@ export class InvariantWatch {
 
   /** Whether the grid file names an agent, and it is no replica. One with `boxes` has no entry of its own. */
   #isOwn(agent: AgentId): boolean {
-    const entry = this.#grid.agents.get(agent);
-    if (entry === undefined) return !this.#world.grid.agents.has(agent);
-    return roleOf(entry.type) === undefined && !this.#world.inspect(agent)?.definition.replica;
+    return this.#own.getOrInsertComputed(agent, () => {
+      const { agents } = this.#world.grid;
+      if (!this.#grid.agents.has(agent)) return !agents.has(agent);
+      return !new WholeAgents(agents.values()).isPart(agent) &&
+        !this.#world.inspect(agent)?.definition.replica;
+    });
   }
 
   /** Checks the grid after an event. */

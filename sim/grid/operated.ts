@@ -4,6 +4,7 @@
 import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/define.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import { ListWatch } from "./list_watch.ts";
@@ -46,7 +47,12 @@ export function operated(
 ): Play {
   const runners = () => pending.runners();
   const faults = new WorkFaults(stage, runners, standIns);
-  const own = [...agents].filter(([, { replica }]) => replica === undefined);
+  // The clients and replicas of groups have timers too.
+  const whole = new WholeAgents(stage.world.grid.agents.values());
+  const own = [...agents].filter(([name, { replica, requests, activities, asks, durable }]) =>
+    !whole.isPart(name) && replica === undefined &&
+    (requests ?? activities ?? asks ?? durable) !== undefined
+  );
   const aiming = new WorkAims(
     stage,
     pending,

@@ -232,7 +232,9 @@ export class PendingWatch {
 
 function actingIn(executor: object): Omit<Runner, "agent" | "name" | "box"> | undefined {
   const agent = agentIn(executor);
-  return agent && { ...agent, timers: () => (fieldsOf(executor).host as Host).timers };
+  const { gathers, host } = fieldsOf(executor);
+  return agent &&
+    { ...agent, isCommitted: agent.isCommitted && !gathers, timers: () => (host as Host).timers };
 }
 
 /** A run may end with an alarm that is set, but not with one whose handler throws. */

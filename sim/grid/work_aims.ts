@@ -69,7 +69,7 @@ export class WorkAims implements Aiming {
     world.handlers.observe({
       ended: (_, agent) => this.#agents.has(agent) && this.#actors.add(agent),
     });
-    world.activities.troubleOf = (attempt) => this.#onAttempt(attempt);
+    world.activities.troubleOf = (attempt, hasFault) => this.#onAttempt(attempt, hasFault);
     if (this.#asked.size > 0) world.intercept((mail, release) => this.#onMail(mail, release));
   }
 
@@ -144,8 +144,11 @@ export class WorkAims implements Aiming {
     if (!isOver()) this.#cues.push(isOver);
   }
 
-  #onAttempt(attempt: Attempt): Trouble | undefined {
-    if (this.#running === undefined && (this.#has("outage") || this.#has("alarmRace"))) {
+  #onAttempt(attempt: Attempt, hasFault: boolean): Trouble | undefined {
+    // A run has few attempts, and the other faults must get their share.
+    if (
+      !hasFault && this.#running === undefined && (this.#has("outage") || this.#has("alarmRace"))
+    ) {
       const waits = this.#waits();
       const wait = waits.find(({ id }) => id === attempt.start.id);
       if (wait === undefined) return undefined;
