@@ -10,6 +10,12 @@ export { simulate } from "./simulate/simulate.ts";
 export type { SimulationSummary } from "./simulate/search.ts";
 export type { SimulateOptions } from "./simulate/options.ts";
 export { SimulationError } from "./simulate/error.ts";
+export { checkActivities } from "./activities/check_activities.ts";
+export type {
+  ActivitiesSummary,
+  ActivityFunctions,
+  CheckActivitiesOptions,
+} from "./activities/options.ts";
 export type { PlainAgent, PlainRoutes } from "./world/plain_grid.ts";
 export type { Published } from "../core/host/audience.ts";
 export type { Effects, RigOptions, RigRequest, Sent, Written } from "./stories/rig.ts";

@@ -1,0 +1,40 @@
+// What `checkActivities` takes and returns.
+
+import type { ActivityContext } from "../../core/activity.ts";
+
+/** The default export of any module of activities. */
+export type ActivityFunctions = {
+  readonly [name: string]: (input: never, context: ActivityContext) => unknown;
+};
+
+/** The server and the inputs for {@linkcode checkActivities}. */
+export interface CheckActivitiesOptions<A extends ActivityFunctions, S> {
+  /** Makes the server's state, anew for each trial. */
+  state(): S;
+  /** Answers a request as the real server does when nothing fails, and changes `state`. It gets the calls to all hosts. */
+  serve(state: S, request: Request): Response | Promise<Response>;
+  /** The activities to check, each with its inputs. Give two that the server accepts, and one that it refuses. */
+  readonly inputs: { readonly [K in keyof A]?: readonly Parameters<A[K]>[0][] };
+  /** The part of the state to compare, as plain data; default: all. The order within arrays does not count. */
+  effects?(state: S): unknown;
+  /** Judges a value that differs from the one without faults; by default each such value is wrong. */
+  isTrue?(
+    value: unknown,
+    state: S,
+    run: { readonly name: string; readonly input: unknown },
+  ): boolean;
+  /** The activities whose second run for an entity is meant to do nothing. */
+  readonly oncePerEntity?: readonly (keyof A)[];
+  /** The key of the entity; default "entity-1". */
+  readonly key?: string;
+  /** How many faults one trial may have; default 2. */
+  readonly faultsMax?: number;
+}
+
+/** What {@linkcode checkActivities} has tried. */
+export interface ActivitiesSummary {
+  /** How many sequences of faults. */
+  readonly trials: number;
+  /** False if an input had over 2,000 sequences of several faults, and the rest were skipped. */
+  readonly isComplete: boolean;
+}

@@ -1,0 +1,89 @@
+// The stand-in for an HTTP server in one trial, with the story of that trial.
+
+import { messageOf } from "../../core/error.ts";
+import type { ActivityFunctions, CheckActivitiesOptions } from "./options.ts";
+
+export type Options = CheckActivitiesOptions<ActivityFunctions, unknown>;
+
+/** A request that the server has handled. */
+export interface Exchange {
+  /** Its method and path. */
+  readonly target: string;
+  /** Its URL, headers and body. */
+  readonly text: string;
+  /** The header or field that looks like an idempotency key, with its value. */
+  readonly key: string | undefined;
+  readonly hasActed: boolean;
+  readonly response: Response;
+  readonly body: Uint8Array<ArrayBuffer>;
+}
+
+const keyPattern =
+  /\b[\w-]{0,30}(?:idempoten|dedup|client[-_]?token)[\w-]*"?[:=] ?(?:"[^"]*"|[^\n&,}]*)/i;
+
+export const targetOf = ({ method, url }: Request): string => `${method} ${new URL(url).pathname}`;
+
+/** Equal data have equal texts. */
+export function textOf(
+  value: unknown,
+  arrays: "ordered" | "unordered",
+  within: unknown[] = [],
+): string {
+  if (typeof value === "string" || value instanceof Date) return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return String(value);
+  if (within.includes(value)) return "(cycle)";
+  if (value instanceof ArrayBuffer || value instanceof Uint8Array) {
+    return `<${new Uint8Array(value)}>`;
+  }
+  const inner = (each: unknown) => textOf(each, arrays, [...within, value]);
+  if (Array.isArray(value) || value instanceof Set) {
+    const items = Array.from(value, inner);
+    return `[${(arrays === "ordered" ? items : items.sort()).join(", ")}]`;
+  }
+  const fields = value instanceof Map
+    ? Array.from(value, ([key, each]) => `${inner(key)}: ${inner(each)}`)
+    : Object.entries(value).map(([key, each]) => `${key}: ${inner(each)}`);
+  return `{${fields.sort().join(", ")}}`;
+}
+
+export class Server {
+  readonly state: unknown;
+  readonly story: string[] = [];
+  /** The text of the effects so far. */
+  effects: string;
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.state = options.state();
+    this.effects = this.#readEffects();
+  }
+
+  /** @throws {Error} if the stand-in fails. The activity must not take that for a fault. */
+  async serve(request: Request): Promise<Exchange> {
+    const [before, target] = [this.effects, targetOf(request)];
+    const lines = [request.url];
+    request.headers.forEach((value, name) => lines.push(`${name}: ${value}`));
+    const text = [...lines, await request.clone().text()].join("\n");
+    try {
+      const response = await this.#options.serve(this.state, request);
+      if (typeof response?.arrayBuffer !== "function") {
+        throw new TypeError(`it returned ${textOf(response, "ordered")}, expected a Response`);
+      }
+      const body = new Uint8Array(await response.arrayBuffer());
+      this.effects = this.#readEffects();
+      const key = keyPattern.exec(text)?.[0];
+      return { target, text, key, hasActed: this.effects !== before, response, body };
+    } catch (cause) {
+      throw new Error(
+        `Cannot check activities: serve() has failed at ${target}: ${messageOf(cause)}`,
+        { cause },
+      );
+    }
+  }
+
+  #readEffects(): string {
+    const options = this.#options;
+    return textOf(options.effects ? options.effects(this.state) : this.state, "unordered");
+  }
+}

@@ -1,0 +1,195 @@
+// One `ctx.run` of a real activity: its attempts, repeated as a box repeats them. Each call waits here until it is its turn,
+// so the plan alone decides the order of calls, and their faults.
+
+import { activityDefaults } from "../../core/activity.ts";
+import { type Outcome, outcomeOfThrow, outcomeWith } from "../../core/attempt_outcome.ts";
+import { copyInput } from "../world/stand_in.ts";
+import { type Choose, cutOff, errorResponse, type Fault } from "./faults.ts";
+import type { ActivityFunctions } from "./options.ts";
+import { type Exchange, type Server, targetOf, textOf } from "./server.ts";
+import { silenceMsMax, type Surroundings } from "./surroundings.ts";
+
+export interface Run {
+  readonly surroundings: Surroundings;
+  readonly activities: ActivityFunctions;
+  readonly name: string;
+  readonly input: unknown;
+  readonly key: string;
+  readonly idempotencyKey: string;
+}
+
+/** By default nothing fails, and calls arrive in their order. */
+export interface Plan {
+  readonly fault?: () => Fault | undefined;
+  /** Whether a final result is lost, so that its attempt is repeated. */
+  readonly crashes?: () => boolean;
+  /** Picks a call that overtakes the first one. */
+  readonly overtake?: Choose;
+}
+
+interface Call {
+  readonly request: Request;
+  readonly answer: PromiseWithResolvers<Response>;
+  /** Set if only its answer is still on its way. */
+  served?: Exchange;
+  isLate?: true;
+}
+
+interface Attempt {
+  readonly number: number;
+  readonly controller: AbortController;
+  readonly calls: Call[];
+  hasEnded: boolean;
+}
+
+const callsMax = 2000;
+
+export class Trial {
+  readonly exchanges: Exchange[] = [];
+  readonly faults: Fault[] = [];
+  /** Each result that a box could hand to `onResult`. */
+  readonly results: Outcome[] = [];
+  /** Why it was given up, if an attempt did not end. */
+  stuck: string | undefined;
+  hasCrashed = false;
+  /** The last one goes on, and the others wait. */
+  readonly #attempts: Attempt[] = [];
+  #number = 0;
+  #wake = () => {};
+
+  constructor(readonly run: Run, readonly server: Server, readonly plan: Plan = {}) {}
+
+  async play(): Promise<this> {
+    this.#start(++this.#number);
+    for (let calls = 0; this.stuck === undefined;) {
+      await this.run.surroundings.turn();
+      const attempt = this.#attempts.at(-1);
+      if (attempt === undefined) break;
+      const call = this.plan.overtake?.(attempt.calls.slice(1)) ?? attempt.calls[0];
+      if (calls >= callsMax) this.stuck = `it has made ${callsMax} calls`;
+      else if (call !== undefined) {
+        calls++;
+        await this.#deliver(attempt, call);
+      } else if (attempt.hasEnded) this.#retire(attempt);
+      else if (!await this.run.surroundings.inTime(new Promise((wake) => this.#wake = wake))) {
+        this.stuck = `it has neither ended nor called fetch for ${silenceMsMax} ms`;
+      }
+    }
+    return this;
+  }
+
+  #retire(attempt: Attempt): void {
+    this.#attempts.pop();
+    if (this.results.length === 0) {
+      // Code that goes past `fetch` may reach a real server, so it is not repeated.
+      const hasCalled = this.exchanges.length + this.faults.length > 0;
+      if (hasCalled && this.#number < activityDefaults.attempts + this.faults.length) {
+        this.#start(++this.#number);
+      }
+    } else if (this.#attempts.length === 0 && this.plan.crashes?.()) {
+      this.server.story.push("the box crashes before it has stored the result");
+      this.results.length = 0;
+      this.hasCrashed = true;
+      this.#start(attempt.number);
+    }
+  }
+
+  #start(number: number): void {
+    const { surroundings, activities, name, input, key, idempotencyKey } = this.run;
+    const attempt: Attempt = {
+      number,
+      controller: new AbortController(),
+      calls: [],
+      hasEnded: false,
+    };
+    const { signal } = attempt.controller;
+    this.#attempts.push(attempt);
+    const context = { idempotencyKey, attempt: number, signal, key };
+    const act = async () => await activities[name]?.(copyInput(input) as never, context);
+    void this.#within(attempt, act).then(outcomeWith, outcomeOfThrow).then((outcome) => {
+      // An attempt that has timed out may still bring a value, but no failure.
+      const isFinal = outcome.type === "done" || (outcome.isFinal && !signal.aborted);
+      if (isFinal) this.results.push(outcome);
+      if (isFinal || !signal.aborted) this.#tell(attempt, describeOutcome(outcome));
+      attempt.hasEnded = true;
+      this.#wake();
+    });
+  }
+
+  #within<T>(attempt: Attempt, code: () => T): T {
+    return this.run.surroundings.run((input, init) => {
+      const answer = Promise.withResolvers<Response>();
+      // A call that nothing awaits must fail the check, and not the test runner.
+      answer.promise.catch(() => {});
+      try {
+        const signal = init?.signal ?? (input instanceof Request ? input.signal : undefined);
+        signal?.throwIfAborted();
+        const abort = () => answer.reject(signal?.reason);
+        const forget = () => signal?.removeEventListener("abort", abort);
+        signal?.addEventListener("abort", abort);
+        answer.promise.then(forget, forget);
+        attempt.calls.push({ request: new Request(input, { ...init, signal: null }), answer });
+        this.#wake();
+      } catch (error) {
+        answer.reject(error);
+      }
+      return answer.promise;
+    }, code);
+  }
+
+  async #deliver(attempt: Attempt, call: Call): Promise<void> {
+    const fault = call.isLate ? undefined : this.plan.fault?.();
+    if (fault !== undefined) this.faults.push(fault);
+    const isServed = call.served === undefined && (fault?.isServed ?? true);
+    if (isServed) this.exchanges.push(call.served = await this.server.serve(call.request));
+    if (isServed || fault !== undefined) this.#tell(attempt, describeCall(call, fault));
+    if (fault?.kind === "late" || fault?.kind === "overlap") {
+      call.isLate = true;
+      const reason = new DOMException("the attempt was given up", "AbortError");
+      if (fault.kind === "late") this.#within(attempt, () => attempt.controller.abort(reason));
+      const waiting = fault.kind === "overlap" && this.#attempts.length > 1;
+      return waiting ? void this.#attempts.reverse() : this.#start(++this.#number);
+    }
+    attempt.calls.splice(attempt.calls.indexOf(call), 1);
+    const { answer, served, request } = call;
+    if (fault?.kind === "status") return answer.resolve(errorResponse(fault.status));
+    if (fault?.kind === "lost" || !served) return answer.reject(new TypeError("fetch failed"));
+    const { body, response: { status, statusText, headers } } = served;
+    const content = body.length === 0 ? null : fault?.kind === "cut" ? cutOff(body) : body.slice();
+    const response = new Response(content, { status, statusText, headers });
+    answer.resolve(Object.defineProperty(response, "url", { value: request.url }));
+  }
+
+  #tell({ number }: Attempt, what: string): void {
+    this.server.story.push(`attempt ${number}: ${what}`);
+  }
+}
+
+export function describeOutcome(outcome: Outcome): string {
+  if (outcome.type === "done") return `returns ${textOf(outcome.value, "ordered")}`;
+  return `${outcome.isFinal ? "fails for good with" : "throws"} ${JSON.stringify(outcome.error)}`;
+}
+
+function describeCall({ request, served, isLate }: Call, fault: Fault | undefined): string {
+  const target = targetOf(request);
+  const sent = served === undefined
+    ? `${target} ${
+      fault?.kind === "late" || fault?.kind === "overlap"
+        ? "is delayed"
+        : "does not reach the server"
+    }`
+    : `${target}${served.key ? ` (${served.key})` : ""}${isLate ? " arrives" : ""}: the server ` +
+      `${served.hasActed ? "acts" : "changes nothing"} and answers ${served.response.status}`;
+  switch (fault?.kind) {
+    case "status":
+      return `${sent}; the activity gets ${fault.status}`;
+    case "late":
+      return `${sent}; the attempt times out`;
+    case "cut":
+      return `${sent}; the answer is cut off`;
+    case "lost":
+      return `${sent}; the connection breaks`;
+    default:
+      return sent;
+  }
+}

@@ -1,0 +1,161 @@
+// Judges trials by those without faults, and names the likely cause of a difference.
+
+import type { Outcome } from "../../core/attempt_outcome.ts";
+import { printable } from "../../core/escape.ts";
+import { type Options, textOf } from "./server.ts";
+import { describeOutcome, type Trial } from "./trial.ts";
+
+/** What a run does when nothing fails. */
+export interface Expected {
+  /** The effects before it. */
+  readonly initial: string;
+  /** One for each order of its concurrent calls. */
+  readonly trials: readonly [Trial, ...Trial[]];
+}
+
+const [linesMax, columnsMax] = [20, 300];
+
+export function failure(
+  { run, server }: Trial,
+  what: string,
+  cause: string,
+  expected?: Trial,
+): Error {
+  const story = [...server.story];
+  const excess = story.length - linesMax;
+  if (excess > 1) story.splice(linesMax / 2, excess, `(${excess} more lines)`);
+  const clip = (text: string) =>
+    text.length > columnsMax ? `${text.slice(0, columnsMax)}...` : text;
+  // Long states are shown from shortly before their first difference.
+  const differsAt = server.effects.split("").findIndex((each, at) =>
+    each !== expected?.server.effects[at]
+  );
+  const show = (text: string) =>
+    clip(differsAt > columnsMax / 2 ? `...${text.slice(differsAt - 60)}` : text);
+  const lines = [
+    `Activity ${run.name}(${clip(textOf(run.input, "ordered"))}) ${what}`,
+    ...story.map((line) => `  ${clip(line)}`),
+    `The server has: ${show(server.effects)}`,
+    ...expected?.results.map((result) =>
+      `Without faults: ${show(expected.server.effects)}, and it ${clip(describeOutcome(result))}`
+    ) ?? [],
+    `Likely cause: ${cause}`,
+  ];
+  return new Error(lines.map(printable).join("\n"));
+}
+
+export const actsOf = ({ exchanges }: Trial) => exchanges.filter(({ hasActed }) => hasActed);
+
+/** The wording of a refusal may vary. */
+const gistOf = (result: Outcome) => result.type === "done" ? describeOutcome(result) : "refused";
+
+const hasResult = ({ results }: Trial, result: Outcome) =>
+  results.map(gistOf).includes(gistOf(result));
+
+/** @throws {Error} unless the trial has ended with the expected effects, and only true results. */
+export function requireSound(trial: Trial, { initial, trials }: Expected, options: Options): void {
+  const { server: { effects, state }, results, run: { name, input } } = trial;
+  const [usual] = trials;
+  if (trial.stuck !== undefined || results.length === 0) {
+    const cause = trial.stuck ?? "it takes the server's answer to a repeated request for an error";
+    throw failure(trial, "does not end once the faults are over", cause, usual);
+  }
+  const alike = trials.filter(({ server }) => server.effects === effects);
+  if (alike.length === 0 && actsOf(trial).length > actsOf(usual).length && effects !== initial) {
+    throw failure(trial, "acts more than once", causeOfRepetition(trial), usual);
+  }
+  for (const result of results) {
+    if (alike.some((each) => hasResult(each, result))) continue;
+    const isTrue = result.type === "failed"
+      ? effects === initial
+      : (alike.length > 0 || effects === initial) && !hasResult(usual, result) &&
+        options.isTrue?.(result.value, state, { name, input });
+    if (isTrue) continue;
+    const what = result.type === "failed"
+      ? "fails for good, though the server has acted"
+      : hasResult(usual, result)
+      ? "ends with other effects than it should have"
+      : "returns a wrong result";
+    throw failure(trial, what, causeOfResult(trial, result), usual);
+  }
+}
+
+function causeOfRepetition(trial: Trial): string {
+  const acts = actsOf(trial);
+  const repeated = acts.filter((act) =>
+    acts.some((other) => other !== act && other.target === act.target)
+  );
+  const suspects = repeated.length > 0 ? repeated : acts;
+  if (
+    suspects.some(({ key, text }) => key === undefined && !text.includes(trial.run.idempotencyKey))
+  ) {
+    return "a request lacks the idempotency key. Send the idempotencyKey of the activity's context";
+  }
+  if (new Set(suspects.map(({ key, text }) => key ?? text)).size === suspects.length) {
+    return "the key differs between attempts. Make it of idempotencyKey, with no attempt, time or random number";
+  }
+  return "the server does not read the key where it is sent. If it only logs or counts requests, leave that out with `effects`";
+}
+
+function causeOfResult({ faults, hasCrashed, exchanges }: Trial, result: Outcome): string {
+  const fault = faults.at(-1);
+  if (fault === undefined && !hasCrashed) {
+    return "nothing has failed, so the activity or serve() uses the time, a random number or a variable " +
+      "outside state(). If that is right, allow for it with `effects` and `isTrue`";
+  }
+  const isRepeated = new Set(exchanges.map(({ text }) => text)).size < exchanges.length;
+  if (fault === undefined || fault.kind === "overlap" || (isRepeated && fault.kind === "lost")) {
+    return "it misreads what an earlier attempt has done. If its value is right too, say so with `isTrue`";
+  }
+  const what = fault.kind === "status"
+    ? `a ${fault.status}`
+    : fault.kind === "late"
+    ? "a timeout"
+    : "a broken connection";
+  return `${what} is ${
+    result.type === "failed" ? "taken for a refusal" : "swallowed"
+  }. It does not tell ` +
+    "whether the server has acted, so throw an ordinary Error, and the attempt is repeated";
+}
+
+/** @throws {Error} if the server has answered a call as a repetition of another call of the same attempt. */
+export function requireOwnKeys(trial: Trial): void {
+  for (const { key, text, body } of actsOf(trial)) {
+    if (key === undefined || body.length === 0) continue;
+    const isShared = trial.exchanges.some((other) =>
+      other.key === key && other.text !== text && !other.hasActed &&
+      other.target.startsWith("POST") &&
+      other.body.join() === body.join()
+    );
+    if (!isShared) continue;
+    const cause = "they have the same key. Give each call its own, such as `${idempotencyKey}-fee`";
+    throw failure(trial, "makes two calls that the server takes for one", cause);
+  }
+}
+
+/**
+ * A second run may rightly change nothing, as when it sets the same value. So it must also have the key of the first one,
+ * or claim a success whose effects are missing.
+ *
+ * @param second Has followed `first` on its server.
+ * @param alone The same run on a new server.
+ */
+export function requireDistinct(first: Trial, second: Trial, alone: Trial): void {
+  const keys = actsOf(first).map(({ key }) => key).filter((key) => key !== undefined);
+  const sharesKey = second.exchanges.some(({ key, hasActed }) =>
+    key !== undefined && !hasActed && keys.includes(key)
+  );
+  const isDropped = actsOf(second).length === 0 && alone.server.effects !== second.server.effects &&
+    (first.run.input !== second.run.input || first.run.key !== second.run.key) &&
+    !second.exchanges.some(({ text, key }) =>
+      key !== undefined || text.includes(second.run.idempotencyKey)
+    ) &&
+    second.results.some((result) => result.type === "done" && hasResult(alone, result));
+  if (actsOf(alone).length === 0 || !(sharesKey || isDropped)) return;
+  const advice = first.run.key === second.run.key
+    ? ". If that is meant, list the activity in `oncePerEntity`"
+    : "";
+  const cause =
+    `the key is missing, or made of the entity or the input instead of idempotencyKey${advice}`;
+  throw failure(first, "is run twice, and the server takes both runs for one", cause);
+}
