@@ -97,7 +97,14 @@ export class NonRetryableError extends Error {
 export function isNonRetryable(thrown: unknown): boolean {
   if (typeof thrown !== "object" || thrown === null) return false;
   // The class of earlier releases has only its name.
-  const isNamed = (value: unknown) => fieldsOf(value).name === "NonRetryableError";
+  const isNamed = (value: unknown) => {
+    try {
+      return fieldsOf(value).name === "NonRetryableError";
+    } catch {
+      // A getter may refuse a prototype, as that of DOMException does.
+      return false;
+    }
+  };
   return nonRetryable in thrown || isNamed(thrown) || isNamed(thrown.constructor) ||
     isNonRetryable(Object.getPrototypeOf(thrown));
 }

@@ -29,3 +29,8 @@ Deno.test("an error derived from NonRetryableError is final, whatever its name a
     [],
   );
 });
+
+Deno.test("outcomeOfThrow() lets an attempt be repeated whose fetch was aborted", () => {
+  const outcome = outcomeOfThrow(new DOMException("too late", "AbortError"));
+  assertEquals(outcome, { type: "failed", error: "too late", isFinal: false });
+});
