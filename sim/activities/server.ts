@@ -64,9 +64,10 @@ export class Server {
     const [before, target] = [this.effects, targetOf(request)];
     const lines = [request.url];
     request.headers.forEach((value, name) => lines.push(`${name}: ${value}`));
-    const text = [...lines, await request.clone().text()].join("\n");
+    const sent = request.body === null ? null : await request.arrayBuffer();
+    const text = [...lines, new TextDecoder().decode(sent ?? undefined)].join("\n");
     try {
-      const response = await this.#options.serve(this.state, request);
+      const response = await this.#options.serve(this.state, new Request(request, { body: sent }));
       if (typeof response?.arrayBuffer !== "function") {
         throw new TypeError(`it returned ${textOf(response, "ordered")}, expected a Response`);
       }
