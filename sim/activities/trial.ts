@@ -95,7 +95,7 @@ export class Trial {
   }
 
   #start(number: number): void {
-    const { surroundings, activities, name, input, key, idempotencyKey } = this.run;
+    const { activities, name, input, key, idempotencyKey } = this.run;
     const attempt: Attempt = {
       number,
       controller: new AbortController(),
