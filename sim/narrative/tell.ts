@@ -82,14 +82,19 @@ function rank(all: readonly Entry[], isOwn: IsOwn, { steps }: TellOptions): Map<
     if (entity === undefined || followed.has(entry)) raise(entry, rankAlone(entry, isOwn));
     if (isOwn(entity) && entry.changes) raise(cause, ranks.context);
   }
-  for (const step of steps) raise(step, ranks.failure);
+  for (const step of steps) {
+    raise(step, ranks.failure);
+    for (let { cause } = step; cause !== undefined; cause = cause.cause) {
+      raise(cause, ranks.unusual);
+    }
+  }
   const surprising = new Set<Entry | undefined>();
   for (const entry of all.toReversed()) {
     const own = ranked.get(entry) ?? ranks.none;
     for (const { step, isRepeated } of lossesOf(entry, isOwn)) if (!isRepeated) raise(step, own);
-    if (own < ranks.unusual || !(entry.isUnusual || steps.includes(entry))) continue;
+    if (own < ranks.unusual || !entry.isUnusual) continue;
     raise(entry.cause, ranks.unusual);
-    if (entry.cause !== undefined && entry.isUnusual) surprising.add(entry.cause);
+    if (entry.cause !== undefined) surprising.add(entry.cause);
   }
   // What else came of a step whose question has timed out, or whose activity has failed.
   for (const entry of all) {

@@ -233,7 +233,7 @@ Deno.test("ovid sim GRID: the invariant finds letters that come twice, and those
   assertEquals(never.code, 11, never.out + never.err);
   assertStringIncludes(
     never.out,
-    "./mine_invariant.ts: Every letter arrives, once and in order.",
+    "./mine_invariant.ts stays false with all work done: Every letter arrives, once and in order.",
   );
   // Only faults that struck may have hindered it.
   const [, late = "", faults = ""] =

@@ -219,6 +219,24 @@ Deno.test("a story folds queries, and follows the entity that a failure names", 
   ]);
 });
 
+Deno.test("a story of a wrong sum prefers the steps that have moved the sum", () => {
+  const acts = Array.from(
+    { length: 80 },
+    (_, at) => open(`k${at}`, at % 35 === 5 ? "never" : "nothing"),
+  );
+  const { report, story } = fail(one, acts, {
+    doc: "None is open.",
+    eventually(view) {
+      const { length } = [...view.entities(order).values()].filter(({ status }) =>
+        status === "open"
+      );
+      return length === 0 || `${length} are open`;
+    },
+  });
+  assert(report.split("\n").length <= 30, report);
+  assertEquals(story.join("\n").match(/k\d+(?=.*never)/g), ["k5", "k40", "k75"]);
+});
+
 Deno.test("a story of a wrong sum keeps the step after which it was never right again", () => {
   const acts = Array.from(
     { length: 80 },
