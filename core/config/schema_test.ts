@@ -191,7 +191,7 @@ Deno.test("gridSchema: judges a simulation as checkSimulation does", () => {
       true,
     ],
     [{ workload: mail, model: "./m.ts", faults: { quorum: { agents: ["1"], size: 1 } } }, true],
-    [{}, false],
+    [{}, true],
     [{ workload: "own" }, false],
     [{ workload: { ...terminal, type: "mail" } }, false],
     [{ workload: { ...terminal, agents: [] } }, false],

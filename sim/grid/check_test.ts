@@ -95,7 +95,7 @@ Deno.test("checkSimulation: allows all that there is", () => {
 
 Deno.test("checkSimulation: tells all that is wrong with its form at once, and what was meant", () => {
   assertEquals(words(5), [" is 5, expected an object"]);
-  assertEquals(words({}), [".workload is missing, expected a string or an object"]);
+  assertEquals(words({}), []);
   assertEquals(
     words({
       workload: { type: "terminl" },
@@ -105,7 +105,7 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
       invariants: ["./x.json"],
     }),
     [
-      '.workload.type is "terminl", expected one of terminal, mail; perhaps "terminal"',
+      '.workload.type is "terminl", expected one of terminal, mail, generated; perhaps "terminal"',
       ".invariant is not known to a simulation, expected one of doc, workload, model, invariants, activities, livenessMs, faults, " +
       'sometimes; perhaps "invariants"',
       '.model is "kvv", expected kv or counter or the path of a .ts or .js file',
