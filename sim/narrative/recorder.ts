@@ -240,7 +240,7 @@ export class Recorder {
     const key = keyedBy && entityKeyOf(message[keyedBy]);
     const to =
       targets.map((agent) => this.log.clientOf(agent) ?? nameOf({ agent, key })).join(", ") ||
-      "nobody";
+      "no agent";
     for (const target of targets) this.#messages.add(target, number ?? message, { ...sent });
     const text = `${to}: ${formatMessage(message, keyedBy)}`;
     if (number === undefined) return addChange(step, `send ${text}`);
