@@ -166,7 +166,6 @@ class GeneratedClient implements Client, Rival {
     if (event.kind !== "output" || event.output.agent !== this.#sent?.asker) return;
     const { output } = event.output.output;
     if (output.type !== "print" || numberIn(output.text) !== this.#sent.number) return;
-    this.committed++;
     this.#sent.onReply(parseMessage(output.text));
     this.#plan();
   }
@@ -194,6 +193,7 @@ class GeneratedClient implements Client, Rival {
     // A model describes only the new code.
     const isEarly = world.oldBoxes.length > 0;
     const onReply = (reply: AnyMessage) => {
+      this.committed++;
       if (reply.type === failureType) {
         this.#lives++;
         return judgeFailure(drawn, reply, this.#run);

@@ -444,7 +444,13 @@ class MailClient implements Client, Rival {
     if (number === undefined) return;
     const { retryMs, to } = this.#settings;
     const targets = [retryMs === undefined ? target : to].flat();
-    const onReply = (reply: AnyMessage) => reply.type !== failureType && this.#record(sent, reply);
+    const isAfterFaults = this.#owed;
+    const onReply = (reply: AnyMessage) => {
+      if (reply.type === failureType || !this.#record(sent, reply)) return;
+      // It may have set an alarm, which a run waits for only if this has grown.
+      this.committed++;
+      if (isAfterFaults) this.#owed = false;
+    };
     this.#shared.open.add({ asker, number, message, targets, onReply });
   }
 

@@ -87,6 +87,12 @@ Deno.test("without a simulation, a rehearsal says that nothing was rehearsed", a
   });
 });
 
+Deno.test("an empty simulation rehearses a change that adds or removes an agent", async () => {
+  const [small, large] = [one, two].map(({ agents }) => ({ agents, simulation: {} }));
+  assertEquals(await rehearse(small, large), passed);
+  assertEquals(await rehearse(large, small), passed);
+});
+
 Deno.test("a rehearsal passes a sound change, and tells its progress", async () => {
   const told = [];
   assertEquals(await rehearse(one, two, { onProgress: ({ runs }) => told.push(runs) }), passed);
