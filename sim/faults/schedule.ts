@@ -56,6 +56,7 @@ const shares: { readonly [K in FaultKind]?: number } = {
   straggler: 1 / 4,
   coldStart: 1 / 4,
   wrongClock: 1 / 4,
+  outage: 3 / 4,
 };
 
 /** Kinds that are a special case of others. A run that leaves out one of those leaves them out too. */

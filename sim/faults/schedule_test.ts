@@ -105,10 +105,14 @@ Deno.test("formatStep(): says when, what, to whom and for how long", () => {
 
 const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 
-Deno.test("drawWeather(): each kind of fault is there in about half of the seeds, or a quarter", () => {
+Deno.test("drawWeather(): each kind of fault is there in about half of the seeds, or in its own share", () => {
   for (const kind of faultNames) {
     const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
-    const expected = ["straggler", "coldStart", "wrongClock"].includes(kind) ? 100 : 200;
+    const expected = ["straggler", "coldStart", "wrongClock"].includes(kind)
+      ? 100
+      : kind === "outage"
+      ? 300
+      : 200;
     assertGreater(count, expected - 50, kind);
     assertLess(count, expected + 50, kind);
   }
