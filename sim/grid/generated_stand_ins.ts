@@ -14,7 +14,7 @@ const refusedShare = 0.1;
 type Outcome = { readonly value: Json | undefined } | { readonly error: string };
 
 /**
- * The given stand-ins, and one for each other agent with activities; undefined if there are none at all.
+ * The given stand-ins, and one for each other agent with activities; undefined if no agent has activities.
  *
  * @param agents May have several versions of one agent, the newest first.
  */

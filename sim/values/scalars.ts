@@ -30,7 +30,7 @@ export interface Supply {
   recall?(field: string, type: "string" | "number"): string | number | undefined;
 }
 
-/** A bound from here on is that of a machine type, as in `z.int()`. Nobody promises to add two such numbers. */
+/** A bound from here on is that of a machine type, as in `z.int()`. The sum of two such numbers would overflow. */
 const boundMax = 2 ** 31 - 1;
 
 const lengthMax = 1000;
@@ -114,12 +114,15 @@ function matches(pattern: string | undefined, text: string): boolean {
   }
 }
 
+// deno-lint-ignore ovid/virtual -- it formats a given time, and reads no clock
+const drawDate = (supply: Supply) => new Date(drawTime(supply)).toISOString();
+
 function textOfFormat(format: string, key: number, supply: Supply): string | undefined {
   switch (format) {
     case "date-time":
-      return new Date(drawTime(supply)).toISOString();
+      return drawDate(supply);
     case "date":
-      return new Date(drawTime(supply)).toISOString().slice(0, 10);
+      return drawDate(supply).slice(0, 10);
     case "duration":
       return `PT${key}S`;
     case "email":
