@@ -103,7 +103,11 @@ function serveMirror(tree: Schema<unknown>) {
   });
   const grid = plainGrid({
     "häll": { type: "mirror", box: "b1" },
-    web: { type: "gateway", box: "b1", attrs: { port: 80, expose: ["häll"], token } },
+    web: {
+      type: "gateway",
+      box: "b1",
+      attrs: { port: 80, expose: ["häll"], list: ["häll"], token },
+    },
   });
   return serve({ grid, definitions: [mirror, gateway] });
 }
