@@ -23,7 +23,8 @@ import {
 } from "./store/queues.ts";
 import { Sweep } from "./store/sweep.ts";
 import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
-import { isTaken, pace } from "./receipts.ts";
+import { isTaken } from "./receipts.ts";
+import { pace } from "./repeats.ts";
 
 /** The timers on which more open questions are looked at, and on which the store is swept. */
 export const roundTimer = "ovid.round";
@@ -61,6 +62,8 @@ export class Agenda implements WorkAgenda {
   readonly #cursors = new Map<string, Cursor>();
   /** For a queue of failed work: none is due after this time of day. Missing if that is not known. */
   readonly #lastAt = new Map<string, number>();
+  /** The results of {@linkcode lowestTo}, until those questions end. */
+  readonly #lowest = new Map<string, number>();
   /** The names of the activities that may have work in their queues. */
   readonly #activities = new Set<string>();
   /** The ids of the open questions that are left in this round; undefined between two. */
@@ -128,12 +131,13 @@ export class Agenda implements WorkAgenda {
   }
 
   lowestTo(agent: string): number | undefined {
+    if (this.#lowest.has(agent)) return this.#lowest.get(agent);
     const queue = questionQueue(agent);
     const cursor = this.#cursors.get(queue);
     const [key = ""] = this.#data.rows.keys("queue", cursor?.from ?? prefixOf(queue), 1);
     if (!key.startsWith(prefixOf(queue))) return undefined;
     this.#cursors.set(queue, { from: key, nextAt: Infinity });
-    return parseQueueKey(key).order;
+    return this.#lowest.getOrInsert(agent, parseQueueKey(key).order);
   }
 
   /** Asks the next of the open questions that have no timer. */
@@ -209,6 +213,7 @@ export class Agenda implements WorkAgenda {
 
   #forget({ to, number }: Extract<Work, { kind: "question" }>): void {
     this.tries.delete(number);
+    if (this.#lowest.get(to) === number) this.#lowest.delete(to);
     // Its handler has thrown, so lower numbers will be drawn again.
     if (number > (this.#data.ledger.ledger?.last ?? 0)) this.#cursors.delete(questionQueue(to));
   }

@@ -153,7 +153,7 @@ Deno.test("questions beyond those that have timers are asked in rounds", () => {
   for (let number = 0; number < timedQuestionsMax; number++) tries?.set(number, 1);
   const asked = agent.act("a", ...new Array(300).fill("ask")).slice(0, 300).map(({ id }) => id);
   assertEquals(agent.host.timers.length, 1);
-  assertEquals(agent.advance(50).map(({ id }) => id), asked);
+  assertEquals(agent.advance(100).map(({ id }) => id), asked);
   for (const id of asked.slice(1)) agent.deliver("peer", { type: "pong", id });
   assertEquals([agent.advance(1999).length, agent.advance(1).length], [0, 1]);
   // With room, it gets a timer, and the rounds end.

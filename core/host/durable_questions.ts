@@ -26,6 +26,7 @@ import {
 import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./receipts.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
 import { failCaller, isWaiting } from "./requests.ts";
+import { forgetRepeat, mayRepeat } from "./repeats.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
@@ -115,7 +116,12 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
     return takeDurableFailure(step, { asked: number, why: error });
   }
   if (question.endsAt === undefined || step.wallNow < question.endsAt) {
-    return isTaken(step, number) ? undefined : sendQuestion(step, withinTimeout(step, question));
+    if (isTaken(step, number)) return;
+    if (mayRepeat(step, question.to, number)) {
+      return sendQuestion(step, withinTimeout(step, question));
+    }
+    const leftMs = (question.endsAt ?? Infinity) - step.wallNow;
+    return leftMs < waitMsMax ? step.armTimer(workTimer, Math.ceil(leftMs), id) : undefined;
   }
   step.note("ask.timeout", { type, id: question.number });
   closeQuestion(step, question);
@@ -191,6 +197,7 @@ export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
   const number = Number(receipt.asked);
   const question = questionTo(step, number);
   if (!takeReceipt(step, receipt, question?.isHeld ? undefined : question)) return;
+  forgetRepeat(step, step.from, number);
   step.disarmTimer(workTimer, questionId(number));
   step.instance.agenda?.tries.delete(number);
   // An earlier copy has failed.
@@ -222,6 +229,7 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
 function closeQuestion(step: Step, question: DurableQuestion): void {
   if (step.instance.agenda === undefined) openTo(step, question.to).delete(question.number);
   forgetTaken(step, question.number);
+  forgetRepeat(step, question.to, question.number);
   completeWork(step, questionId(question.number), question);
 }
 

@@ -23,7 +23,8 @@ import {
   waitForWork,
   workTimer,
 } from "./work.ts";
-import { probeTimer, repeatSome, repeatTimer } from "./receipts.ts";
+import { probeTimer } from "./receipts.ts";
+import { repeatSome, repeatTimer } from "./repeats.ts";
 
 /** Takes up the work in the ledger of an agent that starts. An agenda takes up that of a store. */
 export function resumeWork(step: Step): void {
@@ -52,7 +53,7 @@ export const workTimers: ReadonlyMap<
   [sweepTimer, (_state: object, step: unknown) => agendaOf(step)?.sweepOn(step as Step)],
   [workTimer, (_state: object, step: unknown, id = "") => continueWork(step as Step, id)],
   [probeTimer, (_state: object, step: unknown, feed = "") => sendProbe(step as Step, feed)],
-  [repeatTimer, (_state: object, step: unknown) => repeatSome(step as Step)],
+  [repeatTimer, (_state: object, step: unknown, to = "") => repeatSome(step as Step, to)],
   [attemptTimer, (_state: object, step: unknown, id = "") => onAttemptTimeout(step as Step, id)],
 ]);
 

@@ -1,8 +1,8 @@
 // Lets durable questions wait without being repeated. A receiver that has taken one, and will answer it later, says so by
 // a receipt. That answer may be lost, so the asker goes on repeating one of all these questions, as a probe.
 //
-// The receipts for one asker form a feed. Each has a count, and names the questions that were answered since the one
-// before. If a count is skipped, or the receiver has started again and has another feed, all its questions are asked again.
+// The receipts for one asker form a feed. Each counts the late answers so far, and names those since the one before.
+// If some names are lost, or the receiver has started again and has another feed, all its questions are asked again.
 
 import type { AnyMessage } from "../agent.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -10,13 +10,10 @@ import type { AgentId } from "../id.ts";
 import { receiptType, withAnswerTag } from "../tags.ts";
 import type { Caller, DurableQuestion } from "./ledger.ts";
 import { type Step, volatilePart } from "./step.ts";
-import { questionId, workTimer } from "./work.ts";
+import { repeatLater } from "./repeats.ts";
 
 /** The timer, with a feed as its key, on which the next probe is sent. */
 export const probeTimer = "ovid.probe";
-
-/** The timer on which more of the questions of a broken feed are asked again. */
-export const repeatTimer = "ovid.repeat";
 
 const probeMs = 1000;
 
@@ -26,9 +23,6 @@ const nearMs = 10_000;
 /** How many answers a receipt names, and how many questions can wait on one feed. */
 const answeredMax = 10_000;
 const takenMax = 2_000_000;
-
-/** How many questions are asked again together, and the time until the next ones. */
-export const pace = { atOnce: 256, everyMs: 50 } as const;
 
 type Feed = { readonly feed: string; count: number; answered: number[] };
 
@@ -46,7 +40,6 @@ export function sendDurableReceipt(step: Step, { agent, number = 0, shard }: Cal
       shard,
       () => ({ feed: `${step.wallNow} ${step.random()}`, count: 0, answered: [] }),
     );
-  feed.count++;
   step.sendUnchecked(
     agent,
     withAnswerTag({ type: receiptType, asked: number, ...feed }, number, shard),
@@ -58,14 +51,14 @@ export function sendDurableReceipt(step: Step, { agent, number = 0, shard }: Cal
 export function noteLateAnswer({ instance }: Step, { agent, number = 0 }: Caller): void {
   const feeds = fieldsOf(instance.state)[feedsField] as Feeds | undefined;
   for (const feed of feeds?.get(agent)?.values() ?? []) {
-    if (feed.answered.push(number) <= answeredMax) continue;
-    feed.answered = [];
+    if (feed.answered.push(number) > answeredMax) feed.answered = [];
     feed.count++;
   }
 }
 
 /** The questions that wait on one feed. */
 interface Taken {
+  readonly to: AgentId;
   count: number;
   /** By their numbers, the times of day at which they time out; and none does before `endsAt`. */
   readonly questions: Map<number, number>;
@@ -107,8 +100,12 @@ export function takeReceipt(
   const feed = `${step.from} ${name}`;
   const known = takenOf(step)?.get(feed);
   if (known !== undefined) {
-    if (count <= known.count) return false;
-    askAgain(step, known, count === known.count + 1 ? answered : known.questions.keys());
+    if (count < known.count) return false;
+    askAgain(
+      step,
+      known,
+      count <= known.count + answered.length ? answered : known.questions.keys(),
+    );
     known.count = count;
   }
   if (question === undefined) return false;
@@ -122,7 +119,15 @@ export function takeReceipt(
     feed,
     () => {
       step.armTimer(probeTimer, probeMs, feed);
-      return { count, questions: new Map(), endsAt, probe: 0, probedAt: step.wallNow, retryMs };
+      return {
+        to: step.from,
+        count,
+        questions: new Map(),
+        endsAt,
+        probe: 0,
+        probedAt: step.wallNow,
+        retryMs,
+      };
     },
   );
   taken.questions.set(number, endsAt);
@@ -154,7 +159,7 @@ export function nextProbe(step: Step, feed: string): number | undefined {
       taken,
       questions.entries().flatMap(([number, at]) => at < wallNow + nearMs ? [number] : []),
     );
-    taken.endsAt = questions.values().reduce((a, b) => Math.min(a, b), Infinity);
+    taken.endsAt = [...questions.values()].reduce((a, b) => Math.min(a, b), Infinity);
   }
   const [first] = questions;
   if (first === undefined) return void takenOf(step)?.delete(feed);
@@ -166,21 +171,6 @@ export function nextProbe(step: Step, feed: string): number | undefined {
   return taken.probe = first[0];
 }
 
-const repeatsOf = (step: Step) => volatilePart(step, repeatTimer, (): number[] => []);
-
-function askAgain(step: Step, { questions }: Taken, numbers: Iterable<number>): void {
-  for (const number of numbers) {
-    if (questions.delete(number) && repeatsOf(step).push(number) === 1) {
-      step.armTimer(repeatTimer, 0);
-    }
-  }
-}
-
-/** The handler of {@linkcode repeatTimer}. */
-export function repeatSome(step: Step): void {
-  const repeats = repeatsOf(step);
-  for (const number of repeats.splice(-pace.atOnce)) {
-    step.armTimer(workTimer, 0, questionId(number));
-  }
-  if (repeats.length > 0) step.armTimer(repeatTimer, pace.everyMs);
+function askAgain(step: Step, { to, questions }: Taken, numbers: Iterable<number>): void {
+  for (const number of numbers) if (questions.delete(number)) repeatLater(step, to, number);
 }

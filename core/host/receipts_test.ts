@@ -114,3 +114,14 @@ test("one fails when its receiver is deleted", ({ receiver, pass, outcomes }) =>
   pass(2000);
   assertEquals(outcomes(), { 150: ['entity "150" was deleted while the request waited'] });
 });
+
+test("a lost receipt that names no answer costs nothing", ({ pass }) => {
+  assertEquals([pass(2000, { losesReplies: true }), pass(2000)], [2, 2]);
+});
+
+test("a silent receiver gets at most 2,000 copies a second, and each question has its turn", ({ asker }) => {
+  for (let key = count; key < 3000; key++) asker.deliver("ann", { type: "begin", key });
+  asker.restart();
+  const copies = asker.advance(4999);
+  assertEquals([copies.length <= 10_000, new Set(copies.map(({ key }) => key)).size], [true, 3000]);
+});

@@ -148,7 +148,6 @@ function answerAgain(step: Step, caller: Caller, slot: Slot, tag: RequestTag | u
   if (kept === undefined) return false;
   step.note("request.repeated");
   if (kept !== null) sendAnswer(step, caller, kept, true);
-  else if (slot[0] === "peers") sendDurableReceipt(step, caller);
   else sendReceipt(step, caller);
   if (kept === null && (slot[0] === "keys" || mayHaveMoved(tag))) addWaiter(step, slot, caller);
   return true;
@@ -271,7 +270,9 @@ function sendAnswer(step: Step, caller: Caller, answer: AnyMessage, isOld = fals
   else step.sendChecked(agent, tagged);
 }
 
-function sendReceipt(step: Step, { agent, number }: Caller): void {
+function sendReceipt(step: Step, caller: Caller): void {
+  const { agent, number, slot } = caller;
+  if (slot?.[0] === "peers") return sendDurableReceipt(step, caller);
   if (number === undefined || !step.isClient(agent)) return;
   step.sendUnchecked(agent, { type: receiptType, asked: number });
 }

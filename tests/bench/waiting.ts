@@ -7,7 +7,7 @@ import { cpuMicros } from "./support.ts";
 
 const [[questions = 0] = [], boxCounts = []] = ["100000", "1,3"]
   .map((usual, index) => (Deno.args[index] ?? usual).split(",").map(Number));
-const [settleMs, measuredMs] = [30_000, 20_000];
+const [settleMs, measuredMs] = [20_000, 10_000];
 const wantedShare = 0.05;
 
 const agent = `
@@ -62,4 +62,8 @@ for (const count of boxCounts) {
   };
   const idle = await shareWith(1, 2000);
   if (await shareWith(questions, settleMs) - idle >= wantedShare) Deno.exitCode = 1;
+  if (count < 3) continue;
+  console.log("kills the first box, so that all are asked again");
+  running.shift()?.kill("SIGKILL");
+  if (await shareWith(questions, settleMs + questions / 2) - idle >= wantedShare) Deno.exitCode = 1;
 }
