@@ -18,6 +18,7 @@ import { messageOf, OvidError } from "../core/error.ts";
 import { discarding } from "../core/host/discard.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
+import { formerOf, groupOf } from "../core/parts.ts";
 import type { Snapshot } from "../core/host/journal_format.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
@@ -92,7 +93,7 @@ export class Driver {
   /** Since when that has been so after each step. */
   #busySince: number | undefined;
   #closed = false;
-  /** The agents that have data here, and do not run. A snapshot would drop their data. */
+  /** The agents that have data here, and do not run. Snapshots carry those data unchanged. */
   readonly #kept = new Set<AgentId>();
   #syncMs: number | undefined;
   #reclaim: ClockTimer | undefined;
@@ -357,12 +358,13 @@ export class Driver {
   /** Replaces the journal by a snapshot. Returns whether that was possible. */
   async #compact(): Promise<boolean> {
     const { host, journal, journal: { stores }, elsewhere } = this.#options;
-    if (this.#kept.size > 0) return false;
     const holding = elsewhere?.hold();
     const others = holding && await holding;
     // Agents may have faulted while we waited for the others' states.
     const isWhole = host.agents.every((agent) => !host.inspect(agent)?.tainted);
-    if (this.#closed || !isWhole || this.#kept.size > 0 || (holding && !others)) {
+    // A program's own journal forgets the agents that a snapshot lacks.
+    const wouldLose = stores === undefined && this.#kept.size > 0;
+    if (this.#closed || !isWhole || wouldLose || (holding && !others)) {
       others?.release();
       return false;
     }
@@ -373,7 +375,8 @@ export class Driver {
         !isIdleSteward(host, id)
       );
       const reached = this.#reached = Promise.withResolvers<boolean>();
-      const checkpoints = { names: this.#commit.storesNamed, reached: reached.promise };
+      const kept = this.#keptOnDisk();
+      const checkpoints = { names: this.#commit.storesNamed, reached: reached.promise, kept };
       const compacted = stores?.compact(new Map(parts), checkpoints) ??
         journal.compact(new Map(parts));
       others?.release();
@@ -392,6 +395,17 @@ export class Driver {
       for (const { durable } of captured.values()) durable.release();
       this.#captured = undefined;
     }
+  }
+
+  /** The data of a former part may still be under the name of its agent. */
+  #keptOnDisk(): Set<AgentId> {
+    const { host, elsewhere } = this.#options;
+    const running = new Set(host.agents.map((agent) => host.instanceOf(agent)?.diskName));
+    const names = [...this.#kept].flatMap((id) => {
+      const agent = groupOf(id) as AgentId;
+      return formerOf(agent) === id ? [agent, id] : [id];
+    });
+    return new Set(names.filter((name) => !running.has(name) && !elsewhere?.has(name)));
   }
 
   #setWakeUp(at: number): void {

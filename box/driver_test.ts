@@ -301,21 +301,36 @@ Deno.test("Driver recovers what was let out", async () => {
   await second.driver.close();
 });
 
-Deno.test("Driver compacts a journal that has grown, but not one with agents that the grid lacks", async () => {
+Deno.test("Driver compacts a journal that has grown", async () => {
   const store = new MemoryStore();
   const { driver } = drive(memoryJournal(store).journal, new Map(), 100);
   for (let i = 0; i < 20; i++) driver.take(add(1));
   await driver.idle();
   assertEquals(store.agents.get(adderId)?.durable, ['{"total":20}']);
   await driver.close();
-  const other = new MemoryStore();
-  const { journal } = memoryJournal(other);
-  const gone = new Map([[agentId("gone"), { records: ["{}"] }]]);
-  const kept = drive(journal, gone, 100);
-  for (let i = 0; i < 20; i++) kept.driver.take(add(1));
-  await kept.driver.idle();
-  assertEquals(other.agents.size, 0);
-  await kept.driver.close();
+});
+
+Deno.test("Driver's snapshots keep the data of agents that the grid lacks, until they are discarded", async () => {
+  const store = new MemoryStore();
+  const [gone, moved] = [agentId("gone"), agentId("moved")];
+  const snapshot = { version: 3, durable: ["[1]"] };
+  store.agents = new Map([[gone, snapshot]]);
+  store.records = [{ agent: gone, record: "2" }, { agent: moved, record: "3" }];
+  const { journal } = memoryJournal(store);
+  const images = new Map([gone, agentId("moved/old")].map((id) => [id, { records: [] }]));
+  const { driver } = drive(journal, images, 100);
+  for (let i = 0; i < 20; i++) driver.take(add(1));
+  await driver.idle();
+  assertEquals(store.agents.get(adderId)?.durable, ['{"total":20}']);
+  assertEquals(await journal.read(gone), { snapshot, records: ["2"] });
+  driver.discard([gone]);
+  driver.compact();
+  await driver.idle();
+  assertEquals([[...store.agents.keys()], store.records], [[adderId], [{
+    agent: moved,
+    record: "3",
+  }]]);
+  await driver.close();
 });
 
 Deno.test("Driver does not compact a journal that is shorter than the last snapshot", async () => {

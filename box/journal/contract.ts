@@ -99,7 +99,7 @@ export interface OpenedJournal {
 }
 
 /**
- * The checkpoints in a snapshot.
+ * The checkpoints in a snapshot, and what else it must keep.
  *
  * @internal
  */
@@ -108,6 +108,8 @@ export interface Checkpoints {
   readonly names: ReadonlySet<string>;
   /** Resolves to true once those have reached them, and to false if they never will. */
   readonly reached: Promise<boolean>;
+  /** Agents that are not in the snapshot, and whose states, records and stores stay as they are. */
+  readonly kept?: ReadonlySet<AgentId>;
 }
 
 /**

@@ -26,6 +26,7 @@ import type {
   OpenedJournal,
   SyncedFile,
 } from "./contract.ts";
+import { packKept } from "./kept.ts";
 import { FolderReader, journalPath, snapshotPath } from "./reading.ts";
 import {
   createJournal,
@@ -346,7 +347,8 @@ class FileJournal implements Journal {
     this.#wake();
     await cut.switched.promise;
     try {
-      const draft = this.#writeSnapshot(generation, snapshot);
+      const kept = await this.#readKept(generation, checkpoints?.kept);
+      const draft = this.#writeSnapshot(generation, new Map([...kept.parts, ...snapshot]));
       this.#drafting = draft.catch(() => {});
       const { file, bytes } = await draft;
       if (checkpoints !== undefined && !await checkpoints.reached) {
@@ -356,13 +358,21 @@ class FileJournal implements Journal {
       }
       await this.#exclusively(async () => {
         await this.#putSnapshot(generation, file, bytes);
-        if (checkpoints !== undefined) this.#named = checkpoints.names;
+        if (checkpoints !== undefined) this.#named = checkpoints.names.union(kept.names);
       });
       this.#stats.compactions += 1;
       return true;
     } finally {
       this.#compactingTo = undefined;
     }
+  }
+
+  /** What these agents had at the start of a generation. Those files stay as they are until its snapshot has its name. */
+  async #readKept(generation: number, kept: ReadonlySet<AgentId> = new Set()) {
+    const reader = new FolderReader(this.#files, this.#folder);
+    const before = this.#chain.filter((part) => part.generation < generation);
+    if (kept.size > 0) await this.#exclusively(() => readSynced(reader, this.#base, before));
+    return packKept(reader.images(this.#stores, true), kept);
   }
 
   /** Writes a snapshot under a temporary name, which recovery ignores. */

@@ -14,7 +14,7 @@ import {
   type SnapshotContent,
   type SnapshotParts,
 } from "../../core/host/journal_format.ts";
-import { withStores } from "../../core/host/image.ts";
+import { checkpointOf, storesOf, withStores } from "../../core/host/image.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
 import type {
   Checkpoints,
@@ -178,11 +178,16 @@ class InMemory implements Journal {
         return false;
       }
       this.#checkOwner();
-      store.agents = content.agents;
-      store.records = store.records.slice(count);
+      const isKept = (agent: AgentId) => checkpoints?.kept?.has(agent) ?? false;
+      const states = [...store.agents].filter(([agent]) => isKept(agent));
+      const names = states.flatMap(([, snapshot]) =>
+        storesOf(checkpointOf({ snapshot, records: [] }))
+      );
+      store.agents = new Map([...states, ...content.agents]);
+      store.records = store.records.filter(({ agent }, index) => index >= count || isKept(agent));
       store.length -= length;
       store.snapshotBytes = bytes.length;
-      if (checkpoints !== undefined) store.entities.named = checkpoints.names;
+      if (checkpoints !== undefined) store.entities.named = checkpoints.names.union(new Set(names));
       await Promise.resolve();
     } finally {
       this.#compacting = false;

@@ -20,6 +20,7 @@ import type { Stores } from "../../core/store.ts";
 import { inTurns } from "../turns.ts";
 import { attempt, type JournalFiles, type ReadableFile } from "./files.ts";
 import { Images } from "./images.ts";
+import { unpack } from "./kept.ts";
 import { newerAdvice } from "./markers.ts";
 import { piecesAt, recordsAt, scanGroups, scanSnapshot } from "./scan.ts";
 
@@ -184,8 +185,11 @@ export class FolderReader {
 
   #addState(agent: AgentId, version: number, read: () => Iterable<string>, bytes: number): void {
     if (!this.#wants(agent)) return;
-    this.#images.addState(agent, version, { read, bytes });
-    for (const name of storesOf(parseCheckpoint(firstOf(read())))) this.named.add(name);
+    const line = unpack(version, read);
+    this.#images.addRecords(agent, { read: line.records, bytes }, line.count);
+    if (line.version === undefined) return;
+    this.#images.addState(agent, line.version, { read: line.pieces, bytes });
+    for (const name of storesOf(parseCheckpoint(firstOf(line.pieces())))) this.named.add(name);
   }
 
   /** Calls `scan` if the file is long, and can be read in parts. */

@@ -199,7 +199,7 @@ Deno.test("a file that is edited after a change runs as it is, and the next chan
   await site.stop();
   await site.start(old, [a, b]);
   assertEquals(await add("three", [b], "white"), ["blue", "white"]);
-  // No snapshot could be written beside data that no agent reads.
+  // No change has removed "two", so its data stay.
   assertEquals((await site.stored(old, a)).filter((id) => !id.startsWith("ovid.")), ["two"]);
 });
 
