@@ -3,7 +3,7 @@
 import { digestOf } from "../../core/data/digest.ts";
 
 /** The owner of what is in no running state, such as a new initial one. */
-export const nobody = "";
+export const noOwner = "";
 
 export class SharedObjects {
   /** Null for an object that has had several. */

@@ -17,7 +17,7 @@ import { ownState } from "../../core/host/whole_agents.ts";
 import type { HandlerCall, Monitor } from "../../core/monitor.ts";
 import { AmbientError, inHandlers, muted, StepError, takeRefusal } from "../world/ambient.ts";
 import { differenceOf } from "../world/difference.ts";
-import { nobody, SharedObjects } from "./shared_objects.ts";
+import { noOwner, SharedObjects } from "./shared_objects.ts";
 import {
   type Code,
   durableAfter,
@@ -110,7 +110,7 @@ export class StepChecks {
     this.#skipped.set(self, Math.floor(text.length / checkedLength));
     if (!this.#initialized.has(definition)) {
       this.#initialized.add(definition);
-      this.#shared.claim({ durable: initialOf(code) }, nobody);
+      this.#shared.claim({ durable: initialOf(code) }, noOwner);
     }
     const changedPlace = this.#shared.claim(own(), owner);
     const isQuery = step.scope?.isQuery;
@@ -126,7 +126,7 @@ export class StepChecks {
         checkReplay(who, isQuery, decodeData(live), replayed);
       }
       // `apply` may put a constant of its module into the state.
-      this.#shared.claim({ replayed }, nobody);
+      this.#shared.claim({ replayed }, noOwner);
       const handler = `${self} ${call.name}`;
       const count = this.#counts.get(handler) ?? 0;
       const after = count < repeatedMax ? textOf(own()) : undefined;
