@@ -30,7 +30,8 @@ export function serviceStoryOf(
   if (repeated === undefined) return undefined;
   const { again, all, clash, wasRead } = repeated;
 
-  const { failure = "", seen, call } = again.failure === undefined ? result : again;
+  // If the second run differs, the story is still about the entities that the report names.
+  const [{ failure = "", seen }, { call }] = [result, again];
   const calls = [...clash, ...call ? [call] : []];
   const endUs = calls.length === 0
     ? Infinity
@@ -44,7 +45,7 @@ export function serviceStoryOf(
   const focus = focusOf(entries, {
     text: steps.length > 0 ? "" : (seen ?? failure).replace(/ \(seed .*/, ""),
     steps,
-    wasRead: (entity) => isOfInvariant && wasRead(entity),
+    wasRead: (entity) => isOfInvariant && again.seen === seen && wasRead(entity),
   });
   const isVague = isOfInvariant && focus.length === 0 && result.verdict === "liveness";
   const lapse = isVague ? lapseOf(scenario, result, changes) : undefined;
