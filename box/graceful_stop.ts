@@ -1,6 +1,6 @@
 // The graceful stop of a box: first its running activities end, and then its agents hand over.
 
-import { attemptsMsMax, drain } from "../agents/replicated/drain.ts";
+import { attemptsMsMax, drain } from "../core/host/drain.ts";
 import { stopMsMax } from "../core/agent.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";

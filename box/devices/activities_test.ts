@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
-import { attemptsMsMax } from "../../agents/replicated/drain.ts";
+import { attemptsMsMax } from "../../core/host/drain.ts";
 import { NonRetryableError } from "../../core/activity.ts";
 import { resultLengthMax } from "../../core/attempt_outcome.ts";
 import { defineAgent } from "../../core/define.ts";

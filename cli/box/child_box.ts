@@ -1,7 +1,7 @@
 // Runs a box as a child of this process. It ends when its control pipe closes, which also happens when this process is
 // killed.
 
-import { drainMsMax } from "../../agents/replicated/drain.ts";
+import { drainMsMax } from "../../core/host/drain.ts";
 import type { GridNews } from "../../box/admin/change/stewardship.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";

@@ -1,7 +1,7 @@
 // One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
 
 import { standingByNotes } from "../../agents/new_group.ts";
-import { drainMsMax } from "../../agents/replicated/drain.ts";
+import { drainMsMax } from "../../core/host/drain.ts";
 import { stopMsMax } from "../../core/agent.ts";
 import { activityFaults } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";

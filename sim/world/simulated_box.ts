@@ -1,6 +1,6 @@
 // A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
 
-import { drain } from "../../agents/replicated/drain.ts";
+import { drain } from "../../core/host/drain.ts";
 import { type AgentStatus, stopMsMax } from "../../core/agent.ts";
 import type { CommitPath } from "../../core/host/commit.ts";
 import type { DeviceEvent } from "../../core/devices.ts";

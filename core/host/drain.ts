@@ -1,8 +1,16 @@
 // What a box waits for before it hands over: that its attempts end, and that their groups commit the results. Otherwise
 // the next executor would run them again. Real and simulated boxes share this.
 
-import type { Host } from "../../core/host/host.ts";
-import type { Executor, Held } from "./executor_state.ts";
+import type { Host } from "./host.ts";
+
+/** What this file reads of the state of an executor. */
+interface Executor {
+  readonly host: Host | undefined;
+  readonly held: readonly Held[];
+  readonly committing: { readonly steps: readonly Held[] } | undefined;
+}
+
+type Held = { readonly records: readonly string[] };
 
 /** How long the running attempts may take. */
 export const attemptsMsMax = 5000;
