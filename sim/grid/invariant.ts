@@ -17,6 +17,7 @@ import type { StandIn } from "../world/stand_in.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
+import { outsideHandlers } from "../world/ambient.ts";
 
 /** An agent as an invariant sees it. */
 export interface AgentView<S> {
@@ -216,7 +217,7 @@ export class InvariantWatch {
     const hook = (look: (box: string, agent: AgentId) => void) => (box: string, agent: AgentId) => {
       if (!this.#hasBegun || this.#failure !== undefined || !this.#isOwn(agent)) return;
       try {
-        look(box, agent);
+        outsideHandlers(() => look(box, agent));
       } catch (error) {
         this.#failure = { error, states: this.broken ? this.states(this.broken.seen) : {} };
       }

@@ -27,6 +27,7 @@ import {
   type Tape,
   type Use,
 } from "./tape.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 
 /** How many steps of each handler a run repeats. */
 const repeatedMax = 8;
@@ -87,7 +88,11 @@ export class StepChecks {
     }
     const refusal = takeRefusal();
     if (refusal !== undefined) throw refusal;
-    for (const use of tape.uses) if (use.method === "setAlarm") checkAlarm(who, use, step.wallNow);
+    for (const use of tape.uses) {
+      if (use.method === "setAlarm") {
+        checkAlarm(who, use, step.wallNow, contextAt > 1 ? args[1] : undefined);
+      }
+    }
     if (!tape.isBroken && !(result instanceof Promise)) check?.(who, tape);
     return result;
   };
@@ -159,9 +164,16 @@ export class StepChecks {
 const sharingAdvice = "which is shared with other states, as a constant of its module is. " +
   "Make a new object for each in durable, init and apply: a copy by { ...initial } keeps the lists within it";
 
-function checkAlarm(who: string, { text }: Use, wallNow: number): void {
+function checkAlarm(who: string, { text }: Use, wallNow: number, message: unknown): void {
   const [name, at] = readJson(text) as [string, number];
   if (at > wallNow - 20 * yearMs) return;
+  // Its sender has asked for this time, unless that was meant as a duration.
+  const isDuration = /ms$|seconds|delay|timeout|ttl|duration/i;
+  if (
+    Object.entries(fieldsOf(message)).some(([field, value]) =>
+      value === at && !isDuration.test(field)
+    )
+  ) return;
   const years = Math.round((wallNow - at) / yearMs);
   throw new StepError(
     `${who} sets alarm ${name} for ${Math.round(at)}, which is ${years} years ago; ` +

@@ -45,6 +45,9 @@ export function inHandlers<T>(act: () => T): T {
   return handling(true, act);
 }
 
+/** Calls `act` between two handlers, without their guards. */
+export const outsideHandlers = <T>(act: () => T): T => handling(false, act);
+
 function handling<T>(value: boolean, act: () => T): T {
   const before = isHandling;
   isHandling = value;

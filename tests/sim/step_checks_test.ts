@@ -129,6 +129,7 @@ for (const [where, place] of Object.entries(places)) {
         state.alias = state.durable.all;
         ctx.note("cached", squares.size);
         ctx.setAlarm("ring", ctx.wallNow - 1000);
+        ctx.setAlarm("ring", n, "as asked");
         if (n === 1 && ctx.key !== undefined) ctx.delete();
         return squares.getOrInsert(n, n * n) + Math.floor(ctx.random() * 10);
       },
