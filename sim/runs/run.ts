@@ -571,6 +571,7 @@ function verdictOf(error: unknown): Verdict {
 // The error of a world ends with its story, which a result has in its own field.
 function whatOf(error: unknown): string {
   if (!(error instanceof Error)) return messageOf(error);
+  if (error instanceof AmbientError) return describeThrown(error);
   if (!(error instanceof OvidError)) return `${error.name}: ${describeThrown(error)}`;
   const text = error.message;
   return text.split("; the last ", 1)[0] ?? text;

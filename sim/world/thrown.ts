@@ -8,11 +8,12 @@ export type StackOf = (type: string, error: unknown) => string | undefined;
 
 const here = pathOf(import.meta.url);
 const core = pathOf(new URL("../../core/", import.meta.url).href);
-const host = `${core}host.ts`;
+const purity = pathOf(new URL("../purity/", import.meta.url).href);
+const checks = `${purity}step_checks.ts`;
 // What a handler calls: its context, the traps of this folder, and packages. In the executable the whole program lies
 // in one folder.
 const called = here.endsWith(".ts")
-  ? [core, pathOf(new URL("ambient.ts", import.meta.url).href)]
+  ? [core, purity, pathOf(new URL("ambient.ts", import.meta.url).href)]
   : [pathOf(new URL(".", import.meta.url).href)];
 const packages = /\/(?:node_modules|npm)\//;
 
@@ -27,8 +28,8 @@ function placeIn(stack: string): string | undefined {
   for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
     // Compared as paths, since stacks do not percent-encode their URLs.
     const path = pathOf(url);
-    // Frames from the host down are callers of the handler.
-    if (path === host) return undefined;
+    // Frames from the checks down are callers of the handler.
+    if (path === checks) return undefined;
     if (called.some((own) => path.startsWith(own)) || packages.test(path)) continue;
     return path + position;
   }
