@@ -53,9 +53,14 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
 /** Writes one transaction. Like {@linkcode loadModules}, it stands alone. */
 export function commitTo(modules: Modules, database: Database, changes: readonly Change[]): void {
   const statements = new Map<string, Statement>();
+  // In the order of the keys, each page is read and written once, also if the cache cannot hold them all.
+  const sorted = changes.toSorted((a, b) => {
+    const at = a[0] === b[0] ? 1 : 0;
+    return a[at] < b[at] ? -1 : Number(a[at] > b[at]);
+  });
   database.exec("begin immediate");
   try {
-    for (const [table, key, value] of changes) {
+    for (const [table, key, value] of sorted) {
       const sql = value === null ? `delete from ${table} where key = ?` : `insert into ${table} ` +
         "values (?, ?, ?) on conflict (key) do update set checksum = excluded.checksum, value = excluded.value";
       const statement = statements.get(sql) ?? database.prepare(sql);
