@@ -81,6 +81,13 @@ test("a final failure is kept too", { throws: true }, (agent, first, startedIn) 
   assertEquals([startedIn(10_000), agent.durable.get("a")[0][0]], [[], { ok: false, error: "no" }]);
 });
 
+test("an attempt that fails makes room at once", { concurrency: 1 }, (agent, first, startedIn) => {
+  agent.deliver("ann", { type: "begin", job: "b" });
+  assertEquals(startedIn(0), []);
+  agent.end(failure(first));
+  assertEquals(startedIn(0).map(({ key }) => key), ["b"]);
+});
+
 test("concurrency holds across a throw", { concurrency: 1 }, (agent, first, startedIn) => {
   agent.end(failure(first));
   const [second] = startedIn(1000);
