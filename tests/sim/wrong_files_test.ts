@@ -47,7 +47,7 @@ const canaries = [{
   name: "a box runs an edited file that moves data",
   trial: moveAmongTwo,
   starting: { displacedAtStart: () => [] },
-  seed: 2n,
+  seed: 5n,
   mistake: "127.0.0.1:2 restarts from the new grid file",
 }, {
   name: "a box with an empty disk believes an older file",
