@@ -3,7 +3,6 @@
 
 import { finish } from "../core/data/capture.ts";
 import type { AgentInstance } from "../core/host/instance.ts";
-import type { Json } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/define.ts";
 import { QuickChecks } from "../core/quick_check.ts";
 import { type Ledger, ledgerOf, ownOf } from "../core/host/ledger.ts";
@@ -12,7 +11,7 @@ import { findNaN, misread } from "../core/host/stored_state.ts";
 import { validate } from "../core/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
-import { type Journal, journalOf } from "./replicated/journal.ts";
+import { type Journal, journalOf, termOf } from "./replicated/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";
@@ -49,7 +48,7 @@ export function requireRunnable(
   if (storedIn(application) !== undefined) return;
   const { state } = application;
   const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
-  const checked = validate(agent.attrs, (state as { readonly attrs: Json }).attrs);
+  const checked = validate(agent.attrs, termOf(state as unknown as Journal).attrs);
   if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
   const durable = finish(
     replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value),
