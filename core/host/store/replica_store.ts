@@ -215,10 +215,16 @@ export class ReplicaStore {
     return null;
   }
 
-  /** The first line of a copy: all that has no rows, or whose rows have a limit. */
+  /** The first line of a copy: all that has no rows, or whose rows have a limit. Each store makes its own index. */
   get head(): string {
     const { data, data: { ledger: { ledger, generations } } } = this;
-    return encodeData({ ...data.summary, damage: undefined, ledger, generations });
+    return encodeData({
+      ...data.summary,
+      damage: undefined,
+      index: undefined,
+      ledger,
+      generations,
+    });
   }
 
   /** Adds a chunk to the copy. Without a copy, it must be the first one. */
