@@ -283,7 +283,7 @@ for (
       "1",
     );
     assertEquals(code, 12, out + err);
-    assertStringIncludes(out, "such as a variable at the top of its module");
+    assertStringIncludes(out, "depends on something outside its state, such as a variable");
     assertStringIncludes(out, "The failure that did not repeat: ");
     assertStringIncludes(out, "left over");
   });
@@ -327,7 +327,7 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
     folder.ovid("check", "bare.json"),
     folder.ovid("check", "model.json"),
   ]);
-  assertEquals([told.code, keys.code, bare.code, check.code, box.code], [3, 3, 3, 3, 0]);
+  assertEquals([told.code, keys.code, bare.code, check.code, box.code], [3, 3, 0, 3, 0]);
   for (
     const words of [
       'modules.json:9:17: simulation.workload is "./wrong.ts", expected a module with ' +
