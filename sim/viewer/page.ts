@@ -135,6 +135,13 @@ export async function bundleForBrowser(source: string, plugins: Plugin[] = []): 
   }
 }
 
+/** No bundler can follow the UMD build of jsonc-parser. Its ES modules import each other without an extension. */
+const withoutUmd = (url: string): string =>
+  url.replace(
+    /(\/jsonc-parser\/(?:[\d.]+\/)?lib)\/(?:umd|esm)\/([\w/-]+)(?:\.js)?$/,
+    "$1/esm/$2.js",
+  );
+
 // Finds modules as the runtime does, and reads them itself: an executable can have them inside.
 const ownFiles: Plugin = {
   name: "own files",
@@ -146,7 +153,7 @@ const ownFiles: Plugin = {
       const url = /^(\.{0,2}\/|file:)/.test(path)
         ? new URL(path, toFileUrl(`${resolveDir}/`)).href
         : import.meta.resolve(path);
-      if (url.startsWith("file:")) return { path: fromFileUrl(url) };
+      if (url.startsWith("file:")) return { path: fromFileUrl(withoutUmd(url)) };
       // Only modules of users' own name their origin.
       const text = `Cannot put ${path} into a page, expected a file`;
       return /^(https?|jsr|npm|data):/.test(path)
