@@ -219,10 +219,10 @@ test("ovid play shows a service with shards and activities as its user wrote it"
     withPage(url, async (page) => {
       const state = page.locator('[aria-label="State"]');
       await state.locator("select").selectOption("orders");
-      await state.getByText(/status: "held"/).waitFor();
+      await state.getByText(/status: "placing"/).waitFor();
       assertMatch(
         await state.textContent() ?? "",
-        /Shard 1 of 2.*Shard 2 of 2.*alarm expire of key/,
+        /Shard 1 of 2.*Shard 2 of 2.*question hold of key/,
       );
       assertNotMatch(await page.textContent("main") ?? "", /prepare|ovid\.|orders\//);
       await assertReadable(page, "the shop");
