@@ -16,7 +16,7 @@ import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";
 
-const storedIn = ({ state }: GroupApplication) => (state as unknown as Journal).stored;
+const journalIn = ({ state }: GroupApplication): Journal => state as unknown as Journal;
 
 /**
  * Executes the whole log of a replica that was rebuilt, and returns the state; undefined for other agents. Entries that
@@ -31,7 +31,7 @@ export function replayLog(instance: AgentInstance): GroupApplication | undefined
   executeWholeLog(durable, (each) => instance.apply(each));
   const { application } = durable.checkpoint;
   // A store that lacks records which the log no longer has counts as damaged.
-  instance.replicaStore?.apply(storedIn(application)?.position ?? 0, []);
+  instance.replicaStore?.apply(journalIn(application).stored?.position ?? 0, []);
   return application;
 }
 
@@ -45,10 +45,10 @@ export function requireRunnable(
   agent: AgentDefinition,
   application: GroupApplication,
 ): void {
-  if (storedIn(application) !== undefined) return;
+  if (journalIn(application).stored !== undefined) return;
   const { state } = application;
   const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
-  const checked = validate(agent.attrs, termOf(state as unknown as Journal).attrs);
+  const checked = validate(agent.attrs, termOf(journalIn(application)).attrs);
   if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
   const durable = finish(
     replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value),
@@ -58,5 +58,5 @@ export function requireRunnable(
 }
 
 /** The ledger in the state of a journal that has no store. */
-export const ledgerIn = ({ state }: GroupApplication): Ledger | undefined =>
-  ledgerOf((state as unknown as Journal).durable);
+export const ledgerIn = (application: GroupApplication): Ledger | undefined =>
+  ledgerOf(journalIn(application).durable);
