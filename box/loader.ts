@@ -14,7 +14,7 @@ import { asInCode, type OptionNamer } from "../core/option_name.ts";
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {
-  /** Its name. A sandbox needs this and the boxes to expand a service. */
+  /** Its name. A sandbox needs this and the boxes to expand a composite. */
   readonly id?: AgentId;
   /** Its box. */
   readonly box?: BoxId | undefined;

@@ -41,7 +41,7 @@ function kinOf(names: readonly unknown[], { grid, definitions }: BoxOptions): Ag
   const all = [...grid.agents.values()];
   const isServer = ({ type }: AgentEntry) => type === "gobby_server";
   const named = all.filter(({ id }) => names.includes(id));
-  // A service numbers its agents: `locks/s1`, `locks/r1`.
+  // A composite numbers its agents: `locks/s1`, `locks/r1`.
   const stemOf = (id: unknown) => groupOf(String(id)) && String(id).replace(/\d+(of\d+)?$/, "");
   const stems = names.map(stemOf).filter((stem) => stem !== "");
   return all.filter((entry) => {

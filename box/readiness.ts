@@ -23,7 +23,7 @@ export interface AgentCondition {
 export interface Readiness {
   /** While there is any of this, the box is not ready. */
   readonly awaits: string[];
-  /** The agents and services that cannot serve until other boxes are up. */
+  /** The agents and composites that cannot serve until other boxes are up. */
   readonly lacks: string[];
 }
 

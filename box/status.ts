@@ -30,7 +30,7 @@ export function makeStatusSchema() {
     upMs: count,
     /** What it still waits for, in words; empty if it is ready. */
     awaits: z.array(z.string()).readonly(),
-    /** The agents and services that cannot serve until other boxes are up. */
+    /** The agents and composites that cannot serve until other boxes are up. */
     lacks: z.array(z.string()).readonly().optional(),
     /** How many agents it has. */
     agents: count,

@@ -138,7 +138,7 @@ export function replicaPartOf(id: string): ReplicaPart | undefined {
   return { group, consensus, index: Number(number) - 1, founders: Number(founders) };
 }
 
-/** The group of an executor, a replica or a client; the service of one of its agents. Empty for other agents. */
+/** The group of an executor, a replica or a client; the composite of one of its agents. Empty for other agents. */
 export const groupOf = (id: string): string => id.slice(0, Math.max(0, id.lastIndexOf("/")));
 
 /** The agent of a group, which may be one of its shards. */

@@ -47,7 +47,7 @@ export const eventsName = "events";
 /** How much of a schema's complaint an answer repeats. It may quote the body. */
 const problemLengthMax = 1000;
 
-/** The path of a request or a query. The name of an agent of a service has slashes. */
+/** The path of a request or a query. The name of an agent of a composite has slashes. */
 export function pathOf(agent: string, type: string): string {
   return `/${[...agent.split("/"), type].map(encodeURIComponent).join("/")}`;
 }

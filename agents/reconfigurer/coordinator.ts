@@ -43,17 +43,16 @@ const unknownIncarnation = 2 ** 32;
 /** The replica that has just answered leads. */
 export function pollNodes(
   state: Reconfigurer,
-  standing: ReplicaStatus,
+  status: ReplicaStatus,
   ctx: ReconfigurerContext,
 ): void {
   const { from: leader, now, attrs: { leg: phase, before, after, waitMs } } = ctx;
-  const { epoch, view, position } = standing;
-  const leadership =
-    state.leadership?.replica === leader && state.leadership.standing.epoch === epoch
-      ? state.leadership
-      : { replica: leader, since: now, standing, present: new Set<AgentId>(), learners: new Map() };
+  const { epoch, view, position } = status;
+  const leadership = state.leadership?.replica === leader && state.leadership.status.epoch === epoch
+    ? state.leadership
+    : { replica: leader, since: now, status, present: new Set<AgentId>(), learners: new Map() };
   state.leadership = leadership;
-  leadership.standing = standing;
+  leadership.status = status;
   const wanted = wantedMembers(leadership, ctx);
   const successor = wanted[0]?.agent ?? leader;
   const reconfigurers = after.map(({ usher: reconfigurer }) => reconfigurer);
@@ -74,17 +73,17 @@ export function pollNodes(
       side.length,
     );
   // Once the group has left the old boxes, they may go down for good.
-  const needsOld = waitMs > 0 || !isSame(wanted, standing.members, ({ agent }) => agent);
+  const needsOld = waitMs > 0 || !isSame(wanted, status.members, ({ agent }) => agent);
   if (!isConfirmedBy(reconfigurers) || (needsOld && !isConfirmedBy(before))) return;
   const learners = awaitedLearners(leadership, wanted, ctx);
   if (!learners.every((learner) => learner?.hasCaughtUp)) return;
-  if (!isSame(wanted, standing.members, ({ agent, incarnation }) => `${agent} ${incarnation}`)) {
+  if (!isSame(wanted, status.members, ({ agent, incarnation }) => `${agent} ${incarnation}`)) {
     const up = learners.filter((learner) => learner && now < learner.heardAt + freshMs);
     if (isMajority(up.length, wanted.length)) reconfigure(state, leadership, wanted, ctx);
     return;
   }
   const voting = learners.filter((learner) =>
-    learner?.standing.votes && learner.standing.epoch === epoch
+    learner?.status.votes && learner.status.epoch === epoch
   );
   if (isMajority(voting.length, wanted.length) && now >= leadership.since + lingerMs) {
     ctx.sendTo(ctx.attrs.steward, taskDone(ctx.attrs.task));
@@ -96,7 +95,7 @@ export function pollNodes(
  * the agent runs or Gobby's master is.
  */
 function wantedMembers(
-  { learners, standing }: Leadership,
+  { learners, status }: Leadership,
   { attrs, self, now }: ReconfigurerContext,
 ): Member[] {
   function rank({ usher: reconfigurer, member, preferred }: typeof attrs.after[number]): number {
@@ -106,7 +105,7 @@ function wantedMembers(
   }
   return attrs.after.toSorted((a, b) => rank(a) - rank(b)).flatMap(({ member: agent }) => {
     if (agent === undefined) return [];
-    const known = learners.get(agent)?.standing ?? standing.members.find((m) => m.agent === agent);
+    const known = learners.get(agent)?.status ?? status.members.find((m) => m.agent === agent);
     return [{ agent, incarnation: known?.incarnation ?? unknownIncarnation }];
   });
 }
@@ -132,20 +131,20 @@ export function onPresent(
   { leg: phase, epoch, hasWaited, member }: Received<typeof parts.protocol, "present">,
   { now, from, attrs }: ReconfigurerContext,
 ): void {
-  if (leadership?.standing.epoch !== epoch || phase !== attrs.leg) return;
+  if (leadership?.status.epoch !== epoch || phase !== attrs.leg) return;
   if (hasWaited) leadership.present.add(from);
   if (member === undefined) return;
-  const { agent, ...standing } = member;
+  const { agent, ...status } = member;
   const roundAfter = (last: number) => (
-    { number: last + 1, goal: leadership.standing.position, beganAt: now }
+    { number: last + 1, goal: leadership.status.position, beganAt: now }
   );
   const known = leadership.learners.get(agent);
-  const learner = known?.standing.incarnation === standing.incarnation
-    ? Object.assign(known, { standing, heardAt: now })
-    : { standing, heardAt: now, round: roundAfter(0), hasCaughtUp: false };
+  const learner = known?.status.incarnation === status.incarnation
+    ? Object.assign(known, { status, heardAt: now })
+    : { status, heardAt: now, round: roundAfter(0), hasCaughtUp: false };
   leadership.learners.set(agent, learner);
   const { number, goal, beganAt } = learner.round;
-  if (standing.position < goal) return;
+  if (status.position < goal) return;
   learner.hasCaughtUp ||= now - beganAt <= roundMsMax || number >= roundsMax;
   learner.round = roundAfter(number);
 }
@@ -153,7 +152,7 @@ export function onPresent(
 /** Asks the leader, or first opens the session for that. The next poll repeats it if need be. */
 function reconfigure(
   { life, session }: Reconfigurer,
-  { replica, standing: { epoch } }: Leadership,
+  { replica, status: { epoch } }: Leadership,
   replicas: Member[],
   ctx: ReconfigurerContext,
 ): void {
@@ -163,7 +162,7 @@ function reconfigure(
   ctx.sendTo(replica, { type: "request", client: ctx.self, session, ...asked });
 }
 
-/** What has become of a reconfiguration shows in the leader's standing, so only the session matters here. */
+/** What has become of a reconfiguration shows in the leader's status, so only the session matters here. */
 export function onReply(state: Reconfigurer, { outcome }: GroupMessage<"reply">): void {
   if (outcome.kind === "opened") state.session = outcome.session;
   else if (outcome.kind === "expired") state.session = 0;

@@ -52,7 +52,7 @@ export type ReplicaStatus = Omit<GroupMessage<"standing">, "type">;
 
 /** How a future member keeps up with the leader. In each round it fetches what the leader had when the round began. */
 export interface Learner {
-  standing: ReplicaStatus;
+  status: ReplicaStatus;
   heardAt: number;
   round: { readonly number: number; readonly goal: number; readonly beganAt: number };
   hasCaughtUp: boolean;
@@ -63,7 +63,7 @@ export interface Leadership {
   readonly replica: AgentId;
   readonly since: number;
   /** The latest of its replica. */
-  standing: ReplicaStatus;
+  status: ReplicaStatus;
   /** The reconfigurers that are in this phase, and have waited for long enough. */
   readonly present: Set<AgentId>;
   /** By future member. */
@@ -80,7 +80,7 @@ export const parts = {
     /** The replicas of this box that wait to be taken in. */
     outsiders: new Set<AgentId>(),
     /** What the replicas of this box have said since the last tick. */
-    standings: new Map<AgentId, ReplicaStatus>(),
+    statuses: new Map<AgentId, ReplicaStatus>(),
     /** Set while it is the coordinator. */
     leadership: undefined as Leadership | undefined,
     /** Its incarnation as a client of the group, and its session; 0 for none. */

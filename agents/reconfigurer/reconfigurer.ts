@@ -24,39 +24,39 @@ export const reconfigurer: AgentDefinition = defineAgent({
     ctx.setTimer("tick", 0);
   },
   on: {
-    standing(state, { type: _, ...standing }, ctx) {
+    standing(state, { type: _, ...status }, ctx) {
       if (!ctx.attrs.replicas.includes(ctx.from)) return;
-      state.standings.set(ctx.from, standing);
+      state.statuses.set(ctx.from, status);
       // A replica that takes the name of an earlier member first looks as if it had lost its disk. When that ends, Gobby's
       // server sits out another lease (../gobby/server/lost_disk.ts), and the next phase could not elect a master.
-      if (waitsToBeTakenIn(ctx.from, standing)) state.outsiders.add(ctx.from);
+      if (waitsToBeTakenIn(ctx.from, status)) state.outsiders.add(ctx.from);
       else if (state.outsiders.delete(ctx.from)) state.startedAt = ctx.now;
-      if (standing.leads) pollNodes(state, standing, ctx);
+      if (status.leads) pollNodes(state, status, ctx);
       else if (state.leadership?.replica === ctx.from) state.leadership = undefined;
     },
     roll(state, { leg: phase, ...call }, ctx) {
       const { after, waitMs } = ctx.attrs;
       if (phase !== ctx.attrs.leg) return;
       const agent = after.find((node) => node.usher === ctx.self)?.member;
-      const standing = agent && state.standings.get(agent);
+      const status = agent && state.statuses.get(agent);
       if (agent !== undefined) ctx.sendTo(agent, { ...call, type: "catchUp" });
       ctx.reply({
         type: "present",
         leg: phase,
         epoch: call.epoch,
         hasWaited: ctx.now >= state.startedAt + waitMs,
-        ...standing && { member: { agent, ...standing } },
+        ...status && { member: { agent, ...status } },
       });
     },
     present: onPresent,
     reply: onReply,
-    // Its replica no longer leads, as the next standing shows.
+    // Its replica no longer leads, as the next status shows.
     group() {},
   },
   onTimer: {
     tick(state, ctx) {
       // A replica that has failed must not seem to answer.
-      state.standings.clear();
+      state.statuses.clear();
       for (const replica of ctx.attrs.replicas) ctx.sendTo(replica, { type: "review" });
       ctx.setTimer("tick", tickMs);
     },

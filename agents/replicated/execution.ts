@@ -53,7 +53,7 @@ export function takeMail(step: ExecutorStep, mail: Mail): void {
   const { state, ctx } = step;
   if (state.status !== "acting") return sendBack(mail, ctx);
   const { door: proxy, from } = mail;
-  if (state.way?.agent !== from || state.way.door !== proxy) learnWay(step, from, proxy);
+  if (state.way?.agent !== from || state.way.proxy !== proxy) learnWay(step, from, proxy);
   if (state.waiting === undefined && !state.overlay?.isBehind) return stepAgent(step, mail);
   if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
   if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
@@ -84,7 +84,7 @@ export function returnWaiting({ state, ctx }: ExecutorStep): void {
 function learnWay(step: ExecutorStep, from: AgentId, proxy: AgentId): void {
   const { state } = step;
   if (boxTowards(step, from) !== undefined) return;
-  state.way = { agent: from, door: proxy };
+  state.way = { agent: from, proxy };
   state.proxies.delete(from);
   state.proxies.set(from, proxy);
   if (state.proxies.size <= proxiesMax) return;
@@ -325,7 +325,7 @@ function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held)
     }
   }
   for (const { to, message } of sends) {
-    const proxy = state.way?.agent === to ? state.way.door : proxyTowards(step, to);
+    const proxy = state.way?.agent === to ? state.way.proxy : proxyTowards(step, to);
     if (proxy !== undefined) passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
   }
 }

@@ -115,7 +115,7 @@ export interface Executor {
     resumed: Set<number>;
   };
   /** The subscribers of the agent. They outlast a host if no other executor has run the agent since, as after a fault. */
-  readonly audiences: Map<AgentId, SubscriberTable>;
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
   held: Held[];
   /** The mail that waits while the store is behind, oldest first. */
   waiting?: Mail[] | undefined;
@@ -130,7 +130,7 @@ export interface Executor {
   /** Through which proxy each client's mail came. */
   readonly proxies: Map<AgentId, AgentId>;
   /** The latest entry of `proxies`, which is quicker to find: mail comes in runs. */
-  way: { readonly agent: AgentId; readonly door: AgentId } | undefined;
+  way: { readonly agent: AgentId; readonly proxy: AgentId } | undefined;
   faultsAt: number[];
   /** The time of day in the current step. */
   wallNow: number;
@@ -202,7 +202,7 @@ export function newExecutor(): Executor {
     waitsUntil: 0,
     host: undefined,
     attempts: { running: new Map(), ended: new Map(), calls: new Map(), resumed: new Set() },
-    audiences: new Map(),
+    subscriberTables: new Map(),
     held: [],
     gathers: false,
     committing: undefined,

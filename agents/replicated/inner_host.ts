@@ -54,7 +54,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
     acting: internalsOf(ctx).acting?.inner?.(),
-    audiences: state.audiences,
+    subscriberTables: state.subscriberTables,
     needsCopies: true,
     recordsAttrs: false,
     attempts: state.attempts.running,

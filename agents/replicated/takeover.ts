@@ -144,7 +144,7 @@ export function onTakeoverResult(step: ExecutorStep, latest: number | undefined)
     state.committing = undefined;
     giveBack(step);
     // Their feeds would go on without a gap, though the executor of a term between may have published events.
-    if (!rules.keepsFeeds(state.term, latest)) state.audiences.clear();
+    if (!rules.keepsFeeds(state.term, latest)) state.subscriberTables.clear();
     state.term = latest;
     state.reads = 0;
     state.busyAt = undefined;

@@ -15,7 +15,7 @@ import {
 import { decodeSavedJson } from "../../core/config/saved_json.ts";
 import {
   builtInComposites,
-  isService,
+  isComposite,
   type Service,
   type Services,
 } from "../../core/config/composite.ts";
@@ -89,7 +89,7 @@ export interface GridFile {
   readonly source: Source;
   readonly loaded: Loaded;
   readonly lookUp: LookUp;
-  /** The plugins that are services, which `loaded` does not have. */
+  /** The plugins that are composites, which `loaded` does not have. */
   readonly serviceFiles?: readonly string[] | undefined;
 }
 
@@ -146,15 +146,15 @@ async function inspectText(
     : { types: new Map(), errors: new Map() };
   const found = compositesIn(plain, file);
   if (found.size > 0) {
-    // The agents of these services may be of further types.
+    // The agents of these composites may be of further types.
     const expanded = await inspectText(text, path, options, new Map([...services, ...found]));
     const files = [...found.keys()].flatMap((type) => plain.types.get(type)?.file ?? []);
     return { ...expanded, serviceFiles: [...files, ...expanded.serviceFiles ?? []] };
   }
   const loaded = await addParts(plain, grid);
   const lookUp: LookUp = (type) => {
-    const service = services.get(type);
-    if (service !== undefined) return service;
+    const composite = services.get(type);
+    if (composite !== undefined) return composite;
     if (!runPlugins || skipped?.has(type)) {
       const plugin = notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
       return isReserved(type)
@@ -226,11 +226,11 @@ function ownerIn(entry: DraftEntry): DraftEntry {
   return { ...entry, type: wholeType(type), attrs: fieldsOf(attrs?.agent) as DraftEntry["attrs"] };
 }
 
-/** The plugins that are services. Paths in what they return are relative to their own files. */
+/** The plugins that are composites. Paths in what they return are relative to their own files. */
 function compositesIn({ types }: Loaded, gridFile: string): Services {
   const found = new Map<string, Service>();
   for (const [type, { definition, file = gridFile }] of types) {
-    if (!isService(definition)) continue;
+    if (!isComposite(definition)) continue;
     const folder = relative(dirname(gridFile), dirname(file));
     const placed = (type: string) => /^\./.test(type) ? `./${join(folder, type)}` : type;
     const expand: Service["expand"] = (entry) => {

@@ -32,7 +32,7 @@ export interface RunnableGrid {
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   /** Where the definitions came from. */
   readonly types: Loaded["types"];
-  /** The files of the plugins that are services. */
+  /** The files of the plugins that are composites. */
   readonly serviceFiles?: readonly string[] | undefined;
 }
 

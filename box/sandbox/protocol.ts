@@ -22,7 +22,7 @@ export interface Neighbour {
   readonly box: BoxId;
 }
 
-/** Loads a plugin to describe it, validates attrs with it, and expands the entries of a service. */
+/** Loads a plugin to describe it, validates attrs with it, and expands the entries of a composite. */
 export interface DescribeRequest {
   readonly do: "describe";
   readonly code: string;
@@ -122,7 +122,7 @@ export const shapeSchema = z.object({
   stops: z.boolean(),
   /** The problems of each of the attrs that were sent, in the same order. */
   judged: z.array(z.array(issue).max(1000)),
-  /** Only for a service: the agents of each entry. They are read like those of a grid file. */
+  /** Only for a composite: the agents of each entry. They are read like those of a grid file. */
   made: z.array(z.custom<ServiceAgents>()).optional(),
 });
 

@@ -59,7 +59,7 @@ export async function fitsWithAllOfOvid(file: string): Promise<boolean> {
  * Loads a plugin in a sandbox to find out what it is.
  *
  * @param attrs The attrs of all agents of this type in the grid: no others can be validated later.
- * @param entries The entries of this type, in case it is a service: no others can be expanded later.
+ * @param entries The entries of this type, in case it is a composite: no others can be expanded later.
  * @throws {Error} that names the file, if the plugin cannot be used.
  */
 export async function describeConfined(

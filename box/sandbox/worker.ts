@@ -2,7 +2,7 @@
 // own. It shares its memory with untrusted code, so the box and the watchdog do not trust its answers.
 
 import * as zod from "zod";
-import { isService } from "../../core/config/composite.ts";
+import { isComposite } from "../../core/config/composite.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import { defineAgent, isAgentDefinition, validateDefinition } from "../../core/define.ts";
 import type { Batch, Input } from "../../core/envelope.ts";
@@ -143,7 +143,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     attrs: toJsonSchema(definition.attrs) ?? null,
     messages: Object.fromEntries(messages),
     judged: attrs.map((each) => issuesOf(definition.attrs, each)),
-    ...isService(definition) ? { made: entries.map((entry) => definition.expand(entry)) } : {},
+    ...isComposite(definition) ? { made: entries.map((entry) => definition.expand(entry)) } : {},
   };
 }
 

@@ -47,7 +47,7 @@ export function watchPlugins(
   for (const [type, { plugin, sandboxed }] of types) {
     const bundle = plugin?.bundle ?? sandboxed?.bundle;
     if (bundle === undefined) continue;
-    // Agents with "boxes", and services, have become agents of other types.
+    // Agents with "boxes", and composites, have become agents of other types.
     const canReload = grid.agents.values().some((agent) => agent.type === type);
     if (canReload) plugins.set(type, bundle);
     else log.warn(`--watch cannot reload ${bundle.file}; restart the boxes when it has changed`);

@@ -26,7 +26,7 @@ An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxe
     "--out FILE": "Output file; default: standard output",
     "--mermaid": "Write a Mermaid flowchart instead of an SVG",
     "--json": "Write the graph as JSON",
-    "--expand": "Draw the agents of each service, not one frame for all of it",
+    "--expand": "Draw the parts of each composite or replicated agent, not one frame for all",
   },
   examples: {
     "ovid graph examples/gobby/grid.json --expand --out gobby.svg": "Gobby's three boxes",
@@ -61,7 +61,7 @@ async function readGraph(path: string, call: Call): Promise<GridGraph> {
   return call.has("expand") ? graphOf(grid) : graphAsWritten(grid, draft);
 }
 
-/** The grid with each service as one agent, in a frame that names all of its boxes. */
+/** The grid with each composite or replicated agent as one agent, in a frame that names all of its boxes. */
 function graphAsWritten(grid: Grid, draft: Draft): GridGraph {
   const agents = new Map(grid.agents);
   const spreads = new Map<AgentId, Spread>();

@@ -40,7 +40,7 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
   ],
   flags: {
     "--json": "Print the problems as JSON",
-    "--expand": "Print the grid with every service replaced by its agents",
+    "--expand": "Print the grid with each composite or replicated agent replaced by its parts",
     "--schema": "Print the JSON Schema of grid files, with the attrs of all known types",
     "--data FOLDER": "Check that the agents can read this data, a copy of .ovid/GRID",
     "--run-plugins": "Run plugins, and the modules of activities and simulation, without a sandbox",

@@ -72,7 +72,7 @@ export async function openInspector(call: Call, purpose: string): Promise<Inspec
   const { grid, draft, problems } = await readRunningFile(path, call, false);
   if (grid === undefined) throw refused("ask", path, problems);
   const entry = draft.agents.values().find(({ id }) => id === agent);
-  // Only the code of a service knows its agents, but they are on its boxes.
+  // Only the code of a composite knows its agents, but they are on its boxes.
   const home = entry ?? draft.agents.values().find(({ id }) => agent.startsWith(`${id}/`));
   if (home === undefined) {
     throw new UsageError(unknownWord(`agent ${agent}`, agent, [...draft.agents.keys()]));

@@ -119,7 +119,7 @@ function checkType(entry: DraftEntry, path: Path, checking: Checking): AgentShap
   const { type } = entry;
   if (type === undefined) return undefined;
   const { draft, options, report, broken } = checking;
-  const shape = serviceIn(draft, entry) ?? options.lookUp(type);
+  const shape = compositeIn(draft, entry) ?? options.lookUp(type);
   if (shape !== undefined && !("error" in shape)) return shape;
   if (broken.has(type)) return undefined;
   if (shape !== undefined) broken.add(type);
@@ -169,13 +169,13 @@ function checkReplicated(
 ): void {
   const { boxes, former, shard, sandbox } = entry;
   if (boxes === undefined) return;
-  const isService = serviceIn(draft, entry) !== undefined;
-  if (former !== undefined && (isService || shard !== undefined)) {
-    const found = `stands beside ${isService ? '"boxes"' : '"shard"'}`;
+  const isComposite = compositeIn(draft, entry) !== undefined;
+  if (former !== undefined && (isComposite || shard !== undefined)) {
+    const found = `stands beside ${isComposite ? '"boxes"' : '"shard"'}`;
     const wanted = "one of the two, since data cannot be divided";
     report([...path, "box"], { found, wanted }, "key");
   }
-  if (isService) {
+  if (isComposite) {
     for (const key of severalKeys.filter((key) => entry[key] !== undefined)) {
       report([...path, key], { found: `cannot be used with ${type}`, wanted: "none" }, "key");
     }
@@ -272,7 +272,7 @@ function checkActivities(
 ): void {
   const { type = "", activities } = entry;
   if (activities === undefined) return;
-  const lookUp: LookUp = (type) => serviceIn(draft, entry) ?? options.lookUp(type);
+  const lookUp: LookUp = (type) => compositeIn(draft, entry) ?? options.lookUp(type);
   if (declaredActivities(type, lookUp)?.length !== 0) return;
   const found = `is ${quote(activities)}, but ${type} declares no activities`;
   report([...path, "activities"], { found, wanted: "a module only for a type that does" });
@@ -281,7 +281,9 @@ function checkActivities(
 /** Each agent that a gateway exposes must exist, and have something that clients may ask. */
 function checkExposed({ id: self, attrs }: DraftEntry, path: Path, checking: Checking): void {
   const { draft, options, report } = checking;
-  const agents = [...draft.agents.values()].filter((each) => serviceIn(draft, each) === undefined);
+  const agents = [...draft.agents.values()].filter((each) =>
+    compositeIn(draft, each) === undefined
+  );
   for (const [index, name] of (Array.isArray(attrs?.expose) ? attrs.expose : []).entries()) {
     // The schema of the attrs has reported any other value.
     if (typeof name !== "string" && typeof name !== "number") continue;
@@ -294,7 +296,7 @@ function checkExposed({ id: self, attrs }: DraftEntry, path: Path, checking: Che
       report(place, { found, wanted, hint: perhaps(String(name), ids) });
       continue;
     }
-    const shape = serviceIn(draft, named) ?? options.lookUp(named.type ?? "");
+    const shape = compositeIn(draft, named) ?? options.lookUp(named.type ?? "");
     if (shape === undefined || "error" in shape) continue;
     // The stand-in for a plugin that was not loaded has no handlers.
     if (shape.on === undefined && agents.includes(named)) continue;
@@ -353,7 +355,7 @@ function checkTargets({ routes }: DraftEntry, path: Path, checking: Checking): v
     for (const { agent } of targets) {
       const named = draft.agents.get(agent);
       // An agent on several boxes has its name on all of them; a composite has none.
-      const isReplicated = named?.boxes !== undefined && serviceIn(draft, named) === undefined;
+      const isReplicated = named?.boxes !== undefined && compositeIn(draft, named) === undefined;
       if (known.has(agent) || isReplicated) continue;
       const route = [...path, "routes", virtual];
       const found = `names agent ${quote(agent)}`;
@@ -419,7 +421,7 @@ function checkPlugins({ draft, options, report }: Checking): void {
 }
 
 /** The composite that an entry names, if it names one. */
-function serviceIn(
+function compositeIn(
   { services = builtInComposites }: Draft,
   { type = "" }: DraftEntry,
 ): AgentShape | undefined {

@@ -103,7 +103,7 @@ export function defineService<A = Readonly<Record<never, never>>>(
   });
 }
 
-export function isService(definition: object | undefined): definition is Service {
+export function isComposite(definition: object | undefined): definition is Service {
   return definition !== undefined && "expand" in definition;
 }
 

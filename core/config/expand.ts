@@ -24,15 +24,15 @@ type Agents = ReadonlyMap<AgentId, DraftEntry>;
 export function addComposites(
   agents: Agents,
   services: Services,
-  report: (service: DraftEntry, why: string) => void,
+  report: (composite: DraftEntry, why: string) => void,
 ): Agents {
   function add(entry: DraftEntry, owner: DraftEntry, above: readonly string[]): DraftEntry[] {
     const { type = "", box, boxes = box === undefined ? [] : [box], attrs } = entry;
-    const service = services.get(type);
-    if (service === undefined || boxes.length === 0 || attrs === undefined) return [entry];
+    const composite = services.get(type);
+    if (composite === undefined || boxes.length === 0 || attrs === undefined) return [entry];
     try {
       if (above.includes(type)) throw new RangeError(`${type} is a part of itself`);
-      const made = readMade(entry, boxes, service.expand({ name: entry.id, boxes, attrs }));
+      const made = readMade(entry, boxes, composite.expand({ name: entry.id, boxes, attrs }));
       return [
         entry,
         ...made.flatMap((each) => add({ ...each, owner: owner.id }, owner, [...above, type])),

@@ -50,7 +50,7 @@ Deno.test("parseGrid: a Gobby in one entry becomes a server, a client and a repl
   });
 });
 
-Deno.test("parseGrid: boxes beyond a service's replicas have spares", () => {
+Deno.test("parseGrid: boxes beyond a composite's replicas have spares", () => {
   const attrs = { replicas: 2, leaseMs: 500 };
   const { grid } = parseGrid(JSON.stringify({ locks: { ...locks, attrs } }), "g.json");
   const attrsOf = (id: string) => grid?.agents.get(agentId(id))?.attrs;
@@ -59,7 +59,7 @@ Deno.test("parseGrid: boxes beyond a service's replicas have spares", () => {
   assertEquals(attrsOf("locks/s1")?.leaseMs, 500);
 });
 
-Deno.test("checkGrid: errors in a service point at what was written", () => {
+Deno.test("checkGrid: errors in a composite point at what was written", () => {
   assertEquals(problemsOf({ locks }), []);
   assertEquals(problemsOf({ locks: { ...locks, attrs: { replicas: 4 } } }), [
     "locks cannot become the agents of gobby; attrs.replicas is 4, but it has 3 boxes",
@@ -235,7 +235,7 @@ Deno.test("defineService: an entry becomes agents, agents on several boxes, and 
   assertEquals([...worker?.routes.keys() ?? []].map(String), ["out", "desk"]);
 });
 
-Deno.test("defineService: whatever is wrong with a service is an error of its entry", () => {
+Deno.test("defineService: whatever is wrong with a composite is an error of its entry", () => {
   const [box = ""] = boxes;
   const cannot = "jobs cannot become the agents of pool; ";
   const wrong: [ServiceAgents, string][] = [
@@ -284,14 +284,14 @@ Deno.test("parseGrid: one word chooses the protocol of an agent on several boxes
   ]);
 });
 
-Deno.test("parseGrid: no other agent has the name of a part of a service", () => {
+Deno.test("parseGrid: no other agent has the name of a part of a composite", () => {
   const dummy = { type: "dummy", box: boxes[0] };
   assertEquals(problemsOf({ "locks/x": dummy, locks, "dummy/x": dummy, dummy }), [
-    'locks/x has a name of the service "locks", expected one that does not begin with "locks/"',
+    'locks/x has a name reserved for the parts of "locks", expected one that does not begin with "locks/"',
   ]);
 });
 
-Deno.test("checkGrid: routes lead to the agents of a service, not to the service", () => {
+Deno.test("checkGrid: routes lead to the agents of a composite, not to the composite", () => {
   const to = (agent: string) => ({
     ...{ type: "dummy", box: boxes[0] },
     routes: { there: { [agent]: 0 } },

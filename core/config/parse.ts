@@ -187,7 +187,7 @@ function readAgents(form: Form, services: Services, reading: Reading): Map<Agent
   for (const { key, offset } of form.agents) {
     const owner = ownerOf(key as AgentId, agents, services);
     if (owner === undefined) continue;
-    const found = `has a name of the service ${quote(owner.id)}`;
+    const found = `has a name reserved for the parts of ${quote(owner.id)}`;
     const wanted = `one that does not begin with ${quote(`${owner.id}/`)}`;
     reading.error([...form.agentsPath, key], offset, { found, wanted });
   }

@@ -435,8 +435,8 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.shard;
   }
 
-  get audiences(): Map<AgentId, SubscriberTable> {
-    return this.#effects.audiences;
+  get subscriberTables(): Map<AgentId, SubscriberTable> {
+    return this.#effects.subscriberTables;
   }
 
   get attempts(): Attempts {

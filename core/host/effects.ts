@@ -58,7 +58,7 @@ export interface EffectsOptions {
   readonly box: BoxId;
   readonly router: Router;
   readonly timers: Timers;
-  readonly audiences: Map<AgentId, SubscriberTable>;
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
   readonly attempts: Map<AgentId, Attempts>;
   readonly isInProcess: HostOptions["isInProcess"];
   readonly counters: HostCounters;
@@ -108,7 +108,7 @@ export function settingsOf(
 > {
   return {
     box: options.box,
-    audiences: options.audiences ?? new Map(),
+    subscriberTables: options.subscriberTables ?? new Map(),
     attempts: options.attempts ?? new Map(),
     isInProcess: options.isInProcess,
     seed: options.seed,
@@ -241,8 +241,8 @@ export class Effects {
     return this.#options.monitor;
   }
 
-  get audiences(): Map<AgentId, SubscriberTable> {
-    return this.#options.audiences;
+  get subscriberTables(): Map<AgentId, SubscriberTable> {
+    return this.#options.subscriberTables;
   }
 
   get attempts(): Map<AgentId, Attempts> {

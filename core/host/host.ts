@@ -262,7 +262,7 @@ export class Host {
       if (grid.agents.get(agent)?.box !== this.box) this.#runHook(before.get(agent), "~leave");
       this.#timers.clearAll(agent);
       this.#contexts.delete(agent);
-      this.#effects.audiences.delete(agent);
+      this.#effects.subscriberTables.delete(agent);
       this.#effects.attempts.delete(agent);
     }
     this.#last = this.#stored = undefined;

@@ -68,7 +68,7 @@ export interface HostOptions {
    *
    * @internal
    */
-  readonly audiences?: Map<AgentId, SubscriberTable>;
+  readonly subscriberTables?: Map<AgentId, SubscriberTable>;
   /**
    * The attempts of its agents that the driver still runs for an earlier host; default: none.
    *

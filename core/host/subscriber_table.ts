@@ -40,7 +40,7 @@ export interface SubscriberTable {
 export type EventStep = Step & {
   readonly instance: { requireOwn(message: AnyMessage, act: string): void };
   /** Those of all agents of the host. */
-  readonly audiences: Map<AgentId, SubscriberTable>;
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
 };
 
 /** How often to look for expired feeds at most. */
@@ -64,7 +64,7 @@ export function publishedOf({ instance, scope }: EventStep, given: AnyMessage): 
 
 /** Sends an event of a handler that has returned to all who want it. */
 export function sendEvent(step: EventStep, published: Published): void {
-  const subscriberTable = step.audiences.get(step.self);
+  const subscriberTable = step.subscriberTables.get(step.self);
   if (subscriberTable === undefined) return;
   sweep(subscriberTable, step.now);
   for (const key of published.key === undefined ? [null] : [null, published.key]) {
@@ -81,7 +81,7 @@ export function takeSubscription(_state: object, message: unknown, context: unkn
   // An agent on one box has no proxy that could tell a subscriber that its shards are gone.
   const wish = step.shard === undefined ? { ...given, shard: 0, shards: 1 } : given;
   const { from, now } = step;
-  const subscriberTable = step.audiences.getOrInsertComputed(
+  const subscriberTable = step.subscriberTables.getOrInsertComputed(
     step.self,
     () => ({ feeds: new Map(), byKey: new Map(), sweepAt: 0 }),
   );
@@ -114,7 +114,7 @@ export function takeSubscription(_state: object, message: unknown, context: unkn
 }
 
 /** How many subscribers an agent has. */
-export function countSubscribers({ audiences: subscriberTables, self, now }: EventStep): number {
+export function countSubscribers({ subscriberTables, self, now }: EventStep): number {
   const feeds = subscriberTables.get(self)?.feeds.values() ?? [];
   return [...feeds].filter(({ endsAt }) => endsAt > now).length;
 }

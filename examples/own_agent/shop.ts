@@ -1,4 +1,4 @@
-// A service: one entry of a grid file that stands for several agents. shop.json has one.
+// A composite: one entry of a grid file that stands for several agents. shop.json has one.
 
 import { defineService } from "ovid/grid";
 

@@ -209,7 +209,7 @@ export function exposureOf(
   };
 }
 
-/** The boxes of an agent, or of a service. */
+/** The boxes of an agent, or of a composite. */
 function homesOf(name: string, { agents }: Grid): BoxId[] {
   const own = agents.get(agentId(name));
   if (own !== undefined) return [own.box];

@@ -221,7 +221,7 @@ Deno.test("where there can be no sandbox, --sandbox is refused, and a built-in t
   assertStringIncludes(stderr, "agents.own.sandbox is true, but dummy is built in");
 });
 
-Deno.test("ovid check expands the entries of a service in its sandbox", async () => {
+Deno.test("ovid check expands the entries of a composite in its sandbox", async () => {
   const { code, stdout, stderr } = await ovid([
     "check",
     projectPath("examples", "own_agent", "shop.json"),

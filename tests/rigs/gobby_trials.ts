@@ -8,12 +8,12 @@ import { defineWorkload, type Workload } from "../../sim/grid/workload.ts";
 import type { Changes } from "../../sim/runs/plan.ts";
 import type { Stage } from "../../sim/runs/scenario.ts";
 import {
-  Actor,
   gobbyAsker,
   type News,
   resultOf,
   type Script,
-} from "../../sim/scenarios/gobby/actor.ts";
+  ScriptRunner,
+} from "../../sim/scenarios/gobby/script_runner.ts";
 import { a, b, c, d, e, f, type Trial } from "./change.ts";
 
 const users = ["ann", "bob"];
@@ -56,21 +56,21 @@ class User {
     isOver: () => boolean,
   ) {
     this.#stage = stage;
-    const actor: Actor = new Actor({
+    const runner: ScriptRunner = new ScriptRunner({
       world: stage.world,
       agent: name,
       box: name,
-      script: () => this.#script(actor, all(), isOver),
+      script: () => this.#script(runner, all(), isOver),
       heard: (news) => this.#hear(news),
       crashed: () => stage.violated(`${name} has crashed`),
     });
-    actor.wake();
+    runner.wake();
   }
 
-  *#script(actor: Actor, all: User[], isOver: () => boolean): Script {
+  *#script(runner: ScriptRunner, all: User[], isOver: () => boolean): Script {
     const { name: key } = this;
     const { violated } = this.#stage;
-    actor.say({ type: "watch", id: 0, target: { kind: "prefix", prefix: "", only: "keys" } });
+    runner.say({ type: "watch", id: 0, target: { kind: "prefix", prefix: "", only: "keys" } });
     const ask = { kind: "acquire", key, mode: "exclusive", waitMs: 0 };
     const granted = resultOf(yield { ask, session: true });
     if (granted === undefined || !("token" in granted)) return violated(`${key} gets no lock`);

@@ -12,19 +12,19 @@ import { startAcceptor } from "../../lease/acceptor.ts";
 import type { ServerMessage } from "../protocol.ts";
 import type { ServerContext, ServerStep } from "./state.ts";
 
-/** As often as a reconfigurer looks, which works out from the same standing when this server votes again. */
+/** As often as a reconfigurer looks, which works out from the same status when this server votes again. */
 const reviewMs = 50;
 
-export function askForStanding(ctx: ServerContext): void {
+export function askForReplicaStatus(ctx: ServerContext): void {
   if (ctx.attrs.replica !== undefined) ctx.sendTo(ctx.attrs.replica, { type: "review" });
 }
 
-export function onStanding(
+export function onReplicaStatus(
   { state, ctx, lease }: ServerStep,
-  standing: ServerMessage<"standing">,
+  status: ServerMessage<"standing">,
 ): void {
   if (ctx.from !== ctx.attrs.replica) return;
-  const waits = waitsToBeTakenIn(ctx.from, standing);
+  const waits = waitsToBeTakenIn(ctx.from, status);
   if (waits) ctx.setTimer("review", reviewMs);
   else if (state.isReplicaLost) startAcceptor(lease);
   state.isReplicaLost = waits;

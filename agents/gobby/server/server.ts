@@ -53,7 +53,7 @@ import {
   passBack,
 } from "./forward.ts";
 import { onResult, onSilence, pump, tellsTimeAt, wantLeader } from "./group.ts";
-import { askForStanding, onStanding } from "./lost_disk.ts";
+import { askForReplicaStatus, onReplicaStatus } from "./lost_disk.ts";
 import {
   batchCallsMax,
   isMaster,
@@ -120,7 +120,7 @@ export function makeGobbyServer(
       state.asked = Math.floor(ctx.random() * askedMax);
       ctx.setTimer("sweep", ctx.attrs.watchMs);
       if (ctx.attrs.replica !== undefined) ctx.setTimer("fresh", ctx.attrs.freshMs);
-      askForStanding(ctx);
+      askForReplicaStatus(ctx);
       step(state, ctx, ({ lease }) => {
         startLease(lease);
         acquire(lease);
@@ -165,7 +165,7 @@ export function makeGobbyServer(
           onStaleLooked(taken, message);
         });
       },
-      standing: taking(onStanding),
+      standing: taking(onReplicaStatus),
       howFar: taking(onHowFar),
       soFar: taking(onSoFar),
       staleRead: taking(onStaleRead),
@@ -194,7 +194,7 @@ export function makeGobbyServer(
         ctx.setTimer("sweep", ctx.attrs.watchMs);
       },
       fresh: (state, ctx) => step(state, ctx, freshen),
-      review: (_state, ctx) => askForStanding(ctx),
+      review: (_state, ctx) => askForReplicaStatus(ctx),
     },
     ...{
       "~liveAttrs": ["servers", "electorates", "era", "hasNewDisk"],

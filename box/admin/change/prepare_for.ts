@@ -40,7 +40,7 @@ export async function prepareFor(
   const { from, to, plan: { refusals: [refusal] } } = change;
   if (fingerprintOf(to.grid) !== versions.to.fingerprint) {
     throw new Error(
-      `it makes other agents of ${versions.to.file}: it has another version of Ovid, or of a service`,
+      `it makes other agents of ${versions.to.file}: it has another version of Ovid, or of a composite`,
     );
   }
   if (refusal !== undefined) throw new Error(`${refusal.found}. ${refusal.advice}`);

@@ -7,7 +7,7 @@ import { serviceLimits } from "../../../agents/gobby/service.ts";
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "../../runs/scenario.ts";
-import { Actor, type News, type Script } from "./actor.ts";
+import { type News, type Script, ScriptRunner } from "./script_runner.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";
 import { GobbyJudge } from "./judge.ts";
@@ -94,7 +94,7 @@ function useAll({ stage, judge }: Told): Play {
   const { world, violated } = stage;
   const heard: News[] = [];
   let asked = 0;
-  const actor = new Actor({
+  const runner = new ScriptRunner({
     world,
     agent: "c1",
     box: boxOf("c1"),
@@ -129,7 +129,7 @@ function useAll({ stage, judge }: Told): Play {
       "a release",
     );
     want(kindOf(yield { ask: fenced }), "refused", "a write under the token afterwards");
-    actor.say({ type: "watch", id: 1, target: { kind: "key", key: "a" }, oneShot: true });
+    runner.say({ type: "watch", id: 1, target: { kind: "key", key: "a" }, oneShot: true });
     while (!heard.some(({ type }) => type === "watching")) yield { pauseMs: 50 };
     want(kindOf(yield { ask: { kind: "put", key: "a", value: "3" } }), "stored", "a put");
     while (!heard.some(({ type }) => type === "watchEnded")) yield { pauseMs: 50 };
@@ -141,7 +141,7 @@ function useAll({ stage, judge }: Told): Play {
   }
   return {
     committed: () => asked,
-    done: () => asked > 0 && actor.done,
+    done: () => asked > 0 && runner.done,
     core: () => world.grid.boxes,
     conclude: () => judge.conclude(),
   };

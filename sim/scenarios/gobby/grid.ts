@@ -14,7 +14,7 @@ import type { Json } from "../../../core/data/data.ts";
 import type { AgentDefinition } from "../../../core/define.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import { gobbyAsker } from "./actor.ts";
+import { gobbyAsker } from "./script_runner.ts";
 import { vrAsker } from "../group/asker.ts";
 import type { Quorum } from "../../faults/injector.ts";
 import type { Stage } from "../../runs/scenario.ts";

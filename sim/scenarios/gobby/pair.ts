@@ -7,7 +7,7 @@ import type { Comparison } from "../../../agents/gobby/machine/operation.ts";
 import type { StepResult } from "../../../agents/gobby/machine/result.ts";
 import { randomInteger } from "../../../core/random.ts";
 import type { Stage } from "../../runs/scenario.ts";
-import { resultOf, type Steps } from "./actor.ts";
+import { resultOf, type Steps } from "./script_runner.ts";
 
 const prefix = "pair.";
 const key = `${prefix}a`;

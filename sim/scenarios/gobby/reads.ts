@@ -9,7 +9,7 @@ import type { GobbyOutcome } from "../../../agents/gobby/machine/result.ts";
 import { equalJson } from "../../checker/model.ts";
 import type { Stage } from "../../runs/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
-import type { Told } from "./actor.ts";
+import type { Told } from "./script_runner.ts";
 import type { GobbyLog } from "./log.ts";
 
 export interface GobbyReadsOptions extends Stage<never> {

@@ -4,7 +4,7 @@
 import type { ClientState } from "../../../agents/gobby/client/state.ts";
 import type { Stage } from "../../runs/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
-import type { Told } from "./actor.ts";
+import type { Told } from "./script_runner.ts";
 
 export interface GobbyTimesOptions extends Stage<never> {
   /** The gobby_askers. */

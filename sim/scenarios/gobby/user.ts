@@ -8,7 +8,14 @@ import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
 import { equalJson } from "../../checker/model.ts";
 import type { Stage } from "../../runs/scenario.ts";
-import { Actor, type Asking, type News, resultOf, type Script, type Steps } from "./actor.ts";
+import {
+  type Asking,
+  type News,
+  resultOf,
+  type Script,
+  ScriptRunner,
+  type Steps,
+} from "./script_runner.ts";
 import { burst } from "./burst.ts";
 import type { GobbyJudge } from "./judge.ts";
 import type { GobbyLocks, LockOperation } from "./locks.ts";
@@ -47,7 +54,7 @@ interface Watching {
 }
 
 export class GobbyUser {
-  readonly actor: Actor;
+  readonly runner: ScriptRunner;
   /** How many of its increments were answered, and how many have an unknown outcome. */
   incremented = 0;
   unsure = 0;
@@ -71,7 +78,7 @@ export class GobbyUser {
     this.#options = options;
     this.#turns = options.turns;
     const { world, name: agent, box } = options;
-    this.actor = new Actor({
+    this.runner = new ScriptRunner({
       world,
       agent,
       box,
@@ -91,13 +98,13 @@ export class GobbyUser {
 
   /** Whether it has nothing left to do. */
   get done(): boolean {
-    return this.actor.done && this.#wanted <= 0;
+    return this.runner.done && this.#wanted <= 0;
   }
 
   /** Requests this many increments, now that the faults are over. */
   want(increments: number): void {
     this.#wanted = increments;
-    this.actor.wake();
+    this.runner.wake();
   }
 
   /** Whether it has received all events that it watches. */
@@ -382,7 +389,7 @@ export class GobbyUser {
     const { random, log } = this.#options;
     const before = this.#watching;
     if (before !== undefined) {
-      this.actor.say({ type: "unwatch", id: before.id });
+      this.runner.say({ type: "unwatch", id: before.id });
       this.#watching = undefined;
       if (random() < 0.5) return;
     }
@@ -404,7 +411,7 @@ export class GobbyUser {
   ): void {
     const id = ++this.#watches;
     this.#watching = { id, target, oneShot, next: from, told: 0 };
-    this.actor.say({ type: "watch", id, target: { ...target }, from, oneShot });
+    this.runner.say({ type: "watch", id, target: { ...target }, from, oneShot });
   }
 
   /** Counts the operations by kind, and the outages that were longer than a call's deadline and shorter than a session. */

@@ -1,4 +1,4 @@
-// A user of Gobby behind a gobby_client: an agent that passes on what is typed, and an actor that types what a script
+// A user of Gobby behind a gobby_client: an agent that passes on what is typed, and a runner that types what a script
 // wants, one thing after another, and starts over when its box restarts.
 
 import { z } from "zod";
@@ -67,7 +67,7 @@ export function resultOf(outcome: AskOutcome | undefined): GobbyResult | undefin
   return outcome?.kind === "done" ? outcome.result : undefined;
 }
 
-/** What an actor does from one start of its box to the next crash. */
+/** What a runner does from one start of its box to the next crash. */
 export type Script = Steps<void>;
 
 /** Messages that come without a request. */
@@ -79,7 +79,7 @@ export type Told =
   | News
   | { readonly type: "answer"; readonly id: number; readonly outcome: AskOutcome };
 
-export interface ActorOptions {
+export interface ScriptRunnerOptions {
   readonly world: World;
   /** The gobby_asker. */
   readonly agent: string;
@@ -92,8 +92,8 @@ export interface ActorOptions {
   readonly crashed: () => void;
 }
 
-export class Actor {
-  readonly #options: ActorOptions;
+export class ScriptRunner {
+  readonly #options: ScriptRunnerOptions;
   #script: Script | undefined;
   /** The requests without an answer, by their ids, and where to put each outcome. */
   readonly #awaited = new Map<number, (outcome: AskOutcome) => void>();
@@ -102,7 +102,7 @@ export class Actor {
   #life = 0;
   #gone = false;
 
-  constructor(options: ActorOptions) {
+  constructor(options: ScriptRunnerOptions) {
     this.#options = options;
     options.world.observe((event) => this.#onEvent(event));
   }
