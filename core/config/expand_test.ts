@@ -214,7 +214,7 @@ function expandWith(expand: ServiceOptions<unknown>["expand"], attrs = {}) {
   };
 }
 
-Deno.test("defineService: an entry becomes agents, agents on several boxes, and other services", () => {
+Deno.test("defineService: an entry becomes agents, agents on several boxes, and other composites", () => {
   const { problems, grid } = expandWith(({ name, boxes: [box = ""] }) => ({
     worker: { type: "dummy", box, routes: { desk: [`${name}/desk`] } },
     desk: { type: "dummy", boxes },
