@@ -20,7 +20,7 @@ import { failureSender } from "../core/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { readJson } from "../core/data/json.ts";
 import { lengths, validateSize } from "../core/data/lengths.ts";
-import { advanceAcked, backoffMax, clientRetryMs } from "../core/retry.ts";
+import { acknowledge, clientRetryMs, newSession } from "../core/retry.ts";
 import { readServed, type Served } from "../core/served.ts";
 import { shardOf } from "../core/shard.ts";
 import { answerField, receiptType, validateIdempotencyKey, withoutTags } from "../core/tags.ts";
@@ -145,7 +145,7 @@ const questionsPerMs = 1000;
  * While an agent moves, questions are lost for a moment. So for some time after each stage of a change, the client repeats
  * them sooner.
  */
-const hurry = { forMs: 2000, retryMs: 60, backoffMax: 2 } as const;
+const hurry = { forMs: 2000, retryMs: 60 } as const;
 
 /**
  * A client of one agent of a grid, which may have a `box` or several `boxes`. Questions are asked concurrently.
@@ -180,6 +180,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #uninspectable = new Map<number, string>();
   readonly #head: string;
   readonly #questions = new ById<Question>();
+  readonly #session = newSession(this.#questions);
   readonly #subscriptions: Subscriptions;
   /** One for each shard, and the field that divides them, once a box has told. */
   #lanes: Lane<Question>[];
@@ -188,9 +189,6 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #timer: ClockTimer | undefined;
   #timerAt = Infinity;
   #hurriesUntil = -Infinity;
-  #asked = 0;
-  /** All questions up to this number have ended. */
-  #acked = 0;
   #closed = false;
 
   /** Connects to the boxes at once. */
@@ -203,15 +201,12 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const clock = this.#clock = options.clock ?? systemClock;
     const self = agentId(agent);
     this.#head = mailHead(this.id, self);
-    const ownMs = retryMs === Infinity ? retryMs : possibleMs(retryMs);
+    const usual = { retryMs: retryMs === Infinity ? retryMs : possibleMs(retryMs) };
+    const soonMs = retryMs === Infinity ? retryMs : Math.min(usual.retryMs, hurry.retryMs);
+    const hurried = { retryMs: soonMs, retryMsMax: 2 * soonMs };
     const isHurried = () => this.#hurriesUntil > 0 && clock.now() < this.#hurriesUntil;
     this.#ways = {
-      get retryMs() {
-        return isHurried() && ownMs < Infinity ? Math.min(ownMs, hurry.retryMs) : ownMs;
-      },
-      get backoffMax() {
-        return isHurried() ? hurry.backoffMax : backoffMax;
-      },
+      backoff: () => isHurried() ? hurried : usual,
       linkedFrom: (first) => this.#links.usableFrom(first)[0],
       send: (place, question) => this.#send(question, place),
       wake: (at) => this.#wake(at),
@@ -383,7 +378,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (refusal !== undefined) throw refusal;
     const now = this.#clock.now();
     const question: Question = {
-      id: ++this.#asked,
+      id: ++this.#session.last,
       isOpen: true,
       sent: 0,
       dueAt: Infinity,
@@ -439,8 +434,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     // A box with another version of the agent would not recognize a repetition. The copy counts as lost.
     if (kind !== question.kind) return true;
     if (this.#uninspectable.has(place) && isInspection(question.type)) return true;
-    this.#acked = advanceAcked(this.#acked, question.id, this.#questions);
-    return link.sendLine(this.#head + formatTagged(question, served, this.#acked));
+    const acked = acknowledge(this.#session, question.id);
+    return link.sendLine(this.#head + formatTagged(question, served, acked));
   }
 
   #listen(question: Question, signal: AbortSignal): void {

@@ -10,7 +10,7 @@
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
-import { backoffMax, backoffMs } from "../core/retry.ts";
+import { type Backoff, backoffMs } from "../core/retry.ts";
 
 /** How many questions are repeated at first when nothing is answered. */
 export const probesMin = 64;
@@ -39,10 +39,7 @@ export interface Asked {
 
 /** The links of a client, by the place of their box in its list. */
 export interface Ways<Q> {
-  /** The wait before the first repetition; infinite if nothing is ever repeated. */
-  readonly retryMs: number;
-  /** In place of {@linkcode backoffMax}. */
-  readonly backoffMax?: number;
+  backoff(): Backoff;
   /** The first place from this one on, round the list, that has a link. */
   linkedFrom(place: number): number | undefined;
   /** Returns whether the link has taken the question. */
@@ -148,7 +145,8 @@ export class Lane<Q extends Asked> {
 
   /** Does what is due, and asks to be woken for the rest. */
   runDue(now: number): void {
-    const { retryMs, wake } = this.#ways;
+    const { backoff, wake } = this.#ways;
+    const { retryMs } = backoff();
     if (this.#moving !== undefined) {
       const endsAt = Math.max(this.#moving.since, this.#heardAt) + Math.min(retryMs, settleMsMax);
       if (now < endsAt) return wake(endsAt);
@@ -183,18 +181,13 @@ export class Lane<Q extends Asked> {
     this.#probing = { rounds: rounds + 1, at: now, place, isPartial: underWay.length > count };
     for (const [index, question] of underWay.entries()) {
       if (index < count && this.#send(question, place, now)) continue;
-      question.dueAt = Math.max(question.dueAt, now + this.#waitMs(rounds + 1));
+      question.dueAt = Math.max(question.dueAt, now + backoffMs(this.#ways.backoff(), rounds + 1));
     }
-  }
-
-  #waitMs(repetitions: number): number {
-    const { retryMs } = this.#ways;
-    return backoffMs(retryMs, repetitions, retryMs * (this.#ways.backoffMax ?? backoffMax));
   }
 
   #send(question: Q, place: number, now: number): boolean {
     if (!this.#ways.send(place, question)) return false;
-    question.dueAt = now + this.#waitMs(question.sent++);
+    question.dueAt = now + backoffMs(this.#ways.backoff(), question.sent++);
     this.#resume(question);
     return true;
   }
@@ -215,9 +208,9 @@ export class Lane<Q extends Asked> {
   #sendNew(now: number): void {
     const place = this.#place;
     if (place === undefined || this.#moving !== undefined) return;
-    const { retryMs, wake } = this.#ways;
+    const { backoff, wake } = this.#ways;
     for (let next; (next = this.#questions[this.#next]) !== undefined;) {
-      const isWanted = next.isOpen && (next.sent === 0 || retryMs < Infinity);
+      const isWanted = next.isOpen && (next.sent === 0 || backoff().retryMs < Infinity);
       if (isWanted && !this.#send(next, place, now)) return wake(now + fullMs);
       if (isWanted) wake(next.dueAt);
       this.#pass(next);
@@ -234,7 +227,7 @@ export class Lane<Q extends Asked> {
   #beginMove(place: number, now: number): void {
     if (this.#underWay === this.#deferred) return this.#moveTo(place, now);
     this.#moving = { place, since: now };
-    this.#ways.wake(now + Math.min(this.#ways.retryMs, settleMsMax));
+    this.#ways.wake(now + Math.min(this.#ways.backoff().retryMs, settleMsMax));
   }
 
   /** Sends all open questions through another box, or the next one that has a link. */

@@ -9,7 +9,7 @@ function setUp(retryMs = 250) {
   const queue = { room: Infinity };
   const sent: string[] = [];
   const lane = new Lane<Asked>({
-    retryMs,
+    backoff: () => ({ retryMs }),
     linkedFrom: (first) => [0, 1, 2].map((step) => (first + step) % 3).find((at) => linked.has(at)),
     send: (place, { id }) => queue.room-- > 0 && sent.push(`${id}>${place}`) > 0,
     wake: (at) => clock.wakeAt = Math.min(clock.wakeAt, at),

@@ -16,13 +16,14 @@ import type { AgentId } from "./id.ts";
 import { answeredNumberOf, answerField, receiptType, requestField, withoutTags } from "./tags.ts";
 import { parseKeeping } from "./parse.ts";
 import {
-  advanceAcked,
+  acknowledge,
   agentRetryMs,
-  backoffMax,
   backoffMs,
   firstNumberMax,
   jitter,
+  newSession,
   requestTag,
+  type Session,
 } from "./retry.ts";
 import { anything } from "./schema.ts";
 
@@ -43,8 +44,8 @@ interface Question {
   readonly scope?: Served;
   readonly enough: number;
   readonly answers: Map<AgentId, AnyMessage>;
-  readonly waitMsMax: number;
-  waitMs: number;
+  readonly retryMs: number;
+  sent: number;
 }
 
 /** The part of the scope of a handler that lasts until its question ends. */
@@ -54,12 +55,9 @@ interface Served {
   readonly isQuery?: boolean | undefined;
 }
 
-interface Questions {
-  /** The number of the latest question; undefined before the first. */
-  last: number | undefined;
-  readonly open: Map<number, Question>;
-  /** Once a question has had an identity: the name of their session, and up to which number all have ended. */
-  session?: { readonly name: string; acked: number };
+interface Questions extends Session<Map<number, Question>> {
+  /** Set by the first question with an identity, where the session begins for receivers. */
+  name?: string;
 }
 
 /** The part of a context that questions need. */
@@ -110,7 +108,8 @@ export function ask(
   const given = typeof message.id === "number" && !agent.hasOwnId(message.type)
     ? message.id
     : undefined;
-  const id = given ?? nextId(questions, ctx);
+  if (given === undefined) questions.last ||= Math.floor(ctx.random() * firstNumberMax);
+  const id = given ?? ++questions.last;
   if (open.has(id)) close(open, id, ctx);
   const isFull = open.size >= questionsMax;
   const hasIdentity = given === undefined &&
@@ -118,15 +117,15 @@ export function ask(
   const { scope } = ctx;
   const question: Question = {
     id,
-    message: hasIdentity ? withIdentity(message, id, questions, ctx) : withId(message, id),
+    message: hasIdentity ? withIdentity(message, questions, ctx) : withId(message, id),
     to,
     enough,
     answers: new Map(),
     from: ctx.from,
     asked: ctx.asked,
     ...scope && { scope: { key: scope.key, caller: scope.caller, isQuery: scope.isQuery } },
-    waitMs: retryMs,
-    waitMsMax: backoffMax * retryMs,
+    retryMs,
+    sent: 0,
   };
   open.set(id, question);
   if (isFull) ctx.armTimer(timeout, 0, String(id));
@@ -142,37 +141,26 @@ export function withId({ type, id: _, ...fields }: AnyMessage, id: number): AnyM
   return { type, id, ...fields };
 }
 
-function withIdentity(
-  message: AnyMessage,
-  id: number,
-  questions: Questions,
-  ctx: AskingContext,
-): AnyMessage {
-  const session = questions.session ??= { name: id.toString(36), acked: id - 1 };
-  session.acked = advanceAcked(session.acked, id, questions.open);
+/** Tags the latest question. */
+function withIdentity(message: AnyMessage, questions: Questions, ctx: AskingContext): AnyMessage {
+  const id = questions.last;
+  if (questions.name === undefined) [questions.name, questions.acked] = [id.toString(36), id - 1];
   const { shard } = ctx;
   const hasId = message.id !== undefined;
-  const more = {
-    session: session.name,
+  const tag = requestTag(id, ctx.wallNow, acknowledge(questions, id), {
+    session: questions.name,
     ...shard !== undefined && { shard },
-    ...!hasId && { addedId: true as const },
-  };
-  const tag = requestTag(id, ctx.wallNow, session.acked, more);
+    ...!hasId && { addedId: true },
+  });
   return { ...hasId ? message : withId(message, id), [requestField]: tag };
-}
-
-function nextId(questions: Questions, ctx: AskingContext): number {
-  questions.last = (questions.last ?? Math.floor(ctx.random() * firstNumberMax)) + 1;
-  return questions.last;
 }
 
 /** Sends a question to all who have not answered it, and arms the timer of the next time. */
 function send(question: Question, ctx: AskingContext): void {
-  const { to, answers, message, waitMs, waitMsMax } = question;
+  const { id, to, answers, message } = question;
   for (const agent of to) if (!answers.has(agent)) ctx.sendTo(agent, message);
-  if (waitMs === Infinity) return;
-  ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(question.id));
-  question.waitMs = backoffMs(waitMs, 1, waitMsMax);
+  const waitMs = backoffMs(question, question.sent++);
+  if (waitMs !== Infinity) ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
 }
 
 function close(open: Questions["open"], id: number, ctx: AskingContext): void {
@@ -256,8 +244,7 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
   return {
     "~failed": (state, failure, ctx) =>
       takeNews(definition, state, failure as AnyMessage, ctx as AskingContext),
-    init: (attrs, self) =>
-      Object.assign(init(attrs, self), { [field]: { last: undefined, open: new Map() } }),
+    init: (attrs, self) => Object.assign(init(attrs, self), { [field]: newSession(new Map()) }),
     on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
     timers: [...new Set([...timers, again, timeout])],
     onTimer: {
@@ -290,8 +277,8 @@ export function typeOfOpenQuestion(state: object, number: number): string | unde
 }
 
 /** A receiver that declares no request answers by the `id` of the question, also if that is not its number. */
-function findByOwnId({ open, session }: Questions, answer: AnyMessage): Question | undefined {
-  if (session === undefined || answer.id === undefined || answerField in answer) return undefined;
+function findByOwnId({ open, name }: Questions, answer: AnyMessage): Question | undefined {
+  if (name === undefined || answer.id === undefined || answerField in answer) return undefined;
   return open.values().find(({ message }) => message.id === answer.id);
 }
 

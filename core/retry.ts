@@ -1,8 +1,8 @@
-// The sender's half of the request protocol: a request has a number, and is repeated at growing intervals until it is
-// answered. host/requests.ts is the receiver's half.
+// The sender of the request protocol: it numbers requests, tags them, and says how long to wait for an answer to each
+// copy. host/requests.ts is the receiver.
 //
-// Each sender has its own timers and open requests, since those last as long as the sender does: ask.ts in volatile
-// state, host/durable_questions.ts in the ledger, and the gateway, `AgentClient` and `ovid send` while a caller waits.
+// It is plain data, without a clock. Its callers set the timers, for copies and deadlines alike: agents for each question
+// (ask.ts, host/durable_questions.ts), and a gateway or an `AgentClient` one for all.
 
 import type { RequestTag, TagOptions } from "./tags.ts";
 
@@ -12,35 +12,42 @@ export const agentRetryMs = 100;
 /** The same for a client or a gateway. */
 export const clientRetryMs = 250;
 
-/** By default, waits grow up to this many times the first one. */
-export const backoffMax = 16;
-
 /** An agent stretches each wait by up to this part, so that those who lost the same box do not all come back at once. */
 export const jitter = 0.5;
 
 /** A session's numbers begin at random below this, so that late answers to an earlier session match no request. */
 export const firstNumberMax = 2 ** 40;
 
-/** The wait after a copy: `firstMs`, doubled for each earlier copy, up to `mostMs`. */
-export function backoffMs(
-  firstMs: number,
-  earlier: number,
-  mostMs: number = backoffMax * firstMs,
-): number {
-  return Math.min(firstMs * 2 ** earlier, mostMs);
+/** Requests with consecutive numbers. Each is in `open` from its first copy until it is answered or given up. */
+export interface Session<Open = { get(number: number): object | undefined }> {
+  /** The number of the latest request. */
+  last: number;
+  /** All requests up to this number have ended, so the receiver may forget their answers. */
+  acked: number;
+  readonly open: Open;
 }
 
-/**
- * Advances `acked` over the requests before `number` that have ended. It stops at the oldest open one, since the
- * receiver forgets the answers up to `acked`.
- */
-export function advanceAcked(
-  acked: number,
-  number: number,
-  open: { get(number: number): object | undefined },
-): number {
-  while (acked < number - 1 && open.get(acked + 1) === undefined) acked++;
-  return acked;
+/** Waits begin at `retryMs`, and double up to `retryMsMax`: by default 16 times as long. */
+export interface Backoff {
+  /** Infinite if nothing is ever repeated. */
+  readonly retryMs: number;
+  readonly retryMsMax?: number;
+}
+
+export function newSession<Open>(open: Open, last = 0): Session<Open> {
+  return { last, acked: last, open };
+}
+
+/** The `acked` for a copy of request `number`. It stops before the oldest open request. */
+export function acknowledge(session: Session, number: number): number {
+  while (session.acked < number - 1 && !session.open.get(session.acked + 1)) session.acked++;
+  return session.acked;
+}
+
+/** Numbers a new request, and returns its tag. */
+export function nextTag(session: Session, at: number, more?: TagOptions): RequestTag {
+  const number = ++session.last;
+  return requestTag(number, at, acknowledge(session, number), more);
 }
 
 /** The tag of a request that was first sent at the time of day `at`. Receivers accept only a whole time from 0. */
@@ -52,4 +59,10 @@ export function requestTag(
 ): RequestTag {
   const stamp = Math.max(0, Math.floor(at));
   return more === undefined ? [number, stamp, acked] : [number, stamp, acked, more];
+}
+
+/** The wait after a copy that follows `sent` earlier ones. */
+export function backoffMs({ retryMs, retryMsMax = 16 * retryMs }: Backoff, sent: number): number {
+  // An infinite power would turn a wait of 0 into NaN.
+  return Math.min(retryMs * 2 ** Math.min(sent, 64), retryMsMax);
 }

@@ -11,23 +11,23 @@ import { type FailureCode, failureType, readFailure } from "../../core/failure.t
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
-  advanceAcked,
   backoffMs,
   clientRetryMs,
   firstNumberMax,
-  requestTag,
+  newSession,
+  nextTag,
+  type Session,
 } from "../../core/retry.ts";
-import { answerField, requestField, type RequestTag, withoutTags } from "../../core/tags.ts";
+import { answerField, requestField, withoutTags } from "../../core/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import type { Question } from "./routes.ts";
-import type { Call, Gateway, GatewayContext, Session } from "./state.ts";
+import type { Call, Gateway, GatewayContext } from "./state.ts";
 import { listBodyOf } from "./lists.ts";
 
 /** How often the gateway looks for calls that are late. */
 const lookMs = 50;
 
-/** The longest wait between two copies. */
-const waitMsMax = 1000;
+const backoff = { retryMs: clientRetryMs, retryMsMax: 1000 };
 
 /** The status for each way in which an agent refuses a request. If its handler throws, that is 500. */
 const statuses: Readonly<Record<FailureCode, number>> = {
@@ -54,7 +54,7 @@ export function beginLife(state: Gateway, ctx: GatewayContext): void {
 function openSessions({ life, sessions }: Gateway, ctx: GatewayContext): void {
   const last = parseInt(life, 36) % firstNumberMax;
   for (const agent of ctx.attrs.expose) {
-    sessions.getOrInsertComputed(agent, () => ({ last, acked: last, open: new Map() }));
+    sessions.getOrInsertComputed(agent, () => newSession(new Map(), last));
   }
 }
 
@@ -67,27 +67,14 @@ export function regridCalls(state: Gateway, ctx: GatewayContext): void {
   }
 }
 
-/** The identity of the next question to an agent. */
-export function nextTag(
-  state: Gateway,
-  ctx: GatewayContext,
-  agent: AgentId,
-  key?: string,
-): RequestTag {
-  const session = sessionWith(state, agent);
-  const number = ++session.last;
-  session.acked = advanceAcked(session.acked, number, session.open);
-  const more = key === undefined ? { session: state.life } : { key };
-  return requestTag(number, ctx.wallNow, session.acked, more);
-}
-
 export function openCall(
   state: Gateway,
   ctx: GatewayContext,
   { id: exchange, headers: { origin } }: HttpRequest,
   { agent, exposed: { type, kind, answer }, fields, key, refusal }: Question,
 ): void {
-  const tag = nextTag(state, ctx, agent, key);
+  const session = sessionWith(state, agent);
+  const tag = nextTag(session, ctx.wallNow, key === undefined ? { session: state.life } : { key });
   const [number] = tag;
   const call: Call = {
     type,
@@ -103,7 +90,7 @@ export function openCall(
     repeatAt: 0,
     endsAt: ctx.now + ctx.attrs.timeoutMs,
   };
-  sessionWith(state, agent).open.set(number, call);
+  session.open.set(number, call);
   state.calls.set(exchange, call);
   sendCopy(call, ctx);
   if (!state.isLooking) ctx.setTimer("look", lookMs);
@@ -145,14 +132,14 @@ export function finishCalls(state: Gateway, ctx: GatewayContext): void {
   if (state.calls.size === 0) ctx.stop();
 }
 
-function sessionWith({ sessions }: Gateway, agent: AgentId): Session {
+export function sessionWith({ sessions }: Gateway, agent: AgentId): Session<Map<number, Call>> {
   const session = sessions.get(agent);
   assert(session !== undefined, "calls go to agents that are exposed");
   return session;
 }
 
 function sendCopy(call: Call, ctx: GatewayContext): void {
-  call.repeatAt = ctx.now + backoffMs(clientRetryMs, call.sent++, waitMsMax);
+  call.repeatAt = ctx.now + backoffMs(backoff, call.sent++);
   internalsOf(ctx).sendUnchecked(call.agent, call.message);
 }
 

@@ -3,6 +3,7 @@
 
 import type { HttpRequest } from "../../core/devices.ts";
 import { internalsOf } from "../../core/host/context.ts";
+import { nextTag } from "../../core/retry.ts";
 import { requestField } from "../../core/tags.ts";
 import {
   errorAnswer,
@@ -11,7 +12,7 @@ import {
   stoppingAnswer,
   wrongMethod,
 } from "../http/answer.ts";
-import { nextTag } from "./calls.ts";
+import { sessionWith } from "./calls.ts";
 import type { Gateway, GatewayContext } from "./state.ts";
 
 /** Together less than the second that a probe of Kubernetes waits by default. */
@@ -38,8 +39,8 @@ export function askAgents(state: Gateway, ctx: GatewayContext): void {
     return endProbes(state, ctx, errorAnswer(503, "No exposed agent answers", true));
   }
   for (const agent of ctx.attrs.expose) {
-    const question = { type: "ovid.entity", key: "-", [requestField]: nextTag(state, ctx, agent) };
-    internalsOf(ctx).sendUnchecked(agent, question);
+    const tag = nextTag(sessionWith(state, agent), ctx.wallNow, { session: state.life });
+    internalsOf(ctx).sendUnchecked(agent, { type: "ovid.entity", key: "-", [requestField]: tag });
   }
   ctx.setTimer("health", askMs);
 }

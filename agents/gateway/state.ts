@@ -5,6 +5,7 @@ import type { AnyMessage, ContextOf } from "../../core/agent.ts";
 import { httpLimits } from "../../core/devices.ts";
 import type { Exposed } from "../../core/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
+import type { Session } from "../../core/retry.ts";
 import type { Subscriber, Topic } from "../../core/subscriber.ts";
 import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
@@ -41,15 +42,6 @@ export interface Call extends Exposed {
   sent: number;
   repeatAt: number;
   endsAt: number;
-}
-
-/** The calls to one agent. Each agent has its own numbers, so that one that is down makes no other keep answers. */
-export interface Session {
-  /** The number of the latest call. */
-  last: number;
-  /** All calls up to this number have ended. */
-  acked: number;
-  readonly open: Map<number, Call>;
 }
 
 /** A request for events whose answer has not begun. */
@@ -105,7 +97,8 @@ export interface Streams {
 export interface Gateway {
   /** Tells this life of the gateway from all others. */
   life: string;
-  readonly sessions: Map<AgentId, Session>;
+  /** Each agent has its own numbers, so that one that is down makes no other keep answers. */
+  readonly sessions: Map<AgentId, Session<Map<number, Call>>>;
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
   readonly calls: Map<number, Call>;
   readonly streams: Streams;

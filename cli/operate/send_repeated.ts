@@ -13,8 +13,7 @@ import { readServed } from "../../core/served.ts";
 import { answeredNumberOf, receiptType, requestField, withoutTags } from "../../core/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
 
-/** The longest wait between two copies. */
-const retryMsMax = 2000;
+const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };
 
 export interface RepeatedQuestion {
   readonly id: AgentId;
@@ -76,7 +75,7 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
     ready = [...ready.slice(1), ready[0]];
     ready[0]?.link?.send({ from: client, to: id, message: sent });
     copies++;
-    retry = setTimeout(sendCopy, backoffMs(clientRetryMs, waits++, retryMsMax));
+    retry = setTimeout(sendCopy, backoffMs(backoff, waits++));
   }
 
   function receive(from: AgentId, message: AnyMessage): void {

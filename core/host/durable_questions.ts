@@ -1,5 +1,7 @@
 // Durable questions: pending work that is asked until it is answered, also after a crash. All copies have the same
 // identity, so a receiver that declares it as a request lets it take effect once.
+//
+// The ledger takes the place of a `Session` (../retry.ts): it gives the numbers, and its open questions may be on disk only.
 
 import type { AnyMessage, AskOptions } from "../agent.ts";
 import { readQuestion } from "../ask.ts";
@@ -218,7 +220,7 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
   if (tries === 0 || retryMs !== null) sendCopy(step, question);
   const waitMs = retryMs === null
     ? Infinity
-    : backoffMs(retryMs, tries) * (1 + jitter * step.random());
+    : backoffMs({ retryMs }, tries) * (1 + jitter * step.random());
   if (!isTimed || (waitMs === Infinity && endsAt === Infinity)) return;
   const leftMs = Math.max(0, Math.ceil(endsAt - step.wallNow));
   step.armTimer(
