@@ -3,7 +3,7 @@
 // that belongs to a context.
 
 import type { AnyMessage, Done } from "./agent.ts";
-import { fieldsOf } from "./data/record.ts";
+import { fieldsOf, mapValues } from "./data/record.ts";
 import type { AgentDefinition } from "./definition.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import { plainSchema, type Schema, validate } from "./schema.ts";
@@ -108,9 +108,7 @@ function wrapped<H extends Handler>(
   handlers: Readonly<Record<string, H>>,
   wrap: (handler: Handler) => Handler,
 ): Record<string, H> {
-  return Object.fromEntries(
-    Object.entries(handlers).map(([name, each]) => [name, wrap(each) as H]),
-  );
+  return mapValues(handlers, (each) => wrap(each) as H);
 }
 
 function entityRecordSchema(own: Schema<unknown>, quick: QuickChecks): Schema<unknown> {

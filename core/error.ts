@@ -34,3 +34,6 @@ export function stackOf(error: unknown): string {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** How many characters of an error's message are stored. */
+export const errorLengthMax = 1000;

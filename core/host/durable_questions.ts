@@ -6,7 +6,7 @@
 import type { AnyMessage, AskOptions } from "../agent.ts";
 import { readQuestion } from "../ask.ts";
 import { copyJson } from "../data/data.ts";
-import { messageOf } from "../error.ts";
+import { errorLengthMax, messageOf } from "../error.ts";
 import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
 import { agentRetryMs, backoffMs, jitter, requestTag } from "../retry.ts";
@@ -16,7 +16,6 @@ import { type Step, volatilePart } from "./step.ts";
 import {
   beginWork,
   completeWork,
-  errorLengthMax,
   findWork,
   isDue,
   nextWorkNumber,

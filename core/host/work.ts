@@ -3,7 +3,7 @@
 // each start of the agent takes it up again. So its outcome is handled once, whatever crashes.
 
 import { timerMsMax } from "../agent.ts";
-import { assert } from "../error.ts";
+import { assert, errorLengthMax } from "../error.ts";
 import { popHeap, pushHeap } from "../heap.ts";
 import {
   type Amendment,
@@ -34,9 +34,6 @@ export const dueAtOnce = 32;
 
 /** How long work waits after its handler has thrown, at first and at most. */
 export const throwMs = { first: 1000, most: 600_000 };
-
-/** How much of an error is kept. */
-export const errorLengthMax = 1000;
 
 /** When to look at some work, and the `at` that it had then. */
 type Due = readonly [dueAt: number, id: string, at: number];

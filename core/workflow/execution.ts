@@ -5,7 +5,7 @@ import type { AnyMessage } from "../agent.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { validateMessageBytes } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
-import { assert, messageOf, stackOf } from "../error.ts";
+import { assert, errorLengthMax, messageOf, stackOf } from "../error.ts";
 import { describeIssues, describeMismatch, type Schema, validate } from "../schema.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
 import { Inbox } from "./inbox.ts";
@@ -301,9 +301,6 @@ function validateRoom(step: number, { size }: Readonly<Run>): string | undefined
   if (size.length <= historyLength) return undefined;
   return `its results and signals have more than ${historyLength} characters. ${advice}`;
 }
-
-/** How much of an error is kept. */
-export const errorLengthMax = 1000;
 
 export function failureOf(thrown: unknown): Ending {
   const status = thrown instanceof CancelledError ? "cancelled" : "failed";

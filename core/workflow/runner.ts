@@ -4,8 +4,8 @@ import type { ActivityDeclarations } from "../activity.ts";
 import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../agent.ts";
 import type { Json } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
-import { messageOf } from "../error.ts";
-import { errorLengthMax, Execution, nameOfStep, StuckError } from "./execution.ts";
+import { errorLengthMax, messageOf } from "../error.ts";
+import { Execution, nameOfStep, StuckError } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { answerOf, childTypes } from "./protocol.ts";
 import {
