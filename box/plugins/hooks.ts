@@ -20,10 +20,14 @@ let isResolving = false;
 /** CommonJS files, by the URL of the ES module that stands for each. */
 const wrapped = new Map<string, string>();
 
-// `require` runs without the hooks, so it fails on an ES module whose imports need them. The import that has run into
-// such a module imports it first, and starts again.
-const importedFirst = new Map<string, object>();
+// `require` cannot load every ES module. It runs without the hooks, which the module's imports may need. And for a
+// module outside node_modules, Deno 2.9.5 blocks until it has the lock of its module graph, which an import in progress
+// may hold for ever. So `loadAll` stops at such a module, imports it, and starts again.
+/** What `require` does for these modules, by URL; undefined while one is being imported. */
+const importedFirst = new Map<string, (() => object) | undefined>();
 let missed: string | undefined;
+/** How many calls of `loadAll` wait for the runtime. */
+let loads = 0;
 
 /**
  * Imports a module. From now on, what it imports comes from its project: the hooks stay, for later imports.
@@ -39,16 +43,42 @@ export async function importWithPackages(
     extendRequire();
   }
   for (const each of packages) known.add(each);
+  await loadAll(url);
+  return await import(url);
+}
+
+/** Loads a module and its imports, and runs only the CommonJS files. It leaves errors to the import that follows. */
+async function loadAll(url: string): Promise<void> {
+  const text = `import "data:text/javascript,throw 0"; import ${JSON.stringify(url)};`;
   for (;;) {
-    try {
-      return await import(url);
-    } catch (error) {
-      const first = missed;
-      missed = undefined;
-      if (first === undefined || importedFirst.has(first)) throw error;
-      importedFirst.set(first, await importWithPackages(first));
-    }
+    loads++;
+    await import(`data:text/javascript,${encodeURIComponent(text)}`).catch(() => {});
+    loads--;
+    const first = missed;
+    if (first === undefined) return;
+    missed = undefined;
+    importedFirst.set(first, undefined);
+    importedFirst.set(first, await importForRequire(first));
   }
+}
+
+/** Imports an ES module. The result returns or throws what Node's `require` would. */
+async function importForRequire(url: string): Promise<() => object> {
+  try {
+    const all = await importWithPackages(url, []);
+    const exports = "default" in all ? { __esModule: true, ...all } : all;
+    return () => Reflect.get(all, "module.exports") ?? exports;
+  } catch (error) {
+    return () => {
+      throw error;
+    };
+  }
+}
+
+/** Notes a file that `require` cannot load, if it is an ES module and `loadAll` can import it. */
+function miss(file: string): void {
+  if (loads === 0 || !/^\/.*\.m?[jt]s$/.test(file) || importedFirst.has(urlOf(file))) return;
+  if (!resolver.isCommonJs(file)) missed ??= urlOf(file);
 }
 
 function register(): void {
@@ -103,17 +133,17 @@ type RequireStep = (
 function extendRequire(): void {
   const load: (file: string) => void = Reflect.get(Module.prototype, "load");
   Reflect.set(Module.prototype, "load", function (this: Module, file: string) {
-    const all = file.startsWith("/") ? importedFirst.get(urlOf(file)) : undefined;
-    if (all !== undefined) {
-      Object.assign(this, { exports: Reflect.get(all, "module.exports") ?? all, loaded: true });
-      return;
-    }
+    const exports = file.startsWith("/") ? importedFirst.get(urlOf(file))?.() : undefined;
+    if (exports !== undefined) return void Object.assign(this, { exports, loaded: true });
+    if (!isInstalled(file)) miss(file);
     try {
-      setHooks(false, () => load.call(this, file));
+      if (missed === undefined) setHooks(false, () => load.call(this, file));
     } catch (error) {
-      if (/\.m?[jt]s$/.test(file) && !resolver.isCommonJs(file)) missed = urlOf(file);
+      miss(file);
       throw error;
     }
+    // A file that has caught this error must fail too, or it would stay loaded without the module.
+    if (missed !== undefined) throw new Error(`${missed} is not imported yet`);
   });
   // An `import()` in CommonJS is resolved at once, so such a file gets the hooks back while it runs.
   const compile: (...args: string[]) => unknown = Reflect.get(Module.prototype, "_compile");

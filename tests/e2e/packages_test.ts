@@ -166,6 +166,29 @@ Deno.test("a plugin imports ES modules and CommonJS from a workspace", async (te
   });
 });
 
+Deno.test("CommonJS requires ES modules while other files are being imported", async () => {
+  const chain = Array.from({ length: 200 }, (_, n) => [`c${n}.ts`, `import "./c${n + 1}.ts";`]);
+  const head = `import "./c0"; import { all } from "old"; import { own } from "./own.cjs";
+    const { late } = await import("./late.cjs");`;
+  using project = new Project().write({
+    ...Object.fromEntries(chain),
+    "c200.ts": "",
+    "node_modules/old/package.json": { name: "old" },
+    "node_modules/old/index.js": `exports.all = [typeof require("ovid").defineAgent];
+      try { exports.all.push(typeof require("ovid/sim").defineInvariant); } catch {}`,
+    "own.cjs": `const word = require("./word.mjs");
+      exports.own = [word.__esModule, word.default];
+      try { require("./broken.mjs"); } catch (error) { exports.own.push(error.message); }`,
+    "word.mjs": 'export default "word";',
+    "broken.mjs": 'throw new Error("caught");',
+    "late.cjs": 'exports.late = require("./late.mjs").late;',
+    "late.mjs": 'export const late = "late";',
+    "a.ts": teller(head, "[all, own, late]"),
+    "grid.json": gridOf(),
+  });
+  assertEquals(await project.said("grid.json"), "function,function,true,word,caught,late");
+});
+
 /** An agent whose schemas are of three libraries, with an activity, a stand-in and an invariant that import them too. */
 const realFiles = {
   "package.json": { type: "module" },
