@@ -5,7 +5,7 @@
 import type { AnyMessage } from "../../core/agent.ts";
 import { defineAgent } from "../../core/define.ts";
 import type { HttpRequest } from "../../core/devices.ts";
-import { gatewayType, healthPath, listeningEvent } from "../../core/gateway.ts";
+import { gatewayType, listeningEvent } from "../../core/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import { mayHavePassed } from "../../core/http_rules.ts";
 import {
@@ -17,6 +17,7 @@ import {
 } from "../http/answer.ts";
 import { guardAnswerOf } from "../http/guard.ts";
 import { listen } from "../http/port.ts";
+import { isProbe } from "../http/probe.ts";
 import {
   beginLife,
   dropCall,
@@ -112,7 +113,7 @@ function serve(
   ctx: GatewayContext,
   request: HttpRequest,
 ): GatewayAnswer | undefined {
-  if (request.path === healthPath) return openProbe(state, ctx, request);
+  if (isProbe(request)) return openProbe(state, ctx, request);
   const refusal = guardAnswerOf(request, ctx.attrs);
   if (refusal !== undefined) return refusal;
   const target = targetOf(request.path, ctx);

@@ -404,7 +404,8 @@ for (const [where, home] of Object.entries(homes)) {
     const probe = (method = "GET") => post("/health", "", { host: "10.1.2.3:8080" }, { method })[0];
     const authorization = "Bearer 0123456789abcdef";
     const serves = () => post("/counter/add", { name: "a", mark: 1 }, { authorization })[0];
-    assertEquals([serves(), probe(), probe("HEAD"), probe("POST")], [200, 200, 200, 405]);
+    assertEquals(serves(), 200);
+    assertEquals(["GET", "HEAD", "OPTIONS", "POST"].map(probe), [200, 200, 200, 405]);
     // In one of these, the leader is left alone.
     for (const left of "box" in home ? boxes.slice(2) : boxes) {
       const lost = world.grid.boxes.filter((box) => box !== left && box !== front);

@@ -1,35 +1,27 @@
 // `GET /health`, for load balancers: whether any exposed agent answers. If all had to, one agent that is down would take
-// every gateway out of service. It needs no token and no known Host, so its answer names nothing.
+// every gateway out of service.
 
 import type { HttpRequest } from "../../core/devices.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import { nextTag } from "../../core/retry.ts";
 import { requestField } from "../../core/tags.ts";
-import {
-  errorAnswer,
-  type GatewayAnswer,
-  respond,
-  stoppingAnswer,
-  wrongMethod,
-} from "../http/answer.ts";
+import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";
+import { healthy, probeMs, refuseProbe } from "../http/probe.ts";
 import { sessionWith } from "./calls.ts";
 import type { Gateway, GatewayContext } from "./state.ts";
 
-/** Together less than the second that a probe of Kubernetes waits by default. */
-const askMs = 250;
 const asksMax = 3;
-
-const healthy: GatewayAnswer = { status: 200, body: '{"healthy":true}' };
+const askMs = probeMs / asksMax;
 
 /** Returns undefined if the answer comes later. Probes that overlap share their questions. */
 export function openProbe(
   state: Gateway,
   ctx: GatewayContext,
-  { id, method, headers }: HttpRequest,
+  request: HttpRequest,
 ): GatewayAnswer | undefined {
-  if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
-  if (state.isStopping) return stoppingAnswer;
-  state.health.probes.set(id, headers["origin"]);
+  const refusal = refuseProbe(request, state.isStopping);
+  if (refusal !== undefined) return refusal;
+  state.health.probes.set(request.id, request.headers["origin"]);
   if (state.health.asks === 0) askAgents(state, ctx);
 }
 

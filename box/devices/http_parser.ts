@@ -109,6 +109,8 @@ export class RequestParser {
   ): number {
     const { headers, twice } = joinHeaders(lines);
     const isOld = minor === 0;
+    // Only HTTP/1.1 requires a Host. Agents can still rely on the header.
+    if (isOld && headers["host"] === undefined) Object.assign(headers, { host: "" });
     const head = {
       method: methods[method] ?? "",
       ...inOriginForm(target, headers),

@@ -84,6 +84,14 @@ Deno.test("HttpServers streams, and tells when the reader has gone", async () =>
   assertEquals(await (await other).text(), "all");
 });
 
+Deno.test("HttpServers takes HTTP/1.0 without a Host, as HAProxy sends it", async () => {
+  await using a = await bench();
+  using probe = await a.connect();
+  await send(probe, "OPTIONS /health HTTP/1.0\r\n\r\n");
+  const { path, headers } = await a.next("request");
+  assertEquals([path, headers["host"]], ["/health", ""]);
+});
+
 Deno.test("HttpServers speaks HTTP/1.0 to a proxy that does: no chunks, and no word before the body", async () => {
   await using a = await bench();
   const proxy = await a.connect();
@@ -136,7 +144,6 @@ const chunked = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n";
 
 const refused: readonly [number, string][] = [
   [400, "GET / HTTP/1.2\r\nHost: a\r\n\r\n"],
-  [400, "GET / HTTP/1.0\r\n\r\n"],
   [400, "GET http://user@a/ HTTP/1.1\r\nHost: a\r\n\r\n"],
   [400, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"],
   [400, "GET / HTTP/1.1\r\n\r\n"],

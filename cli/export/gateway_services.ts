@@ -88,9 +88,7 @@ function balancerConfig({ security }: Grid, servers: readonly string[]): string 
     "  timeout server 5m",
     "  option redispatch 1",
     // It has no certificate, and can only see whether the port is open.
-    ...security === undefined
-      ? [`  option httpchk GET ${healthPath}`, "  http-check send hdr Host localhost"]
-      : [],
+    ...security === undefined ? [`  option httpchk GET ${healthPath}`] : [],
     ...servers.map((server) => `  server ${server} check`),
   ].join("\n");
 }

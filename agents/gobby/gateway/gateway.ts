@@ -14,11 +14,13 @@ import {
   askToRetry,
   beginEvents,
   errorAnswer,
+  type GatewayAnswer,
   respond,
   stoppingAnswer,
 } from "../../http/answer.ts";
 import { guardAnswerOf } from "../../http/guard.ts";
 import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
+import { healthy, isProbe, probeMs, refuseProbe } from "../../http/probe.ts";
 import { agentIdAttr } from "../../ids.ts";
 import { answerOf, streamBeat, streamBegin, streamEnd, streamEvents } from "./answer.ts";
 import { httpWaitMsMax, type Wanted, wantedOf } from "./routes.ts";
@@ -35,6 +37,8 @@ const patienceMs = answerMs + httpWaitMsMax + 5000;
 const beatMs = 15_000;
 // Numbers start at random, since answers to an earlier life may still be on their way.
 const askedMax = 2 ** 40;
+
+const unhealthy = errorAnswer(503, "Gobby does not answer", true);
 
 const { ask, answer, cancel, watch, unwatch, watching, events, watchEnded } = gobbyClientProtocol;
 const gatewayProtocol = { ask, answer, cancel, watch, unwatch, watching, events, watchEnded };
@@ -65,6 +69,10 @@ interface GatewayState {
   readonly asks: Map<number, Asked>;
   /** As many as the driver allows exchanges. */
   readonly streams: Map<number, Stream>;
+  /** The origin of each exchange that waits to hear of Gobby's health. */
+  readonly probes: Map<number, string | undefined>;
+  /** The number of the one question that they share, so that callers without a token cannot fill `asks`. */
+  probing: number | undefined;
   /** Whether its box is about to stop. */
   isStopping: boolean;
   /** The number of its last question, which the client answers once it has withdrawn all waits for locks. */
@@ -77,12 +85,14 @@ const parts = {
     ...portAttrs,
   }).check(loopbackUnlessPublic),
   protocol: gatewayProtocol,
-  timers: ["ask", "beat"],
+  timers: ["ask", "beat", "health"],
   devices: ["http"],
   init: (): GatewayState => ({
     asked: 0,
     asks: new Map(),
     streams: new Map(),
+    probes: new Map(),
+    probing: undefined,
     isStopping: false,
     withdrawing: undefined,
   }),
@@ -102,6 +112,9 @@ export const gobbyGateway = defineAgent({
   on: {
     answer(state, { id, outcome }, ctx) {
       if (ctx.from !== ctx.attrs.client) return;
+      if (id === state.probing) {
+        return endProbes(state, ctx, outcome.kind === "done" ? healthy : unhealthy);
+      }
       if (id === state.withdrawing) {
         state.withdrawing = undefined;
         return stopIfAnswered(state, ctx);
@@ -158,6 +171,7 @@ export const gobbyGateway = defineAgent({
       const answer = errorAnswer(503, `${ctx.attrs.client} has not answered`, false);
       respond(ctx, asked.exchange, answer, asked.origin);
     },
+    health: (state, ctx) => endProbes(state, ctx, unhealthy),
     beat(state, ctx) {
       for (const [id, { next }] of state.streams) {
         if (next !== undefined) ctx.output("http", { type: "chunk", id, text: streamBeat(next) });
@@ -171,6 +185,7 @@ export const gobbyGateway = defineAgent({
    */
   onStop(state, ctx) {
     state.isStopping = true;
+    endProbes(state, ctx, stoppingAnswer);
     const { client } = ctx.attrs;
     const waits = [...state.asks].filter(([, { taking }]) => taking?.kind === "acquire");
     for (const [id] of waits) ctx.sendTo(client, { type: "cancel", id });
@@ -197,6 +212,7 @@ export const gobbyGateway = defineAgent({
 });
 
 function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpRequest): void {
+  if (isProbe(request)) return openProbe(state, ctx, request);
   const { id, headers: { origin } } = request;
   const answer = guardAnswerOf(request, ctx.attrs);
   if (answer !== undefined) return respond(ctx, id, answer, origin);
@@ -221,6 +237,30 @@ function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpReques
     case "ask":
       return askClient(state, ctx, id, origin, wanted);
   }
+}
+
+function openProbe(state: GatewayState, ctx: GatewayContext, request: HttpRequest): void {
+  const { id: exchange, headers: { origin } } = request;
+  const refusal = refuseProbe(request, state.isStopping);
+  if (refusal !== undefined) return respond(ctx, exchange, refusal, origin);
+  state.probes.set(exchange, origin);
+  if (state.probing !== undefined) return;
+  const id = state.probing = ++state.asked;
+  // The question outlasts the probe, so that the client has time to find another server for the next one.
+  ctx.sendTo(ctx.attrs.client, {
+    type: "ask",
+    id,
+    operation: { kind: "status" },
+    deadlineMs: 4 * probeMs,
+  });
+  ctx.setTimer("health", probeMs);
+}
+
+function endProbes(state: GatewayState, ctx: GatewayContext, answer: GatewayAnswer): void {
+  for (const [exchange, origin] of state.probes) respond(ctx, exchange, answer, origin);
+  state.probes.clear();
+  state.probing = undefined;
+  ctx.clearTimer("health");
 }
 
 function askClient(
@@ -285,6 +325,7 @@ function beginStream(ctx: GatewayContext, id: number, stream: Stream, text: stri
 }
 
 function onClosed(state: GatewayState, ctx: GatewayContext, exchange: number): void {
+  state.probes.delete(exchange);
   if (state.streams.delete(exchange)) {
     ctx.sendTo(ctx.attrs.client, { type: "unwatch", id: exchange });
   }

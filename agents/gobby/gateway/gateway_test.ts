@@ -572,3 +572,14 @@ Deno.test("gobby_gateway skips a byte order mark, and refuses a query that is no
   request(agent, { id: 2, path: "/v1/keys", query: "prefix=b%FCro" });
   assertEquals(answered(agent).status, 400);
 });
+
+Deno.test("gobby_gateway asks once for probes that overlap, and fails them when it stops", () => {
+  const agent = gateway();
+  for (const id of [1, 2]) request(agent, { id, path: "/health" });
+  request(agent, { id: 3 });
+  assertEquals(asked(agent).length, 2);
+  agent.stop();
+  request(agent, { id: 4, path: "/health" });
+  const answers = agent.take().http.map((it) => it.type === "respond" && [it.id, it.status]);
+  assertEquals(answers, [[1, 503], [2, 503], [4, 503]]);
+});

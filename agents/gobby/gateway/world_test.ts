@@ -261,3 +261,17 @@ Deno.test("gobby_gateway says that a write without an answer may have happened",
   world.crash("b2");
   assertEquals(request("GET", "/v1/status").state, "cut");
 });
+
+Deno.test("gobby_gateway tells any probe whether Gobby can serve", () => {
+  const { world, ask } = bench();
+  const stranger = { host: "", authorization: "" };
+  const probe = (method = "GET") => ask(method, "/health", undefined, stranger)[0];
+  ask("GET", "/v1/status");
+  assertEquals(["GET", "OPTIONS", "POST"].map(probe), [200, 200, 405]);
+  assertEquals(ask("GET", "/v1/status", undefined, stranger)[0], 403);
+  world.crash("b1");
+  assertEquals([probe(), probe()], [503, 503]);
+  world.restart("b1");
+  world.runFor(10_000);
+  assertEquals(probe(), 200);
+});
