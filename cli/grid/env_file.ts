@@ -1,42 +1,62 @@
 // The file `.env` of a grid, which has the secrets and settings of its boxes.
 
 import { dirname, join, resolve } from "@std/path";
-import { exists, ifThere, isFolder } from "../../box/if_there.ts";
+import { exists, isFolder } from "../../box/if_there.ts";
 import { foldersAbove } from "../../box/plugins/project.ts";
+import { decodeSavedText, SavedTextError } from "../../core/config/saved_text.ts";
 import { printable } from "../../core/escape.ts";
+import { decodeUtf8 } from "../../core/text.ts";
 import { describeFileError } from "../../box/admin/files.ts";
 import { printError } from "../shell/output.ts";
+import { type ParsedEnv, parseEnv } from "./env_syntax.ts";
+
+export interface EnvFile extends ParsedEnv {
+  readonly file: string;
+  /** Whether it is not UTF-8 with LF or CRLF, which other programs need. */
+  readonly isConverted: boolean;
+}
+
+/** Python's virtual environments are often folders of this name. */
+const isEnvFile = (path: string) => exists(path) && !isFolder(path);
 
 /** The one beside the grid file, unless only its project has one. It need not exist. */
 export function envFileOf(gridFile: string): string {
   const beside = join(dirname(resolve(gridFile)), ".env");
   const project = foldersAbove(beside).find((folder) => exists(join(folder, "package.json")));
   const shared = project === undefined ? beside : join(project, ".env");
-  return !exists(beside) && exists(shared) ? shared : beside;
+  return !isEnvFile(beside) && isEnvFile(shared) ? shared : beside;
 }
 
-/** Sets the variables of that file which are not set yet. */
-export async function loadEnvFile(gridFile: string): Promise<void> {
-  const text = readEnvFile(gridFile);
-  if (text === undefined) return;
-  const { parseEnv } = await import("node:util");
-  for (const [name, value = ""] of Object.entries(parseEnv(text))) {
-    // The runtime's error for these would quote the secret.
-    if (!/^[^=\0]+$/.test(name) || value.includes("\0")) continue;
+/** Sets the variables of that file which are not set yet. Its problems are only warnings: a supervisor may have read it. */
+export function loadEnvFile(gridFile: string): void {
+  const { file, assignments = [], problems = [] } = readEnvFile(gridFile) ?? {};
+  for (const problem of problems) printError(printable(`ovid: warning: ${file}: ${problem}`));
+  // The last assignment to a name wins.
+  for (const { name, value } of assignments.toReversed()) {
     if (!Deno.env.has(name)) Deno.env.set(name, value);
   }
 }
 
-function readEnvFile(gridFile: string): string | undefined {
+/** Undefined if the grid has none. */
+export function readEnvFile(gridFile: string): EnvFile | undefined {
   let file: string | undefined;
   try {
-    const found = file = envFileOf(gridFile);
-    // Python's virtual environments often have this name.
-    if (isFolder(found)) return undefined;
-    return ifThere(() => Deno.readTextFileSync(found))?.replace(/^\ufeff/, "");
+    file = envFileOf(gridFile);
+    if (!isEnvFile(file)) return undefined;
+    const [bytes, guesses]: [Uint8Array, string[]] = [Deno.readFileSync(file), []];
+    const text = decodeSavedText(bytes, file, { onGuess: (why) => guesses.push(describe(why)) });
+    const { assignments, problems } = parseEnv(text);
+    const isConverted = text !== decodeUtf8(bytes)?.replaceAll(/^\ufeff|\r(?=\n)/g, "");
+    return { file, assignments, problems: [...guesses, ...problems], isConverted };
   } catch (error) {
-    // A supervisor with more rights may have read it. A wrong path of the grid gets its own error.
+    // A wrong path of the grid gets its own error.
     if (file === undefined) return undefined;
-    printError(printable(`ovid: warning: cannot read ${file}: ${describeFileError(error)}`));
+    const problems = [`cannot read it: ${describe(error)}`];
+    return { file, assignments: [], problems, isConverted: false };
   }
+}
+
+function describe(error: unknown): string {
+  if (error instanceof SavedTextError) return `line ${error.line} ${error.reason}`;
+  return describeFileError(error);
 }

@@ -50,6 +50,6 @@ export function readGridFile(
 export async function requireGrid(path: string, call: Call, text?: string): Promise<LoadedGrid> {
   const options = readGridOptions(call);
   // By a variable such as LD_PRELOAD, an untrusted folder could run code outside the sandbox.
-  if (!options.sandbox?.all) await loadEnvFile(path);
+  if (!options.sandbox?.all) loadEnvFile(path);
   return await loadGridWith(path, { ...options, ...text !== undefined && { text } });
 }

@@ -69,7 +69,7 @@ class Running {
 /** The parts of a definition that are objects of handlers. */
 const groups: readonly string[] = ["on", "onTimer", "onDevice", "onResult"];
 
-/** No function of a definition or an invariant has more parameters. */
+/** Any function of a definition or an invariant. */
 type Act = (this: unknown, ...args: unknown[]) => unknown;
 
 /** A generator works only after it has returned, when it is no longer watched. This works first, and then pauses as often. */

@@ -25,7 +25,7 @@ export async function checkActivities(
   const source = withOwners(file, draft);
   const problems = collectProblems(source.file);
   const notRun = new Set<string>();
-  if (runModules && !allSandboxed) await loadEnvFile(path);
+  if (runModules && !allSandboxed) loadEnvFile(path);
   const entries = [...draft.agents.values()];
   for (const { id, type = "", activities: module } of entries) {
     const declared = declaredActivities(type, lookUp);

@@ -1,0 +1,47 @@
+// Parses a `.env` file to the values that the package dotenv gives. The runtime's `parseEnv` takes the next line for the
+// value of `NAME= `, and reports no mistakes. Problems quote nothing, since any part of a line may be a secret.
+
+export interface Assignment {
+  readonly name: string;
+  readonly value: string;
+  /** The first is 1. */
+  readonly line: number;
+  /** As it was written, without indentation. */
+  readonly text: string;
+}
+
+export interface ParsedEnv {
+  readonly assignments: readonly Assignment[];
+  readonly problems: readonly string[];
+}
+
+const blank = String.raw`[^\S\n]`;
+const quoted = String.raw`(?<quote>["'\x60])(?:\\\k<quote>|(?!\k<quote>)[^])*\k<quote>${blank}*`;
+const head = String.raw`${blank}*(?:export${blank}+)?(?<name>[\w.-]+)${blank}*=${blank}*`;
+/** An assignment, whose quotes may span lines, or else any one line. */
+const statement = String.raw`${head}(?<written>${quoted}|[^#\n]*)(?<comment>#[^\n]*)?\n|[^\n]*\n`;
+
+/** @param source Its lines end in line feeds. */
+export function parseEnv(source: string): ParsedEnv {
+  const [assignments, problems]: [Assignment[], string[]] = [[], []];
+  let next = 1;
+  for (const { 0: whole, groups = {} } of `${source}\n`.matchAll(new RegExp(statement, "gy"))) {
+    const { name, written = "", comment } = groups;
+    const [line, text] = [next, whole.slice(0, -1).trimStart()];
+    next += whole.split("\n").length - 1;
+    if (text === "" || text.startsWith("#")) continue;
+    if (name === undefined || written.includes("\0")) {
+      problems.push(`line ${line} is ignored, expected NAME=value`);
+      continue;
+    }
+    const [, quote, inner = written.trim()] = /^(["'`])(.*)\1$/s.exec(written.trim()) ?? [];
+    if (quote === undefined && /^["'`]/.test(inner)) {
+      problems.push(`line ${line} has no closing quote at the end of its value`);
+    } else if (quote === undefined && comment !== undefined && /^[^#]*[^\s#]#/.test(text)) {
+      problems.push(`line ${line} is cut off at #; put quotes around a value with #`);
+    }
+    const value = quote === '"' ? inner.replaceAll("\\n", "\n").replaceAll("\\r", "\r") : inner;
+    assignments.push({ name, value, line, text });
+  }
+  return { assignments, problems };
+}
