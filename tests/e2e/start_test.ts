@@ -7,9 +7,11 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
+import { exists } from "../../box/if_there.ts";
 import { startGrid } from "../../box/mod.ts";
+import { eventually } from "../eventually.ts";
 import { Project } from "./packages_support.ts";
-import { freePorts, ovidCommand } from "./support.ts";
+import { freePorts, ovidCommand, Running } from "./support.ts";
 
 const [port, closed] = freePorts(2);
 const box = `127.0.0.1:${port}`;
@@ -119,4 +121,16 @@ Deno.test("an exported folder has the packages that are declared, though no impo
   Deno.removeSync(project.file("node_modules"), { recursive: true });
   await using grid = await startGrid(copy.file("out/grid.json"), { env: { JOB_TOKEN: token } });
   assertStringIncludes(`${(await grid.client("job").ask({ type: "work" })).result}`, "fast,dark");
+});
+
+Deno.test("startGrid() leaves no data when its test is killed", async () => {
+  using project = service().write({
+    "killed.ts": `import { startGrid } from "${import.meta.resolve("../../box/mod.ts")}";
+      console.log((await startGrid(Deno.args[0])).folder);
+      Deno.kill(Deno.pid, "SIGKILL");`,
+  });
+  await using test = Running.program(project.file("killed.ts"), [project.file("grid.json")]);
+  await test.end();
+  assertStringIncludes(test.stdout, "ovid-grid-", test.stderr);
+  await eventually("the folder is deleted", () => !exists(test.stdout.trim()));
 });

@@ -39,6 +39,11 @@ export class BoxProcess {
     }).then((end) => void (this.end = end));
   }
 
+  /** Undefined unless it runs. */
+  get processId(): number | undefined {
+    return this.end === undefined ? this.#child.pid : undefined;
+  }
+
   async kill(signal: "SIGKILL" | "SIGTERM"): Promise<void> {
     const child = this.#child;
     if (this.end === undefined && child.exitCode === null && child.signalCode === null) {

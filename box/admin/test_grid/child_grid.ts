@@ -2,8 +2,7 @@
 
 // deno-lint-ignore-file ovid/no-flags -- It runs the command.
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AgentClient } from "../../../client/agent_client.ts";
@@ -15,6 +14,7 @@ import { askStatus } from "../ask_status.ts";
 import { gridError } from "../error.ts";
 import { fileNameOf } from "../folders.ts";
 import { BoxProcess } from "./box_process.ts";
+import { DataFolder } from "./data_folder.ts";
 import { type LocalGrid, localGrid } from "./local_grid.ts";
 import type { StartGridOptions, TestGrid } from "./options.ts";
 
@@ -22,7 +22,8 @@ const lookMs = 50;
 
 export class ChildGrid implements TestGrid {
   readonly boxes: readonly string[];
-  readonly folder: string = mkdtempSync(join(tmpdir(), "ovid-grid-"));
+  readonly #folder = new DataFolder();
+  readonly folder: string = this.#folder.path;
   readonly #local: LocalGrid;
   readonly #options: StartGridOptions;
   readonly #running = new Map<string, BoxProcess>();
@@ -79,7 +80,7 @@ export class ChildGrid implements TestGrid {
     this.#stopped.abort(new Error("Cannot use a grid that was stopped"));
     await Promise.all(this.#clients.splice(0).map((client) => client.close()));
     await Promise.all(Array.from(this.#running.values(), (child) => child.kill("SIGKILL")));
-    rmSync(this.folder, { recursive: true, force: true });
+    await this.#folder.remove();
   };
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -103,6 +104,7 @@ export class ChildGrid implements TestGrid {
       ...flags,
     ];
     this.#running.set(box, new BoxProcess(box, args, this.#options));
+    this.#folder.setWriters([...this.#running.values()].flatMap((child) => child.processId ?? []));
   }
 
   async #awaitReady(box: string): Promise<void> {

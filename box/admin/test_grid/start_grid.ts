@@ -4,7 +4,7 @@ import type { StartGridOptions, TestGrid } from "./options.ts";
 
 /**
  * Starts each box of a grid as a child process, from Node or Deno, and waits until all serve. Boxes and gateways get free
- * ports on loopback, without certificates or NATS. They end with this process at the latest.
+ * ports on loopback, without certificates or NATS. They and their data go with this process at the latest.
  *
  * @example
  * ```ts ignore
