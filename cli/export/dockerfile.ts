@@ -1,10 +1,10 @@
-// The Dockerfile of a Node project. npm installs its packages in the image, and Ovid is one of them.
+// The Dockerfile of a Node project. Its packages are installed in the image, and Ovid is one of them.
 
-import { dirname, join, relative } from "@std/path";
-import { exists } from "../../box/if_there.ts";
-import { Projects } from "../../box/plugins/project.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { join, relative } from "@std/path";
+import { exists, ifThere } from "../../box/if_there.ts";
+import { foldersAbove } from "../../box/plugins/project.ts";
 import { UsageError } from "../shell/command.ts";
+import { installerOf, npmInstall } from "./installer.ts";
 
 /** The label that says where an image has its project. A Dockerfile without it may be for anything else. */
 export const projectLabel = "ovid.project";
@@ -16,11 +16,12 @@ export const imageUser = 10001;
  * The Dockerfile and its .dockerignore, by their names.
  *
  * @param grid The path of the grid file in the project.
- * @param needsOnlyVendor Whether `npm ci` needs no files but its own and vendor/, so that an edit does not repeat it.
+ * @param command Installs the packages, and may need any file. A new service has none: its `npm ci` needs only vendor/,
+ * so an edit does not repeat it.
  */
-export function dockerFiles(grid: string, needsOnlyVendor: boolean): Map<string, string> {
+export function dockerFiles(grid: string, command?: string): Map<string, string> {
   const copy = (paths: string) => `COPY --chown=${imageUser} ${paths}`;
-  const install = "RUN npm ci --omit=dev && npm cache clean --force";
+  const install = `RUN ${command ?? npmInstall} && npm cache clean --force`;
   const steps = [
     "# This project with its packages and Ovid. `ovid export compose` and `ovid export kubernetes` name its image.",
     "FROM node:22-bookworm-slim",
@@ -29,7 +30,7 @@ export function dockerFiles(grid: string, needsOnlyVendor: boolean): Map<string,
     "WORKDIR /app",
     "# Tells `ovid export` where the project is.",
     `LABEL ${projectLabel}=/app`,
-    ...needsOnlyVendor
+    ...command === undefined
       ? [copy("package.json package-lock.json ./"), copy("vendor vendor"), install, copy(". .")]
       : [copy(". ."), install],
     "ENV PATH=/app/node_modules/.bin:$PATH",
@@ -38,17 +39,20 @@ export function dockerFiles(grid: string, needsOnlyVendor: boolean): Map<string,
   const ignored = [
     ".git",
     "**/node_modules",
+    ".yarn/install-state.gz",
     "**/.ovid",
     "**/*.volumes",
     "**/*.log",
     "# These may hold secrets. A container gets the grid file from its export.",
-    "**/.env",
+    "**/*.env",
     "**/.env.*",
-    ".npmrc",
+    "**/.envrc",
+    "**/.npmrc",
     "**/keys",
     "**/*.key",
     "*.yaml",
     "*.yml",
+    "!pnpm-*.yaml",
     grid.replaceAll(/[^\w./-]/gu, "?"),
   ];
   return new Map([
@@ -57,27 +61,42 @@ export function dockerFiles(grid: string, needsOnlyVendor: boolean): Map<string,
   ]);
 }
 
-/** Writes both into the project of a grid, and returns their paths. */
+/** Writes both into the project of a grid, and returns their paths. It replaces only the unedited files of a new service. */
 export function writeDockerFiles(gridFile: string): string[] {
   const refuse = (why: string) => new UsageError(`Cannot write a Dockerfile: ${why}`);
-  const projects = new Projects();
-  const [lock] = projects.above(gridFile, "package-lock.json");
-  if (lock === undefined) {
-    throw refuse("there is no package-lock.json beside the grid or above it; run npm install");
-  }
-  const ovid = fieldsOf(fieldsOf(projects.read(lock)?.packages)["node_modules/ovid"]);
-  if (
-    ovid.version === undefined || ovid.dev || !/^file:(?!\.\.|\/)|^https?:/.test(`${ovid.resolved}`)
-  ) {
+  const folder = foldersAbove(gridFile).find(installerOf);
+  const installer = folder && installerOf(folder);
+  if (!folder || !installer) {
     throw refuse(
-      "an image could not install Ovid; copy its archive into the project, and run npm install --save-prod ./ARCHIVE",
+      "there is no lock file of npm, pnpm or Yarn beside the grid or above it; run npm install",
     );
   }
-  const folder = dirname(lock);
-  const files = dockerFiles(relative(folder, gridFile), false);
-  const paths = Array.from(files.keys(), (name) => join(folder, name));
-  const there = paths.find(exists);
-  if (there !== undefined) throw refuse(`${there} is there already; move it away`);
+  if (!/^(file:|\.\/)(?!\.\.|\/)|^https?:/.test(`${installer.ovid}`)) {
+    throw refuse(
+      `an image could not install Ovid; copy its archive into the project, and run ${installer.add}`,
+    );
+  }
+  for (const [name, unedited] of dockerFiles("grid.json")) {
+    const path = join(folder, name);
+    if (exists(path) && textOf(path) !== unedited) {
+      throw refuse(`${path} is there already; move it away`);
+    }
+  }
+  const files = dockerFiles(relative(folder, gridFile), installer.install);
   for (const [name, text] of files) Deno.writeTextFileSync(join(folder, name), text);
-  return paths;
+  return Array.from(files.keys(), (name) => join(folder, name));
 }
+
+/** A warning if the Dockerfile in `folder` lacks the lock file that it needs. */
+export function lockWarning(folder: string): string | undefined {
+  const file = join(folder, "Dockerfile");
+  const locks = ["package-lock.json", "npm-shrinkwrap.json"].map((name) => join(folder, name));
+  if (!/^RUN npm ci\b/m.test(textOf(file)) || locks.some(exists)) return undefined;
+  const advice = installerOf(folder) === undefined
+    ? "run npm install"
+    : "for pnpm or Yarn, run ovid export dockerfile GRID";
+  return `${file} needs a package-lock.json; ${advice}, and export again`;
+}
+
+/** Empty if the file is missing. */
+export const textOf = (path: string): string => ifThere(() => Deno.readTextFileSync(path)) ?? "";

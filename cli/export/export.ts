@@ -20,8 +20,9 @@ import {
   UsageError,
 } from "../shell/command.ts";
 import { attachFlag, type Deployment, deploymentName } from "./deployment.ts";
-import { writeDockerFiles } from "./dockerfile.ts";
-import { findImageProject, taggedImage } from "./project_image.ts";
+import { lockWarning, writeDockerFiles } from "./dockerfile.ts";
+import { envWarning } from "./env_warning.ts";
+import { findImageProject, taggedImage, tokenWarning } from "./project_image.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { type GridFiles, isWithin, readGridFiles } from "./files.ts";
 import { writeFolder } from "./folder.ts";
@@ -45,7 +46,7 @@ gateway can reach other systems. The port of a gateway is published. To type to 
 kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, but no private keys.
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
 folder: a copy of the grid, its plugins, activities and packages, but no keys and no "simulation". It runs without the project, and can be exported in turn.
-dockerfile: a Dockerfile and a .dockerignore for the npm project of the grid. ovid new service has written them already.
+dockerfile: a Dockerfile and a .dockerignore for the grid's project, which uses npm, pnpm or Yarn. ovid new service writes those for npm.
 
 For compose and kubernetes, a file beside the grid, such as grid.volumes, records which box has which volume. Keep it.
 To change such a grid while it runs, edit its file, and export it with --change. That export starts the new boxes, keeps
@@ -117,12 +118,22 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     const text = await write(what, deployment, home);
     await printOrWrite(out, text);
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
+    printWarnings(what, deployment, out);
     if (!deployment.isNew && running === undefined && strangersIn(grid, definitions).length > 0) {
       printError("ovid: for the very first start of its replicas, export the grid with --new");
     }
     return exitCodes.fine;
   },
 };
+
+/** Names what is wrong with the files that an export relies on. */
+function printWarnings(what: string, { grid, project }: Deployment, out: string | undefined): void {
+  const copies = what === "kubernetes" && out !== undefined ? [out] : [];
+  const ofImage = project ? [lockWarning(project.folder), tokenWarning(grid, project, copies)] : [];
+  for (const warning of [envWarning(what, grid.file), ...ofImage]) {
+    if (warning !== undefined) printError(printable(`ovid: warning: ${warning}`));
+  }
+}
 
 function requireFlags(what: string, call: Call): void {
   if (!systems.includes(what)) throw new UsageError(unknownWord(what, what, systems));

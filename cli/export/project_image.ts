@@ -3,13 +3,12 @@
 
 import { createHash } from "node:crypto";
 import { globToRegExp, join, normalize, relative } from "@std/path";
-import { exists, ifThere } from "../../box/if_there.ts";
+import { exists } from "../../box/if_there.ts";
 import { foldersAbove } from "../../box/plugins/project.ts";
+import type { Grid } from "../../core/grid.ts";
 import { BadGridError } from "../shell/command.ts";
 import type { ImageProject } from "./deployment.ts";
-import { projectLabel } from "./dockerfile.ts";
-
-const textOf = (path: string) => ifThere(() => Deno.readTextFileSync(path)) ?? "";
+import { projectLabel, textOf } from "./dockerfile.ts";
 
 /** The project around a grid whose Dockerfile has Ovid's label, if any. */
 export function findImageProject(gridFile: string): ImageProject | undefined {
@@ -84,4 +83,17 @@ export function buildContext(folder: string): string[] {
       return isKept && (entry.isFile || entry.isSymlink) ? [path] : [];
     });
   return visit(".", -1).sort();
+}
+
+/** A warning if the grid has a token written out, and the image would have the grid or its `copies`. */
+export function tokenWarning(
+  { file, agents }: Grid,
+  { folder }: ImageProject,
+  copies: readonly string[],
+): string | undefined {
+  if (!agents.values().some(({ attrs }) => typeof attrs.token === "string")) return undefined;
+  const files = buildContext(folder);
+  const exposed = [file, ...copies].find((path) => files.includes(relative(folder, path)));
+  return exposed &&
+    `${exposed} has a token, and would be in the image; add it to .dockerignore, and export again`;
 }

@@ -1,7 +1,8 @@
-import { assertEquals, assertMatch, assertNotEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotEquals, assertThrows } from "@std/assert";
+import { parseGrid } from "../../core/config/parse.ts";
 import { Project } from "../../tests/e2e/packages_support.ts";
-import { writeDockerFiles } from "./dockerfile.ts";
-import { buildContext, findImageProject, taggedImage } from "./project_image.ts";
+import { dockerFiles, lockWarning, writeDockerFiles } from "./dockerfile.ts";
+import { buildContext, findImageProject, taggedImage, tokenWarning } from "./project_image.ts";
 
 const lock = (resolved: string) => ({
   "package-lock.json": { packages: { "node_modules/ovid": { version: "0.1.0", resolved } } },
@@ -31,6 +32,9 @@ Deno.test("taggedImage() changes with the files of the image, and with no others
   project.write({
     "grid.json": {},
     ".env": "A=1",
+    "prod.env": "A=1",
+    ".envrc": "A=1",
+    "a/.npmrc": "A=1",
     "a/.ovid/b": "1",
     "out": "# Made by `ovid export",
   });
@@ -50,4 +54,41 @@ Deno.test("buildContext() follows the last rule that fits", () => {
     Object.fromEntries([...files, ".dockerignore"].map((file) => [file, rules])),
   );
   assertEquals(buildContext(project.path), ["docs/a.md", "src/a.ts", "src/b/a.md"]);
+});
+
+Deno.test("writeDockerFiles() moves a new service to the package manager of its lock file", () => {
+  for (
+    const [name, text, packageManager, command] of [
+      ["pnpm-lock.yaml", "", "pnpm@10.1.0+sha512.ab", / pnpm@10.1.0 install/],
+      ["yarn.lock", "# yarn lockfile v1", undefined, / yarn@1 install/],
+      ["yarn.lock", "__metadata:", undefined, /@4 yarn workspaces focus/],
+    ] as const
+  ) {
+    using project = new Project().write({
+      ...Object.fromEntries(dockerFiles("grid.json")),
+      "package.json": { packageManager, dependencies: { ovid: "file:vendor/ovid.tgz" } },
+    });
+    assertMatch(`${lockWarning(project.path)}`, /run npm install/);
+    project.write({ [name]: text });
+    assertMatch(`${lockWarning(project.path)}`, /run ovid export dockerfile/);
+    writeDockerFiles(project.file("grid.json"));
+    assertMatch(Deno.readTextFileSync(project.file("Dockerfile")), command);
+    assertEquals(lockWarning(project.path), undefined);
+    assert(buildContext(project.path).includes(name));
+  }
+});
+
+Deno.test("tokenWarning() names a grid or a manifest that takes a token into the image", () => {
+  using project = new Project().write(Object.fromEntries(dockerFiles("grid.json")));
+  const warning = (name: string, manifest: string, token: unknown = "0123456789abcdef") => {
+    const text = JSON.stringify({ web: { type: "gateway", box: "127.0.0.1:1", attrs: { token } } });
+    project.write({ [name]: text, [manifest]: text });
+    const { grid } = parseGrid(text, project.file(name));
+    assert(grid !== undefined);
+    return tokenWarning(grid, { folder: project.path, place: "/app" }, [project.file(manifest)]);
+  };
+  assertEquals(warning("grid.json", "shop.yaml"), undefined);
+  assertEquals(warning("prod.json", "deploy/shop.yaml", { env: "TOKEN" }), undefined);
+  assertMatch(`${warning("prod.json", "shop.yaml")}`, /prod.json has a token/);
+  assertMatch(`${warning("grid.json", "deploy/shop.yaml")}`, /shop.yaml has a token/);
 });

@@ -27,9 +27,9 @@ export async function serviceFiles(name: string): Promise<Map<string, string>> {
     const text = (await Deno.readTextFile(url)).replaceAll('"meter"', `"${name}"`);
     files.set(file, text.replace("../../docs/", "./node_modules/ovid/docs/"));
   }
-  for (const [file, text] of dockerFiles("grid.json", true)) files.set(file, text);
+  for (const [file, text] of dockerFiles("grid.json")) files.set(file, text);
   return files.set("agent.test.ts", test).set("vitest.config.ts", testSettings)
-    .set("tsconfig.json", compilerSettings).set(".gitignore", "node_modules\n.ovid\n.env\nkeys\n");
+    .set("tsconfig.json", compilerSettings).set(".gitignore", untracked);
 }
 
 function manifest(name: string): string {
@@ -40,7 +40,9 @@ function manifest(name: string): string {
     engines: { node: ">=20" },
     scripts: {
       // All boxes keep their data in .ovid: without it, no group can be founded twice. By exec, npm's signals reach Ovid.
-      start: "exec ovid box grid.json $(test -d .ovid || echo --new)",
+      // Yarn's own shell has no exec, and passes empty words on.
+      start: "$(test -f yarn.lock && echo env || echo exec) " +
+        "sh -c 'exec ovid box grid.json $(test -d .ovid || echo --new)'",
       test: "vitest run",
       check: "tsc && ovid check grid.json --run-plugins",
     },
@@ -49,6 +51,8 @@ function manifest(name: string): string {
   };
   return `${JSON.stringify(fields, undefined, 2)}\n`;
 }
+
+const untracked = "node_modules\n.ovid\n*.env\n.env.*\n!.env.example\nkeys\n";
 
 const compilerSettings = `{
   "compilerOptions": {
@@ -117,7 +121,7 @@ npm run check # the types and the grid
 npm start     # all boxes, until Ctrl-C
 \`\`\`
 
-While it runs:
+If the very first start fails, repeat it with \`npm start -- --new\`. While it runs:
 
 \`\`\`sh
 ${curlLine(name)}

@@ -1,0 +1,21 @@
+import { assertEquals } from "@std/assert";
+import { Project } from "../../tests/e2e/packages_support.ts";
+import { envWarning } from "./env_warning.ts";
+
+function misread(text: string): (string | undefined)[] {
+  using project = new Project().write({ ".env": text });
+  return ["compose", "kubernetes", "systemd"].map((system) =>
+    envWarning(system, project.file("grid.json"))?.replace(/.* misread (.*?);.*/, "$1")
+  );
+}
+
+Deno.test("envWarning() names the lines that each supervisor reads differently", () => {
+  assertEquals(misread("# c\r\nA=pg://u:p@h/d?a=b\r\nB=\r\n"), [undefined, undefined, undefined]);
+  const lines = ['A="a"', "export B=b", "C=c # c", "D=a$b", "E='a$b'", "F=a\\b", "G=g ", "H=a#b"];
+  assertEquals(misread(lines.join("\n")), [
+    "lines 4, 8",
+    "lines 1, 2, 3, 5, 7, 8",
+    "lines 2, 3, 6, 8",
+  ]);
+  assertEquals(misread("A\0=\0a\0"), ["it", "it", "it"]);
+});
