@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-// The boxes write until they have stopped. The wait has a limit, since nobody may reap them in a container.
+// The boxes write until they have stopped. The wait has a limit, since a container without init keeps them as zombies.
 const script = `while read -r line; do boxes=$line; done
 waited=0
 for box in $boxes; do
