@@ -1,4 +1,4 @@
-// Runs a tier of tests, or with `--nightly` all of them. It prints a line for each folder of unit tests and for each
+// Runs a tier of tests, or with `--nightly` all of them. It prints a line for each folder of `test` and for each
 // other file, what failed or was skipped, the slowest files, and then the totals, which .ci/run reads.
 
 import { randomInt } from "node:crypto";
@@ -24,7 +24,7 @@ import {
   readTotals,
   type Totals,
 } from "./test_results.ts";
-import { selectTests, type Tier, tierOf, TIERS } from "./tiers.ts";
+import { groupTests, selectTests, type Tier, tierOf, TIERS } from "./tiers.ts";
 
 const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N] [--busy N] " +
   "[--may-skip TEXT] [--verbose] [PATH ...]";
@@ -62,12 +62,6 @@ interface TestStep extends Step {
   readonly report?: string;
 }
 
-/** The files of each step, by its name: a folder of unit tests, or one other file. */
-function groupTests(tests: readonly string[]): [name: string, files: string[]][] {
-  const isUnit = (test: string) => tierOf(test) === "test" && !test.startsWith("tests/");
-  return [...Map.groupBy(tests, (test) => isUnit(test) ? test.split("/", 1)[0] ?? "" : test)];
-}
-
 /** Whether no other test may run beside a file. Limits on real time count only without busy processes. */
 function runsAlone(test: string, { busy }: Options): boolean {
   if (ALONE.includes(test) || tierOf(test) === "test:journeys") return true;
@@ -100,11 +94,9 @@ async function planSteps(
   };
   const [together, alone]: [TestStep[], TestStep[]] = [[], []];
   for (const [tier, own] of Map.groupBy(tests, tierOf)) {
-    // A few unit tests should not wait for a build.
-    const startsProgram = tier !== "test" || own.some((test) => test.startsWith("tests/"));
-    const env = { ...shared, ...startsProgram && await buildProgram(tier, runner.folder) };
+    const env = { ...shared, ...tier !== "test" && await buildProgram(tier, runner.folder) };
     for (const [name, files] of groupTests(own)) {
-      const report = join(runner.folder, `${name}.xml`);
+      const report = join(runner.folder, `${name.replaceAll("/", "-")}.xml`);
       const step = files.includes(name) ? { ...runner.testStep(name, files, flags), env } : {
         ...runner.testStep(name, files, [...flags, `--junit-path=${report}`]),
         env,

@@ -39,3 +39,17 @@ export function selectTests(
   });
   return [...new Set(selected)];
 }
+
+/** The folders that take longest. They start first, so that no processor is idle at the end. */
+const LONGEST = ["tests/sim", "agents", "tests/releases", "sim", "core", "box"];
+
+/**
+ * The files of each process, by its name, in the order in which they start. In `test` a folder shares one process, so
+ * that its code is loaded and optimized once. Every other file has its own.
+ */
+export function groupTests(tests: readonly string[]): [name: string, files: string[]][] {
+  const nameOf = (test: string) =>
+    tierOf(test) === "test" ? test.split("/", test.startsWith("tests/") ? 2 : 1).join("/") : test;
+  const rankOf = (name: string) => LONGEST.includes(name) ? LONGEST.indexOf(name) : LONGEST.length;
+  return [...Map.groupBy(tests, nameOf)].sort(([a], [b]) => rankOf(a) - rankOf(b));
+}

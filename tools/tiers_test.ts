@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { join } from "@std/path";
 import { projectFiles, ROOT } from "./files.ts";
-import { selectTests, tierOf, TIERS } from "./tiers.ts";
+import { groupTests, selectTests, tierOf, TIERS } from "./tiers.ts";
 
 const tiers = {
   "core/id_test.ts": "test",
@@ -48,4 +48,15 @@ Deno.test("selectTests() keeps to its tier below a path, unless the path has onl
   assertEquals(select("core", "core/id_test.ts"), ["core/id_test.ts"]);
   assertEquals(select(""), select());
   assertThrows(() => select("core", "cor"), RangeError, 'There are no tests at "cor"');
+});
+
+Deno.test("groupTests() joins the folders of the first tier only, and starts with the longest", () => {
+  const units = ["cli/a_test.ts", "cli/box/b_test.ts"];
+  const simulations = ["tests/sim/a_test.ts", "tests/sim/b_test.ts"];
+  const others = ["cli/e2e/a_test.ts", "tests/a_test.ts", "tests/long/a_test.ts"];
+  assertEquals(groupTests([...units, ...others, ...simulations]), [
+    ["tests/sim", simulations],
+    ["cli", units],
+    ...others.map((test) => [test, [test]]),
+  ]);
 });

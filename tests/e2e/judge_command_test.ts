@@ -2,7 +2,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { ovid, projectPath } from "../e2e/support.ts";
+import { ovid, projectPath } from "./support.ts";
 
 const stale = projectPath("examples", "histories", "stale_read.edn");
 
