@@ -21,10 +21,11 @@ import {
   formatSlowest,
   formatTotals,
   readFileTimes,
+  readStaleSeeds,
   readTotals,
   type Totals,
 } from "./test_results.ts";
-import { groupTests, selectTests, type Tier, tierOf, TIERS } from "./tiers.ts";
+import { groupTests, selectTests, SLOW_MARK, type Tier, tierOf, TIERS } from "./tiers.ts";
 
 const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N] [--busy N] " +
   "[--may-skip TEXT] [--verbose] [PATH ...]";
@@ -44,6 +45,10 @@ interface Options {
   readonly tests: readonly string[];
   /** Whether the examples in comments and pages run, too. */
   readonly withExamples: boolean;
+  /** Whether each `slow.test` is left to `test:e2e`. */
+  readonly isQuick: boolean;
+  /** Further files, of which only each `slow.test` runs. */
+  readonly slowFiles: readonly string[];
   /** Further flags for `deno test`. */
   readonly flags: readonly string[];
   readonly seed: number | undefined;
@@ -65,7 +70,11 @@ interface TestStep extends Step {
 /** Whether no other test may run beside a file. Limits on real time count only without busy processes. */
 function runsAlone(test: string, { busy }: Options): boolean {
   if (ALONE.includes(test) || tierOf(test) === "test:journeys") return true;
-  return busy === 0 && Deno.readTextFileSync(join(ROOT, test)).includes('/real_time.ts";');
+  return busy === 0 && importsRig(test, "real_time.ts");
+}
+
+function importsRig(test: string, rig: string): boolean {
+  return Deno.readTextFileSync(join(ROOT, test)).includes(`/${rig}";`);
 }
 
 /** Builds the program that a tier's tests start, and returns the variables by which they find it. */
@@ -90,6 +99,7 @@ async function planSteps(
   const shared = {
     ...seed !== undefined && { OVID_SEED: `${seed}` },
     ...task === "nightly" && { OVID_LONG: "1" },
+    ...options.isQuick && { OVID_QUICK: "1" },
     ...busy > 0 && { OVID_BUSY: "1" },
   };
   const [together, alone]: [TestStep[], TestStep[]] = [[], []];
@@ -104,6 +114,10 @@ async function planSteps(
       };
       (files.some((file) => runsAlone(file, options)) ? alone : together).push(step);
     }
+  }
+  if (options.slowFiles.length > 0) {
+    const step = runner.testStep("slow unit tests", options.slowFiles, [`--filter=${SLOW_MARK}`]);
+    together.unshift({ ...step, env: shared });
   }
   if (options.withExamples) {
     const args = [...DENO_TEST, "--doc", "--ignore=dist,**/*_test.ts"];
@@ -123,6 +137,7 @@ async function runTests(
     const start = performance.now();
     const outcome = await runner.run(step, step.env);
     if (options.isVerbose && outcome.success) console.log(outcome.output.trimEnd());
+    else if (outcome.success) readStaleSeeds(outcome.output).forEach((line) => console.log(line));
     if (step.report === undefined) times.push([step.name, (performance.now() - start) / 1000]);
     // A module that fails to load leaves no report.
     else times.push(...readFileTimes(await Deno.readTextFile(step.report).catch(() => "")));
@@ -170,10 +185,15 @@ async function readOptions(call: Call): Promise<Options> {
   const isCi = Boolean(Deno.env.get("CI"));
   // The tests of `test` compute, and those of `test:e2e` mostly wait for processes.
   const jobs = navigator.hardwareConcurrency + (task === "test" ? 0 : 1);
+  const isWhole = paths.length === 0 && filter === undefined;
   return {
     task,
     tests: [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))],
-    withExamples: tiers.includes("test:e2e") && paths.length === 0 && filter === undefined,
+    withExamples: tiers.includes("test:e2e") && isWhole,
+    isQuick: task === "test" && isWhole,
+    slowFiles: task === "test:e2e" && isWhole
+      ? selectTests("test", files, []).filter((test) => importsRig(test, "slow.ts"))
+      : [],
     flags: filter === undefined ? [] : [`--filter=${filter}`],
     seed: call.integer("seed", 0, SEED_MAX) ??
       (task === "nightly" ? randomInt(SEED_MAX) : undefined),

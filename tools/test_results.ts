@@ -24,6 +24,12 @@ export function readTotals({ success, output }: Outcome): Totals {
   return { passed: Number(passed), failed: Math.max(Number(failed), success ? 0 : 1), skipped };
 }
 
+/** A line for each canary that has passed only after a search, which makes every run slower: see `canarySeeds`. */
+export function readStaleSeeds(output: string): string[] {
+  const notices = output.matchAll(/^(.*) \.\.\.\n-+ output -+\n(Seed \d+ no longer catches .*)/gm);
+  return Array.from(notices, ([, test, notice]) => `${test}: ${notice}`);
+}
+
 export function addTotals(all: readonly Totals[]): Totals {
   return {
     passed: all.reduce((sum, { passed }) => sum + passed, 0),

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { formatSlowest, readFileTimes, readTotals } from "./test_results.ts";
+import { formatSlowest, readFileTimes, readStaleSeeds, readTotals } from "./test_results.ts";
 
 Deno.test("readTotals() reads Deno's last totals, with steps, and names the skipped tests", () => {
   const output = [
@@ -24,4 +24,11 @@ Deno.test("readFileTimes() adds up the tests of each file, without their steps",
   const times = readFileTimes(report.join("\n"));
   assertEquals(times, [["x.ts", 1.5], ["y.ts", 2]]);
   assertEquals(formatSlowest(times, 1), ["          2.0 s  y.ts"]);
+});
+
+Deno.test("readStaleSeeds() names the canaries that needed a search", () => {
+  const printing = (test: string, line: string) =>
+    `${test} ...\n------- output -------\n${line}\n----- output end -----\n${test} ... ok (1s)\n`;
+  const notice = "Seed 7 no longer catches this canary; record 6";
+  assertEquals(readStaleSeeds(printing("a", "seed 2") + printing("b", notice)), [`b: ${notice}`]);
 });

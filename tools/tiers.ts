@@ -8,6 +8,9 @@ export type Tier = typeof TIERS[number];
 /** Folders of tests that compute for long, start many processes, or need a browser, a NATS server or a built package. */
 const E2E = /(^|\/)e2e\/|^tests\/(binary|long|master|maelstrom)\//;
 
+/** Ends the name of a `slow.test`: one in a file of `test` that `test:e2e` runs instead. */
+export const SLOW_MARK = "(slow)";
+
 /** The tier of a test file, given its path below the project's folder. */
 export function tierOf(path: string): Tier {
   if (path.startsWith("tests/journeys/")) return "test:journeys";

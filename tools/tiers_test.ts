@@ -60,3 +60,11 @@ Deno.test("groupTests() joins the folders of the first tier only, and starts wit
     ...others.map((test) => [test, [test]]),
   ]);
 });
+
+Deno.test("only files of tests import slow.ts, since test:e2e looks for it nowhere else", async () => {
+  const others = (await projectFiles(ROOT)).filter((file) => /(?<!_test)\.ts$/.test(file));
+  const importing = others.filter((file) =>
+    /^import \{ slow\b/m.test(Deno.readTextFileSync(join(ROOT, file)))
+  );
+  assertEquals(importing, []);
+});

@@ -5,6 +5,7 @@ import { gridLimits } from "./form.ts";
 import { natsServers } from "../nats_servers.ts";
 import { parseGrid } from "./parse.ts";
 import { describeProblem } from "./problem.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const dummy = { type: "dummy", box: "127.0.0.1:5000" };
 
@@ -383,7 +384,7 @@ Deno.test("parseGrid: names the file as it is told, and keeps the other name in 
   assertEquals(parseGrid("", "/there/g.json", { shownAs: "g.json" }).problems[0]?.file, "g.json");
 });
 
-Deno.test("parseGrid: has limits on the text and its agents", () => {
+slow.test("parseGrid: has limits on the text and its agents", () => {
   const spaces = (length: number) => " ".repeat(length - 2) + "{}";
   assertEquals(words(spaces(gridLimits.charactersMax)), [
     "the grid has no agents, expected at least one",

@@ -16,6 +16,7 @@ import { keepShared } from "./sharing.ts";
 import { isComplete, nextSlice, sliceData } from "./slices.ts";
 import { digestOf } from "./digest.ts";
 import { type Random, randomInteger, seededRandom } from "../random.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const pick = <T>(random: Random, all: readonly T[]) =>
   all[randomInteger(random, 0, all.length - 1)] as T;
@@ -83,7 +84,7 @@ function copiedByMessages(data: unknown): unknown {
   return finish(endCopy(copy));
 }
 
-Deno.test("each copy of a state is like that of structuredClone(), and so is a copy of the copy", () => {
+slow.test("each copy of a state is like that of structuredClone(), and so is a copy of the copy", () => {
   const random = seededRandom(1n);
   for (let run = 0; run < 200; run++) {
     // As in the checkpoint of a replica.

@@ -3,6 +3,7 @@ import { type ActivityContext, NonRetryableError } from "../../core/activity.ts"
 import { checkActivities } from "./check_activities.ts";
 import { choices } from "./faults.ts";
 import type { CheckActivitiesOptions } from "./options.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 type Charge = (cents: number, context: ActivityContext) => unknown;
 type Bank = { charges: { key: string | null; cents: number }[]; limit?: number };
@@ -168,7 +169,7 @@ for (const [name, [charge, options]] of Object.entries(sound)) {
   });
 }
 
-Deno.test("checkActivities() says when it has skipped sequences", async () => {
+slow.test("checkActivities() says when it has skipped sequences", async () => {
   assertEquals((await check(right, { inputs: { charge: [5] }, faultsMax: 5 })).isComplete, false);
 });
 

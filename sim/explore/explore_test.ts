@@ -15,6 +15,7 @@ import type { BoxStep } from "./state.ts";
 import { kvsSubjectOf } from "../scenarios/kvs/explore.ts";
 import { impatientVr, vrSubjectOf } from "../scenarios/vr/explore.ts";
 import { plainGrid } from "../world/plain_grid.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** `subject`, with a judge that reports a violation as soon as `is` is true of a step. */
 function reaching(subject: Subject, is: (step: BoxStep) => boolean): Subject {
@@ -31,7 +32,7 @@ function brokenVr(rules: Partial<VrRules>): Subject {
   return vrSubjectOf(makeVrReplica({ rules: { ...impatientVr, ...rules } }));
 }
 
-Deno.test("explore() goes through all of vr with one view change, and finds nothing", () => {
+slow.test("explore() goes through all of vr with one view change, and finds nothing", () => {
   const { complete, violation, states, depth } = explore(brokenVr({}));
   assertEquals([complete, violation], [true, undefined]);
   // Far fewer would mean that something never happens.
@@ -39,7 +40,7 @@ Deno.test("explore() goes through all of vr with one view change, and finds noth
   assertGreater(depth, 20);
 });
 
-Deno.test("explore() reaches an answer in vr, before and after a view change", () => {
+slow.test("explore() reaches an answer in vr, before and after a view change", () => {
   const subject = brokenVr({});
   const answered = reaching(subject, (step) => prints(step, "applied"));
   assertEquals(explore(answered, { timers: 0 }).violation?.steps, 8);

@@ -16,6 +16,7 @@ import { runScenario } from "./run.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "./scenario.ts";
 import { type Candidate, screenOne, shrink, type ShrinkOptions } from "./shrink.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 type Sizes = "words" | "listeners";
 
@@ -213,7 +214,7 @@ Deno.test("makePlan(): steps keep their numbers when others are left out", () =>
   }
 });
 
-Deno.test("shrink(): leaves what a failure needs, and nothing else", async () => {
+slow.test("shrink(): leaves what a failure needs, and nothing else", async () => {
   // Fails if there are seven words or more, and a box was killed.
   const scenario = makeScenario(({ world, sizes, violated }) => {
     world.observe((event) => {
@@ -271,7 +272,7 @@ Deno.test("shrink(): keeps to the bug that was found, and to the place where it 
   }
 });
 
-Deno.test("shrink(): finds the same runs, however many seeds are tried ahead", async () => {
+slow.test("shrink(): finds the same runs, however many seeds are tried ahead", async () => {
   const scenario = makeScenario(({ world, violated }) => {
     world.observe((event) => event.kind === "crash" && violated("killed"));
     return { ...fine, done: () => world.now > 120 };

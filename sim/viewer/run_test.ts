@@ -6,10 +6,11 @@ import { parseScript } from "../faults/script.ts";
 import { eventAt, eventsWith, readRun, subjectOf } from "./run.ts";
 import { rolesOf } from "./stage.ts";
 import { type TraceHead, traceRun } from "./trace.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 for (const { scenario, show } of suites) {
   if (show === undefined) continue;
-  Deno.test(`ovid play ${scenario.name}: its answer strikes the box that leads, and is survived`, () => {
+  slow.test(`ovid play ${scenario.name}: its answer strikes the box that leads, and is survived`, () => {
     const script = parseScript(show.answer);
     const changes = { sizes: show.sizes, without: faultNames, script };
     const run = readRun(traceRun(scenario, 1n, changes), "");

@@ -5,14 +5,16 @@ import { deployments } from "./deployments.ts";
 import { inspectionRows, workOf } from "./inspection.ts";
 import { Office } from "./offices.ts";
 import { begin, checkServices, untilLine, upsets, wake } from "./services.ts";
+import { slow } from "../rigs/slow.ts";
 
 for (const [where, home] of Object.entries(deployments)) {
+  const test = "consensus" in home || "shard" in home ? slow.test : Deno.test;
   // The protocol of a group matters only to the upsets themselves.
   const ways = "consensus" in home
     ? [Object.keys(upsets)]
     : Object.keys(upsets).map((name) => [name]);
   for (const names of ways) {
-    Deno.test(`contract of inspection, ${where}, simulated: through ${names.join(", ")}`, async () => {
+    test(`contract of inspection, ${where}, simulated: through ${names.join(", ")}`, async () => {
       await using office = await Office.open("simulated", home);
       await checkServices(office, names.map((name) => upsets[name]), inspectionRows);
     });

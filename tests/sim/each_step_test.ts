@@ -5,6 +5,7 @@ import { z } from "zod";
 import { defineAgent } from "../../core/define.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { failureOf, runsOf } from "./service_grid.ts";
+import { slow } from "../rigs/slow.ts";
 
 /** Each request adds 2, by two handlers in one step of the host. */
 function counterWith(flaw?: "isNotStored") {
@@ -48,8 +49,9 @@ const byOne = defineInvariant({
 
 for (const isReplicated of [false, true]) {
   const where = isReplicated ? "on three boxes" : "on one box";
+  const test = isReplicated ? slow.test : Deno.test;
 
-  Deno.test(`an invariant sees each step, and forgets those that are undone, ${where}`, () => {
+  test(`an invariant sees each step, and forgets those that are undone, ${where}`, () => {
     let memories = 0;
     const invariant = { ...byOne, memory: () => (memories++, new Map()) };
     const runs = [...runsOf({ agents: [counter], invariant, isReplicated }, 15)];

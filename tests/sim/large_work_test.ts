@@ -11,6 +11,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import { stepRecordsLengthMax } from "../../core/host/effects.ts";
 import { makeAsker } from "../../sim/grid/asker.ts";
 import { World } from "../../sim/world/world.ts";
+import { slow } from "../rigs/slow.ts";
 
 const writer = defineAgent({
   type: "writer",
@@ -60,7 +61,7 @@ Deno.test("alarms that are due together may append more than one operation holds
   assertEquals([said.length, said.at(-1), faults], [5, 'said {"length":500010}', []]);
 });
 
-Deno.test("an alarm that appends too much waits longer each time, and the others fire", () => {
+slow.test("an alarm that appends too much waits longer each time, and the others fire", () => {
   const { said, faults } = run([1, stepRecordsLengthMax, 70]);
   assertEquals([said, faults], [
     ['said {"length":1}', 'said {"length":71}'],

@@ -18,6 +18,7 @@ import { runScenario } from "../../sim/runs/run.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
 import { World } from "../../sim/world/world.ts";
 import { searchSize } from "../rigs/search_size.ts";
+import { slow } from "../rigs/slow.ts";
 
 const file = new URL("../rigs/plain_counter/grid.json", import.meta.url);
 
@@ -88,7 +89,7 @@ const wide = defineAgent({
   },
 });
 
-Deno.test("an agent on three boxes goes on from a whole copy of a large state, whatever fails", () => {
+slow.test("an agent on three boxes goes on from a whole copy of a large state, whatever fails", () => {
   const scenario = scenarioOf(wide);
   let copied = 0;
   const seeds = searchSize(8, 200);
@@ -121,7 +122,7 @@ const sharing = defineAgent({
   },
 });
 
-Deno.test("an agent on three boxes keeps an object in two places and a Date, whatever fails", () => {
+slow.test("an agent on three boxes keeps an object in two places and a Date, whatever fails", () => {
   const scenario = scenarioOf(sharing);
   for (let seed = 1n; seed <= 10n; seed++) {
     const { verdict, failure } = runScenario(scenario, seed);
@@ -244,7 +245,7 @@ function longestMs(homes: readonly string[], a: string, b: string, oneWay: boole
 }
 
 for (const boxes of [3, 5]) {
-  Deno.test(`an agent on ${boxes} boxes serves agents on all of them, though a link is cut`, () => {
+  slow.test(`an agent on ${boxes} boxes serves agents on all of them, though a link is cut`, () => {
     const homes = Array.from({ length: boxes }, (_, index) => `127.0.0.1:${5061 + index}`);
     const [first = "", second = "", third = ""] = homes;
     for (const [a, b] of [[first, second], [first, third], [second, third]] as const) {
@@ -310,7 +311,7 @@ const patient = defineAgent({
   },
 });
 
-Deno.test("each request is answered though the agent moves to another box ten times a second", () => {
+slow.test("each request is answered though the agent moves to another box ten times a second", () => {
   const boxes = [1, 2, 3, 4].map((port) => `127.0.0.1:${port}`);
   const clients = Array.from({ length: 12 }, (_, index) => `client${index}`);
   const agents = {
@@ -395,7 +396,7 @@ const caller = defineAgent({
   },
 });
 
-Deno.test("two agents on several boxes find each other, wherever both have been meanwhile", () => {
+slow.test("two agents on several boxes find each other, wherever both have been meanwhile", () => {
   const boxesOf = (first: number) => [0, 1, 2].map((index) => `127.0.0.1:${first + index}`);
   const agents = {
     left: { type: "caller", boxes: boxesOf(1), routes: { other: ["right"] } },

@@ -16,6 +16,7 @@ import { firstWallMs } from "../../sim/world/clock.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";
 import { World } from "../../sim/world/world.ts";
+import { slow } from "../rigs/slow.ts";
 
 const day = 86_400_000;
 
@@ -123,7 +124,7 @@ Deno.test("a charge that ignores its key is found, and its story is in words", (
   assert(!/ovid\.(ledger|request|answer)/.test(story), story);
 });
 
-Deno.test("a long timer fires, unless a crash has lost it", () => {
+slow.test("a long timer fires, unless a crash has lost it", () => {
   const parts = partsOf(orderWith("timer"), bank, { livenessMs: 30_000 });
   assertEquals(failuresOf(runsOf(parts, 3, { without: faultNames })), []);
   assertMatch(failuresOf(runsOf(parts)).join(), /Invariant once stays false with all work done/);
@@ -133,7 +134,7 @@ Deno.test("a periodic alarm neither hides a later one nor keeps a run going", ()
   assertEquals(failuresOf(runsOf(partsOf(orderWith("periodic")), 3)), []);
 });
 
-Deno.test("a run whose activity never ends says which, and why", () => {
+slow.test("a run whose activity never ends says which, and why", () => {
   const [failure] = failuresOf(
     runsOf(partsOf(order, bankWith("isDown"), { livenessMs: 30_000 }), 1),
   );

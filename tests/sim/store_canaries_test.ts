@@ -15,6 +15,7 @@ import { runScenario } from "../../sim/runs/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { keyAfter } from "../../core/store.ts";
+import { slow } from "../rigs/slow.ts";
 
 const till = defineAgent({
   type: "till",
@@ -90,7 +91,7 @@ const canaries: readonly [
   seed: number,
   home?: object,
 ][] = [
-  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 26],
+  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 86],
   [
     "a position written apart from its rows",
     {
@@ -98,17 +99,17 @@ const canaries: readonly [
         [true, false].map((isRow) => changes.filter(([table]) => (table !== "meta") === isRow)),
     },
     /have the receipts/,
-    25,
+    1,
   ],
   ["a changed entity evicted", { mayForget: () => true }, /have the receipts/, 2],
   [
     "a record applied again after a scan",
     { positionAfterScan: (before) => before },
     differs,
-    6,
+    23,
     threeBoxes,
   ],
-  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 3, threeBoxes],
+  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 4, threeBoxes],
   ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 3, threeBoxes],
 ];
 
@@ -121,7 +122,7 @@ for (const [what, rules, failure, recorded, home] of canaries) {
   });
 }
 
-Deno.test("with the rules as they are, no seed loses or doubles a bill", () => {
+slow.test("with the rules as they are, no seed loses or doubles a bill", () => {
   const seeds = Array.from({ length: searchSize(10, 500) }, (_, index) => BigInt(index + 1));
   assertEquals(firstCaught({}, seeds), undefined);
   for (const consensus of ["vr", "paxos"]) {

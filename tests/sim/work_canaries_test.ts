@@ -17,6 +17,7 @@ import { runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { formatEvent } from "../../sim/world/event.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { slow } from "../rigs/slow.ts";
 
 const till = defineAgent({
   type: "till",
@@ -153,7 +154,7 @@ for (const [where, place] of Object.entries(places)) {
   }
 }
 
-Deno.test("an operator retries and holds in any grid, cancels and resolves on request, and stories say so", () => {
+slow.test("an operator retries and holds in any grid, cancels and resolves on request, and stories say so", () => {
   const verbsWith = (faults: object) => {
     const [scenario, verbs] = [scenarioOf({ faults }), new Set<string | undefined>()];
     const observer = (event) =>

@@ -6,12 +6,13 @@ import type { BoxState } from "../../explore/state.ts";
 import { choicesOf } from "../../explore/whole.ts";
 import { leaseSubjectOf } from "./explore.ts";
 import { boxId } from "../../world/plain_grid.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<LeaseRules>) {
   return leaseSubjectOf(makeLeaseNode({ ...leaseRules, ...rules }));
 }
 
-Deno.test("explore() goes through all of lease, with a timer or with a crash, and finds nothing", () => {
+slow.test("explore() goes through all of lease, with a timer or with a crash, and finds nothing", () => {
   const subject = leaseSubjectOf(leaseNode);
   const timer = explore(subject, { timers: 1, crashes: 0 });
   const crash = explore(subject, { timers: 0, crashes: 1 });

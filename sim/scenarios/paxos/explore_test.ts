@@ -3,6 +3,7 @@ import { makePaxosMember } from "../../../agents/built_in_replicas.ts";
 import type { PaxosRules } from "../../../agents/paxos/rules.ts";
 import { explore } from "../../explore/explore.ts";
 import { impatientPaxos, paxosSubject as subject, paxosSubjectOf } from "./explore.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<PaxosRules>) {
   return paxosSubjectOf(makePaxosMember({ rules: { ...impatientPaxos, ...rules } }));
@@ -28,7 +29,7 @@ Deno.test("explore() tells the shortest stories of broken rules of paxos", () =>
   }
 });
 
-Deno.test("explore() finds a leader of paxos that does not wait for what is decided", () => {
+slow.test("explore() finds a leader of paxos that does not wait for what is decided", () => {
   const { violation } = explore(broken({ mayLead: () => true }));
   assertStringIncludes(violation?.what ?? "", "chooses []");
 });
