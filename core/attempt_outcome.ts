@@ -4,6 +4,7 @@ import { isNonRetryable } from "./activity.ts";
 import { copyJson, isWithinDepth, type Json, messageDepthMax } from "./data/data.ts";
 import { jsonLength } from "./data/lengths.ts";
 import { fieldsOf } from "./data/record.ts";
+import { withoutPasswords } from "./escape.ts";
 
 /** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
 export const resultLengthMax = 64 * 1024;
@@ -36,16 +37,18 @@ export function outcomeWith(result: unknown): Outcome {
   }
 }
 
-/** The message of anything that can be thrown. That of `fetch` says little without its cause. */
+/** The message of anything that can be thrown, fit to be logged and stored. That of `fetch` says little without its cause. */
 export function messageWithCause(error: unknown): string {
   try {
     const { message, cause } = fieldsOf(error);
     if (typeof message !== "string") {
-      return typeof error === "object" ? `${JSON.stringify(error)}` : String(error);
+      return withoutPasswords(
+        typeof error === "object" ? `${JSON.stringify(error)}` : String(error),
+      );
     }
     const text = message === "" ? String(error) : message;
     const isNews = cause instanceof Error && !text.includes(cause.message);
-    return isNews ? `${text}: ${cause.message}` : text;
+    return withoutPasswords(isNews ? `${text}: ${cause.message}` : text);
   } catch {
     return "it threw a value that cannot be shown";
   }

@@ -16,7 +16,14 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { ifThere } from "../if_there.ts";
 import { hostModules } from "./api.ts";
-import { included, leftOut, loadModules, notFound, resolveImport } from "./bundled_imports.ts";
+import {
+  included,
+  leftOut,
+  loadModules,
+  missing,
+  notFound,
+  resolveImport,
+} from "./bundled_imports.ts";
 import { jsrUrl } from "./deno_cache.ts";
 import { foldersAbove } from "./project.ts";
 import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
@@ -160,7 +167,9 @@ function importsOf(bundling: Bundling): Plugin {
         try {
           return modules === undefined ? follow(args, bundling) : confine(args, bundling, modules);
         } catch (error) {
-          return notFound(args, error);
+          // As without a bundle, an `import()` fails only when it runs.
+          const isLazy = kind === "dynamic-import" && modules === undefined;
+          return isLazy ? missing(error) : notFound(args, error);
         }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {

@@ -24,8 +24,12 @@ export function resolveImport(resolver: Resolver, args: OnResolveArgs, on: Platf
 /** The bundler's answer for an import that was not found. */
 export function notFound({ kind }: OnResolveArgs, error: unknown): OnResolveResult {
   // Packages try optional dependencies with `require`, so that fails only when it runs.
-  if (kind === "require-call") return { path: messageOf(error), namespace: "missing" };
-  return { errors: [{ text: messageOf(error) }] };
+  return kind === "require-call" ? missing(error) : { errors: [{ text: messageOf(error) }] };
+}
+
+/** A module that throws the error when it runs. */
+export function missing(error: unknown): OnResolveResult {
+  return { path: messageOf(error), namespace: "missing" };
 }
 
 /** The bundler's answer for a module that goes into the bundle. */

@@ -52,6 +52,8 @@ Deno.test("a box ends with the code of a wrong grid only if another start cannot
     const [file, text, code, words] of [
       ["activities.ts", connect, 1, "refused"],
       ["activities.ts", 'JSON.parse("<h1>503</h1>");', 1, "JSON"],
+      ["activities.ts", `${connect} await import("absent");`, 1, "refused"],
+      ["activities.ts", 'new URL("postgres://u:hunter2/x@db");', 1, "postgres://u:***@db"],
       ["activities.ts", stuck, 1, "still waits"],
       ["agent.ts", connect + agent, 1, "refused"],
       [".env", "", 1, "JOB_TOKEN is not set"],
@@ -68,6 +70,14 @@ Deno.test("a box ends with the code of a wrong grid only if another start cannot
     assertStringIncludes(stderr, words);
     assert(!stderr.includes("hunter2"));
   }
+});
+
+Deno.test("a box names the module that keeps it from starting", async () => {
+  using project = service().write({
+    "activities.ts": "await new Promise(() => setInterval(() => {}, 1000));",
+  });
+  await using running = project.start("box", "grid.json", box);
+  await eventually("the warning", () => running.stderr.includes("activities.ts is still loading"));
 });
 
 Deno.test("startGrid() runs a grid beside itself, and its variables go before .env", async () => {
