@@ -8,6 +8,7 @@
 // Exit codes: 0 all was well, 1 something was not.
 
 import { assert, assertEquals } from "@std/assert";
+import { journalResult } from "../../agents/replicated/protocol.ts";
 import { dataFolder } from "../../box/admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
 import type { AnyMessage } from "../../core/agent.ts";
@@ -125,11 +126,12 @@ export interface KillOptions {
   readonly disks?: boolean;
   /** How the boxes are ended; default `SIGKILL`. */
   readonly signal?: Deno.Signal;
+  readonly onKill?: (kill: number) => void;
 }
 
 /** Kills the box that runs the counter so many times. Throws if anything is not as it should be. */
 export async function surviveKills(
-  { kills, clients: clientCount, disks = false, signal = "SIGKILL" }: KillOptions,
+  { kills, clients: clientCount, disks = false, signal = "SIGKILL", onKill }: KillOptions,
 ): Promise<Report> {
   using workspace = new Workspace().copy("examples", "own_agent");
   const boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
@@ -154,6 +156,7 @@ export async function surviveKills(
   const outagesMs: number[] = [];
   const endsMs: number[] = [];
   for (let kill = 1; kill <= kills; kill++) {
+    onKill?.(kill);
     const { primary } = await group.members();
     const box = homes[primary];
     assert(box !== undefined);
@@ -184,25 +187,31 @@ export async function surviveKills(
   return { answers: service.answers, outagesMs, endsMs };
 }
 
+/** The state of a replica, as text. It is read in slices, since the answers that it keeps outgrow a message. */
+async function readJournal([replica, box]: readonly [string, string]): Promise<string> {
+  await using client = new Client([box]);
+  let id = 0;
+  const look = async (operation: Json) => {
+    const question = { type: "look", id: ++id, operation };
+    const answer = await client.ask(replica, question, (each) => (each.id ?? each.asked) === id);
+    assertEquals(answer.type, "looked", JSON.stringify(answer.why));
+    return journalResult.parse(answer.result);
+  };
+  const { term } = await look({ kind: "confirm" });
+  const slices: unknown[] = [];
+  for (;;) {
+    const { slice } = await look({ kind: "copy", term, slice: slices.length });
+    // Its term has changed meanwhile, or it has no state yet. Its name equals no other text.
+    if (slice === undefined) return replica;
+    slices.push(slice);
+    if (slice.isLast) return JSON.stringify([term, slices]);
+  }
+}
+
 /** Waits until the replicas of an agent, each given with its box, hold the same state. */
 export async function requireEqualJournals(homes: readonly [string, string][]): Promise<void> {
-  const states = async () => {
-    const all: (Json | undefined)[] = [];
-    for (const [replica, box] of homes) {
-      await using client = new Client([box]);
-      const look = { type: "look", id: 1, operation: { kind: "read" } };
-      const { result } = await client.ask(
-        replica,
-        look,
-        ({ type }) => type === "looked",
-      );
-      // A replica answers null to what it does not take for a read, and all such answers would be equal.
-      assert(typeof Object(result).term === "number", `${replica} shows no state`);
-      all.push(JSON.stringify(result));
-    }
-    return new Set(all).size;
-  };
-  await eventually("equal replicas", async () => await states() === 1, waitMs);
+  const areEqual = async () => new Set(await Promise.all(homes.map(readJournal))).size === 1;
+  await eventually("equal replicas", areEqual, waitMs);
 }
 
 /** The middle of some numbers. */
@@ -214,6 +223,7 @@ if (import.meta.main) {
   const [kills = "100", clients = "16", signal = "SIGKILL"] = Deno.args;
   const { answers, outagesMs, endsMs } = await surviveKills({
     ...{ kills: Number(kills), clients: Number(clients) },
+    onKill: (kill) => console.error(`kill ${kill} of ${kills}`),
     signal: signal === "SIGTERM" ? signal : "SIGKILL",
   });
   const medianMs = medianOf(outagesMs);
