@@ -42,7 +42,7 @@ function manifest(name: string): string {
       // All boxes keep their data in .ovid: without it, no group can be founded twice. By exec, npm's signals reach Ovid.
       // Yarn's own shell has no exec, and passes empty words on.
       start: "$(test -f yarn.lock && echo env || echo exec) " +
-        "sh -c 'exec ovid box grid.json $(test -d .ovid || echo --new)'",
+        `sh -c 'exec ovid box grid.json $(test -d .ovid || echo --new) "$@"' sh`,
       test: "vitest run",
       check: "tsc && ovid check grid.json --run-plugins",
     },
