@@ -49,6 +49,7 @@ export async function importWithPackages(
 
 /** Loads a module and its imports, and runs only the CommonJS files. It leaves errors to the import that follows. */
 async function loadAll(url: string): Promise<void> {
+  // The runtime loads both before it runs the first, whose throw keeps the second from running.
   const text = `import "data:text/javascript,throw 0"; import ${JSON.stringify(url)};`;
   for (;;) {
     loads++;
