@@ -12,6 +12,11 @@ export function ifThere<T>(read: () => T): T | undefined {
   }
 }
 
+/** The text of a file; undefined if it is not there. */
+export function textIfThere(path: string): string | undefined {
+  return ifThere(() => Deno.readTextFileSync(path));
+}
+
 /** Whether a file, folder or link has this path. */
 export function exists(path: string): boolean {
   return ifThere(() => Deno.lstatSync(path)) !== undefined;

@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { homedir } from "node:os";
 import { join, resolve } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
-import { ifThere, isFolder } from "../if_there.ts";
+import { ifThere, isFolder, textIfThere } from "../if_there.ts";
 import type { Fields } from "./project.ts";
 
 /** A package and a module of it, as an import names them. */
@@ -97,7 +97,7 @@ export function jsrUrl(): string {
 
 /** The text that Deno has downloaded from a URL, if it has. */
 export function cachedText(url: string): string | undefined {
-  const text = ifThere(() => Deno.readTextFileSync(cachedFile(url)));
+  const text = textIfThere(cachedFile(url));
   return text?.replace(/\n\/\/ denoCacheMetadata=.*$/, "");
 }
 

@@ -5,7 +5,7 @@ import { dirname, join, toFileUrl } from "@std/path";
 import { parse, type ParseError, printParseErrorCode } from "jsonc-parser";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { ifThere, isFolder } from "../if_there.ts";
+import { ifThere, isFolder, textIfThere } from "../if_there.ts";
 import { type Aliases, readAliases } from "./tsconfig.ts";
 import { filesForZod4 } from "./zod_4.ts";
 
@@ -161,7 +161,7 @@ function lookUp(specifier: string, map: Fields): string | undefined {
 }
 
 function readObject(file: string): Fields | undefined {
-  const text = ifThere(() => Deno.readTextFileSync(file))?.replace(/^\ufeff/, "");
+  const text = textIfThere(file)?.replace(/^\ufeff/, "");
   if (text === undefined) return undefined;
   const errors: ParseError[] = [];
   const value = parse(text, errors, { allowTrailingComma: true, allowEmptyContent: true });

@@ -6,7 +6,7 @@ import { dirname, fromFileUrl, join, toFileUrl } from "@std/path";
 import { moduleResolve } from "import-meta-resolve";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { exists, ifThere, isFolder } from "../if_there.ts";
+import { exists, isFolder, textIfThere } from "../if_there.ts";
 import {
   cachedJsrModule,
   cachedPackage,
@@ -174,7 +174,7 @@ export class Resolver {
     if (isRemote(file) || !file.endsWith(".js")) return file.endsWith(".cjs");
     const [manifest] = this.projects.above(file, "package.json");
     if (manifest !== undefined && this.projects.read(manifest)?.type === "module") return false;
-    const text = ifThere(() => Deno.readTextFileSync(file)) ?? "";
+    const text = textIfThere(file) ?? "";
     if (!this.isPackaged(file) && !/\b(?:require|exports)\b/.test(text)) return false;
     try {
       new Function(text.replace(/^#!/, "//"));

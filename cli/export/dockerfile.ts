@@ -1,7 +1,7 @@
 // The Dockerfile of a Node project. Its packages are installed in the image, and Ovid is one of them.
 
 import { join, relative } from "@std/path";
-import { exists, ifThere } from "../../box/if_there.ts";
+import { exists, textIfThere } from "../../box/if_there.ts";
 import { foldersAbove } from "../../box/plugins/project.ts";
 import { UsageError } from "../shell/command.ts";
 import { installerOf, npmInstall } from "./installer.ts";
@@ -99,4 +99,4 @@ export function lockWarning(folder: string): string | undefined {
 }
 
 /** Empty if the file is missing. */
-export const textOf = (path: string): string => ifThere(() => Deno.readTextFileSync(path)) ?? "";
+export const textOf = (path: string): string => textIfThere(path) ?? "";

@@ -1,7 +1,7 @@
 // How an image installs the packages of a project: with the package manager whose lock file the project has.
 
 import { join } from "@std/path";
-import { ifThere } from "../../box/if_there.ts";
+import { textIfThere } from "../../box/if_there.ts";
 import { Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 
@@ -30,14 +30,13 @@ export function installerOf(folder: string): Installer | undefined {
   }
   const { dependencies, packageManager } = projects.manifest(folder);
   const { ovid } = fieldsOf(dependencies);
-  const textOf = (name: string) => ifThere(() => Deno.readTextFileSync(join(folder, name)));
   const [, manager, pinned] = /^(\w+)@([\w.-]+)/.exec(`${packageManager}`) ?? [];
   const versionOf = (name: string, usual: string) => manager === name ? pinned : usual;
-  if (textOf("pnpm-lock.yaml") !== undefined) {
+  if (textIfThere(join(folder, "pnpm-lock.yaml")) !== undefined) {
     const install = `npx -y pnpm@${versionOf("pnpm", "12")} install --prod --frozen-lockfile`;
     return { install, add: "pnpm add --save-prod ./ARCHIVE", ovid };
   }
-  const yarnLock = textOf("yarn.lock");
+  const yarnLock = textIfThere(join(folder, "yarn.lock"));
   if (yarnLock === undefined) return undefined;
   const install = yarnLock.includes("# yarn lockfile v1")
     ? `npx -y yarn@${versionOf("yarn", "1")} install --production --frozen-lockfile`
