@@ -14,38 +14,56 @@ export type CopyStep = keyof typeof empty | readonly [item: Json] | ForeignStep 
 /** A copy in progress: a list around the data, then the unfinished collections from the outermost to the innermost. */
 export type Copy = [Data[], ...object[]] & Reading;
 
-/** The steps that make a copy. The data must not change while they are taken. */
-export function copySteps(data: unknown): Generator<CopyStep, void> {
-  return stepsOf(data, undefined);
+/** A collection whose items are being copied. */
+interface Open {
+  readonly items: Iterator<unknown>;
+  /** Whether each item is a key and its value. Such a pair is copied like an array, but is no object of the data. */
+  readonly hasPairs: boolean;
+  readonly sharing: Sharing | undefined;
 }
 
-function* stepsOf(data: unknown, outer: Sharing | undefined): Generator<CopyStep, void> {
+/** The steps that make a copy. The data must not change while they are taken. */
+export function* copySteps(data: unknown): Generator<CopyStep, void> {
+  // With recursion, each step would pass through one generator for each collection around it.
+  const open: Open[] = [];
+  yield begin(open, data, undefined);
+  for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
+    const { done, value } = top.items.next();
+    if (done) {
+      open.pop();
+      yield null;
+    } else if (top.hasPairs) yield beginPair(open, value as unknown[], top.sharing);
+    else yield begin(open, value, top.sharing);
+  }
+}
+
+/** The step that copies a small value, or that begins a large one, which is then open. */
+function begin(open: Open[], data: unknown, outer: Sharing | undefined): CopyStep {
   const sharing = sharingFor(data, outer);
   if (sharing?.has(data as object) || countDown(data, partsAtOnceMax) > 0) {
-    return yield [toJsonValue(data, 0, sharing) as Json];
+    return [toJsonValue(data, 0, sharing) as Json];
   }
   if (typeof data === "object") sharing?.meet(data as object);
-  if (isForeign(data)) {
-    yield lend(data as WeakKey);
-    if (!hasFields(data)) return;
-  } else if (data instanceof Map) yield "map";
-  else if (data instanceof Set) yield "set";
-  else yield Array.isArray(data) ? "array" : "object";
-  const isList = data instanceof Set || Array.isArray(data);
-  for (const item of itemsIn(data as object)) {
-    yield* isList ? stepsOf(item, sharing) : pairSteps(item as unknown[], sharing);
+  const kind = kindOf(data);
+  if (!isForeign(data) || hasFields(data)) {
+    const items = itemsIn(data as object)[Symbol.iterator]();
+    open.push({ items, hasPairs: kind === "map" || kind === "object", sharing });
   }
-  yield null;
+  return isForeign(data) ? lend(data as WeakKey) : kind;
 }
 
-/** A key and its value are copied like an array, which is no object of the data. */
-function* pairSteps(pair: unknown[], sharing: Sharing | undefined): Generator<CopyStep, void> {
+function beginPair(open: Open[], pair: unknown[], sharing: Sharing | undefined): CopyStep {
   if (countDown(pair, partsAtOnceMax) > 0) {
-    return yield [pair.map((part) => toJsonValue(part, 1, sharing) as Json)];
+    return [[toJsonValue(pair[0], 1, sharing), toJsonValue(pair[1], 1, sharing)] as Json];
   }
-  yield "array";
-  for (const part of pair) yield* stepsOf(part, sharing);
-  yield null;
+  open.push({ items: pair.values(), hasPairs: false, sharing });
+  return "array";
+}
+
+function kindOf(collection: unknown): keyof typeof empty {
+  if (collection instanceof Map) return "map";
+  if (collection instanceof Set) return "set";
+  return Array.isArray(collection) ? "array" : "object";
 }
 
 /** Carries out a step. After the last one, {@linkcode endCopy} gives the data. */

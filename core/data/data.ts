@@ -240,7 +240,8 @@ function objectToJson(value: object, depth: number, sharing: Sharing | undefined
     throw new RangeError(`Cannot write data nested deeper than ${dataDepthMax}`);
   }
   const write = (part: unknown) => toJsonValue(part, depth + 1, sharing);
-  if (Array.isArray(value)) return Array.from(value, write);
+  // The spread fills holes, and is several times faster than `Array.from`.
+  if (Array.isArray(value)) return [...value].map(write);
   if (value instanceof Map) return { $map: Array.from(value, ([k, v]) => [write(k), write(v)]) };
   if (value instanceof Set) return { $set: Array.from(value, write) };
   if (value instanceof Uint8Array) return { $bytes: Array.from(value) };

@@ -127,9 +127,11 @@ export function countDown(value: unknown, left: number): number {
     // Object.values() takes long for a large object.
     const names = Object.keys(value);
     if (names.length >= left || Object.hasOwn(value, "__proto__")) return 0;
-    return names.reduce((rest, name) => {
-      return rest <= 1 ? 0 : countDown((value as Record<string, unknown>)[name], rest - 1);
-    }, left);
+    for (const name of names) {
+      if (left <= 1) return 0;
+      left = countDown((value as Record<string, unknown>)[name], left - 1);
+    }
+    return left;
   }
   // During a snapshot, a Map's own iterator would first save all of its values: see capture_guard.ts.
   const parts = value instanceof Map ? Map.prototype.entries.call(value) : value;
