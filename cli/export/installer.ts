@@ -41,7 +41,8 @@ export function installerOf(folder: string): Installer | undefined {
   const install = yarnLock.includes("# yarn lockfile v1")
     ? `npx -y yarn@${versionOf("yarn", "1")} install --production --frozen-lockfile`
     : `YARN_NODE_LINKER=node-modules npx -y -p @yarnpkg/cli-dist@${versionOf("yarn", "4")} ` +
-      "yarn workspaces focus --all --production";
+      // Only `install` checks the lock file, and only `focus` leaves out the packages for development.
+      "-c 'yarn install --immutable --mode=skip-build && yarn workspaces focus --all --production'";
   return {
     install: `${install} && rm -rf ~/.yarn/berry ~/.cache/yarn`,
     add: "yarn add ovid@file:ARCHIVE",

@@ -61,7 +61,12 @@ Deno.test("writeDockerFiles() moves a new service to the package manager of its 
     const [name, text, packageManager, command] of [
       ["pnpm-lock.yaml", "", "pnpm@10.1.0+sha512.ab", / pnpm@10.1.0 install/],
       ["yarn.lock", "# yarn lockfile v1", undefined, / yarn@1 install/],
-      ["yarn.lock", "__metadata:", undefined, /@4 yarn workspaces focus/],
+      [
+        "yarn.lock",
+        "__metadata:",
+        undefined,
+        /@4 -c 'yarn install --immutable .* workspaces focus/,
+      ],
     ] as const
   ) {
     using project = new Project().write({
