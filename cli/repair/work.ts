@@ -169,9 +169,10 @@ async function actOnOne(
     : key === undefined
     ? toList
     : `To see the outcome: ${lineOf("entity", [key])}`;
-  const done = `${pastOf[action]} ${nameWork(work)}${
-    key === undefined ? "" : ` of ${pastable(key)}`
-  }`;
+  const which = `${nameWork(work)}${key === undefined ? "" : ` of ${pastable(key)}`}`;
+  const done = action === "retry" && work.kind === "alarm" && work.error === undefined
+    ? `${which} has not failed, so it fires at the time that it was set for`
+    : `${pastOf[action]} ${which}`;
   return { json: { action, work }, lines: [done, next] };
 }
 

@@ -126,6 +126,10 @@ async function repairOne(shop: Shop, client: Client): Promise<void> {
   await shop.follow(entity, "To retry");
   await untilCount(client, "paid", 1);
   const cancel = `ovid work g.json orders cancel ${/id +(.*alarm.*)/.exec(entity)?.[1]}`;
+  assertMatch(
+    await shop.type(cancel.replace("cancel", "retry")),
+    /^alarm remind .* has not failed/,
+  );
   assertMatch(await shop.type(cancel), /^cancelled alarm remind/);
   assertMatch(await shop.type(cancel, 1), /has no work with the id/);
   assertMatch(await shop.type("ovid entity g.json orders z", 1), /has no entity "z"/);
@@ -152,7 +156,7 @@ Deno.test("an operator finds and repairs orders on three boxes and two shards", 
     await repairOne(shop, client);
     await repairAll(shop, client);
   });
-  assertEquals(log.match(/work\.action .*"by":".+ \(claimed\)"/g)?.length, 2 + 121 + 120);
+  assertEquals(log.match(/work\.action .*"by":".+ \(claimed\)"/g)?.length, 3 + 121 + 120);
 
   const heldLog = await shop.run("--hold-work", async (client) => {
     await client.ask({ type: "place", order: "z", customer: "bo" });
