@@ -8,9 +8,6 @@ import type { Fate, Mail } from "../world/event.ts";
 import type { Entity, Entry } from "./entry.ts";
 import type { Log } from "./log.ts";
 
-/** A message or an answer that takes this long is late. */
-export const lateMs = 500;
-
 const reasons: { readonly [fate in Fate]?: string } = {
   lost: "the network drops it",
   cut: "the link is cut",

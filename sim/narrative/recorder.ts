@@ -23,11 +23,14 @@ import { Attempts } from "./attempts.ts";
 import { type Entity, type Entry, formatMessage, nameOf } from "./entry.ts";
 import { type Life, Lives, versionOf } from "./lives.ts";
 import { Log } from "./log.ts";
-import { lateMs, Messages, type Sent } from "./messages.ts";
+import { Messages, type Sent } from "./messages.ts";
 import { addNote } from "./notes.ts";
 import { describeChange, type Snapshot, snapshotOf } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
 import type { ContextCall, HandlerCall, Tracer } from "./traced.ts";
+
+/** A message or an answer that takes this long is late. */
+const lateMs = 500;
 
 /** A step while its handler runs. */
 interface Running {

@@ -7,7 +7,6 @@ import { shorten } from "../diagram/mermaid.ts";
 import { formatMs } from "../world/event.ts";
 import { type Entity, type Entry, nameOf } from "./entry.ts";
 import type { Lapse } from "./focus.ts";
-import { lateMs } from "./messages.ts";
 
 /** How many lines a story has at most, with its title. */
 const linesMax = 30;
@@ -208,7 +207,7 @@ function format(lines: readonly Line[], isOwn: IsOwn): string[] {
   return lines.map(({ entries }, index) => {
     const [{ atUs, skippedMs, entity }] = entries;
     const ms = skippedMs - (lines[index - 1]?.entries[0].skippedMs ?? skippedMs);
-    const text = `${ms >= lateMs ? `(${formatSpan(ms)} pass) ` : ""}${textOf(entries, isOwn)}`;
+    const text = `${ms >= 1 ? `(${formatSpan(ms)} pass) ` : ""}${textOf(entries, isOwn)}`;
     const name = entity ? `${nameOf(entity).padEnd(width)}  ` : "";
     return `${formatMs(atUs).padStart(12)}  ${name}${shorten(text, columnsMax)}`;
   });

@@ -253,3 +253,8 @@ Deno.test("a story of a wrong sum keeps the step after which it was never right 
     /^What happened \(\d+ more changes not shown\):\n.*last time\norders k30 /,
   );
 });
+
+Deno.test("a story shows a short skip of time, which its own times leave out", () => {
+  const acts = [open("a", "timer"), (world) => world.skip(200), restart];
+  assertMatch(fail(places["one box"], acts).story.join("\n"), /\(200.0 ms pass\) BOX crashes/);
+});
