@@ -87,9 +87,10 @@ export interface Flow<
     options: { readonly timeoutMs?: number },
   ): Task<Infer<Sig[K]> | undefined>;
   /**
-   * Asks the agent behind a route a durable question, and returns its answer.
+   * Asks the agent behind a route a durable question, and returns its answer. If its handler throws, the question is
+   * repeated, and shows as failing work.
    *
-   * @throws {StepFailedError} if its handler throws, or after `timeoutMs`.
+   * @throws {StepFailedError} after `timeoutMs`, or if an operator cancels the question.
    */
   ask<K extends keyof Q & keyof P & string>(
     route: string,

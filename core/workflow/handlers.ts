@@ -1,6 +1,6 @@
 // The handlers of the agent that a workflow is. Each turns a message, a result or an alarm into an event of the run.
 
-import { type ActivityResult, cancelledResult } from "../activity.ts";
+import type { ActivityResult } from "../activity.ts";
 import type { AnyMessage } from "../agent.ts";
 import type { Json } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
@@ -111,20 +111,13 @@ export function stepHandlers(
       ctx,
       type === childTypes.start ? resultOfChild(answer) : { ok: true, value: answer as Json },
     );
-  const onFailure = (state: State, _: AnyMessage, ctx: RunContext, error: string) =>
-    end(state, ctx, { ok: false, error });
-  // A child has no timeout. Without `onFailure`, this handler hears that an operator has cancelled its question.
-  const onTimeout = (state: State, { type }: AnyMessage, ctx: RunContext) =>
-    end(
-      state,
-      ctx,
-      workflow.asks?.[type] ? { ok: false, error: "it got no answer in time" } : cancelledResult,
-    );
+  // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
+  const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string) =>
+    end(state, ctx, { ok: false, error: why ?? "it got no answer in time" });
   return {
     onResult: mapValues(workflow.activities ?? {}, () => onResult),
     onAnswer: mapValues(asks, () => onAnswer),
     onTimeout: mapValues(asks, () => onTimeout),
-    onFailure: mapValues(workflow.asks ?? {}, () => onFailure),
     onTimer: {
       step: ({ durable: run }: State, ctx: RunContext, number: string) =>
         runner.add(run, ctx, ["due", nowOf(ctx), Number(number) - 1]),
