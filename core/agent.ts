@@ -372,6 +372,8 @@ export interface Agent<
   readonly routes?: readonly R[];
   /** The names of its timers. Each needs a handler in `onTimer`. */
   readonly timers?: readonly T[];
+  /** The alarms that an operator may not cancel, each with the reason that the operator is given. */
+  readonly requiredAlarms?: { readonly [K in NoInfer<T>]?: string };
   /**
    * Types of messages that promise nothing about what their own handler appends, so they need not wait for the disk. All
    * earlier records that the sender may know of are on disk when these messages leave. If a message relies on an append,
@@ -458,12 +460,16 @@ export interface Agent<
       question: Received<P, K>,
     ) => Done;
   };
-  /** Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Default: nothing. */
+  /**
+   * Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Without `onFailure`, it is
+   * also called when an operator cancels a durable question, and only then gets `why`. Default: nothing.
+   */
   readonly onTimeout?: {
     readonly [K in keyof Q & keyof P]?: (
       state: State<Durable<D, F>, V>,
       question: Received<P, K>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+      why?: string,
     ) => Done;
   };
   /**

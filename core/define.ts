@@ -224,10 +224,18 @@ function validateEntities(definition: AgentDefinition): string | undefined {
   }
 }
 
-function validateTimers({ timers = [], onTimer = {} }: AgentDefinition): string | undefined {
+function validateTimers(
+  { timers = [], onTimer = {}, requiredAlarms = {} }: AgentDefinition,
+): string | undefined {
   for (const timer of timers) {
     if (!isToken(timer)) return `timers names ${JSON.stringify(timer)}, expected no white space`;
     if (typeof onTimer[timer] !== "function") return `timer ${timer} has no handler in onTimer`;
+  }
+  for (const [name, reason] of Object.entries(requiredAlarms)) {
+    if (!timers.includes(name)) {
+      return `requiredAlarms names ${name}, which timers does not declare`;
+    }
+    if (typeof reason !== "string") return `requiredAlarms.${name} is not a text`;
   }
 }
 

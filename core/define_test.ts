@@ -66,6 +66,8 @@ const refusals: [change: Record<string, unknown>, fault: string][] = [
   [{ onTimeout: { add() {} } }, "onTimeout.add handles a question that asks does not declare"],
   [{ onFailure: { add() {} } }, "onFailure.add handles a question that asks does not declare"],
   [{ timers: ["a b"], onTimer: {} }, `timers names "a b", expected no white space`],
+  [{ requiredAlarms: { tock: "" } }, "requiredAlarms names tock, which timers does not declare"],
+  [{ requiredAlarms: { tick: true } }, "requiredAlarms.tick is not a text"],
   [{ timers: ["tick", "tock"] }, "timer tock has no handler in onTimer"],
   [{ timers: undefined }, "onTimer.tick handles a timer that timers does not declare"],
   [{ onTimer: undefined }, "timer tick has no handler in onTimer"],

@@ -81,6 +81,8 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   readonly protocol: P;
   /** See {@linkcode Agent.timers}; with those of questions, if it asks any. */
   readonly timers?: readonly string[];
+  /** See {@linkcode Agent.requiredAlarms}. */
+  readonly requiredAlarms?: Readonly<Record<string, string>>;
   /** See {@linkcode Agent.asks}. */
   readonly asks?: Readonly<Record<string, string>>;
   /** See {@linkcode Agent.requests}. */
@@ -208,7 +210,7 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   >;
   /** See {@linkcode Agent.onTimeout}. */
   readonly onTimeout?: Readonly<
-    Record<string, (state: object, question: AnyMessage, ctx: unknown) => Done>
+    Record<string, (state: object, question: AnyMessage, ctx: unknown, why?: string) => Done>
   >;
   /** See {@linkcode Agent.onFailure}. */
   readonly onFailure?: Readonly<

@@ -72,7 +72,7 @@ export interface Inspections {
     /** The id of the work. With the `key` of its entity, only one shard is asked. */
     readonly work: string;
     readonly key?: string;
-    /** For `resolve`: the output of the activity, or the fields of the answer to the question. */
+    /** For `resolve`: the output of the activity, or the fields of the answer to the question. An alarm has none. */
     readonly value?: Json;
     /** Skips work that no longer fails or has given up, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;

@@ -47,6 +47,7 @@ export const command: Command = {
     `Without an action, lists the activities, alarms and durable questions that fail, or have given up lately.
 retry tries again now, and ends a hold. hold starts no further attempt. cancel ends the work: an alarm is cleared, and
 for other work the handler gets a failure. resolve gives the handler JSON as the result, if the schema accepts it.
+An alarm that has not failed keeps its time after retry; resolve ID null fires it now.
 With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips what has given up, and
 neither cancels nor resolves what has its result already.
 It needs the right to control, and the box logs who took each action. Exit code 1 if there is no such work.`,
@@ -164,13 +165,16 @@ async function actOnOne(
     );
   }
   const [{ action }, { key }] = [asked, work];
-  const next = action === "hold"
+  const keepsTime = action === "retry" && work.kind === "alarm" && work.error === undefined;
+  const next = keepsTime
+    ? `To fire it now: ${lineOf("work", ["resolve", id, "null"])}`
+    : action === "hold"
     ? `To let it go on: ${lineOf("work", ["retry", id])}`
     : key === undefined
     ? toList
     : `To see the outcome: ${lineOf("entity", [key])}`;
   const which = `${nameWork(work)}${key === undefined ? "" : ` of ${pastable(key)}`}`;
-  const done = action === "retry" && work.kind === "alarm" && work.error === undefined
+  const done = keepsTime
     ? `${which} has not failed, so it fires at the time that it was set for`
     : `${pastOf[action]} ${which}`;
   return { json: { action, work }, lines: [done, next] };

@@ -10,7 +10,7 @@ import type { Children, Returned, RunResult, Workflow } from "./flow.ts";
 import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } from "./handlers.ts";
 import { asSent, childTypes, ownProtocolOf, type WorkflowProtocol } from "./protocol.ts";
 import { applyToRun, newRun, type Run, runRecord, type RunStatus } from "./run.ts";
-import { runAlarms, Runner } from "./runner.ts";
+import { requiredAlarms, runAlarms, Runner } from "./runner.ts";
 import { validateWorkflow } from "./validate.ts";
 import { asRun, timelineOf, verifyRun } from "./views.ts";
 
@@ -94,6 +94,7 @@ function agentOf(workflow: Workflow): object {
     queries: { status },
     fromClients: Object.keys(on),
     timers: runAlarms,
+    requiredAlarms,
     ...Object.keys(asks).length > 0 && { asks },
     ...routes && { routes: [...new Set([...routes, ...Object.keys(children)])] },
     ...activities &&

@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
+import { failureOf } from "../failure.ts";
 import { toJsonSchema } from "../schema.ts";
 import { CancelledError, StepFailedError } from "./flow.ts";
 import { historyOf } from "./views.ts";
@@ -241,6 +242,35 @@ for (const replays of [false, true]) {
       TypeError,
       "force: expected true",
     );
+  });
+
+  test("repeats a question whose receiver throws, until it is answered or cancelled", () => {
+    const run = started(function* (flow) {
+      for (;;) yield* flow.ask("other", { type: "fine" });
+    }, { protocol: { fine: z.object({}), ok: z.object({}) }, asks: { fine: "ok" } });
+    const asked = () => run.agent.take().sent.findLast(({ to }) => to === "other");
+    const work = () => run.agent.entity("k").work[0];
+    run.agent.deliver("other", failureOf(run.state().steps[0].work, "a bug"));
+    run.advance(2000);
+    assertEquals([run.status(), work().error], [{ status: "running" }, "a bug"]);
+    run.agent.answer(asked(), { type: "ok" });
+    assertEquals(run.steps(), ["ask fine: done", "ask fine: waiting"]);
+    run.agent.work("cancel", work().id);
+    assertEquals(run.status(), { status: "failed", error: "it was cancelled" });
+  });
+
+  test("lets an operator end a wait, but not cancel an alarm that the run needs", () => {
+    const run = started(function* (flow) {
+      yield* flow.sleep(1e9);
+      (yield* flow.signal("yes", { timeoutMs: 1e9 })).n;
+    });
+    const act = (action) => run.agent.work(action, run.agent.entity("k").work[0].id);
+    assertThrows(() => act("cancel"), Error, "would wait for ever");
+    act("resolve");
+    act("resolve");
+    assertEquals(run.steps(), ["sleep: done", "signal yes: timed out", "code: stuck"]);
+    assertThrows(() => act("cancel"), Error, '"force": true');
+    assertEquals(run.alarms(), ["resume"]);
   });
 
   test("gets the output of a child, and cancels the next one with itself", () => {

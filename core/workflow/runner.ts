@@ -22,6 +22,12 @@ import type { Command } from "./tasks.ts";
 /** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
 export const runAlarms = ["step", "resume", "delete"] as const;
 
+export const requiredAlarms = {
+  step:
+    'its run would wait for ever; resolve it with null to end the wait, or send the run "cancel"',
+  resume: 'its run would never go on; mend the code, or send the run "cancel" with "force": true',
+} as const;
+
 /** The context of a workflow's handlers, whose messages only its definition knows. */
 export interface RunContext extends
   Pick<

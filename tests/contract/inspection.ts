@@ -151,6 +151,15 @@ export const inspectionRows: Record<string, Row> = {
   ...actionRows(true),
   ...actionRows(false),
 
+  async *"an alarm that is resolved fires early"(office, key) {
+    await office.ask(wake(key, "bell", 3_600_000));
+    const [{ id: work }] = await workOf(office, key);
+    await office.ask({ type: "ovid.work", action: "resolve", work });
+    yield;
+    await untilLine(office, key, "bell rang");
+    assertEquals(await workOf(office, key), []);
+  },
+
   async *"a durable question can be resolved"(office, key) {
     const request = office.tagged({ type: "consult", key, other: `${key}+`, about: "defer" });
     await begin(office, request);

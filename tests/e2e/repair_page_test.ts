@@ -27,7 +27,7 @@ export default defineAgent({
       ctx.answer({ type: "ok" });
     },
   },
-  onTimer: { remind() {} },
+  onTimer: { remind: (_, ctx) => ctx.append({ reminded: "yes" }) },
   onResult: { charge: (_, { ok, value }, ctx) => ctx.append(ok ? { status: "paid", receipt: value } : { status: "void" }) },
 });`;
 
@@ -113,6 +113,10 @@ async function findAndRetry(page: Page): Promise<void> {
   await see(page, "header", "1 work item held");
   await press(page, "Retry");
   await see(page, ".state", '"status": "paid"');
+  await press(page, "Fire…");
+  await see(page, "dialog", "Fire remind of o-7137?");
+  await press(page, "Fire it");
+  await see(page, ".state", '"reminded": "yes"');
 }
 
 async function resolveAndCancel(page: Page): Promise<void> {

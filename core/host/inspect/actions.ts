@@ -4,9 +4,9 @@
 import { cancelledResult } from "../../activity.ts";
 import { isPlainObject, type Json } from "../../data/data.ts";
 import type { Inspections, Results } from "../../inspection.ts";
-import { clearAlarm } from "../alarms.ts";
+import { type Alarm, clearAlarm } from "../alarms.ts";
 import { askAnew } from "../durable_questions.ts";
-import type { KeptResult, Work } from "../ledger.ts";
+import type { Activity, DurableQuestion, KeptResult, Work } from "../ledger.ts";
 import type { Step } from "../step.ts";
 import { readAnswer, readInput, readResult, validateWork } from "../stored_work.ts";
 import { endWork, findWork, oldFormatProblem, releaseWork } from "../work.ts";
@@ -31,7 +31,9 @@ export function actOnWork(
   const before = viewOfWork(step, id, work);
   if (action === "hold") step.appendToLedger(["amended", id, { isHeld: true }]);
   else if (action === "cancel") cancel(step, id, work);
-  else releaseWork(step, id, work, action === "resolve" ? resultOf(step, work, value) : undefined);
+  else if (action === "retry") releaseWork(step, id, work);
+  else if (work.kind === "alarm") fireNow(step, id, work, value);
+  else releaseWork(step, id, work, resultOf(step, work, value));
   if (work.kind === "question") askAnew(step, work);
   const { kind, name, key } = before;
   step.note("work.action", { action, kind, name, id, ...key !== undefined && { key }, by });
@@ -46,17 +48,31 @@ function cancel(step: Step, id: string, work: Work): void {
       "it has succeeded, and only its handler is left to run; mend that and retry it, or resolve it",
     );
   }
-  if (work.kind === "alarm") clearAlarm(step, work.name, work.key);
+  if (work.kind === "alarm") cancelAlarm(step, work);
   else if (!tellsCancelled(work.isGivenUp === true)) endWork(step, id);
   else releaseWork(step, id, work, cancelledResult);
 }
 
+function cancelAlarm(step: Step, { name, key }: Alarm): void {
+  const { requiredAlarms = {} } = step.instance.definition;
+  const reason = requiredAlarms[name];
+  if (typeof reason === "string") throw new Refusal(reason);
+  clearAlarm(step, name, key);
+}
+
+function fireNow(step: Step, id: string, alarm: Alarm, value: Json = null): void {
+  if (value !== null) {
+    throw new Refusal("an alarm has no result; resolve it with null to fire it now");
+  }
+  step.appendToLedger(["amended", id, { at: Math.floor(step.wallNow) }]);
+  releaseWork(step, id, alarm);
+}
+
 function resultOf(
   { instance: { definition } }: Step,
-  work: Work,
+  work: Activity | DurableQuestion,
   value: Json | undefined,
 ): KeptResult {
-  if (work.kind === "alarm") throw new Refusal("an alarm has no result; retry or cancel it");
   const result = { ok: true, ...value !== undefined && { value } } as const;
   if (
     work.kind === "question" &&

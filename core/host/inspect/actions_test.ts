@@ -160,6 +160,15 @@ test(
   },
 );
 
+test("a resolved alarm fires at once, and only once", "alarm:1000", ({ act, within, notes }) => {
+  act("hold");
+  act("resolve", null);
+  within(1);
+  assertEquals(notes(), ["bell"]);
+  within(5000);
+  assertEquals(notes(), ["bell"]);
+});
+
 test("a cancelled alarm never fires", "alarm:1000", ({ act, within, notes, view }) => {
   act("cancel");
   assertEquals([within(5000), notes(), view()], [[], [], undefined]);

@@ -102,7 +102,7 @@ function Confirmation({ plan, run, close }: ConfirmationProps): ComponentChild {
     { ref: dialog, onClose: close, "aria-labelledby": "question" },
     h("h2", { id: "question" }, userText(describePlan(plan), 300), "?"),
     h("p", null, consequenceOf(plan), " This cannot be undone."),
-    plan.action === "resolve" && h(
+    plan.action === "resolve" && plan.work.kind !== "alarm" && h(
       "label",
       null,
       plan.work.kind === "question" ? "Fields of the answer, as JSON" : "Result, as JSON",
@@ -123,6 +123,7 @@ function Confirmation({ plan, run, close }: ConfirmationProps): ComponentChild {
 
 function consequenceOf({ action, isAll, work: { kind, status } }: Plan): string {
   if (status === "givenUp") return "It has given up, and is taken off the list.";
+  if (kind === "alarm" && action === "resolve") return "The alarm fires now, before its time.";
   if (kind === "alarm") return `${isAll ? "These alarms" : "The alarm"} will not fire.`;
   if (action === "resolve") {
     return `The agent goes on as if ${isAll ? "each" : "it"} had succeeded with this value.`;

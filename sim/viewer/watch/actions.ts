@@ -28,6 +28,7 @@ export function verbOf({ action, work, isAll }: Intent): string {
   if (action === "retry" && work.status === "held" && work.error === undefined && !isAll) {
     return "Release";
   }
+  if (action === "resolve" && work.kind === "alarm") return "Fire";
   return { retry: "Retry", hold: "Hold", cancel: "Cancel", resolve: "Resolve" }[action];
 }
 

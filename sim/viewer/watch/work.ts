@@ -101,7 +101,7 @@ export function actionButtons(
     retry: kind !== "alarm" || error !== undefined || status === "held",
     hold: true,
     cancel: true,
-    resolve: kind !== "alarm",
+    resolve: kind !== "alarm" || error === undefined,
   };
   const actions = workActions.filter((action) =>
     status === "givenUp" ? action === "cancel" : isOffered[action]
