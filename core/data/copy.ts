@@ -14,6 +14,9 @@ export type CopyStep = keyof typeof empty | readonly [item: Json] | ForeignStep 
 /** A copy in progress: a list around the data, then the unfinished collections from the outermost to the innermost. */
 export type Copy = [Data[], ...object[]] & Reading;
 
+/** Ends the copy of a cycle, in data whose shared objects are not kept. */
+const depthMax = 10_000;
+
 /** A collection whose items are being copied. */
 interface Open {
   readonly items: Iterator<unknown>;
@@ -42,6 +45,9 @@ function begin(open: Open[], data: unknown, outer: Sharing | undefined): CopySte
   const sharing = sharingFor(data, outer);
   if (sharing?.has(data as object) || countDown(data, partsAtOnceMax) > 0) {
     return [toJsonValue(data, 0, sharing) as Json];
+  }
+  if (sharing === undefined && open.length > depthMax) {
+    throw new RangeError(`Cannot copy data nested deeper than ${depthMax}`);
   }
   if (typeof data === "object") sharing?.meet(data as object);
   const kind = kindOf(data);

@@ -117,3 +117,9 @@ Deno.test("copyInSlices() makes a copy that shares nothing, and pauses within a 
   const bushy = Array.from({ length: 90 }, () => Array.from({ length: 90 }, () => [1, 2, 3]));
   for (const value of [large, bushy]) assertLess(50, [...copyInSlices(value)].length);
 });
+
+Deno.test("copyInSlices() refuses a cycle that it cannot keep", () => {
+  const ring: unknown[] = [];
+  ring.push(ring);
+  assertThrows(() => finish(copyInSlices(ring)), RangeError, "nested deeper");
+});
