@@ -156,7 +156,9 @@ Deno.test("an operator finds and repairs orders on three boxes and two shards", 
     await repairOne(shop, client);
     await repairAll(shop, client);
   });
-  assertEquals(log.match(/work\.action .*"by":".+ \(claimed\)"/g)?.length, 3 + 121 + 120);
+  // A new leader repeats the steps that were not committed, and logs them again.
+  const actions = new Set(log.match(/work\.action .*"by":".+ \(claimed\)"/g));
+  assertEquals(actions.size, 3 + 121 + 120);
 
   const heldLog = await shop.run("--hold-work", async (client) => {
     await client.ask({ type: "place", order: "z", customer: "bo" });
