@@ -120,14 +120,16 @@ const noSnapshot =
 export function storeStatus(step: Step): AgentStatus {
   const { store } = step;
   if (store === undefined) return {};
-  const { damage, refusal, group, sweep } = store.data;
+  const { damage, refusal, group, sweep, snapshot } = store.data;
   const { copying } = upkeepOf(step);
   const fault = damage ?? refusal ?? store.incoming?.refusal ??
-    (store.data.snapshot === "failed" ? noSnapshot : undefined);
+    (snapshot === "failed" ? noSnapshot : undefined);
   const copied = `${store.incoming?.entities.size ?? 0} of ${copying?.entities}`;
   return {
     ...fault !== undefined && { [storeFaultField]: fault },
     ...store.data.isStopped && { ready: false },
+    // Until then, a restart or a backup may find only the old store.
+    ...snapshot !== "none" && { ready: false, [awaitsField]: "a snapshot of its copy" },
     ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of the entities (${copied})` },
     ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
     ...sweep?.isUpgrading && { upgraded: sweep.count },

@@ -115,6 +115,20 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(new Set(tills.noted("store.copied")), new Set(tills.replicas));
   });
 
+  test("a repaired replica is ready only once a snapshot names its new store", () => {
+    const tills = new Tills(consensus);
+    const { world } = tills;
+    tills.sellAt(100);
+    const damaged = (tills.leading + 1) % 3;
+    tills.damage(damaged, "t10");
+    world.line("ann", formatRequest("till", { type: "sell", key: "t10" }));
+    world.runUntil(() => tills.noted("store.copied").length > 0);
+    const isReady = () => world.statusOf(tills.replicas[damaged])?.ready;
+    assertEquals(isReady(), false);
+    world.runUntil(isReady);
+    assertEquals(tills.store(damaged).data.snapshot, "none");
+  });
+
   test("a leader with a damaged row hands over, and no request fails", () => {
     const tills = new Tills(consensus);
     tills.sellAt(100);
