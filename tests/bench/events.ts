@@ -47,12 +47,15 @@ class Asker implements Disposable {
   }
 }
 
-/** Gives each stream one event. Returns how long it took until the last had it. */
+/** Gives each stream one event. Returns how long it took until the last had it, or `ovid.missed` after a failover. */
 async function timeEvent(site: Site, keys: readonly string[], readers: readonly Reader[]) {
   for (const reader of readers) reader.text = "";
   const start = performance.now();
   await inTurn([...new Set(keys)], 64, (key) => site.post("say", { key }));
-  await eventually("all have it", () => readers.every(({ text }) => text.includes('"said"')));
+  await eventually(
+    "all have it",
+    () => readers.every(({ text }) => /"said"|"ovid\.missed"/.test(text)),
+  );
   return Math.max(...readers.map(({ at }) => at)) - start;
 }
 
@@ -75,6 +78,11 @@ for (const keyCount of [1, streams]) {
     times.push(
       ...await asker.timesDuring(async () => spans.push(await timeEvent(site, keys, readers))),
     );
+    const missed = readers.filter(({ text }) => text.includes('"ovid.missed"')).length;
+    if (missed > 0) {
+      console.log(`  round ${spans.length}: ${missed} streams got ovid.missed, expected none`);
+      Deno.exitCode = 1;
+    }
   }
   console.log(`  a query while events go out:  ${describe(times)}`);
   const [usual, least, most] = [median(spans), Math.min(...spans), Math.max(...spans)].map(

@@ -31,7 +31,7 @@ export class HttpLoad {
 class HttpLine {
   readonly #socket: Socket;
   #arrived = "";
-  #waiting: PromiseWithResolvers<string> | undefined;
+  #waiting: { resolve(answer: string): void; reject(error: Error): void } | undefined;
 
   constructor(address: string) {
     const [host = "", port] = address.split(":");
@@ -43,7 +43,8 @@ class HttpLine {
 
   ask(request: string): Promise<string> {
     this.#socket.write(request, "latin1");
-    return (this.#waiting = Promise.withResolvers()).promise;
+    // Node 20 has no Promise.withResolvers.
+    return new Promise((resolve, reject) => this.#waiting = { resolve, reject });
   }
 
   #take(text: string): void {
