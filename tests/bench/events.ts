@@ -47,7 +47,7 @@ class Asker implements Disposable {
   }
 }
 
-/** Gives each stream one event. Returns how long it took until the last had it, or `ovid.missed` after a failover. */
+/** Gives each stream one event. Returns how long it took until the last had it, or was told that it missed it. */
 async function timeEvent(site: Site, keys: readonly string[], readers: readonly Reader[]) {
   for (const reader of readers) reader.text = "";
   const start = performance.now();
