@@ -366,6 +366,11 @@ export interface Agent<
   readonly attrs?: Schema<A>;
   /** The messages it takes and sends. Bodies are JSON objects. A handler gets the schema's output, but the key as it was sent. */
   readonly protocol: P;
+  /**
+   * What becomes of fields that a schema does not name, at any depth, in all that the agent takes and sends. A service
+   * should set `"drop"`. Default: they are kept, with a warning.
+   */
+  readonly unknownFields?: "drop" | "keep";
   /** What each numbered port means, for agents that take text. */
   readonly ports?: Readonly<Record<number, string>>;
   /** The virtual destinations that it sends to, if they have fixed names. */

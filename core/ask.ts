@@ -14,7 +14,6 @@ import type { AgentDefinition } from "./definition.ts";
 import type { Failure } from "./failure.ts";
 import type { AgentId } from "./id.ts";
 import { answeredNumberOf, answerField, receiptType, requestField, withoutTags } from "./tags.ts";
-import { parseKeeping } from "./parse.ts";
 import {
   acknowledge,
   agentRetryMs,
@@ -26,6 +25,8 @@ import {
   type Session,
 } from "./retry.ts";
 import { anything } from "./schema.ts";
+import { bodyFor } from "./fields/message.ts";
+import { parseBy } from "./fields/unknown.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
 export const questionsMax = 10_000;
@@ -185,11 +186,12 @@ export function callersOfQuestions(state: object, key: string): unknown[] {
 
 /** A question as the handlers of its outcome get it: read by its schema, unless a newer one refuses it. */
 export function readQuestion(
-  { protocol, "~quick": quick }: AgentDefinition,
+  definition: AgentDefinition,
   sent: AnyMessage,
 ): AnyMessage {
   const question = withoutTags(sent);
-  const verdict = parseKeeping(protocol[question.type] ?? anything, question, quick);
+  const schema = definition.protocol[question.type] ?? anything;
+  const verdict = parseBy(definition, schema, bodyFor(schema, question));
   return verdict.ok && verdict.value !== question
     ? { ...verdict.value as object, type: question.type }
     : question;

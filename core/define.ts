@@ -139,6 +139,11 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
     }
     if (!isSchema(schema)) return `protocol.${name} is not a schema`;
   }
+  if (![undefined, "drop", "keep"].includes(definition.unknownFields)) {
+    return `unknownFields is ${
+      JSON.stringify(definition.unknownFields)
+    }, expected "drop" or "keep"`;
+  }
   if (typeof definition.init !== "function") return "init is not a function";
   if (typeof (definition.prepare ?? definition.init) !== "function") {
     return "prepare is not a function";

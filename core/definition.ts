@@ -19,6 +19,7 @@ import type { TimelineEntry } from "./timeline.ts";
 type PlainParts = Pick<
   Agent<unknown, unknown, object, Protocol, string, string, string, unknown, DeviceName>,
   | "type"
+  | "unknownFields"
   | "ports"
   | "routes"
   | "early"

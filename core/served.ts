@@ -4,6 +4,7 @@
 import type { AgentParts } from "./agent.ts";
 import { fieldsOf } from "./data/record.ts";
 import { type Schema, stepsOf, validate } from "./schema.ts";
+import { bodyFor } from "./fields/message.ts";
 
 /**
  * The types of messages that an agent answers by their tags.
@@ -35,7 +36,7 @@ export function servedBy(
 }
 
 function refusesId(schema: Schema<unknown>, message: object): boolean {
-  const result = validate(schema, message);
+  const result = validate(schema, bodyFor(schema, message));
   return !result.ok && result.issues.some((issue) => stepsOf(issue)[0] === "id");
 }
 

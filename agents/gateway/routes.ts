@@ -19,6 +19,7 @@ import { errorAnswer, type GatewayAnswer, quote, uncertain, wrongMethod } from "
 import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
 import type { GatewayContext } from "./state.ts";
+import { bodyFor } from "../../core/fields/message.ts";
 
 /** What a path of the form `/AGENT/NAME` leads to. */
 export interface Target {
@@ -134,7 +135,7 @@ function refuseForm(fields: AnyMessage, type: string): GatewayAnswer | undefined
 function refuseContent(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
   const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
   if (schema !== undefined && !quick?.of(schema)(fields)) {
-    const verdict = validate(schema, fields);
+    const verdict = validate(schema, bodyFor(schema, fields));
     if (!verdict.ok) return invalid(describeIssues(verdict.issues), fieldOf(verdict.issues[0]));
   }
   const problem = keyedBy === undefined ? undefined : validateEntityKey(fields, keyedBy);

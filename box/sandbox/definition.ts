@@ -62,6 +62,8 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...keyedBy !== undefined && { keyedBy },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
     ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
+    ...shape.unknownFields && { unknownFields: shape.unknownFields },
+    ...shape.unknownOptions && { "~unknownOptions": shape.unknownOptions },
     ...shape.stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),

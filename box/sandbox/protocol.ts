@@ -117,6 +117,8 @@ export const shapeSchema = z.object({
   keyedBy: name.optional(),
   /** Set if it has `index`: the fields of a new entity. */
   indexed: z.array(boundedText).max(1000).optional(),
+  unknownFields: z.enum(["drop", "keep"]).optional(),
+  unknownOptions: z.array(boundedText).max(1000).optional(),
   keyChange: z.string().max(1000).optional(),
   /** Whether it has `onStop`. */
   stops: z.boolean(),

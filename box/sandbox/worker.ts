@@ -25,6 +25,7 @@ import {
   type StepRequest,
 } from "./protocol.ts";
 import { keyChangeOf } from "../../core/config/key_change.ts";
+import { unknownOptionsOf } from "../../core/config/agent_options.ts";
 
 /** How long a step keeps taking inputs, and how many handlers run between two looks at the clock. */
 const stepMs = 20;
@@ -139,6 +140,8 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     keyedBy: definition.keyedBy,
     indexed: indexNamesOf(definition),
     keyChange: keyChangeOf(definition),
+    unknownFields: definition.unknownFields,
+    unknownOptions: unknownOptionsOf(definition),
     stops: definition.onStop !== undefined,
     attrs: toJsonSchema(definition.attrs) ?? null,
     messages: Object.fromEntries(messages),
@@ -175,11 +178,11 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   }]);
   const agents = new Map([[id, entry], ...neighbours]);
   const definitions = new Map([["own", definition]]);
-  // The host only asks which messages the others take.
+  // The host only asks which messages the others take, and which of them are gateways.
   const other = defineAgent({ type: "other", protocol: {}, on: {} });
   for (const [type, messages] of Object.entries(takes)) {
     const on = Object.fromEntries(messages.map((name) => [name, () => undefined]));
-    definitions.set(`their ${type}`, { ...other, on });
+    definitions.set(`their ${type}`, { ...other, type, on });
   }
   const host = new Host({
     box,

@@ -24,6 +24,7 @@ import { openClientTransport } from "../grid/security.ts";
 import { print, printError } from "../shell/output.ts";
 import { askRepeatedly } from "./send_repeated.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
+import { bodyFor } from "../../core/fields/message.ts";
 
 const timeoutMsDefault = 5000;
 
@@ -177,7 +178,7 @@ function checkMessage(
   }
   const inexact = keyedBy === undefined ? undefined : validateWrittenKey(text, message, keyedBy);
   if (inexact !== undefined) throw new UsageError(refusal + inexact);
-  const problem = describeMismatch(schema, message, message.type);
+  const problem = describeMismatch(schema, bodyFor(schema, message), message.type);
   if (problem === undefined) return undefined;
   const error = new UsageError(refusal + problem);
   if (key !== undefined && Object.hasOwn(requests, message.type)) return error;

@@ -16,6 +16,7 @@ import { checkActivities } from "./check_activities.ts";
 import type { DataVerdict } from "./check_data.ts";
 import { printable } from "../../core/escape.ts";
 import { print, printError } from "../shell/output.ts";
+import { checkDefinitions } from "./check_definitions.ts";
 
 const entitiesShownMax = 100;
 
@@ -77,7 +78,13 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
       allSandboxed: given.has("sandbox"),
     });
     const aging = file.grid === undefined ? [] : await warnOfExpiry(file.grid, file.source);
-    const problems = [...file.problems, ...simulation, ...activities.problems, ...aging].sort(
+    const problems = [
+      ...file.problems,
+      ...simulation,
+      ...activities.problems,
+      ...aging,
+      ...checkDefinitions(file),
+    ].sort(
       compareProblems,
     );
     const { lookUp } = file;

@@ -35,6 +35,14 @@ export interface AgentShape {
    * @internal
    */
   readonly "~keyChange"?: string;
+  /** What becomes of fields that its schemas do not name. */
+  readonly unknownFields?: "drop" | "keep";
+  /**
+   * The result of `unknownOptionsOf`, if its definition is in a sandbox.
+   *
+   * @internal
+   */
+  readonly "~unknownOptions"?: readonly string[];
   /** Set if its entities can be listed. */
   readonly index?: unknown;
   /** The activities that it runs. */

@@ -11,6 +11,10 @@ import { onAttemptEnd } from "./activities.ts";
 import type { Published } from "./subscriber_table.ts";
 import type { Step } from "./step.ts";
 import { findWork } from "./work.ts";
+import { outgoing } from "./unknown_fields.ts";
+
+/** The fields of an emitted event that are in no schema. */
+const eventFields: readonly string[] = ["type", "ovid.attempt"];
 
 type CallStep = Step & { published: Published[] | undefined };
 
@@ -27,7 +31,8 @@ function onCall(step: CallStep, { id, run, number, events, wantsState }: Activit
       return step.commandActivity({ ...reply, error: "the attempt was given up" });
     }
     const key = work.origin.entity;
-    step.published = events.map((event) => key === undefined ? { event } : { key, event });
+    step.published = events.map((event) => outgoing(step.instance.definition, event, eventFields))
+      .map((event) => key === undefined ? { event } : { key, event });
     step.commandActivity(wantsState ? { ...reply, state: encodeState(step.instance, key) } : reply);
   } catch (error) {
     // An entity that cannot be loaded must not stop the others.

@@ -43,6 +43,7 @@ import { indexFieldsOf } from "../index_fields.ts";
 import type { Monitor } from "../monitor.ts";
 import { fieldsOf } from "../data/record.ts";
 import { isUpdateRecord } from "../updates.ts";
+import { outgoing, outgoingMail } from "./unknown_fields.ts";
 
 /** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
 export interface HostingContext {
@@ -173,8 +174,9 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.accepts(agent, type);
   }
 
-  send(route: string, message: AnyMessage): void {
+  send(route: string, given: AnyMessage): void {
     this.#requireOpen();
+    const message = outgoingMail(this.instance.definition, given);
     if (this.#effects.checks) this.instance.requireOwn(message);
     const targets = this.#effects.targets(this.self, route);
     if (targets.length === 0) return this.#unrouted(route);
@@ -199,8 +201,9 @@ export class RecordingContext implements HostingContext, Step {
     this.#effects.unrouted(this.self, route);
   }
 
-  sendTo(agent: AgentId, message: AnyMessage): void {
+  sendTo(agent: AgentId, given: AnyMessage): void {
     this.#requireOpen();
+    const message = outgoingMail(this.instance.definition, given);
     // A proxy would take it for a part of an inspection, and go on with that in the receiver's name.
     if (message.type === resultType) {
       throw new TypeError(`Cannot send ${resultType}: only Ovid does`);
@@ -228,7 +231,8 @@ export class RecordingContext implements HostingContext, Step {
     return this.#ask([agent], question, options);
   }
 
-  #ask(targets: readonly AgentId[], question: AnyMessage, options: AskOptions = {}): number {
+  #ask(targets: readonly AgentId[], given: AnyMessage, options: AskOptions = {}): number {
+    const question = outgoing(this.instance.definition, given);
     if (this.instance.definition.onAnswer?.[question.type] === undefined) {
       const type = JSON.stringify(question.type);
       throw new TypeError(`Cannot ask ${type}, expected a question that asks declares`);
@@ -337,7 +341,7 @@ export class RecordingContext implements HostingContext, Step {
 
   publish(event: AnyMessage): void {
     this.#requireWritable("publish");
-    (this.published ??= []).push(publishedOf(this, event));
+    (this.published ??= []).push(publishedOf(this, outgoing(this.instance.definition, event)));
   }
 
   output(device: DeviceName, output: Json): void {

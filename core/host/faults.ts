@@ -31,6 +31,8 @@ export function takeFault(
   const { instance, from, asked, scope } = context;
   const { data, definition } = instance;
   data?.rollBack();
+  // The note of an unknown field may be among those of the handler, which are taken back.
+  instance.hasNotedUnknownField = false;
   if (data !== undefined && isStoreError(error)) data.damaged(error);
   // With a store, all that the handler has changed is taken back, and the other entities go on.
   const goesOn = data !== undefined && definition["~importerOf"] === undefined;

@@ -60,6 +60,7 @@ import { type SearchBudget, StorableCheck } from "../data/storable.ts";
 import { Intakes } from "./intake.ts";
 import type { ActivityEvent } from "../activity.ts";
 import { resultType } from "../inspection.ts";
+import { answerBodyFor, bodyFor } from "../fields/message.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -118,6 +119,8 @@ export class AgentInstance {
   state: object = {};
   /** Whether a record was applied since {@linkcode requireStorable}. */
   hasApplied = false;
+  /** Whether the box was told of a field that no schema names; see unknown_fields.ts. */
+  hasNotedUnknownField = false;
   readonly storage: Storage | undefined;
   /** Set if its data are in a store. Its state has them too, as one value, but only for those who look at it. */
   data: AgentData | undefined;
@@ -313,7 +316,8 @@ export class AgentInstance {
     const known = this.#numbered.get(question.type);
     if (known !== undefined) return known;
     const schema = this.definition.protocol[question.type];
-    const fits = (message: AnyMessage) => schema !== undefined && validate(schema, message).ok;
+    const fits = (message: AnyMessage) =>
+      schema !== undefined && validate(schema, bodyFor(schema, message)).ok;
     const isNumbered = !fits(question);
     // Otherwise this question is wrong in another way, and says nothing of its type.
     if (!isNumbered || fits({ ...question, id: 1 })) this.#numbered.set(question.type, isNumbered);
@@ -341,7 +345,7 @@ export class AgentInstance {
     }
     // Text gets its port from its route.
     if (message.type === "text" || this.#quick.of(schema)(message)) return;
-    const problem = describeMismatch(schema, copyJson(withoutTags(message)));
+    const problem = describeMismatch(schema, answerBodyFor(schema, copyJson(withoutTags(message))));
     if (problem === undefined) return;
     throw new TypeError(
       `Cannot ${act} ${message.type}: the protocol of ${type} refuses it: ${problem}`,

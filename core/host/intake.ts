@@ -6,15 +6,18 @@ import type { AgentDefinition } from "../definition.ts";
 import { entityKeyOf, validateEntityKey } from "../entities.ts";
 import { eventProtocol, subscribeType } from "../events.ts";
 import { failureSchema, failureType } from "../failure.ts";
-import { parseKeeping } from "../parse.ts";
+import type { Step } from "./step.ts";
 import { roleOf } from "../parts.ts";
 import type { QuickCheck, QuickChecks } from "../quick_check.ts";
 import { anything, describeIssues, type Schema } from "../schema.ts";
-import { receiptType, requestField, requestTagOf, withoutTags } from "../tags.ts";
+import { optionsOf, receiptType, requestField, requestTagOf, withoutTags } from "../tags.ts";
 import { takeSubscription } from "./subscriber_table.ts";
 import { guarded, type Handler } from "./requests.ts";
 import { isInspection, validateInspection } from "../inspection.ts";
 import { takeInspection } from "./inspect/handler.ts";
+import { answerBodyFor, bodyFor, dropFromMessage, ownFields } from "../fields/message.ts";
+import { parseBy } from "../fields/unknown.ts";
+import { noteUnknownField, warnsOfUnknownFields } from "./unknown_fields.ts";
 
 /** How an agent takes messages of one type. */
 export interface Intake {
@@ -62,10 +65,24 @@ export class Intakes {
       const relay = definition["~relay"];
       return relay && { handler: relay, quick: () => true, read: () => relay };
     }
-    const fits = this.#quick.of(schema);
+    const intake = this.#intakeOf(type, own, schema);
+    this.#known.set(type, intake);
+    return intake;
+  }
+
+  #intakeOf(type: string, own: Handler, schema: Schema<unknown>): Intake {
+    const definition = this.#definition;
     const keyedBy = keyFieldOf(definition, type);
-    const handler = guarded(definition, type, own);
     const isProxy = roleOf(definition.type) === "proxy";
+    const isAnswer = Object.values(definition.asks ?? {}).includes(type);
+    // Failures, receipts and subscriptions are Ovid's own.
+    const unknownFields = Object.hasOwn(definition.on, type) ? definition.unknownFields : "keep";
+    const rules = { unknownFields, "~quick": this.#quick };
+    const spared = keyedBy === undefined ? ownFields : [...ownFields, keyedBy];
+    const warns = unknownFields === undefined && warnsOfUnknownFields(definition);
+    const guard = (handler: Handler): Handler =>
+      guarded(definition, type, warns ? noting(handler, spared) : handler);
+    const handler = guard(own);
     const read = (message: AnyMessage): Handler | string => {
       const isTagged = message[requestField] !== undefined;
       if (isTagged && requestTagOf(message) === undefined) {
@@ -74,25 +91,49 @@ export class Intakes {
       // Only the agent knows whether it has answered this request before, under another schema.
       if (isProxy && isTagged) return handler;
       const body = withoutTags(message);
-      const verdict = parseKeeping(schema, body, this.#quick);
+      // An answer without a tag finds its question by `id`. A proxy does not know which messages are answers.
+      const isPaired = (isAnswer || isProxy) && body === message;
+      const shown = isPaired ? answerBodyFor(schema, body) : bodyFor(schema, body);
+      const verdict = parseBy(rules, schema, shown);
       if (!verdict.ok) return describeIssues(verdict.issues);
       const problem = keyedBy === undefined ? undefined : validateEntityKey(body, keyedBy);
-      if (problem !== undefined || isProxy || verdict.value === body) return problem ?? handler;
+      if (problem !== undefined || isProxy || verdict.value === shown) return problem ?? handler;
+      const output = isPaired && body.id !== undefined
+        ? { id: body.id, ...fieldsOf(verdict.value) }
+        : verdict.value;
       // A request is known by what was sent, so that a new default does not make it another one.
-      return guarded(
-        definition,
-        type,
-        (state, sent, ctx) =>
-          own(state, withAddress(verdict.value, sent as AnyMessage, body, keyedBy), ctx),
+      return guard((state, sent, ctx) =>
+        own(state, withAddress(output, sent as AnyMessage, body, keyedBy), ctx)
       );
     };
+    const isValid = this.#quick.of(schema);
+    const fits: QuickCheck = unknownFields === "drop"
+      ? (message) => isValid(message) && !hasUnknown(schema, message as AnyMessage, spared)
+      : isValid;
     const quick: QuickCheck = keyedBy === undefined
       ? fits
       : (message) => fits(message) && validateEntityKey(message, keyedBy) === undefined;
-    const intake = { handler, quick, read };
-    this.#known.set(type, intake);
-    return intake;
+    return { handler, quick, read };
   }
+}
+
+function hasUnknown(
+  schema: Schema<unknown>,
+  message: AnyMessage,
+  spared: readonly string[],
+): boolean {
+  // The `id` that Ovid has added to a question belongs to its tag.
+  const hasAddedId = message.id !== undefined && optionsOf(requestTagOf(message))?.addedId === true;
+  return dropFromMessage(schema, message, hasAddedId ? [...spared, "id"] : spared) !== message;
+}
+
+/** A handler that first notes an unknown field in its message. */
+function noting(handler: Handler, spared: readonly string[]): Handler {
+  return (state, message, context) => {
+    const step = context as Step;
+    noteUnknownField(step, step.from, message as AnyMessage, spared);
+    return handler(state, message, step);
+  };
 }
 
 /** The output of a schema, with the type, the entity and the tags as they were sent. */

@@ -29,6 +29,7 @@ import type { Caller } from "./ledger.ts";
 import { type Scope, type Step, volatilePart } from "./step.ts";
 import { findKeyed, recordRequest, refusalOf, requestLimits } from "./retention.ts";
 import { noteLateAnswer, sendDurableReceipt } from "./receipts.ts";
+import { noteUnknownField, outgoing } from "./unknown_fields.ts";
 
 /** How many further callers may wait for the answer under one idempotency key. The others get it when they ask again. */
 const waitersMax = 16;
@@ -195,7 +196,8 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
   if (message.type !== caller.answer) {
     throw new TypeError(`Cannot answer by ${message.type}, expected ${caller.answer}`);
   }
-  endRequest(step, caller, message);
+  noteUnknownField(step, caller.agent, message);
+  endRequest(step, caller, outgoing(step.instance.definition, message));
 }
 
 /** Whether a request has taken effect, and has no answer. */

@@ -60,6 +60,7 @@ export interface Step {
     /** Set if its entities, idempotency keys and pending work are in a store. The ledger lacks those then. */
     readonly data?: AgentData | undefined;
     readonly agenda?: WorkAgenda | undefined;
+    hasNotedUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;
   };
@@ -79,6 +80,8 @@ export interface Step {
   scope: Scope | undefined;
   /** Lets the handler that runs serve another agent. */
   open(from: AgentId): void;
+  /** See `HostingContext.declaredBy`. */
+  declaredBy(agent: AgentId): AgentDefinition | undefined;
   isClient(agent: AgentId): boolean;
   random(): number;
   note(event: string, detail?: Json): void;

@@ -17,6 +17,7 @@ import {
   validate,
 } from "../../core/schema.ts";
 import { fill, type Holes } from "./template.ts";
+import { bodyFor } from "../../core/fields/message.ts";
 
 /** Stands in for all values that are drawn. */
 export const sample: Holes = new Map<string, string | number>([
@@ -94,7 +95,7 @@ export function validateMessages(
     const sent = fill(message, sample);
     const mismatches = targets.flatMap((agent) => {
       const schema = schemaOf(agent, message.type);
-      return schema === undefined ? [] : describeMismatch(schema, sent) ?? [];
+      return schema === undefined ? [] : describeMismatch(schema, bodyFor(schema, sent)) ?? [];
     });
     const [hint] = mismatches;
     if (hint === undefined) return [];

@@ -18,6 +18,7 @@ import { answersOf, fill } from "../grid/template.ts";
 import type { MailTransition } from "../grid/mail.ts";
 import { withheld } from "../grid/open_requests.ts";
 import type { Program } from "./mismatch.ts";
+import { bodyFor } from "../../core/fields/message.ts";
 
 type Request = MailSettings["messages"][number];
 type Noting = Pick<Context<unknown, Protocol, never, never, never, never>, "from" | "note">;
@@ -42,7 +43,7 @@ function read(message: AnyMessage, { on, protocol }: AgentDefinition): unknown {
   const schema: Schema<unknown> | undefined = Object.hasOwn(on, message.type)
     ? protocol[message.type]
     : undefined;
-  const verdict = schema && validate(schema, message);
+  const verdict = schema && validate(schema, bodyFor(schema, message));
   return verdict?.ok ? verdict.value : undefined;
 }
 

@@ -7,6 +7,7 @@ import { randomInteger } from "../../core/random.ts";
 import { type Schema, type SchemaIssue, stepsOf, validate } from "../../core/schema.ts";
 import { pick } from "./pattern.ts";
 import { drawNumber, drawText, type ScalarRule, type Supply } from "./scalars.ts";
+import { bodyFor } from "../../core/fields/message.ts";
 
 /** The keywords of JSON Schema 2020-12 that guide a draw. */
 interface Rule extends ScalarRule {
@@ -30,7 +31,7 @@ interface Rule extends ScalarRule {
 
 type Fields = { readonly [field: string]: Json };
 
-/** Draws a value, with these fields if any are given; undefined if it has found none. */
+/** Draws a value, with these fields if any are given, and so a message if they have `type`; undefined if it has found none. */
 export type Drawer = (supply: Supply, fixed?: Fields) => Json | undefined;
 
 /** How many values are drawn whole, and how often the last one is then repaired. */
@@ -53,7 +54,10 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
       } else for (const issue of issues) value = repaired(value, stepsOf(issue), "", supply);
       if (fixed !== undefined) value = { ...fixed, ...objectIn(value), ...fixed };
       issues = schemas.flatMap((schema) => {
-        const verdict = validate(schema, value);
+        const verdict = validate(
+          schema,
+          fixed?.type === undefined ? value : bodyFor(schema, value),
+        );
         return verdict.ok ? [] : verdict.issues;
       });
       if (issues.length === 0) return value;
