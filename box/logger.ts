@@ -52,6 +52,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["entity.unindexed", "no filter finds it until its state or the code changes"],
   ["workflow.stuck", "the run keeps its steps, and goes on once the code is mended"],
   ["activity.unfit", "it waits until the agent's code can run it"],
+  [
+    "activity.unusable",
+    "it does not run again by itself; mend `output`, or resolve or retry it with `ovid work`",
+  ],
   ["answer.too_large", "its caller gets an error"],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
@@ -73,6 +77,7 @@ const frequent: ReadonlySet<string> = new Set([
   "store.damaged",
   "workflow.stuck",
   "activity.unfit",
+  "activity.unusable",
   "answer.too_large",
 ]);
 

@@ -8,7 +8,7 @@ import type { Schema } from "./schema.ts";
 export interface ActivityDeclaration {
   /** The schema of what `ctx.run` passes to it, which must be JSON. */
   readonly input: Schema<unknown>;
-  /** The schema of what it returns, which must be JSON. Any other value fails the activity, without another attempt. */
+  /** The schema of what it returns, of which the fields that it keeps must be JSON. Any other result waits for repair. */
   readonly output: Schema<unknown>;
   /** After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default 30,000. */
   readonly timeoutMs?: number;
@@ -138,7 +138,8 @@ export type ActivityEvent = ActivityEnd | ActivityCall;
 export type ActivityEnd =
   & { readonly id: string; readonly run: number }
   & (
-    | { readonly type: "done"; readonly value?: Json }
+    /** `unstorable` says why there is no value, though the code has returned one. */
+    | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
     | { readonly type: "failed"; readonly error: string; readonly isFinal: boolean }
     /** Its box stops gracefully. It may still end, or may never have started. */
     | { readonly type: "stopping" }

@@ -1,6 +1,6 @@
 // The events of activities. Every driver checks and marks them by these rules, so a bad one throws where it is emitted.
 
-import { type ActivityStart, NonRetryableError } from "./activity.ts";
+import { type ActivityDeclarations, type ActivityStart, NonRetryableError } from "./activity.ts";
 import type { AnyMessage, Protocol } from "./agent.ts";
 import { copyJson } from "./data/data.ts";
 import { jsonLength, lengths, validateSize } from "./data/lengths.ts";
@@ -31,6 +31,8 @@ export interface Emitter {
   readonly type: string;
   /** The schemas of its messages. */
   readonly protocol: Protocol;
+  /** The schemas of its activities. */
+  readonly activities?: ActivityDeclarations;
 }
 
 /**

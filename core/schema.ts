@@ -2,6 +2,7 @@
 // that a plugin may use any of them. See https://standardschema.dev.
 
 import { messageOf } from "./error.ts";
+import { fieldsOf } from "./data/record.ts";
 
 /** A problem that a schema found, with the path to it. */
 export interface SchemaIssue {
@@ -146,14 +147,42 @@ export function describeMismatch(
   return verdict.ok ? undefined : describeIssues(verdict.issues, root);
 }
 
-/** The JSON Schema of `schema`; undefined if its library cannot produce one. */
+/** By vendor, the options with which a part that JSON Schema cannot express accepts anything, and does not throw. */
+const lenientOptions: Readonly<Record<string, object>> = {
+  zod: { unrepresentable: "any", override: describeCoerced },
+  valibot: { errorMode: "ignore" },
+  arktype: { fallback: ({ base }: { readonly base: unknown }) => base },
+};
+
+/** Says what to send for z.coerce.date() and z.coerce.bigint(). */
+function describeCoerced(part: { readonly zodSchema: unknown; readonly jsonSchema: object }): void {
+  const { type, coerce } = fieldsOf(fieldsOf(fieldsOf(part.zodSchema)._zod).def);
+  if (coerce !== true || "type" in part.jsonSchema) return;
+  const dates = ["date-time", "date"].map((format) => ({ type: "string", format }));
+  const texts = type === "date" ? dates : [{ type: "string", pattern: "^-?[0-9]+$" }];
+  Object.assign(part.jsonSchema, { anyOf: [...texts, { type: "integer" }] });
+}
+
+/** The JSON Schema of `schema`; undefined if its library cannot produce one. A part that it cannot express is left open. */
 export function toJsonSchema(schema: Schema<unknown>): Record<string, unknown> | undefined {
   try {
-    return schema["~standard"].jsonSchema?.input({ target: "draft-2020-12" });
+    const { vendor, jsonSchema } = schema["~standard"];
+    const options = { target: "draft-2020-12", libraryOptions: lenientOptions[vendor] } as const;
+    return jsonSchema?.input(options);
   } catch {
     // It may validate what JSON Schema cannot express.
     return undefined;
   }
+}
+
+/** Marks a schema of Ovid's own as a wrapper of one that a definition has declared. */
+export function wrapping(declared: Schema<unknown>, wrapper: Schema<unknown>): Schema<unknown> {
+  return Object.assign(wrapper, { "~declared": declared });
+}
+
+/** The schema that a wrapper stands for, or else the schema itself. */
+export function declaredSchemaOf(schema: Schema<unknown>): Schema<unknown> {
+  return fieldsOf(schema)["~declared"] as Schema<unknown> | undefined ?? schema;
 }
 
 /** A schema written by hand, so that a box need not load a library for it. */

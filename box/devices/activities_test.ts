@@ -96,7 +96,7 @@ Deno.test("an attempt goes on while its agent starts again after a fault", async
   }, [false]]);
 });
 
-Deno.test("an activity that throws or returns nonsense fails only itself", async () => {
+Deno.test("an activity that throws fails only itself", async () => {
   const cyclic: { self?: unknown } = {};
   cyclic.self = cyclic;
   const throwing = (value: unknown) => () => {
@@ -109,16 +109,22 @@ Deno.test("an activity that throws or returns nonsense fails only itself", async
     [throwing(cyclic), "it threw a value that cannot be shown", 2],
     [() => Promise.reject(new NonRetryableError("no such card")), "no such card", 1],
     [throwing(Object.assign(new Error("a copy"), { name: "NonRetryableError" })), "a copy", 1],
-    [() => new Date(), "it returned what is not JSON", 1],
-    [() => 1n, "it returned what is not JSON", 1],
-    [() => cyclic, "it returned what is not JSON", 1],
-    [() => "x".repeat(resultLengthMax - 1), "65537 characters of JSON, expected at most 65536", 1],
   ];
   for (const [code, error, attempts] of cases) {
     let calls = 0;
     await using run = await start(() => (calls++, code()));
     assertStringIncludes((await run.result()).error ?? "", error);
     assertEquals([calls, run.warnings.length], [attempts, 1], error);
+  }
+});
+
+Deno.test("a result that cannot be stored is logged as a success that needs repair", async () => {
+  const cyclic: { self?: unknown } = {};
+  cyclic.self = cyclic;
+  for (const value of [new Date(), 1n, cyclic, "x".repeat(resultLengthMax - 1)]) {
+    await using run = await start(() => value);
+    await run.clock.until("the warning", () => run.warnings.length > 0);
+    assertStringIncludes(run.warnings.join(), "it does not run again by itself");
   }
   await using run = await start(() => "x".repeat(resultLengthMax - 2));
   assert((await run.result()).ok);

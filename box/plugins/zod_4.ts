@@ -17,6 +17,7 @@ const namesOfZod3 = new Set(
 );
 const methodOfZod4 =
   /\.(?:prefault|nonoptional|exactOptional|safeExtend|uuidv[467])\(|\.meta\(\s*\{|\.literal\(\s*\[|\)\s*\.(?:check|overwrite|loose|ipv[46]|guid|lowercase|uppercase)\(/;
+const definitionCall = /\bdefine(?:Agent|Workflow)(?:\s*[(<]|\s+as\s)/;
 const zodImport = /\bimport\s+(?!type\b)([\w\s{},*$]+?)from\s*["']zod["']/g;
 const comment = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?\*\/)/g;
 
@@ -29,14 +30,14 @@ const comment = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?\*\/)/g;
 export function filesForZod4(first: string, version: string): Set<string> {
   const plugins = [first, ...agentsBeside(first)].map((file) =>
     [...ownFiles(file)].flatMap(([file, text = ""]) =>
-      importsIn(text).includes("zod") || text.includes("defineAgent(")
+      importsIn(text).includes("zod") || definitionCall.test(text)
         ? [{ file, text: text.replaceAll(comment, "") }]
         : []
     )
   );
   // Before 3.24, zod had no Standard Schema, so no agent can have been defined with it.
   const isTooOld = Number(version.split(".")[1]) < 24;
-  const needsZod4 = (text: string) => usesZod4(text) || (isTooOld && text.includes("defineAgent("));
+  const needsZod4 = (text: string) => usesZod4(text) || (isTooOld && definitionCall.test(text));
   const found = new Set(plugins.flat().flatMap(({ file, text }) => needsZod4(text) ? [file] : []));
   for (const each of found) {
     const users = plugins.filter((files) => files.some(({ file }) => file === each));
@@ -50,7 +51,7 @@ function agentsBeside(file: string): string[] {
     return Array.from(Deno.readDirSync(dirname(file)))
       .filter(({ name, isFile }) => isFile && /(?<![._]test)\.m?[jt]s$/.test(name))
       .map(({ name }) => join(dirname(file), name))
-      .filter((path) => Deno.readTextFileSync(path).includes("defineAgent("));
+      .filter((path) => definitionCall.test(Deno.readTextFileSync(path)));
   } catch {
     return [];
   }

@@ -7,6 +7,7 @@ import type { AgentDefinition } from "../definition.ts";
 import { parseKeeping } from "../parse.ts";
 import { describeIssues, describeMismatch, validate } from "../schema.ts";
 import type { Activity, DurableQuestion, KeptResult, Work } from "./ledger.ts";
+import { activityInputFor, nullAsAbsent } from "../absent.ts";
 
 type Read<T> = { readonly ok: true; readonly value: T } | {
   readonly ok: false;
@@ -19,7 +20,11 @@ export function readInput(definition: AgentDefinition, { name, input }: Activity
   if (schema === undefined) {
     return { ok: false, why: `activities and onResult do not have ${name}` };
   }
-  const verdict = parseKeeping(schema, copyJson(input), definition["~quick"]);
+  const verdict = parseKeeping(
+    schema,
+    activityInputFor(schema, copyJson(input)),
+    definition["~quick"],
+  );
   if (verdict.ok) return verdict;
   return {
     ok: false,
@@ -36,7 +41,7 @@ export function readResult(
   const result = copyJson(kept);
   if (!result.ok) return { ok: true, value: result };
   const schema = declarationOf(definition, name)?.output;
-  const verdict = schema === undefined ? undefined : validate(schema, result.value);
+  const verdict = schema && validate(schema, nullAsAbsent(schema, result.value));
   if (verdict?.ok !== false) return { ok: true, value: { ok: true, value: verdict?.value } };
   return {
     ok: false,

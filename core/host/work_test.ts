@@ -247,7 +247,11 @@ Deno.test("activities: one fails after its attempts, at once by a final error, o
   agent.end({ ...agent.started()[0], type: "done", value: 3 });
   const { hangs, final, wrong } = logs();
   assertEquals([hangs, final], [["it did not end within 5000 ms"], ["declined"]]);
-  assertStringIncludes(wrong[0], "it returned what its schema refuses: output:");
+  assertEquals(wrong ?? [], []);
+  assertStringIncludes(
+    agent.status["ovid.pending"].oldest[0].error,
+    "it has succeeded, but it returned what its schema refuses: output:",
+  );
   assertEquals(agent.errors, []);
 });
 

@@ -20,6 +20,8 @@ import {
 } from "./run.ts";
 import { type Outcome, Scheduler, type Steps } from "./scheduler.ts";
 import { type Command, type FlowState, newFlow } from "./tasks.ts";
+import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
+import { trimResult } from "../trim_result.ts";
 
 /** Why a run cannot go on with this code. */
 export class StuckError extends Error {
@@ -160,10 +162,14 @@ export class Execution implements Steps {
     this.#scheduler.resume(step, this.#outcomeOf(command, event));
   }
 
-  #outcomeOf({ kind, name, result }: Command, event: RunEvent & { 2: number }): Outcome {
+  #outcomeOf({ kind, name, result, isTimed }: Command, event: RunEvent & { 2: number }): Outcome {
     if (event[0] === "failed") return { ok: false, error: new StepFailedError(name, event[3]) };
     if (event[0] === "due" || result === undefined) return { ok: true, value: undefined };
-    const value = read(result, event[3], () => `result of ${this.#describe(event[2])}`);
+    const isAbsent = kind === "signal" && isAbsentSignal(result, event[3]);
+    const stored = isAbsent ? undefined : event[3];
+    const value = read(result, stored, () => `result of ${this.#describe(event[2])}`);
+    // Undefined would look like the timeout.
+    if (isAbsent && isTimed) return { ok: true, value: value ?? {} };
     return {
       ok: true,
       value: kind === "ask" ? { ...copyJson(event[3]) as object, ...value as object } : value,
@@ -256,11 +262,7 @@ export class Execution implements Steps {
     if (typeof fieldsOf(outcome.value).next === "function") {
       throw new TypeError("Cannot return a generator: write return yield*");
     }
-    const ending = copyJson({ status: "done" as const, output: outcome.value as Json });
-    const problem = describeMismatch(this.#workflow.output, ending.output, "output") ??
-      validateMessageBytes({ type: childTypes.answer, ...ending });
-    if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
-    return ending;
+    return endingWith(this.#workflow.output, outcome.value);
   }
 
   #describe(step: number): string {
@@ -285,9 +287,27 @@ function* main(
   return yield* workflow.run(flow as never, read(workflow.input, input, () => "input"));
 }
 
+/** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
+function endingWith(schema: Schema<unknown>, returned: unknown): Ending {
+  const store = (output: unknown) => {
+    const ending = copyJson({ status: "done" as const, output: output as Json });
+    const problem = describeMismatch(schema, ending.output, "output") ??
+      validateMessageBytes({ type: childTypes.answer, ...ending });
+    if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
+    return ending;
+  };
+  try {
+    return store(returned);
+  } catch (error) {
+    const trimmed = trimResult(schema, returned, (candidate) => store(candidate).output);
+    if (trimmed === undefined) throw error;
+    return store(trimmed.value);
+  }
+}
+
 /** A copy of a stored value, as its schema reads it. */
 function read(schema: Schema<unknown>, stored: Json | undefined, nameOf: () => string): unknown {
-  const verdict = validate(schema, stored && copyJson(stored));
+  const verdict = validate(schema, nullAsAbsent(schema, stored && copyJson(stored)));
   if (verdict.ok) return verdict.value;
   throw new StuckError(
     `The schema refuses the stored ${nameOf()}: ${describeIssues(verdict.issues)}`,

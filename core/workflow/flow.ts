@@ -51,6 +51,13 @@ export type Children = {
   readonly [route: string]: { readonly input: Schema<unknown>; readonly output: Schema<unknown> };
 };
 
+/**
+ * A signal's value, with an empty object in place of `undefined`.
+ *
+ * @internal
+ */
+type Present<T> = T extends void ? Record<string, undefined> : T;
+
 /** All that the code of a workflow can do and know. */
 export interface Flow<
   Act extends ActivityDeclarations = Nothing,
@@ -81,11 +88,11 @@ export interface Flow<
   sleep(ms: number): Task<void>;
   /** Waits for a signal, and returns its fields. Those that came earlier are taken first, in order. */
   signal<K extends keyof Sig & string>(signal: K): Task<Infer<Sig[K]>>;
-  /** The same, and returns undefined if none has come after `timeoutMs`. */
+  /** The same, and returns undefined if none has come after `timeoutMs`. A signal without a value then gives `{}`. */
   signal<K extends keyof Sig & string>(
     signal: K,
     options: { readonly timeoutMs?: number },
-  ): Task<Infer<Sig[K]> | undefined>;
+  ): Task<Present<Infer<Sig[K]>> | undefined>;
   /**
    * Asks the agent behind a route a durable question, and returns its answer. If its handler throws, the question is
    * repeated, and shows as failing work.

@@ -1,7 +1,7 @@
 // The messages of a workflow. Their schemas are made of the definition's own, whichever library those are from, and pass
 // values on as they were sent: a run stores them so, and reads them at each replay.
 
-import type { Answering, AnyMessage, Protocol } from "../agent.ts";
+import type { Answering, AnyMessage, Nothing, Protocol } from "../agent.ts";
 import type { DeepReadonly } from "../data/data.ts";
 import { readJson } from "../data/json.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
@@ -11,10 +11,12 @@ import {
   type SchemaIssue,
   toJsonSchema,
   validate,
+  wrapping,
 } from "../schema.ts";
 import { withoutTags } from "../tags.ts";
 import type { Returned, Workflow } from "./flow.ts";
 import type { Run, RunStatus, Waiter } from "./run.ts";
+import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
 
 /** The messages between a parent and its child. They are the same for all workflows, and no client may send them. */
 export const childTypes = {
@@ -25,7 +27,8 @@ export const childTypes = {
 
 /** @internal */
 type Keyed<Fields = unknown> = Schema<
-  { key: string } & (Fields extends Record<string, never> ? unknown : Fields)
+  & { key: string }
+  & (Fields extends Record<string, never> ? unknown : Fields extends void ? Nothing : Fields)
 >;
 
 /**
@@ -35,7 +38,10 @@ type Keyed<Fields = unknown> = Schema<
  */
 export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol> = Answering<
   & {
-    start: Keyed<{ input: InferInput<I>; wait?: boolean }>;
+    start: Keyed<
+      undefined extends InferInput<I> ? { input?: InferInput<I>; wait?: boolean }
+        : { input: InferInput<I>; wait?: boolean }
+    >;
     result: Keyed;
     status: Keyed;
     cancel: Keyed<{ force?: boolean }>;
@@ -101,11 +107,12 @@ function jsonSchemaOf(schema: Schema<unknown>): Fields {
 
 /** Accepts what `schema` or `other` accepts, and converts nothing. */
 export function asSent(schema: Schema<unknown>, other?: Schema<unknown>): Schema<unknown> {
-  return schemaOf(
+  const wrapper = schemaOf(
     (value) =>
       other !== undefined && validate(other, value).ok ? undefined : issuesBy(schema, value),
     () => jsonSchemaOf(schema),
   );
+  return wrapping(schema, wrapper);
 }
 
 function flagIssues(message: unknown, flag: string): Issues {
@@ -151,7 +158,7 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
   return schemaOf(
     (message) =>
       flagIssues(message, "wait") ??
-        issuesBy(input, fieldsOf(message).input)?.map((issue) => ({
+        issuesBy(input, nullAsAbsent(input, fieldsOf(message).input))?.map((issue) => ({
           ...issue,
           message: issue.message,
           path: ["input", ...issue.path ?? []],
@@ -167,10 +174,13 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
 }
 
 function signalSchema(schema: Schema<unknown>): Schema<unknown> {
-  return schemaOf(
-    (message) => issuesBy(schema, signalFieldsOf(message)),
-    () => withKey(jsonSchemaOf(schema)),
-  );
+  const issuesOf = (message: unknown): Issues => {
+    const fields = signalFieldsOf(message);
+    return isAbsentSignal(schema, fields) ? undefined : issuesBy(schema, fields);
+  };
+  const describe = (): Fields =>
+    withKey({ ...jsonSchemaOf(schema), ...isAbsentSignal(schema, {}) && { required: [] } });
+  return wrapping(schema, schemaOf(issuesOf, describe));
 }
 
 function withKey(own: Fields): Fields {

@@ -14,6 +14,7 @@ import { CancelledError, type Instruction, type Task, type Workflow } from "./fl
 import { childTypes } from "./protocol.ts";
 import type { Beginning, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
+import { activityInputFor } from "../absent.ts";
 
 /** A step that the code asks for. */
 export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "digest" | "detail"> {
@@ -22,6 +23,8 @@ export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "d
   readonly route?: string;
   /** How long it waits at most. */
   readonly ms?: number | undefined;
+  /** Whether a wait for a signal has options, so that the code takes `undefined` for its timeout. */
+  readonly isTimed?: boolean;
   /** The schema of what it returns. */
   readonly result?: Schema<unknown> | undefined;
   /** Why it cannot begin. A step that is replayed is not asked, so schemas may get stricter. */
@@ -191,7 +194,7 @@ function activityOf({ activities }: Workflow, name: string, given: unknown): Com
   return commandOf("run", name, body, {
     body,
     result,
-    validate: () => describeMismatch(input, body, "input"),
+    validate: () => describeMismatch(input, activityInputFor(input, body), "input"),
   });
 }
 
@@ -199,6 +202,7 @@ function signalOf({ signals }: Workflow, name: string, options: Timeout | undefi
   const ms = durationOf(optionOf(options, "timeoutMs"));
   return commandOf("signal", name, ms !== undefined, {
     ms,
+    isTimed: options !== undefined,
     result: declared("signals", signals, name),
   });
 }

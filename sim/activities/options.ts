@@ -31,8 +31,8 @@ export interface CheckActivitiesOptions<A extends ActivityFunctions, S> {
   readonly key?: string;
   /** The state of the entity, for activities that call `context.state()`. */
   readonly durable?: unknown;
-  /** The agent whose protocol must have what the activities emit; default: any event is accepted. */
-  readonly agent?: Pick<AgentDefinition, "type" | "protocol">;
+  /** The agent whose schemas check events and results; default: all are accepted. */
+  readonly agent?: Pick<AgentDefinition, "type" | "protocol" | "activities">;
   /** How many faults one trial may have; default 2. */
   readonly faultsMax?: number;
 }

@@ -13,6 +13,7 @@ import {
   requireDistinct,
   requireOwnKeys,
   requireSound,
+  requireUsable,
 } from "./verdicts.ts";
 
 /** For each input: how many orders of concurrent calls are tried, and how many sequences of several faults. */
@@ -78,6 +79,7 @@ async function requireCalls(runs: readonly Run[], options: Options): Promise<voi
 
 async function expectedOf(run: Run, options: Options): Promise<Expected> {
   const trials: [Trial, ...Trial[]] = [await play(run, options)];
+  requireUsable(trials[0]);
   requireOwnKeys(trials[0]);
   for (const overtake of choices(Infinity)) {
     if (trials.push(await play(run, options, { overtake })) > ordersMax) break;

@@ -1,7 +1,7 @@
 // One `ctx.run` of a real activity: its attempts, repeated as a box repeats them. Each call waits here until it is its turn,
 // so the plan alone decides the order of calls, and their faults.
 
-import { activityDefaults } from "../../core/activity.ts";
+import { activityDefaults, declarationOf } from "../../core/activity.ts";
 import { type Outcome, outcomeOfThrow, outcomeWith } from "../../core/attempt_outcome.ts";
 import type { ActivityContextOf } from "../../core/activity_types.ts";
 import { type Emitter, readEmitted } from "../../core/emitted.ts";
@@ -11,6 +11,8 @@ import { type Choose, cutOff, errorResponse, type Fault } from "./faults.ts";
 import type { ActivityFunctions } from "./options.ts";
 import { type Exchange, type Server, targetOf, textOf } from "./server.ts";
 import { silenceMsMax, type Surroundings } from "./surroundings.ts";
+import { nullAsAbsent } from "../../core/absent.ts";
+import { describeMismatch } from "../../core/schema.ts";
 
 export interface Run {
   readonly surroundings: Surroundings;
@@ -103,7 +105,7 @@ export class Trial {
   }
 
   #start(number: number): void {
-    const { activities, name, input, key, idempotencyKey } = this.run;
+    const { activities, agent, name, input, key, idempotencyKey } = this.run;
     const attempt: Attempt = {
       number,
       controller: new AbortController(),
@@ -114,7 +116,8 @@ export class Trial {
     this.#attempts.push(attempt);
     const context = { idempotencyKey, attempt: number, signal, key, ...this.#entityFor(signal) };
     const act = async () => await activities[name]?.(copyInput(input) as never, context);
-    void this.#within(attempt, act).then(outcomeWith, outcomeOfThrow).then((outcome) => {
+    const judge = (result: unknown) => checkedOutcome(result, agent, name);
+    void this.#within(attempt, act).then(judge, outcomeOfThrow).then((outcome) => {
       // An attempt that has timed out may still bring a value, but no failure.
       const isFinal = outcome.type === "done" || (outcome.isFinal && !signal.aborted);
       if (isFinal) this.results.push(outcome);
@@ -194,7 +197,18 @@ export class Trial {
   }
 }
 
+/** The outcome of a result, after the check by `output` that a host would make. */
+function checkedOutcome(result: unknown, agent: Emitter | undefined, name: string): Outcome {
+  const outcome = outcomeWith(result, agent, name);
+  const schema = agent && declarationOf(agent, name)?.output;
+  if (schema === undefined || outcome.type !== "done" || outcome.unstorable) return outcome;
+  const mismatch = describeMismatch(schema, nullAsAbsent(schema, outcome.value), "output");
+  if (mismatch === undefined) return outcome;
+  return { type: "done", unstorable: `it returned what its schema refuses: ${mismatch}` };
+}
+
 export function describeOutcome(outcome: Outcome): string {
+  if (outcome.type === "done" && outcome.unstorable) return `succeeds, but ${outcome.unstorable}`;
   if (outcome.type === "done") return `returns ${textOf(outcome.value, "ordered")}`;
   return `${outcome.isFinal ? "fails for good with" : "throws"} ${JSON.stringify(outcome.error)}`;
 }

@@ -3,7 +3,10 @@
 import type { Outcome } from "../../core/attempt_outcome.ts";
 import { printable } from "../../core/escape.ts";
 import { type Options, textOf } from "./server.ts";
-import { describeOutcome, type Trial } from "./trial.ts";
+import { describeOutcome, type Run, type Trial } from "./trial.ts";
+import { declarationOf } from "../../core/activity.ts";
+import { copyJson } from "../../core/data/data.ts";
+import { trimResult } from "../../core/trim_result.ts";
 
 /** What a run does when nothing fails. */
 export interface Expected {
@@ -46,11 +49,17 @@ export function failure(
 
 export const actsOf = ({ exchanges }: Trial) => exchanges.filter(({ hasActed }) => hasActed);
 
-/** The wording of a refusal may vary. */
-const gistOf = (result: Outcome) => result.type === "done" ? describeOutcome(result) : "refused";
+/** The wording of a refusal may vary, and so may the fields that `output` drops. */
+function gistOf({ agent, name }: Run, result: Outcome): string {
+  if (result.type === "failed") return "refused";
+  if (result.unstorable) return "unstorable";
+  const schema = agent && declarationOf(agent, name)?.output;
+  const { value } = (schema && trimResult(schema, result.value, copyJson)) ?? result;
+  return `returns ${textOf(value, "ordered")}`;
+}
 
-const hasResult = ({ results }: Trial, result: Outcome) =>
-  results.map(gistOf).includes(gistOf(result));
+const hasResult = ({ run, results }: Trial, result: Outcome): boolean =>
+  results.some((each) => gistOf(run, each) === gistOf(run, result));
 
 /** @throws {Error} unless the trial has ended with the expected effects, and only true results. */
 export function requireSound(trial: Trial, { initial, trials }: Expected, options: Options): void {
@@ -68,7 +77,8 @@ export function requireSound(trial: Trial, { initial, trials }: Expected, option
     if (alike.some((each) => hasResult(each, result))) continue;
     const isTrue = result.type === "failed"
       ? effects === initial
-      : (alike.length > 0 || effects === initial) && !hasResult(usual, result) &&
+      : !result.unstorable && (alike.length > 0 || effects === initial) &&
+        !hasResult(usual, result) &&
         options.isTrue?.(result.value, state, { name, input });
     if (isTrue) continue;
     const what = result.type === "failed"
@@ -78,6 +88,16 @@ export function requireSound(trial: Trial, { initial, trials }: Expected, option
       : "returns a wrong result";
     throw failure(trial, what, causeOfResult(trial, result), usual);
   }
+}
+
+/** @throws {Error} if a trial without faults has a result that would wait for repair in a box. */
+export function requireUsable(trial: Trial): void {
+  if (!trial.results.some((result) => result.type === "done" && result.unstorable)) return;
+  // Without the definition, nothing tells which fields `output` drops.
+  if (trial.run.agent?.activities === undefined) return;
+  const cause =
+    "its result and `output` disagree, or a field that `output` keeps is too long or not JSON";
+  throw failure(trial, "returns a result that would wait for repair", cause);
 }
 
 function causeOfRepetition(trial: Trial): string {

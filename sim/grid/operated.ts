@@ -14,6 +14,7 @@ import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
 import { StuckWatch } from "./workflow_checks.ts";
 import { isWorkflow } from "../world/workflow_runs.ts";
+import { requireUsableResults } from "./usable_results.ts";
 
 /** The agents that a grid file names, with their definitions. */
 type OwnAgents = Iterable<readonly [name: string, definition: AgentDefinition]>;
@@ -61,6 +62,7 @@ export function operated(
     new Map(own.map(([name, { asks = {} }]) => [name, asks])),
   );
   const results = new ResultWatch(stage);
+  requireUsableResults(stage);
   const stuck = own.some(([, definition]) => isWorkflow(definition))
     ? new StuckWatch(stage)
     : undefined;

@@ -144,6 +144,7 @@ export class WorkFaults {
       agent: runner.definition,
       read: () => ({ error: "an operator runs it" }),
     });
-    return end.type === "done" ? { ...end.value !== undefined && { value: end.value } } : undefined;
+    if (end.type !== "done" || end.unstorable !== undefined) return undefined;
+    return { ...end.value !== undefined && { value: end.value } };
   }
 }

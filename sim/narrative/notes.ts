@@ -14,6 +14,7 @@ const warnings = [
   "mail.unknown",
   "mail.unrouted",
   "activity.unfit",
+  "activity.unusable",
   "answer.too_large",
   "snapshot.differs",
   "state.nan",

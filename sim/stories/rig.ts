@@ -272,8 +272,10 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart> {
    *
    * @param attempt One of {@linkcode activities}, or the name of an activity for its oldest attempt.
    */
-  finish(attempt: ActivityStart | string, value?: Json): void {
-    this.#step([this.#attempts.ending(endOf(this.#attempts.find(attempt), outcomeWith(value)))]);
+  finish(attempt: ActivityStart | string, value?: unknown): void {
+    const start = this.#attempts.find(attempt);
+    const outcome = outcomeWith(value, this.#definition, start.name);
+    this.#step([this.#attempts.ending(endOf(start, outcome))]);
   }
 
   /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */

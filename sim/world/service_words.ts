@@ -130,6 +130,7 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
     case "stopping":
       return `${shortId(told.id)} waits for the next start`;
     case "done":
+      if (told.unstorable) return `${shortId(told.id)} succeeds, but ${told.unstorable}`;
       return `${shortId(told.id)} returns ${JSON.stringify(told.value) ?? "nothing"}`;
     case "failed":
       return `${shortId(told.id)} fails${told.isFinal ? " for good" : ""}: ${told.error}`;

@@ -55,8 +55,11 @@ Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
   ];
   for (const [value, said] of cases) {
     const [played, steered] = [rig(chain, { standIn: standInOf(() => value) }), rig(chain)];
-    steered.finish("link", value as never);
-    for (const { appended } of [played, steered]) assertStringIncludes(String(appended[1]), said);
+    steered.finish("link", value);
+    for (const { appended, notes } of [played, steered]) {
+      assertEquals(appended[1], said === "ok" ? said : undefined);
+      if (said !== "ok") assertStringIncludes(JSON.stringify(notes), said);
+    }
   }
 });
 

@@ -13,6 +13,7 @@ import { endWork, findWork, oldFormatProblem, releaseWork } from "../work.ts";
 import { workRulesOf } from "../work_rules.ts";
 import { Refusal } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
+import { hasOutcome } from "../unusable_result.ts";
 
 export function actOnWork(
   step: Step,
@@ -20,7 +21,7 @@ export function actOnWork(
 ): Results["ovid.work"] {
   const work = findWork(step, id);
   if (work === undefined) return {};
-  const replacesResult = work.result !== undefined && (action === "cancel" || action === "resolve");
+  const replacesResult = hasOutcome(work) && (action === "cancel" || action === "resolve");
   if (ifFailing && (work.error === undefined || work.isGivenUp || replacesResult)) {
     return { work: viewOfWork(step, id, work), isSkipped: true };
   }
@@ -31,13 +32,23 @@ export function actOnWork(
   const before = viewOfWork(step, id, work);
   if (action === "hold") step.appendToLedger(["amended", id, { isHeld: true }]);
   else if (action === "cancel") cancel(step, id, work);
-  else if (action === "retry") releaseWork(step, id, work);
+  else if (action === "retry") retry(step, id, work, ifFailing === true);
   else if (work.kind === "alarm") fireNow(step, id, work, value);
   else releaseWork(step, id, work, resultOf(step, work, value));
   if (work.kind === "question") askAnew(step, work);
   const { kind, name, key } = before;
   step.note("work.action", { action, kind, name, id, ...key !== undefined && { key }, by });
   return { work: before };
+}
+
+/** An activity whose result the schema still refuses runs again, since its code may have been mended. */
+function retry(step: Step, id: string, work: Work, keepsResult: boolean): void {
+  const isRefused = work.kind === "activity" && work.result !== undefined &&
+    !readResult(step.instance.definition, work.name, work.result).ok;
+  if (isRefused && !keepsResult) {
+    step.appendToLedger(["amended", id, { result: null, starts: null }]);
+  }
+  releaseWork(step, id, work);
 }
 
 function cancel(step: Step, id: string, work: Work): void {
