@@ -6,6 +6,7 @@ import { z } from "zod";
 export default defineAgent({
   type: "members",
   doc: "Remembers who has joined.",
+  unknownFields: "drop",
   protocol: {
     join: z.object({ name: z.string() }),
     joined: z.object({ names: z.array(z.string()) }),

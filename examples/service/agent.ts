@@ -8,6 +8,7 @@ const billingMs = 10_000;
 export default defineAgent({
   type: "meter",
   // The messages that it receives and sends.
+  unknownFields: "drop", // Fields that no schema names neither arrive nor leave.
   protocol: {
     add: z.object({ amount: z.int().min(1).max(1000) }),
     get: z.object({}),
