@@ -18,6 +18,7 @@ import { NoteThrottle } from "../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
 import { readingEvent } from "./driver.ts";
 import type { PluginSource } from "./plugins/source.ts";
+import { unknownFieldEvent } from "../core/host/unknown_fields.ts";
 
 /** A log that discards everything. */
 export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
@@ -55,6 +56,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   [
     "activity.unusable",
     "it does not run again by itself; mend `output`, or resolve or retry it with `ovid work`",
+  ],
+  [
+    unknownFieldEvent,
+    'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition',
   ],
   ["answer.too_large", "its caller gets an error"],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
@@ -116,6 +121,8 @@ export class BoxLogger {
   readonly #wasClient: (agent: string) => boolean;
   readonly #throttle: NoteThrottle;
   readonly #clock: Clock;
+  /** The agents that were warned of an unknown field. Each shard and each new leader notes one again. */
+  readonly #withUnknownField = new Set<AgentId | undefined>();
   readonly #faultsAt = new Map<AgentId, number[]>();
 
   /** @param wasClient Whether a client of that name is or was connected: an answer to it is not a mistake. */
@@ -182,6 +189,10 @@ export class BoxLogger {
       return this.#log.warn(`${agent} ${event} ${JSON.stringify(detail)}`);
     }
     if (event === listeningEvent) return this.#sayUrl(note);
+    if (event === unknownFieldEvent) {
+      if (this.#withUnknownField.has(agent)) return;
+      this.#withUnknownField.add(agent);
+    }
     const meaning = warnings?.has(event) && !this.#hasReconfigurer(agent)
       ? warnings.get(event)
       : ownWarnings.get(event);

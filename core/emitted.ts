@@ -7,6 +7,7 @@ import { jsonLength, lengths, validateSize } from "./data/lengths.ts";
 import { fieldsOf } from "./data/record.ts";
 import { messageOf } from "./error.ts";
 import { describeMismatch } from "./schema.ts";
+import { bodyFor } from "./fields/message.ts";
 
 /** What an event has beside its own fields. */
 export type Emitted = {
@@ -67,7 +68,7 @@ export function readEmitted(
 function validateEvent({ type, protocol }: Emitter, event: AnyMessage): string | undefined {
   const schema = Object.hasOwn(protocol, event.type) ? protocol[event.type] : undefined;
   if (!schema) return `the protocol of ${type} has ${Object.keys(protocol).join(", ")}`;
-  const problem = describeMismatch(schema, event);
+  const problem = describeMismatch(schema, bodyFor(schema, event));
   return problem && `the protocol of ${type} refuses it: ${problem}`;
 }
 

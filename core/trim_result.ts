@@ -119,7 +119,8 @@ function track(value: unknown, depth: number): Tracked {
   return { view, copy };
 }
 
-function isEqual(a: unknown, b: unknown, ignoresClasses: boolean): boolean {
+/** Whether two outputs of a schema are equal. They need not be JSON. */
+export function isEqual(a: unknown, b: unknown, ignoresClasses: boolean): boolean {
   if (a === b || Object.is(a, b)) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   const [classA, classB] = [a, b].map((each) => {

@@ -6,6 +6,7 @@ import { parseKeeping } from "../parse.ts";
 import type { QuickChecks } from "../quick_check.ts";
 import { type Schema, validate, type Validation } from "../schema.ts";
 import { type ObjectOutline, outlineOf, type UnionOutline } from "./outline.ts";
+import { isEqual } from "../trim_result.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -118,7 +119,7 @@ function mayDescribe(schema: unknown, value: Fields): boolean {
 }
 
 /** Keeps the fields that any of the schemas names. */
-function dropByAll(schemas: readonly unknown[], value: Fields): unknown {
+export function dropByAll(schemas: readonly unknown[], value: unknown): unknown {
   const results = schemas.map((schema) => dropUnknown(schema, value));
   return results.length > 1 ? restricted(value, results) : results[0] ?? value;
 }
@@ -127,16 +128,7 @@ function dropByAll(schemas: readonly unknown[], value: Fields): unknown {
 function dropByOutput(schema: Schema<unknown>, value: Fields): unknown {
   const before = validate(schema, value);
   const known = before.ok ? restricted(value, [before.value]) : value;
-  return known === value || isSame(before, validate(schema, known)) ? known : value;
-}
-
-/** Outputs need not be JSON. Maps and the like cannot be compared by their fields, and count as different. */
-function isSame(a: unknown, b: unknown): boolean {
-  if (Object.is(a, b)) return true;
-  if (a instanceof Date && b instanceof Date) return a.getTime() === b.getTime();
-  if (!hasParts(a) || !hasParts(b)) return false;
-  if (!Array.isArray(a) && Object.getPrototypeOf(a) !== Object.prototype) return false;
-  return Object.keys({ ...a, ...b }).every((name) => isSame(a[name], b[name]));
+  return known === value || isEqual(before, validate(schema, known), false) ? known : value;
 }
 
 /** A value with only the fields that one of `models` has in the same place. */

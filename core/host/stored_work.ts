@@ -4,10 +4,11 @@ import { type ActivityResult, declarationOf } from "../activity.ts";
 import type { AnyMessage } from "../agent.ts";
 import { copyJson } from "../data/data.ts";
 import type { AgentDefinition } from "../definition.ts";
-import { parseKeeping } from "../parse.ts";
-import { describeIssues, describeMismatch, validate } from "../schema.ts";
+import { describeIssues, describeMismatch } from "../schema.ts";
 import type { Activity, DurableQuestion, KeptResult, Work } from "./ledger.ts";
 import { activityInputFor, nullAsAbsent } from "../absent.ts";
+import { answerBodyFor, bodyFor } from "../fields/message.ts";
+import { parseBy, validateBy } from "../fields/unknown.ts";
 
 type Read<T> = { readonly ok: true; readonly value: T } | {
   readonly ok: false;
@@ -20,11 +21,7 @@ export function readInput(definition: AgentDefinition, { name, input }: Activity
   if (schema === undefined) {
     return { ok: false, why: `activities and onResult do not have ${name}` };
   }
-  const verdict = parseKeeping(
-    schema,
-    activityInputFor(schema, copyJson(input)),
-    definition["~quick"],
-  );
+  const verdict = parseBy(definition, schema, activityInputFor(schema, copyJson(input)));
   if (verdict.ok) return verdict;
   return {
     ok: false,
@@ -41,7 +38,7 @@ export function readResult(
   const result = copyJson(kept);
   if (!result.ok) return { ok: true, value: result };
   const schema = declarationOf(definition, name)?.output;
-  const verdict = schema && validate(schema, nullAsAbsent(schema, result.value));
+  const verdict = schema && validateBy(definition, schema, nullAsAbsent(schema, result.value));
   if (verdict?.ok !== false) return { ok: true, value: { ok: true, value: verdict?.value } };
   return {
     ok: false,
@@ -51,17 +48,22 @@ export function readResult(
 
 /** The same for an answer that an operator has given to a question. */
 export function readAnswer(
-  { asks = {}, protocol }: AgentDefinition,
+  definition: AgentDefinition,
   question: DurableQuestion,
   fields: unknown,
 ): Read<AnyMessage> {
+  const { asks = {}, protocol } = definition;
   const { type: asked, id } = bodyOf(question);
   const type = asks[asked] ?? "";
   const schema = protocol[type];
   if (schema === undefined) return { ok: false, why: `asks and onAnswer do not have ${asked}` };
-  const verdict = parseKeeping(
+  const verdict = parseBy(
+    definition,
     schema,
-    copyJson({ ...id === question.number && { id }, ...fields as object, type }),
+    answerBodyFor(
+      schema,
+      copyJson({ ...id === question.number && { id }, ...fields as object, type }),
+    ),
   );
   if (verdict.ok) return { ok: true, value: { ...verdict.value as object, type } };
   return { ok: false, why: `its schema refuses the ${describeIssues(verdict.issues, "answer")}` };
@@ -96,7 +98,7 @@ export function validateWork(definition: AgentDefinition, work: Work): string | 
       if (!Object.hasOwn(onAnswer, name) || schema === undefined) {
         return `asks and onAnswer do not have ${name}`;
       }
-      const problem = describeMismatch(schema, bodyOf(work), "question");
+      const problem = describeMismatch(schema, bodyFor(schema, bodyOf(work)), "question");
       return problem && `its schema refuses the stored ${problem}`;
     }
   }

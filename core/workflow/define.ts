@@ -8,7 +8,13 @@ import { defineAgent, type Defined } from "../define.ts";
 import { describeMismatch, type Schema } from "../schema.ts";
 import type { Children, Returned, RunResult, Workflow } from "./flow.ts";
 import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } from "./handlers.ts";
-import { asSent, childTypes, ownProtocolOf, type WorkflowProtocol } from "./protocol.ts";
+import {
+  asSent,
+  childTypes,
+  messageAsSent,
+  ownProtocolOf,
+  type WorkflowProtocol,
+} from "./protocol.ts";
 import { applyToRun, newRun, type Run, runRecord, type RunStatus } from "./run.ts";
 import { requiredAlarms, runAlarms, Runner } from "./runner.ts";
 import { validateWorkflow } from "./validate.ts";
@@ -31,6 +37,7 @@ type RunState<O> = { status: RunStatus; output?: Returned<O>; error?: string };
  *
  * export default defineWorkflow({
  *   type: "expense",
+ *   unknownFields: "drop",
  *   input: z.object({ cents: z.int() }),
  *   output: z.string(),
  *   activities: { pay: { input: z.object({ cents: z.int() }), output: z.string() } },
@@ -88,6 +95,7 @@ function agentOf(workflow: Workflow): object {
     doc,
     input,
     output,
+    ...workflow.unknownFields !== undefined && { unknownFields: workflow.unknownFields },
     keyedBy: "key",
     protocol: { ...own, ...otherProtocolOf(workflow, own) },
     requests: { ...requests, ...toChildren },
@@ -115,8 +123,8 @@ function agentOf(workflow: Workflow): object {
 function otherProtocolOf({ protocol = {}, asks = {} }: Workflow, own: Protocol): Protocol {
   return mapValues(protocol, (schema, name) => {
     const namesake = Object.hasOwn(own, name) ? own[name] : undefined;
-    if (namesake !== undefined) return asSent(namesake, schema);
-    return Object.values(asks).includes(name) ? asSent(schema) : schema;
+    if (namesake !== undefined) return asSent(namesake, messageAsSent(schema));
+    return Object.values(asks).includes(name) ? messageAsSent(schema) : schema;
   });
 }
 

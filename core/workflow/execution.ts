@@ -6,7 +6,7 @@ import { copyJson, type Json } from "../data/data.ts";
 import { validateMessageBytes } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { assert, errorLengthMax, messageOf, stackOf } from "../error.ts";
-import { describeIssues, describeMismatch, type Schema, validate } from "../schema.ts";
+import { describeIssues, describeMismatch, type Schema } from "../schema.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
 import { Inbox } from "./inbox.ts";
 import { childTypes } from "./protocol.ts";
@@ -22,6 +22,8 @@ import { type Outcome, Scheduler, type Steps } from "./scheduler.ts";
 import { type Command, type FlowState, newFlow } from "./tasks.ts";
 import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
 import { trimResult } from "../trim_result.ts";
+import { answerBodyFor } from "../fields/message.ts";
+import { dropUnknown, validateBy } from "../fields/unknown.ts";
 
 /** Why a run cannot go on with this code. */
 export class StuckError extends Error {
@@ -167,7 +169,13 @@ export class Execution implements Steps {
     if (event[0] === "due" || result === undefined) return { ok: true, value: undefined };
     const isAbsent = kind === "signal" && isAbsentSignal(result, event[3]);
     const stored = isAbsent ? undefined : event[3];
-    const value = read(result, stored, () => `result of ${this.#describe(event[2])}`);
+    const shown = kind === "ask" ? answerBodyFor(result, stored) as Json : stored;
+    const value = read(
+      this.#workflow,
+      result,
+      shown,
+      () => `result of ${this.#describe(event[2])}`,
+    );
     // Undefined would look like the timeout.
     if (isAbsent && isTimed) return { ok: true, value: value ?? {} };
     return {
@@ -262,7 +270,7 @@ export class Execution implements Steps {
     if (typeof fieldsOf(outcome.value).next === "function") {
       throw new TypeError("Cannot return a generator: write return yield*");
     }
-    return endingWith(this.#workflow.output, outcome.value);
+    return endingWith(this.#workflow, outcome.value);
   }
 
   #describe(step: number): string {
@@ -284,17 +292,18 @@ function* main(
   flow: unknown,
   input: Json | undefined,
 ): Generator<Instruction, unknown, unknown> {
-  return yield* workflow.run(flow as never, read(workflow.input, input, () => "input"));
+  return yield* workflow.run(flow as never, read(workflow, workflow.input, input, () => "input"));
 }
 
 /** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
-function endingWith(schema: Schema<unknown>, returned: unknown): Ending {
+function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
   const store = (output: unknown) => {
     const ending = copyJson({ status: "done" as const, output: output as Json });
     const problem = describeMismatch(schema, ending.output, "output") ??
       validateMessageBytes({ type: childTypes.answer, ...ending });
     if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
-    return ending;
+    const known = unknownFields === "drop" ? dropUnknown(schema, ending.output) : ending.output;
+    return known === ending.output ? ending : { ...ending, output: known as Json };
   };
   try {
     return store(returned);
@@ -306,8 +315,13 @@ function endingWith(schema: Schema<unknown>, returned: unknown): Ending {
 }
 
 /** A copy of a stored value, as its schema reads it. */
-function read(schema: Schema<unknown>, stored: Json | undefined, nameOf: () => string): unknown {
-  const verdict = validate(schema, nullAsAbsent(schema, stored && copyJson(stored)));
+function read(
+  workflow: Workflow,
+  schema: Schema<unknown>,
+  stored: Json | undefined,
+  nameOf: () => string,
+): unknown {
+  const verdict = validateBy(workflow, schema, nullAsAbsent(schema, stored && copyJson(stored)));
   if (verdict.ok) return verdict.value;
   throw new StuckError(
     `The schema refuses the stored ${nameOf()}: ${describeIssues(verdict.issues)}`,

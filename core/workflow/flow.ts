@@ -188,6 +188,11 @@ export interface Workflow<
   readonly routes?: readonly string[];
   /** The workflows that `flow.child` can run, by their routes: their definitions, or just `input` and `output`. */
   readonly children?: C;
+  /**
+   * What becomes of fields that a schema does not name. `"drop"` drops them at every depth: from the input, signals,
+   * results, questions, answers, events and the output. Default: as `"keep"`, with a warning.
+   */
+  readonly unknownFields?: "drop" | "keep";
   /** For how many milliseconds an ended run is kept; default a week. Then its key can run again. `Infinity` keeps all. */
   readonly retentionMs?: number;
   /** The code of a run. It must depend on nothing but `flow` and its input. */

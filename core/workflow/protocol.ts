@@ -6,6 +6,7 @@ import type { DeepReadonly } from "../data/data.ts";
 import { readJson } from "../data/json.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
 import {
+  anything,
   type InferInput,
   type Schema,
   type SchemaIssue,
@@ -13,10 +14,13 @@ import {
   validate,
   wrapping,
 } from "../schema.ts";
+import type { WrappingSchema } from "../fields/outline.ts";
 import { withoutTags } from "../tags.ts";
 import type { Returned, Workflow } from "./flow.ts";
 import type { Run, RunStatus, Waiter } from "./run.ts";
 import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
+import { answerBodyFor, dropFromMessage } from "../fields/message.ts";
+import { dropByAll, dropFromObject, dropUnknown } from "../fields/unknown.ts";
 
 /** The messages between a parent and its child. They are the same for all workflows, and no client may send them. */
 export const childTypes = {
@@ -83,15 +87,29 @@ export function signalFieldsOf(message: unknown): Fields {
 }
 
 type Fields = Record<string, unknown>;
+type Drop = (value: unknown) => unknown;
 type Issues = readonly SchemaIssue[] | undefined;
 
 /** The JSON Schema is made only when somebody wants it. */
-function schemaOf(issuesOf: (value: unknown) => Issues, input: () => Fields): Schema<unknown> {
+function schemaOf(
+  issuesOf: (value: unknown) => Issues,
+  input: () => Fields,
+  drop?: Drop,
+): WrappingSchema {
   const validate = (value: unknown) => {
     const issues = issuesOf(value);
     return issues === undefined ? { value } : { issues };
   };
-  return { "~standard": { version: 1, vendor: "ovid", validate, jsonSchema: { input } } };
+  return {
+    "~standard": { version: 1, vendor: "ovid", validate, jsonSchema: { input } },
+    "~drop": drop,
+  };
+}
+
+/** Drops all fields of a message but its type, its key and these, each of which is read by its schema. */
+function keeping(schemas: Protocol): Drop {
+  const outline = { fields: new Map(Object.entries(schemas)), restFor: () => undefined };
+  return (message) => dropFromObject(outline, fieldsOf(message), ["type", "key"]);
 }
 
 function issuesBy(schema: Schema<unknown>, value: unknown): Issues {
@@ -111,6 +129,17 @@ export function asSent(schema: Schema<unknown>, other?: Schema<unknown>): Schema
     (value) =>
       other !== undefined && validate(other, value).ok ? undefined : issuesBy(schema, value),
     () => jsonSchemaOf(schema),
+    (value) => dropByAll(other === undefined ? [schema] : [schema, other], value),
+  );
+  return wrapping(schema, wrapper);
+}
+
+/** Like {@linkcode asSent}, for the schema of a question, an answer or an event. */
+export function messageAsSent(schema: Schema<unknown>): Schema<unknown> {
+  const wrapper = schemaOf(
+    (message) => issuesBy(schema, answerBodyFor(schema, message)),
+    () => jsonSchemaOf(schema),
+    (message) => dropFromMessage(schema, message as AnyMessage),
   );
   return wrapping(schema, wrapper);
 }
@@ -148,10 +177,12 @@ function objectWith(
 const key = { type: "string", description: "Names the run" };
 
 /** The host checks the key, as for any agent with `keyedBy`. */
-const keyOnly = schemaOf(
-  () => undefined,
-  () => ({ type: "object", properties: { key }, required: ["key"] }),
-);
+const keyed = (drop?: Drop): Schema<unknown> =>
+  schemaOf(
+    () => undefined,
+    () => ({ type: "object", properties: { key }, required: ["key"] }),
+    drop,
+  );
 
 function startSchema(input: Schema<unknown>): Schema<unknown> {
   const wait = { type: "boolean", description: "Whether to answer only when the run has ended" };
@@ -170,6 +201,7 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
         "input",
         toJsonSchema(input),
       ),
+    keeping({ input, wait: anything }),
   );
 }
 
@@ -180,7 +212,13 @@ function signalSchema(schema: Schema<unknown>): Schema<unknown> {
   };
   const describe = (): Fields =>
     withKey({ ...jsonSchemaOf(schema), ...isAbsentSignal(schema, {}) && { required: [] } });
-  return wrapping(schema, schemaOf(issuesOf, describe));
+  const drop: Drop = (message) => {
+    const fields = signalFieldsOf(message);
+    const known = dropUnknown(schema, fields);
+    const { type, key } = fieldsOf(message);
+    return known === fields ? message : { type, key, ...fieldsOf(known) };
+  };
+  return wrapping(schema, schemaOf(issuesOf, describe, drop));
 }
 
 function withKey(own: Fields): Fields {
@@ -202,6 +240,13 @@ function answerSchema(output?: Schema<unknown>): Schema<unknown> {
   return schemaOf(
     (message) => statuses.some((each) => each === fieldsOf(message).status) ? undefined : issues,
     () => objectWith(properties, ["status"], "output", output && toJsonSchema(output)),
+    (message) => {
+      const stored = fieldsOf(message).output;
+      const known = dropUnknown(output, stored);
+      // An output that an earlier schema has accepted must not lose what this one calls otherwise.
+      const isChanged = known !== stored && output !== undefined && validate(output, known).ok;
+      return isChanged ? { ...fieldsOf(message), output: known } : message;
+    },
   );
 }
 
@@ -215,16 +260,18 @@ export function ownProtocolOf(
   };
   return {
     start: startSchema(input),
-    result: keyOnly,
-    status: keyOnly,
+    result: keyed(keeping({})),
+    status: keyed(keeping({})),
     cancel: schemaOf(
       (message) => flagIssues(message, "force"),
       () => objectWith({ key }, ["key"], "force", force),
+      keeping({ force: anything }),
     ),
     ...mapValues(signals, signalSchema),
     run: answerSchema(output),
-    [childTypes.start]: keyOnly,
-    [childTypes.cancel]: keyOnly,
+    // Its input may be that of a child, so only the run that reads it drops fields.
+    [childTypes.start]: keyed(),
+    [childTypes.cancel]: keyed(),
     [childTypes.answer]: answerSchema(),
   };
 }

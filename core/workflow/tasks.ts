@@ -15,6 +15,7 @@ import { childTypes } from "./protocol.ts";
 import type { Beginning, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
 import { activityInputFor } from "../absent.ts";
+import { bodyFor } from "../fields/message.ts";
 
 /** A step that the code asks for. */
 export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "digest" | "detail"> {
@@ -218,7 +219,8 @@ function questionOf(
   const schema = declared("protocol", protocol, body.type);
   // The host fills in a number `id`.
   const validate = () =>
-    describeMismatch(schema, body) && describeMismatch(schema, { id: 1, ...question }, "question");
+    describeMismatch(schema, bodyFor(schema, body)) &&
+    describeMismatch(schema, bodyFor(schema, { id: 1, ...question }), "question");
   const ms = durationOf(optionOf(options, "timeoutMs"));
   return commandOf("ask", body.type, [route, body], { body, route, ms, result, validate });
 }
@@ -258,7 +260,8 @@ function forkOf(kind: Fork["waitsFor"], given: unknown, forked: WeakSet<object>)
 
 function eventOf({ protocol }: Workflow, given: AnyMessage): AnyMessage {
   const event = copyJson(given);
-  refuse(describeMismatch(declared("protocol", protocol, event.type), event, "event"));
+  const schema = declared("protocol", protocol, event.type);
+  refuse(describeMismatch(schema, bodyFor(schema, event), "event"));
   refuse(validateSize([[event]], lengths.operation)?.replace("operation", "event"));
   return event;
 }

@@ -10,6 +10,7 @@ const parts: readonly (keyof Workflow)[] = [
   "type",
   "version",
   "doc",
+  "unknownFields",
   "input",
   "output",
   "activities",

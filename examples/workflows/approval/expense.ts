@@ -5,6 +5,7 @@ import { z } from "zod";
 
 export default defineWorkflow({
   type: "expense",
+  unknownFields: "drop",
   input: z.object({ cents: z.int() }),
   output: z.string(),
   activities: {

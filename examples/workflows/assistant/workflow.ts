@@ -7,6 +7,7 @@ const call = z.object({ tool: z.string(), argument: z.string() });
 
 export default defineWorkflow({
   type: "assistant",
+  unknownFields: "drop",
   input: z.object({ question: z.string() }),
   output: z.string(),
   protocol: { token: z.object({ text: z.string() }) },

@@ -7,6 +7,7 @@ const part = z.enum(["flight", "hotel", "car"]);
 
 export default defineWorkflow({
   type: "trip",
+  unknownFields: "drop",
   input: z.object({ nights: z.int().min(1).max(30) }),
   output: z.array(z.string()),
   retentionMs: Infinity, // The agency never forgets the key of a trip, so none may run again.
