@@ -6,6 +6,10 @@ import { firstWallMs } from "../world/clock.ts";
 import { drawerOf } from "./drawer.ts";
 
 function drawn(...schemas: Schema<unknown>[]): unknown[] {
+  return drawnWith(undefined, schemas);
+}
+
+function drawnWith(fixed: { type: string } | undefined, schemas: Schema<unknown>[]): unknown[] {
   const random = seededRandom(1n);
   const key = () => randomInteger(random, 1, 3);
   const supply = {
@@ -16,8 +20,13 @@ function drawn(...schemas: Schema<unknown>[]): unknown[] {
     keyFields: new Set(["seat"]),
   };
   const draw = drawerOf(schemas);
-  return Array.from({ length: 100 }, () => draw(supply));
+  return Array.from({ length: 100 }, () => draw(supply, fixed));
 }
+
+Deno.test("drawerOf() finds messages for a strict schema", () => {
+  const messages = drawnWith({ type: "put" }, [z.strictObject({ n: z.literal(1) })]);
+  assertEquals(messages, Array(100).fill({ type: "put", n: 1 }));
+});
 
 Deno.test("drawerOf() finds values for the schemas that services have", () => {
   const tree: z.ZodType = z.lazy(() => z.object({ children: z.array(tree) }));
