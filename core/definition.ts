@@ -8,6 +8,7 @@ import type { AgentId } from "./id.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import type { Schema } from "./schema.ts";
 import type { Served } from "./served.ts";
+import type { Difference } from "./state/differences.ts";
 import type { IndexFields } from "./index_fields.ts";
 import type { TimelineEntry } from "./timeline.ts";
 
@@ -53,6 +54,12 @@ export interface Updates {
   readonly hasRecord: boolean;
   /** Makes a stored state one for handlers, in place: it gets the defaults that it lacks, as implied fields. */
   complete(state: unknown): unknown;
+  /** Takes note that the present code has changed a complete state, which needs no second look then. */
+  markComplete(state: unknown): void;
+  /** Names a value that is missing or wrongly typed, so that no handler may get the state. It completes the state. */
+  findMisfit(state: unknown): string | undefined;
+  /** How a state without implied fields differs from the schema, with one entry for each place. */
+  differencesOf(recorded: unknown): Difference[];
   hasImplied(state: unknown): boolean;
   /** A complete state without its implied fields. */
   recorded(state: unknown): unknown;

@@ -1,20 +1,23 @@
 // What a schema in `durable` says: the defaults, and which values an update may set. Stored values never pass through it
 // again, so neither a transform nor a tighter rule changes them.
 
-import { copyData, encodeData, isPlainObject } from "./data/data.ts";
+import { copyData, encodeData } from "./data/data.ts";
 import { fieldsOf } from "./data/record.ts";
 import { messageOf } from "./error.ts";
 import { describeIssues, type Schema, stepsOf, validate, type Validation } from "./schema.ts";
+import { differencesOf, fillDefaults, isMisfit } from "./state/differences.ts";
+import { applyRules, joined, parseChange } from "./state/parse_change.ts";
+import { typeOf } from "./state/type_of.ts";
+import {
+  type Fields,
+  isFields,
+  type ObjectShape,
+  ownField,
+  type Parser,
+  type ValueType,
+} from "./state/value_type.ts";
 
-export type Fields = Record<string, unknown>;
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && isPlainObject(value);
-}
-
-/** Never what an object inherits, such as `constructor`. */
-export const ownField = (fields: Fields, name: string): unknown =>
-  Object.hasOwn(fields, name) ? fields[name] : undefined;
+export { type Fields, isFields, ownField };
 
 export function filterFields(
   fields: Fields,
@@ -48,47 +51,38 @@ function defaultsOf(schema: Schema<unknown>): Fields {
   return defined(fieldsOf(fieldsOf(validate(schema, {})).value));
 }
 
-/** What Standard Schema does not tell, as far as a library shows it. */
-interface Outline {
-  /** All fields that it may have. */
-  readonly names?: readonly string[] | undefined;
-  /** Whether it certainly has no rule that spans fields. */
-  readonly isFlat?: boolean;
+/** The fields of the state, and the rules that span them; undefined if the library does not show them. */
+function rootOf(type: ValueType): Root | undefined {
+  if (type.kind === "object") return type;
+  const inner = type.kind === "pipe" && typeof type.output === "function"
+    ? rootOf(type.input)
+    : undefined;
+  return inner && { ...inner, rules: [...inner.rules, ...type.rules] };
 }
 
-function outlineOf(schema: Schema<unknown>): Outline {
-  const { vendor } = schema["~standard"];
-  const parts = fieldsOf(schema);
-  if (vendor === "zod") {
-    const { type, shape, catchall, checks } = fieldsOf(parts.def);
-    if (type !== "object") return {};
-    const isClosed = catchall === undefined || fieldsOf(fieldsOf(catchall).def).type === "never";
-    const names = isClosed ? Object.keys(fieldsOf(shape)) : undefined;
-    return { names, isFlat: !fieldsOf(checks).length };
-  }
-  if (vendor === "valibot" && (parts.type === "object" || parts.type === "strict_object")) {
-    return { names: Object.keys(fieldsOf(parts.entries)), isFlat: parts.pipe === undefined };
-  }
-  if (vendor !== "arktype") return {};
-  const { optional, index, predicate } = fieldsOf(parts.json);
-  if (!Array.isArray(optional) || index !== undefined) return {};
-  return { names: optional.map(({ key }) => key), isFlat: predicate === undefined };
-}
+type Root = ObjectShape & { readonly rules: readonly Parser[] };
 
 export class StateSchema {
   readonly defaults: Readonly<Fields>;
+  readonly type: ValueType;
   readonly #schema: Schema<unknown>;
-  readonly #outline: Outline;
+  readonly #root: Root | undefined;
+  /** All fields that the state may have, if that is known. */
+  readonly #names: readonly string[] | undefined;
 
   constructor(schema: Schema<unknown>) {
+    const type = this.type = typeOf(schema);
     this.#schema = schema;
-    this.#outline = outlineOf(schema);
+    this.#root = rootOf(type);
+    const isClosed = type.kind === "object" && typeof type.rest === "string";
+    this.#names = isClosed ? [...type.fields.keys()] : undefined;
     this.defaults = copyData(defaultsOf(schema));
+    fillDefaults(differencesOf(type, this.defaults));
   }
 
   /** One of these fields that the schema does not have. */
   findUnknown(fields: Fields): string | undefined {
-    const { names } = this.#outline;
+    const names = this.#names;
     const verdict = names === undefined ? validate(this.#schema, fields) : undefined;
     const known = names ?? Object.keys(verdict?.ok ? fieldsOf(verdict.value) : fields);
     return Object.keys(fields).find((name) => name === "__proto__" || !known.includes(name));
@@ -105,14 +99,14 @@ export class StateSchema {
       // An object may have been changed in place.
       return value !== ownField(state, name) || (typeof value === "object" && value !== null);
     });
-    const verdict = this.#outline.isFlat
-      ? validate(this.#schema, defined(given))
-      : this.#validateWithin(state, given);
+    const verdict = this.#root === undefined
+      ? this.#validateWithin(state, given)
+      : parseUpdate(this.#root, state, given);
     if (!verdict.ok) throw new TypeError(describeIssues(verdict.issues, "durable"));
     const read = fieldsOf(verdict.value);
     for (const [name, value] of Object.entries(given)) {
       if (value === ownField(state, name)) continue;
-      const isKnown = this.#outline.names?.includes(name) ?? Object.hasOwn(read, name);
+      const isKnown = this.#names?.includes(name) ?? Object.hasOwn(read, name);
       if (name === "__proto__" || (value !== undefined && !isKnown)) {
         throw new TypeError(`durable has no field ${JSON.stringify(name)}`);
       }
@@ -123,13 +117,45 @@ export class StateSchema {
 
   /** Validates an update together with the other fields, except for those that the schema refused before it. */
   #validateWithin(state: Fields, given: Fields): Validation<unknown> {
-    const known = filterFields(state, (name) => this.#outline.names?.includes(name) ?? true);
-    const verdict = validate(this.#schema, defined({ ...known, ...given }));
+    const verdict = validate(this.#schema, defined({ ...state, ...given }));
     if (verdict.ok) return verdict;
-    const before = validate(this.#schema, defined(known));
+    const before = validate(this.#schema, defined(state));
     if (before.ok) return verdict;
     const refused = new Set(Array.from(before.issues, (issue) => stepsOf(issue)[0]));
-    const valid = filterFields(known, (name) => !refused.has(name));
+    const valid = filterFields(state, (name) => !refused.has(name));
     return validate(this.#schema, defined({ ...valid, ...given }));
   }
+}
+
+/** Parses the given fields, and then runs the rules that span fields. */
+function parseUpdate(root: Root, state: Fields, given: Fields): Validation<unknown> {
+  const { fields, rest, rules } = root;
+  const parts: [string, Validation<unknown>][] = [];
+  for (const [name, value] of Object.entries(given)) {
+    const field = fields.get(name);
+    const type = field?.type ?? (typeof rest === "string" ? undefined : rest.value);
+    if (type === undefined) continue;
+    const key = field === undefined && typeof rest !== "string" ? rest.key.parse(name) : undefined;
+    const verdict = value === undefined
+      ? field?.parseMissing() ?? { ok: true, value }
+      : parseChange(type, value, ownField(state, name));
+    parts.push([name, key?.ok === false ? key : completed(type, verdict)]);
+  }
+  const changes = joined(parts, (entries): Fields => Object.fromEntries(entries));
+  if (!changes.ok || rules.length === 0) return changes;
+  return applyRules(rules, { ok: true, value: defined({ ...state, ...changes.value }) });
+}
+
+/** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may have been changed in place. */
+function completed(type: ValueType, verdict: Validation<unknown>): Validation<unknown> {
+  if (!verdict.ok || (verdict.value ?? null) === null) return verdict;
+  const found = differencesOf(type, verdict.value);
+  if (found.length === 0) return verdict;
+  const misfit = found.find(isMisfit);
+  if (misfit !== undefined) {
+    return { ok: false, issues: [{ message: `${misfit.path || "it"} ${misfit.detail}` }] };
+  }
+  const value = copyData(verdict.value);
+  fillDefaults(differencesOf(type, value));
+  return { ok: true, value };
 }

@@ -7,19 +7,15 @@
 // An update names the fields of the version that wrote it. So a state that `upgrade` has made keeps its *origin*: an older
 // update changes that, which is then upgraded again. The next newer update has all that `upgrade` has changed.
 
-import {
-  copyData,
-  type Data,
-  encodeData,
-  fromJsonValue,
-  setProperty,
-  toJsonValue,
-} from "./data/data.ts";
+import { copyData, type Data, fromJsonValue, setProperty, toJsonValue } from "./data/data.ts";
 import type { AgentDefinition, Updates } from "./definition.ts";
 import { messageOf } from "./error.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import { plainSchema, type Schema, validate } from "./schema.ts";
-import { type Fields, filterFields, isFields, ownField, StateSchema } from "./state_schema.ts";
+import type { Difference } from "./state/differences.ts";
+import { NestedDefaults } from "./state/nested_defaults.ts";
+import { type Fields, isEqual, isFields, ownField } from "./state/value_type.ts";
+import { filterFields, StateSchema } from "./state_schema.ts";
 
 const updateField = "ovid.update";
 const originField = "ovid.origin";
@@ -83,16 +79,41 @@ class StateUpdates implements Updates {
   readonly #implied = new WeakMap<Fields, Set<string>>();
   /** Those of complete states. Any other state has its origin as a field. */
   readonly #origins = new WeakMap<Fields, Origin>();
+  readonly #nested: NestedDefaults;
+  /** The states that no record has changed since they were completed, each with its first misfit or null. */
+  readonly #verdicts = new WeakMap<Fields, Difference | null>();
 
   constructor(schema: StateSchema, own: OwnParts) {
     this.#schema = schema;
     this.#own = own;
+    this.#nested = new NestedDefaults(schema.type);
     this.hasRecord = own.apply !== undefined;
     this.#keepsOrigins = own.upgrade !== undefined && !this.hasRecord;
   }
 
   complete(state: unknown): unknown {
-    if (!isFields(state)) return state;
+    if (!isFields(state) || this.#verdicts.has(state)) return state;
+    this.#completeFields(state);
+    this.#verdicts.set(state, this.#nested.complete(state) ?? null);
+    return state;
+  }
+
+  markComplete(state: unknown): void {
+    this.#completeFields(state as Fields);
+    this.#verdicts.set(state as Fields, null);
+  }
+
+  findMisfit(state: unknown): string | undefined {
+    const misfit = this.#verdicts.get(this.complete(state) as Fields);
+    return misfit ? `durable.${misfit.path} ${misfit.detail}` : undefined;
+  }
+
+  differencesOf(recorded: unknown): Difference[] {
+    if (!isFields(recorded)) return [];
+    return this.#nested.differencesOf(filterFields(recorded, (name) => name !== originField), true);
+  }
+
+  #completeFields(state: Fields): void {
     if (originField in state) {
       this.#origins.set(state, state[originField] as Origin);
       delete state[originField];
@@ -103,12 +124,12 @@ class StateUpdates implements Updates {
       setProperty(state, name, copyData(defaults[name]));
       this.#implied.set(state, (this.#implied.get(state) ?? new Set<string>()).add(name));
     }
-    return state;
   }
 
   recorded(state: unknown): unknown {
     if (!isFields(state) || !this.hasImplied(state)) return state;
-    return filterFields(state, (name) => !this.#implied.get(state)?.has(name));
+    const fields = { ...state, ...this.#nested.recordedIn(state) };
+    return filterFields(fields, (name) => !this.#implied.get(state)?.has(name));
   }
 
   stored(state: unknown): unknown {
@@ -117,13 +138,15 @@ class StateUpdates implements Updates {
   }
 
   hasImplied(state: unknown): boolean {
-    return this.#implied.has(state as Fields);
+    return this.#implied.has(state as Fields) ||
+      this.#nested.recordedIn(state as Fields) !== undefined;
   }
 
   recordOf(durable: unknown, update: unknown): UpdateRecord {
     const [state, { version }] = [durable as Fields, this.#own];
     const fields: Fields = {};
     for (const name of this.#implied.get(state) ?? []) fields[name] = state[name];
+    for (const name in this.#nested.recordedIn(state)) fields[name] = state[name];
     const old = this.#origins.get(state)?.state;
     for (const name in old && { ...old, ...state }) {
       if (!isEqual(old?.[name], state[name])) fields[name] = state[name];
@@ -137,6 +160,8 @@ class StateUpdates implements Updates {
   }
 
   apply(state: Fields, record: unknown): undefined {
+    this.#verdicts.delete(state);
+    this.#nested.restore(state);
     const origin = this.#origins.get(state) ?? state[originField] as Origin | undefined;
     if (origin !== undefined && !this.#origins.delete(state)) delete state[originField];
     if (!isUpdateRecord(record)) {
@@ -151,6 +176,7 @@ class StateUpdates implements Updates {
     const [{ [updateField]: written, version = 1 }] = record;
     const fields = fromJsonValue(written, 0, {}) as Fields;
     if (!this.#keepsOrigins || version >= this.#own.version) {
+      this.#nested.updated(state, fields);
       return void this.#assign(state, fields);
     }
     if (origin === undefined && !this.#isBlank(state)) {
@@ -195,9 +221,9 @@ class StateUpdates implements Updates {
     // Only code whose `durable` was a function begins without an update, and its states had all fields.
     const isFirst = this.#isBlank(state);
     const missing = Object.keys(defaults).filter((name) => !Object.hasOwn(state, name));
-    this.complete(state);
+    this.#completeFields(state);
     if (this.#own.apply === undefined) this.#assign(state, record as Fields);
-    else this.#own.apply(state, record);
+    else this.#nested.applying(state, () => this.#own.apply?.(state, record));
     for (const name of this.#implied.get(state) ?? []) {
       const value = ownField(state, name);
       if (isFirst || !isEqual(value, defaults[name])) this.#assign(state, { [name]: value });
@@ -210,7 +236,24 @@ class StateUpdates implements Updates {
   }
 }
 
-const isEqual = (one: unknown, other: unknown) => encodeData(one) === encodeData(other);
+/**
+ * Keeps a state that contradicts its type from handlers.
+ *
+ * @param key The key of its entity, if the agent has `keyedBy`.
+ * @throws {TypeError} if a stored value is missing or has another type than the schema says.
+ */
+export function requireType(
+  { "~updates": updates }: AgentDefinition,
+  state: unknown,
+  key?: string,
+): void {
+  const misfit = updates?.findMisfit(state);
+  if (misfit === undefined) return;
+  const subject = key === undefined ? "its stored state" : `Entity ${JSON.stringify(key)}`;
+  throw new TypeError(
+    `${subject} does not fit the schema: ${misfit}. Its data are kept. Mend the schema, or raise version and convert the value in upgrade()`,
+  );
+}
 
 /** Completes the whole durable state of an agent in place: with `keyedBy`, each entity. */
 export function completeWhole({ "~updates": updates }: AgentDefinition, durable: unknown): void {

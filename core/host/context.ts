@@ -330,6 +330,7 @@ export class RecordingContext implements HostingContext, Step {
       key === undefined ? record : entityRecordOf(this, key, record),
       this.scope?.entity?.durable,
     );
+    this.instance.definition["~updates"]?.markComplete(this.#durable);
   }
 
   delete(): void {

@@ -5,6 +5,7 @@ import { readJson } from "../data/json.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { Entities, EntityRecord } from "../entities.ts";
 import { assert } from "../error.ts";
+import { requireType } from "../updates.ts";
 import { type Step, volatilePart } from "./step.ts";
 import { workOfEntity } from "./work.ts";
 
@@ -33,6 +34,7 @@ export function enterEntity(step: Step, key: string): object {
   const scope = step.scope ??= {};
   scope.key = key;
   const stored = data === undefined ? entitiesOf(step).get(key) : data.enter(key);
+  if (stored !== undefined) requireType(definition, stored, key);
   const durable = stored ?? parts.durable(attrs);
   if (parts.init === undefined) return scope.entity = { durable };
   const states = volatileStatesOf(step);

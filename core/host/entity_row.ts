@@ -83,7 +83,7 @@ class OneEntity {
   }
 }
 
-/** Changes the state of an entity, which may have none. Returns what it has then. */
+/** Changes the state of an entity, which may have none. Returns what it has then, which may lack defaults. */
 export function applyToEntity(
   { definition, attrs }: EntityCode,
   state: unknown,
@@ -95,7 +95,8 @@ export function applyToEntity(
   return completed(definition, one.state);
 }
 
-const completed = (definition: AgentDefinition, state: unknown): unknown =>
+/** A state with the defaults of its schema, as handlers and `index` get it. */
+export const completed = (definition: AgentDefinition, state: unknown): unknown =>
   definition["~updates"]?.complete(state) ?? state;
 
 /** The record that deletes an entity. */

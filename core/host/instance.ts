@@ -24,6 +24,7 @@ import {
 } from "./ledger.ts";
 import { deepFreeze, RecordedAttrs } from "./recorded_attrs.ts";
 import { withoutTags } from "../tags.ts";
+import { requireType } from "../updates.ts";
 import { replay } from "./replay.ts";
 import { Agenda } from "./agenda.ts";
 import { discardRecord } from "./discard.ts";
@@ -220,10 +221,9 @@ export class AgentInstance {
       return { image, data, stored: isImporter ? definition.durable?.(attrs) : undefined };
     }
     if (definition.replica === undefined) {
-      return {
-        image,
-        stored: yield* replay(definition, quick, withoutStore(image), attrs, entry.attrs),
-      };
+      const stored = yield* replay(definition, quick, withoutStore(image), attrs, entry.attrs);
+      requireType(definition, ownOf(stored));
+      return { image, stored };
     }
     const options = replicaOptionsOf(this, storage);
     const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
