@@ -6,6 +6,7 @@ import {
   type Field,
   fieldOf,
   type ObjectShape,
+  outputOf,
   type Parser,
   parserOf,
   plainField,
@@ -21,6 +22,8 @@ interface Node {
   readonly inner: {
     readonly structure?: Structure;
     readonly in?: Node;
+    /** Functions, and the schemas between them. */
+    readonly morphs?: readonly Node[];
     readonly declaredOut?: Node;
   };
   readonly domain: string;
@@ -29,7 +32,6 @@ interface Node {
   readonly basis: Node | null;
   readonly branches: readonly Node[];
   readonly resolution: Node;
-  readonly introspectableOut?: Node;
 }
 
 interface Property {
@@ -55,21 +57,27 @@ interface Sequence {
 export function readArktype(given: unknown, read: ReadType): ValueType {
   const node = given as Node;
   const parse = parserOf(node);
-  const { structure, in: input, ...own } = node.inner;
-  let withoutParts: Node | undefined;
-  const rule: Parser = (value) => parserOf(withoutParts ??= node.$.node(node.kind, own))(value);
-  if (node.kind === "morph") {
-    const declared = own.declaredOut ?? node.introspectableOut;
-    if (declared) return { kind: "pipe", input: anyType, output: read(declared), parse, rules: [] };
-    const output = (value: unknown) => {
-      const verdict = rule(value);
-      return verdict.ok ? verdict.value : undefined;
-    };
-    return { kind: "pipe", input: input ? read(input) : anyType, output, parse, rules: [rule] };
-  }
+  if (node.kind === "morph") return { ...morphOf(node, read), parse };
+  const { structure, ...own } = node.inner;
   if (structure === undefined) return { ...shapeOf(node, read), parse, rules: [] };
   const shape = structure.sequence ? arrayOf(structure.sequence, read) : objectOf(structure, read);
-  return { ...shape, parse, rules: [rule] };
+  return { ...shape, parse, rules: [ruleOf(node, own)] };
+}
+
+/** Runs a node of the same kind that has only these parts. */
+function ruleOf(node: Node, inner: object): Parser {
+  let made: Node | undefined;
+  return (value) => parserOf(made ??= node.$.node(node.kind, inner))(value);
+}
+
+function morphOf(node: Node, read: ReadType): Shape & Pick<ValueType, "rules"> {
+  // Version 2 has the schema of the input apart, and version 3 as the first morph.
+  const steps = [node.inner.in ?? [], node.inner.morphs ?? []].flat();
+  const [first, last] = [steps[0], node.inner.declaredOut ?? steps.at(-1)];
+  if (last?.kind) return { kind: "pipe", input: anyType, output: read(last), rules: [] };
+  if (!first?.kind) return anyType;
+  const rule = ruleOf(node, { morphs: steps.slice(1) });
+  return { kind: "pipe", input: read(first), output: outputOf(rule), rules: [rule] };
 }
 
 function shapeOf(node: Node, read: ReadType): Shape {

@@ -7,6 +7,7 @@ import {
   fieldOf,
   type ObjectShape,
   orLiteral,
+  outputOf,
   type Parser,
   parserOf,
   plainField,
@@ -54,11 +55,7 @@ function withAction(input: ValueType, action: Valibot, read: ReadType): ValueTyp
   if (action.kind === "schema") {
     return { kind: "pipe", input, output: read(action), parse, rules: [] };
   }
-  const output = (value: unknown) => {
-    const verdict = rule(value);
-    return verdict.ok ? verdict.value : undefined;
-  };
-  return { kind: "pipe", input, output, parse, rules: [rule] };
+  return { kind: "pipe", input, output: outputOf(rule), parse, rules: [rule] };
 }
 
 function shapeOf(schema: Valibot, read: ReadType): Shape {

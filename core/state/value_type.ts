@@ -22,6 +22,12 @@ export type Parser = (value: unknown) => Validation<unknown>;
 export const parserOf = (schema: unknown): Parser => (value) =>
   validate(schema as Schema<unknown>, value);
 
+/** A parser as a plain function, which gives undefined for what it refuses. */
+export const outputOf = (parse: Parser) => (value: unknown): unknown => {
+  const verdict = parse(value);
+  return verdict.ok ? verdict.value : undefined;
+};
+
 export interface Field {
   readonly type: ValueType;
   readonly isOptional: boolean;
