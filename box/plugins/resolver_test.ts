@@ -192,6 +192,7 @@ Deno.test("Resolver gives Ovid's zod to the plugins that a project's zod 3 canno
     assertEquals(getsOvids(text), verdict, text);
   }
   assertEquals(getsOvids(`${head} defineAgent({})`, {}, "3.23.8"), true);
+  assertEquals(getsOvids(`${head} defineWorkflow({})`, {}, "3.23.8"), true);
   assertEquals(getsOvids(head, {}, "3.23.8"), false);
   const sharing = `${head} import "./schemas.ts";`;
   const neighbour = { "src/b.ts": `${sharing} defineAgent(z.int())`, "src/schemas.ts": head };

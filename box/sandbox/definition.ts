@@ -64,6 +64,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
     ...shape.unknownFields && { unknownFields: shape.unknownFields },
     ...shape.unknownOptions && { "~unknownOptions": shape.unknownOptions },
+    ...shape.unsendable && { "~unsendable": shape.unsendable },
     ...shape.stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),

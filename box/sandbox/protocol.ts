@@ -119,6 +119,8 @@ export const shapeSchema = z.object({
   indexed: z.array(boundedText).max(1000).optional(),
   unknownFields: z.enum(["drop", "keep"]).optional(),
   unknownOptions: z.array(boundedText).max(1000).optional(),
+  unsendable: z.array(z.object({ path: boundedText, kind: boundedText, isOptional: z.boolean() }))
+    .max(1000).optional(),
   keyChange: z.string().max(1000).optional(),
   /** Whether it has `onStop`. */
   stops: z.boolean(),

@@ -26,6 +26,7 @@ import {
 } from "./protocol.ts";
 import { keyChangeOf } from "../../core/config/key_change.ts";
 import { unknownOptionsOf } from "../../core/config/agent_options.ts";
+import { unsendableIn } from "../../core/config/unsendable.ts";
 
 /** How long a step keeps taking inputs, and how many handlers run between two looks at the clock. */
 const stepMs = 20;
@@ -139,6 +140,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     asks: definition.asks,
     keyedBy: definition.keyedBy,
     indexed: indexNamesOf(definition),
+    unsendable: unsendableIn(definition),
     keyChange: keyChangeOf(definition),
     unknownFields: definition.unknownFields,
     unknownOptions: unknownOptionsOf(definition),

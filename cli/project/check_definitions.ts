@@ -1,4 +1,4 @@
-// The warnings of `ovid check` about the options of definitions. A box does not repeat them at each start.
+// The warnings of `ovid check` about definitions. A box does not repeat them at each start.
 
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { agentOptions, unknownOptionsOf } from "../../core/config/agent_options.ts";
@@ -7,8 +7,10 @@ import { collectProblems, type Finding, type Problem } from "../../core/config/p
 import type { AgentShape } from "../../core/config/shape.ts";
 import { perhaps, quote } from "../../core/config/wording.ts";
 import { exposedBy, isGateway } from "../../core/gateway.ts";
+import { unsendableIn } from "../../core/config/unsendable.ts";
+import { printable } from "../../core/escape.ts";
 
-/** Warns of misspelt options, and of agents that a gateway exposes without `unknownFields`. */
+/** Warns of misspelt options, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = collectProblems(source.file);
@@ -23,7 +25,9 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
   );
   const seen = new Set<string>();
   for (const { id, type, shape } of agents) {
-    const findings = seen.has(type) ? [] : misspeltOptions(type, shape);
+    const findings = seen.has(type)
+      ? []
+      : [...misspeltOptions(type, shape), ...unsendableParts(type, shape)];
     seen.add(type);
     if (exposed.has(id) && shape.unknownFields === undefined && exposedBy(shape).length > 0) {
       findings.push({
@@ -37,6 +41,23 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
     }
   }
   return problems.list();
+}
+
+const jsonForms: ReadonlyMap<string, string> = new Map([
+  ["Date", "send a string, and read it with z.iso.datetime() or z.coerce.date()"],
+  ["bigint", "send a string, and read it with z.coerce.bigint()"],
+  ["Map", "use a record"],
+  ["Set", "use an array"],
+]);
+
+function unsendableParts(type: string, shape: AgentShape): Finding[] {
+  return unsendableIn(shape).map(({ path, kind, isOptional }) => ({
+    found: printable(`is ${quote(type)}, whose ${path} has the type ${kind}, which cannot be sent`),
+    wanted: "a schema of JSON values",
+    hint: jsonForms.get(kind),
+    // A program that never sends an optional part works.
+    ...!isOptional && { failsCheck: true },
+  }));
 }
 
 function misspeltOptions(type: string, shape: AgentShape): Finding[] {

@@ -43,10 +43,30 @@ export interface AgentShape {
    * @internal
    */
   readonly "~unknownOptions"?: readonly string[];
+  /**
+   * The result of `unsendableIn`, if its schemas are in a sandbox.
+   *
+   * @internal
+   */
+  readonly "~unsendable"?: readonly Unsendable[];
   /** Set if its entities can be listed. */
   readonly index?: unknown;
   /** The activities that it runs. */
   readonly activities?: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * A part of a schema that no JSON value fits.
+ *
+ * @internal
+ */
+export interface Unsendable {
+  /** Such as `protocol.book.days[]`. */
+  readonly path: string;
+  /** What the part wants, such as `Date`. */
+  readonly kind: string;
+  /** Whether a sender can do without the part. */
+  readonly isOptional: boolean;
 }
 
 /** Finds the definition of a type: undefined for an unknown one, an error for a plugin that does not load. */

@@ -4,7 +4,13 @@
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { randomInteger } from "../../core/random.ts";
-import { type Schema, type SchemaIssue, stepsOf, validate } from "../../core/schema.ts";
+import {
+  type Schema,
+  type SchemaIssue,
+  stepsOf,
+  toJsonSchema,
+  validate,
+} from "../../core/schema.ts";
 import { pick } from "./pattern.ts";
 import { drawNumber, drawText, type ScalarRule, type Supply } from "./scalars.ts";
 import { bodyFor } from "../../core/fields/message.ts";
@@ -67,13 +73,7 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
 }
 
 function ruleOf(schema: Schema<unknown> | undefined): Rule | undefined {
-  // Otherwise zod gives up on the whole schema for one field that JSON Schema cannot express.
-  const options = { target: "draft-2020-12", libraryOptions: { unrepresentable: "any" } } as const;
-  try {
-    return schema?.["~standard"].jsonSchema?.input(options);
-  } catch {
-    return undefined;
-  }
+  return schema && toJsonSchema(schema);
 }
 
 const objectIn = (value: Json | undefined) =>
