@@ -52,6 +52,8 @@ export interface EntityParts {
 export interface Updates {
   /** Whether the author has declared `record` and `apply` too. */
   readonly hasRecord: boolean;
+  /** The `upgrade` of one state, as the author has written it. */
+  readonly ownUpgrade: AgentDefinition["upgrade"];
   /** Makes a stored state one for handlers, in place: it gets the defaults that it lacks, as implied fields. */
   complete(state: unknown): unknown;
   /** Takes note that the present code has changed a complete state, which needs no second look then. */

@@ -72,6 +72,7 @@ interface OwnParts {
 
 class StateUpdates implements Updates {
   readonly hasRecord: boolean;
+  readonly ownUpgrade: AgentDefinition["upgrade"];
   readonly #schema: StateSchema;
   readonly #own: OwnParts;
   /** Not with an `apply` of the author's, which knows only the present shape. */
@@ -87,6 +88,7 @@ class StateUpdates implements Updates {
     this.#schema = schema;
     this.#own = own;
     this.#nested = new NestedDefaults(schema.type);
+    this.ownUpgrade = own.upgrade;
     this.hasRecord = own.apply !== undefined;
     this.#keepsOrigins = own.upgrade !== undefined && !this.hasRecord;
   }
