@@ -7,7 +7,7 @@ import { fieldsOf } from "./data/record.ts";
 import { withoutPasswords } from "./escape.ts";
 import type { Emitter } from "./emitted.ts";
 import { messageOf } from "./error.ts";
-import { describeIssues, type Schema, validate } from "./schema.ts";
+import { declaredSchemaOf, describeIssues, type Schema, validate } from "./schema.ts";
 import { trimResult } from "./trim_result.ts";
 
 /** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
@@ -37,7 +37,7 @@ export function outcomeWith(result: unknown, agent: Emitter | undefined, name: s
 
 /** What is wrong with the fields that the schema keeps. A dropped field must not get the blame. */
 function describeKept(schema: Schema<unknown>, result: unknown): string | undefined {
-  const verdict = validate(schema, result);
+  const verdict = validate(declaredSchemaOf(schema), result);
   if (!verdict.ok) return `what its schema refuses: ${describeIssues(verdict.issues, "output")}`;
   try {
     copyResult(verdict.value);

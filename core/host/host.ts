@@ -297,7 +297,10 @@ export class Host {
   /** The definition of an agent of this box; for an executor, that of the agent which it runs. @internal */
   declaredBy(agent: AgentId): AgentDefinition | undefined {
     const own = this.instanceOf(agent)?.definition;
-    return own?.["~activity"] ? this.#options.definitions.get(wholeType(own.type)) : own;
+    if (!own?.["~activity"]) return own;
+    // Definitions are kept under the grid's name for the type, which may be a path.
+    const { definitions, grid } = this.#options;
+    return definitions.get(wholeType(grid.agents.get(agent)?.type ?? own.type));
   }
 
   /** @internal */

@@ -63,6 +63,30 @@ Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
   }
 });
 
+Deno.test("attempts on several boxes have the schemas of a type that the grid names by its path", () => {
+  const agents = { c: { type: "./chain.ts", boxes: ["127.0.0.1:1"] } };
+  const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
+  assert(grid !== undefined);
+  const types = new Map<string, AgentDefinition>([["./chain.ts", chain], [
+    vrClient.type,
+    vrClient,
+  ]]);
+  const definitions = withParts(types, grid);
+  const standIns = { c: standInOf(() => null) };
+  const world = new World({
+    grid: asNew(grid, definitions),
+    laterGrid: grid,
+    definitions,
+    seed: 1n,
+    standIns,
+  });
+  const emitters: unknown[] = [];
+  world.activities.troubleOf = ({ emitter }) => void emitters.push(emitter?.activities);
+  world.start();
+  world.runFor(5000);
+  assertEquals(emitters, Array(3).fill(chain.activities));
+});
+
 Deno.test("a simulated box that stops commits the result of its attempt, and starts no other", () => {
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
   for (let seed = 1n; seed <= 20n; seed++) {
