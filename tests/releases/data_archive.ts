@@ -1,6 +1,7 @@
 // The files in data/: what a release stored, and what it said of that, as compressed JSON.
 
 import { dirname, fromFileUrl, join, relative } from "@std/path";
+import { Buffer, isUtf8 } from "node:buffer";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 
 const folder = fromFileUrl(new URL("data", import.meta.url));
@@ -25,11 +26,16 @@ export function archiveNames(end: string): string[] {
 
 /**
  * Files by their paths. `bytes` counts the zeros at the end of a journal, and `text` does not. The text of a link to a
- * folder is its target.
+ * folder is its target. A file that is not UTF-8, such as a store, has one character for each byte.
  */
 export type Files = Record<
   string,
-  { readonly text: string; readonly bytes: number; readonly isLink?: true }
+  {
+    readonly text: string;
+    readonly bytes: number;
+    readonly isLink?: true;
+    readonly isBinary?: true;
+  }
 >;
 
 export function readFiles(root: string, path = root): Files {
@@ -46,12 +52,13 @@ export function readFiles(root: string, path = root): Files {
   }
   const all = Deno.readFileSync(path);
   const used = all.subarray(0, all.findLastIndex((byte) => byte !== 0) + 1);
-  const text = new TextDecoder("utf-8", { fatal: true }).decode(used);
-  return { [relative(root, path)]: { text, bytes: all.length } };
+  const isBinary = !isUtf8(used);
+  const text = Buffer.from(used).toString(isBinary ? "latin1" : "utf8");
+  return { [relative(root, path)]: { text, bytes: all.length, ...isBinary && { isBinary } } };
 }
 
 export function writeFiles(root: string, files: Files): void {
-  for (const [name, { text, bytes, isLink }] of Object.entries(files)) {
+  for (const [name, { text, bytes, isLink, isBinary }] of Object.entries(files)) {
     const path = join(root, Deno.build.os === "windows" ? name.replaceAll(":", "_") : name);
     Deno.mkdirSync(dirname(path), { recursive: true });
     if (isLink) {
@@ -60,7 +67,7 @@ export function writeFiles(root: string, files: Files): void {
       else Deno.symlinkSync(join(dirname(path), text), path, { type: "junction" });
       continue;
     }
-    Deno.writeTextFileSync(path, text);
+    Deno.writeFileSync(path, Buffer.from(text, isBinary ? "latin1" : "utf8"));
     Deno.truncateSync(path, bytes);
   }
 }

@@ -20,16 +20,21 @@ export interface StoredAgent {
   readonly answered: { idempotencyKey: string; request: Message; answer: Diary }[];
 }
 
-export interface ServiceArchive {
+/** What is needed to start the boxes of an archive. */
+export interface SiteArchive {
   /** The grid files in the order in which they were applied, each with its boxes. */
   readonly grids: readonly { readonly file: string; readonly boxes: readonly string[] }[];
   /** The grid files, the code, and either `.ovid/` or `backup/`. */
   readonly files: Files;
+  readonly agents: Readonly<Record<string, Pick<StoredAgent, "boxes">>>;
+  /** The times of day at which a test starts the boxes. */
+  readonly starts: readonly [number, number];
+}
+
+export interface ServiceArchive extends SiteArchive {
   readonly agents: Readonly<Record<string, StoredAgent>>;
   /** A request that makes `from` send a message with a number `id`, which has taken effect already. */
   readonly relay: { readonly from: string; readonly request: Message };
-  /** The times of day at which a test starts the boxes. */
-  readonly starts: readonly [number, number];
 }
 
 /** The idempotency key of a request of a task. */

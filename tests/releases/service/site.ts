@@ -13,7 +13,7 @@ import {
 import { AgentClient } from "../../../client/mod.ts";
 import { freePorts } from "../../ports.ts";
 import { writeFiles } from "../data_archive.ts";
-import type { ServiceArchive } from "./archive.ts";
+import type { ServiceArchive, SiteArchive } from "./archive.ts";
 
 /** Only a test that would otherwise never end gets this far. */
 export const patienceMs = 300_000;
@@ -29,11 +29,11 @@ export interface RunningSite extends AsyncDisposable {
 }
 
 /** The folder of an archive. While it exists, `Date.now` counts from the archive's time, and not from today. */
-export class Site implements Disposable {
+export class Site<Archive extends SiteArchive = ServiceArchive> implements Disposable {
   readonly folder = Deno.makeTempDirSync({ prefix: "ovid-releases-" });
   readonly #realNow = Date.now;
 
-  constructor(public archive: ServiceArchive) {
+  constructor(public archive: NoInfer<Archive>) {
     writeFiles(this.folder, archive.files);
     this.setDate(archive.starts[0]);
   }

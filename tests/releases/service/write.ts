@@ -11,14 +11,13 @@ import { eventually } from "../../eventually.ts";
 import { freePorts } from "../../ports.ts";
 import { readFiles, writeArchive } from "../data_archive.ts";
 import { idempotencyKeyOf, type ServiceArchive, type StoredAgent } from "./archive.ts";
+import { ReleasedBoxes, sleep } from "./released_boxes.ts";
 import { tasksOf, times } from "./tasks.ts";
 
 const [release = "", given = "", ...wanted] = Deno.args;
 const source = resolve(given);
 const { AgentClient } = await import(toFileUrl(join(source, "client/mod.ts")).href);
 const beside = (name: string) => fromFileUrl(new URL(name, import.meta.url));
-const realNow = Date.now;
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 type Entries = Record<string, { type: string; box?: string; boxes?: string[]; shard?: object }>;
 
@@ -31,17 +30,14 @@ const boxesOf = ({ box = "", boxes = [box] }: Entries[string]) => boxes;
 
 /** The folder of a user, with the processes of its boxes. */
 class Project implements AsyncDisposable {
-  readonly #root = Deno.makeTempDirSync({ prefix: "ovid-release-" });
-  readonly #folder = join(this.#root, "project");
-  readonly #shiftFile = join(this.#root, "shift");
+  readonly #released = new ReleasedBoxes(source, times.founded);
+  readonly #folder = this.#released.folder;
   readonly #grids: { file: string; boxes: string[] }[] = [];
-  readonly #running = new Map<string, Deno.ChildProcess>();
   readonly #agents: Record<string, Pick<StoredAgent, "answered"> & { tasks: any[] }> = {};
   #entries: Entries = {};
   #relay: ServiceArchive["relay"] | undefined;
 
   constructor() {
-    Deno.mkdirSync(this.#folder);
     for (const name of ["diary.ts", "activities.ts", "tasks.ts"]) {
       Deno.copyFileSync(beside(name), join(this.#folder, name));
     }
@@ -50,33 +46,6 @@ class Project implements AsyncDisposable {
         `export default diaryAgent(${name === "keyed"});\n`;
       Deno.writeTextFileSync(join(this.#folder, `${name}.ts`), text);
     }
-    this.#setDate(times.founded);
-  }
-
-  #setDate(date: number): void {
-    const shift = date - realNow();
-    Deno.writeTextFileSync(`${this.#shiftFile}.new`, `${shift}`);
-    Deno.renameSync(`${this.#shiftFile}.new`, this.#shiftFile);
-    Date.now = () => realNow() + shift;
-  }
-
-  #spawn(...args: string[]): Deno.ChildProcess {
-    const flags = ["-A", "--no-check", "--preload", beside("shifted_date.ts")];
-    return new Deno.Command(Deno.execPath(), {
-      args: [
-        "run",
-        ...flags,
-        "-c",
-        join(source, "deno.json"),
-        join(source, "cli/main.ts"),
-        ...args,
-      ],
-      ...{ cwd: this.#folder, stdin: "piped", env: { OVID_DATE_SHIFT_FILE: this.#shiftFile } },
-    }).spawn();
-  }
-
-  async #ovid(...args: string[]): Promise<void> {
-    if (!(await this.#spawn(...args).status).success) throw new Error(`Cannot ${args.join(" ")}`);
   }
 
   get #grid() {
@@ -90,17 +59,7 @@ class Project implements AsyncDisposable {
   }
 
   #startBoxes(...flags: string[]): void {
-    const { file, boxes } = this.#grid;
-    for (const box of boxes.filter((box) => !this.#running.has(box))) {
-      this.#running.set(box, this.#spawn("box", file, box, ...flags));
-    }
-  }
-
-  async #kill(boxes = [...this.#running.keys()]): Promise<void> {
-    const children = boxes.flatMap((box) => this.#running.get(box) ?? []);
-    for (const box of boxes) this.#running.delete(box);
-    await Promise.allSettled(children.map((child) => Promise.try(() => child.kill("SIGKILL"))));
-    await Promise.all(children.map((child) => child.status));
+    this.#released.start(this.#grid.file, this.#grid.boxes, ...flags);
   }
 
   async #withClient<T>(agent: string, use: (client: any) => Promise<T>): Promise<T> {
@@ -128,7 +87,7 @@ class Project implements AsyncDisposable {
 
   /** Gives its tasks to each of these agents. The first must be keyed, and the second plain. */
   async round(round: 1 | 2, agents = Object.keys(this.#entries)): Promise<void> {
-    this.#setDate(times.rounds[round - 1] ?? 0);
+    this.#released.setDate(times.rounds[round - 1] ?? 0);
     await Promise.all(agents.map((agent, index) =>
       this.#withClient(agent, async (client) => {
         const stored = this.#agents[agent] ??= { tasks: [], answered: [] };
@@ -161,7 +120,7 @@ class Project implements AsyncDisposable {
 
   /** Kills the boxes, and starts them with version 2 of the agents. */
   async upgrade(): Promise<void> {
-    await this.#kill();
+    await this.#released.kill();
     const path = join(this.#folder, "diary.ts");
     const text = Deno.readTextFileSync(path).replace("version: number = 1", "version: number = 2");
     Deno.writeTextFileSync(path, text);
@@ -188,19 +147,10 @@ class Project implements AsyncDisposable {
   /** Appends to these agents, one on each box, until their boxes have written another snapshot. */
   async snapshot(agents: readonly string[]): Promise<void> {
     for (const agent of agents) {
-      const box = this.#entries[agent]?.box?.replace(":", "_") ?? "";
-      const journals = () =>
-        Array.from(Deno.readDirSync(join(this.#folder, ".ovid/grid", box, "journal")))
-          .map(({ name }) => name).filter((name) => name.startsWith("journal-")).join();
       await this.#ask(agent, { type: "look", key: "fill" });
       await sleep(1000);
-      const before = journals();
-      while (journals() === before) {
-        await this.#ask(agent, { type: "fill", key: "fill", records: 100, length: 50_000 });
-        // Or the next filler would be in the new journal.
-        await sleep(300);
-      }
-      await eventually("a snapshot", () => !journals().includes(before));
+      const box = this.#entries[agent]?.box ?? "";
+      await this.#released.snapshot(box, (request) => this.#ask(agent, request));
     }
   }
 
@@ -208,8 +158,8 @@ class Project implements AsyncDisposable {
     const old = this.#grid;
     this.#writeGrid(file, agents);
     this.#startBoxes("--join");
-    await this.#ovid("apply", old.file, file, "--yes", "--delete-data", "--rehearse", "0");
-    await this.#kill(old.boxes.filter((box) => !this.#grid.boxes.includes(box)));
+    await this.#released.ovid("apply", old.file, file, "--yes", "--delete-data", "--rehearse", "0");
+    await this.#released.kill(old.boxes.filter((box) => !this.#grid.boxes.includes(box)));
   }
 
   async #readAgent(agent: string): Promise<StoredAgent> {
@@ -229,8 +179,8 @@ class Project implements AsyncDisposable {
   async keep(name: string, backup?: string): Promise<void> {
     const agents: Record<string, StoredAgent> = {};
     for (const agent in this.#agents) agents[agent] = await this.#readAgent(agent);
-    if (backup !== undefined) await this.#ovid("backup", this.#grid.file, "backup");
-    await this.#kill();
+    if (backup !== undefined) await this.#released.ovid("backup", this.#grid.file, "backup");
+    await this.#released.kill();
     const all = Object.entries(readFiles(this.#folder));
     const write = (name: string, without: string, grids: ServiceArchive["grids"]) => {
       const files = Object.fromEntries(all.filter(([path]) => !path.startsWith(without)));
@@ -243,8 +193,7 @@ class Project implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#kill();
-    Deno.removeSync(this.#root, { recursive: true });
+    await this.#released[Symbol.asyncDispose]();
   }
 }
 

@@ -1,0 +1,88 @@
+// The runs that a release has stored replay as they ran, and its entities keep their values. If a test here fails, do
+// not write the archives again, and do not change what is expected: users have such data.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { join } from "@std/path";
+import { loadGrid } from "../../../box/mod.ts";
+import { checkData } from "../../../cli/project/check_data.ts";
+import { archiveNames, readArchive } from "../data_archive.ts";
+import type { SiteArchive } from "../service/archive.ts";
+import { Site } from "../service/site.ts";
+import {
+  checkChangedEntities,
+  checkEntities,
+  checkRunsAsStored,
+  checkRunsEnd,
+  edit,
+  type Service,
+  setDeploy,
+} from "./check.ts";
+
+/** Unpacks an archive with its bugs mended, at a time when all of its work is due. */
+function unpackMended(name: string): Site<SiteArchive> {
+  const site = new Site<SiteArchive>(readArchive(name));
+  setDeploy(site.folder, 3);
+  site.setDate(site.archive.starts[1]);
+  return site;
+}
+
+/** Starts the boxes, runs the checks, and stops the boxes. */
+async function run(
+  site: Site<SiteArchive>,
+  ...checks: ((service: Service) => Promise<void>)[]
+): Promise<void> {
+  await using running = await site.start(-1);
+  for (const check of checks) await check({ folder: site.folder, clientOf: running.clientOf });
+  assertEquals(running.errors, []);
+}
+
+for (const name of archiveNames("").filter((name) => name.includes("_workflows_"))) {
+  Deno.test(`${name} has its entities, and each run ends as it would have`, async () => {
+    using site = unpackMended(name);
+    await site.restoreIfBackup();
+    await run(site, checkEntities, checkRunsEnd);
+    // Several boxes take seconds for each start.
+    if (name.includes("_one_")) await run(site, checkChangedEntities);
+  });
+
+  Deno.test(`ovid check --data finds only the run that is never mended in ${name}`, async () => {
+    using site = unpackMended(name);
+    const data = join(site.folder, name.endsWith("_backup") ? "backup" : ".ovid/grid");
+    const faults = (await checkData(data, await loadGrid(site.gridFile(-1))))
+      .flatMap(({ fault, entities }) => entities?.map(({ key }) => key) ?? fault ?? []);
+    assertEquals(new Set(faults), new Set(["neverMended"]));
+  });
+}
+
+for (const name of ["b633f0ce_workflows_one_journal", "b633f0ce_workflows_one_snapshot"]) {
+  Deno.test(`the runs of ${name} keep their status under unchanged code`, async () => {
+    using site = new Site<SiteArchive>(readArchive(name));
+    await run(site, checkRunsAsStored);
+  });
+}
+
+const canaries = [
+  [
+    "a replay that sees another error",
+    "runs.ts",
+    "return String(error)",
+    'return "other"',
+    "another path",
+  ],
+  [
+    "an activity that gets a new idempotency key",
+    "effects.jsonl",
+    /(?<="slow undo","idempotencyKey":")/g,
+    "other",
+    "slow undo",
+  ],
+  ["a wrong conversion", "wallets.ts", "euros * 100", "euros", '"not converted" of wallets'],
+] as const;
+
+for (const [what, file, old, text, message] of canaries) {
+  Deno.test(`canary: the check fails for ${what}`, async () => {
+    using site = unpackMended("b633f0ce_workflows_one_snapshot");
+    edit(site.folder, file, old, text);
+    await assertRejects(() => run(site, checkEntities, checkRunsEnd), Error, message);
+  });
+}
