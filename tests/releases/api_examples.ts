@@ -12,6 +12,6 @@ export function writeExamples(release: string, folder: string) {
     Deno.writeTextFileSync(join(folder, name), text.replace('"want one of', '"one of'));
   }
   const names = Object.keys(files);
-  const isGrid = /^\w+\/grid\.json$|07_log\/repaired\.json$|^growing\/\w+\.json$/;
+  const isGrid = /^(workflows\/)?\w+\/grid\.json$|07_log\/repaired\.json$|^growing\/\w+\.json$/;
   return { names, grids: names.filter((name) => isGrid.test(name)) };
 }

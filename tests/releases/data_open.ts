@@ -76,13 +76,13 @@ export async function faultsOf(unpacked: Unpacked): Promise<string[]> {
 }
 
 /** The archives that one release has written alone. */
-export const ofOneRelease = ["dc2de9db", "3777d019", "8cd9f530"]
+export const ofOneRelease = ["dc2de9db", "3777d019", "8cd9f530", "b633f0ce"]
   .flatMap((release) => [`${release}_journal`, `${release}_snapshot`]);
 
 /** The archives that must open whole. */
 export const whole = [
   ...ofOneRelease,
-  ...["both_continued", "both_only_read", "3777d019_backup", "8cd9f530_backup"],
+  ...["both_continued", "both_only_read", "3777d019_backup", "8cd9f530_backup", "b633f0ce_backup"],
 ];
 
 /** Restores a backup, which ends the sessions of Gobby. Returns what clients must see then. */

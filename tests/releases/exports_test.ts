@@ -23,13 +23,15 @@ async function exportVolumes(system: System, record: string | undefined, ...flag
   }
 }
 
-for (const system of ["compose", "kubernetes"] as const) {
-  Deno.test(`ovid export ${system}: each box keeps the volume that 8cd9f530 gave it`, async () => {
-    const old = exportsFile(`8cd9f530_${system}`);
-    const released = volumesIn(system, Deno.readTextFileSync(old));
-    assertEquals(released.size, 4);
-    assertNotEquals(await exportVolumes(system, undefined), released);
-    assertEquals(await exportVolumes(system, exportsFile("8cd9f530_volumes")), released);
-    assertEquals(await exportVolumes(system, undefined, "--from", old), released);
-  });
+for (const release of ["8cd9f530", "b633f0ce"]) {
+  for (const system of ["compose", "kubernetes"] as const) {
+    Deno.test(`ovid export ${system}: each box keeps the volume that ${release} gave it`, async () => {
+      const old = exportsFile(`${release}_${system}`);
+      const released = volumesIn(system, Deno.readTextFileSync(old));
+      assertEquals(released.size, 4);
+      assertNotEquals(await exportVolumes(system, undefined), released);
+      assertEquals(await exportVolumes(system, exportsFile(`${release}_volumes`)), released);
+      assertEquals(await exportVolumes(system, undefined, "--from", old), released);
+    });
+  }
 }
