@@ -3,7 +3,7 @@
 import { testUpgradeFrom } from "../e2e/upgrade_support.ts";
 import { rollUpgrade } from "../soak/rolling/rolling.ts";
 
-testUpgradeFrom("8cd9f530");
+testUpgradeFrom("b633f0ce");
 
 Deno.test("a plugin is upgraded from version 1 to 2, box by box: no answer is lost", async () => {
   await rollUpgrade({ clients: 4, consensus: "paxos" });
