@@ -2,11 +2,13 @@
 
 import { definitionsOf } from "../../box/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
+import { describeFields } from "../../core/config/field_report.ts";
+import { type FieldReport, isRefused } from "../../core/field_check/tally.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { summariseGrid } from "../../core/config/summary.ts";
-import { count } from "../../core/config/wording.ts";
+import { count, quote } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid.ts";
-import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, UsageError, warnIgnored } from "../shell/command.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { gridFlags, readGridFile } from "../grid/file.ts";
 import type { SimulationFile } from "../../sim/simulate/simulation_file.ts";
@@ -28,10 +30,11 @@ export const command: Command = {
 a sandbox, and the modules of its "activities" and "simulation" do not run at all. --run-plugins runs them all in this
 program, with all your permissions: use it for code that you trust, and for plugins that cannot run in a sandbox.
 Before you start a new version of your agents, use --data to check that it can read the old version's data. It also
-names the runs of workflows that would take another path, and the entities that verify refuses. This runs
-plugins as --run-plugins does.
+names the runs of workflows that would take another path, and the entities that verify refuses. For each field, it
+counts the entities that gain a default, lose a value or do not fit. It fails on a misfit, on what looks like a rename,
+and on a value that upgrade() omits. This runs plugins as --run-plugins does.
 To let editors complete and check a grid file, save the output of --schema, and name that file in its "$schema".
-Exit code 3 if the grid cannot run, or cannot read its data.`,
+Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
   operands: [0, 1],
   alternatives: [
     ...["run-plugins", "data"].flatMap((flag) => [[flag, "no-plugins"], [flag, "sandbox"]]),
@@ -39,11 +42,14 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
     ["schema", "expand"],
     ["json", "expand"],
   ],
+  repeatable: ["accept-loss"],
   flags: {
     "--json": "Print the problems as JSON",
     "--expand": "Print the grid with each composite or replicated agent replaced by its parts",
     "--schema": "Print the JSON Schema of grid files, with the attrs of all known types",
     "--data FOLDER": "Check that the agents can read this data, a copy of .ovid/GRID",
+    "--accept-loss FIELD,...":
+      "With --data: let the deploy lose these fields, each PATH or AGENT:PATH",
     "--run-plugins": "Run plugins, and the modules of activities and simulation, without a sandbox",
     "--no-plugins": "Do not load plugins; their attrs are not checked",
     ...sandboxFlags,
@@ -58,6 +64,10 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
   async run(given) {
     const [path] = given.operands;
     const folder = given.value("data");
+    const accepted = given.value("accept-loss")?.split(",") ?? [];
+    if (accepted.length > 0 && folder === undefined) {
+      throw new UsageError("Cannot use --accept-loss without --data FOLDER");
+    }
     const trusted = given.has("run-plugins") || folder !== undefined;
     // The file may be untrusted, so its plugins run in sandboxes by default.
     const has = (flag: string) => flag === "sandbox" ? !trusted : given.has(flag);
@@ -90,9 +100,11 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
     const { lookUp } = file;
     // Boxes ignore the simulation, but an error in it is an error in the file.
     const grid = simulation.length + activities.problems.length === 0 ? file.grid : undefined;
-    const data = grid === undefined ? [] : await readData(grid, file, folder);
+    const { data, fields } = grid === undefined || folder === undefined
+      ? { data: [], fields: [] }
+      : await readData(grid, file, folder, accepted);
     if (call.has("json")) {
-      const verdicts = data.length === 0 ? {} : { data };
+      const verdicts = data.length === 0 ? {} : { data, fields };
       const found = { runnable: grid !== undefined, problems, ...verdicts };
       print(JSON.stringify(found, undefined, 2));
     } else {
@@ -106,13 +118,14 @@ Exit code 3 if the grid cannot run, or cannot read its data.`,
         print(call.has("expand") ? formatGrid(grid) : summariseGrid(grid, lookUp));
       }
       printVerdicts(data);
+      for (const report of fields) print(describeFields(report, "--accept-loss"));
       const left = [...skipped ?? [], ...notRun, ...activities.notRun];
       if (left.length > 0) {
         print(`not checked, because it runs only with --run-plugins: ${left.join(", ")}`);
       }
     }
     const isFine = grid !== undefined && data.every(({ fault }) => fault === undefined) &&
-      !problems.some(({ failsCheck }) => failsCheck);
+      !fields.some(isRefused) && !problems.some(({ failsCheck }) => failsCheck);
     return isFine ? exitCodes.fine : exitCodes.badGrid;
   },
 };
@@ -147,8 +160,13 @@ function formatGrid({ agents, plugins }: Grid): string {
   return JSON.stringify(file, undefined, 2);
 }
 
-async function readData(grid: Grid, file: GridFile, folder: string | undefined) {
-  if (folder === undefined) return [];
+async function readData(
+  grid: Grid,
+  file: GridFile,
+  folder: string,
+  accepted: readonly string[],
+): Promise<{ data: DataVerdict[]; fields: FieldReport[] }> {
+  const { FieldCheck } = await import("../../agents/field_check.ts");
   const { checkData } = await import("./check_data.ts");
   const unchecked = [...grid.agents.values()].filter(({ type }) =>
     file.loaded.types.get(type)?.sandboxed
@@ -158,11 +176,17 @@ async function readData(grid: Grid, file: GridFile, folder: string | undefined) 
       `not checked, because the code runs only in a sandbox: the data of ${unchecked.join(", ")}`,
     );
   }
-  return await checkData(
-    folder,
-    { grid, definitions: definitionsOf(file.loaded), unchecked },
-    printError,
-  );
+  const definitions = definitionsOf(file.loaded);
+  const fields = new FieldCheck(grid, definitions);
+  const data = await checkData(folder, { grid, definitions, unchecked, fields }, printError);
+  const acceptsAny = (loss: string): boolean =>
+    fields.reports([loss]).some(({ changes }) =>
+      changes.some(({ verdict }) => verdict === "accepted")
+    );
+  for (const loss of accepted.filter((loss) => !acceptsAny(loss))) {
+    warnIgnored("accept-loss", `on ${quote(loss)}: no entity loses that field`);
+  }
+  return { data, fields: fields.reports(accepted) };
 }
 
 async function judgeSimulation(

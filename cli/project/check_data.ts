@@ -1,6 +1,7 @@
 // `ovid check --data`: whether the agents of a grid can read data that older versions of them wrote.
 
 import { join } from "@std/path";
+import { FieldCheck, type StoredData } from "../../agents/field_check.ts";
 import { ledgerIn, replayLog, requireRunnable } from "../../agents/replay_log.ts";
 import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts";
 import { describeVersion } from "../../box/admin/change/stored_version.ts";
@@ -22,7 +23,7 @@ import { readOwner } from "../../box/admin/data_owner.ts";
 import { readSecret } from "../../box/admin/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
 import { countRecords, piecesOf, recordsOf } from "../../core/host/image.ts";
-import type { OnProgress } from "../../box/admin/progress.ts";
+import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { checkRows, storageToCheck } from "./check_store.ts";
 import { UsageError } from "../shell/command.ts";
@@ -47,6 +48,8 @@ export interface DataVerdict {
 interface CheckedGrid extends Pick<RunnableGrid, "grid" | "definitions"> {
   /** The agents whose code cannot run in this program. */
   readonly unchecked?: readonly string[];
+  /** Counts what the code will do to each stored field. */
+  readonly fields?: FieldCheck;
 }
 
 /**
@@ -58,13 +61,14 @@ interface CheckedGrid extends Pick<RunnableGrid, "grid" | "definitions"> {
  */
 export async function checkData(
   folder: string,
-  { grid, definitions, unchecked = [] }: CheckedGrid,
+  { grid, definitions, unchecked = [], fields = new FieldCheck(grid, definitions) }: CheckedGrid,
   onProgress?: OnProgress,
 ): Promise<DataVerdict[]> {
   const found = new Set(await namesIn(folder));
   await requireWhole(folder);
   readSecret(folder);
   const verdicts: DataVerdict[] = [];
+  const tell = sometimes(onProgress);
   let hasUnchecked = false;
   for (const box of grid.boxes) {
     const name = folderNames(box).find((name) => found.has(name));
@@ -95,11 +99,13 @@ export async function checkData(
             isReplica: definition.replica !== undefined,
             open,
           });
-          const instance = new AgentInstance(entry, definition, () => 0, read.storage);
-          finish(instance.rebuild(read.image));
-          const found = checkAgent(instance, definitions, onProgress);
-          const { fieldWithNaN } = instance;
-          if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${verdict.records} records`);
+          const found = tryAgent(entry, definition, read, { definitions, onProgress });
+          try {
+            fields.add(entry, read, tell);
+          } catch (error) {
+            // The agent's own code says better why its data cannot be read.
+            if (found.fault === undefined) throw error;
+          }
           verdicts.push({ ...verdict, ...found });
         } catch (error) {
           verdicts.push({ ...verdict, fault: messageOf(error) });
@@ -127,6 +133,27 @@ function requireVersion(grid: Grid, progress: Progress | undefined): void {
 function hasLedger(image: DurableImage): boolean {
   return recordsOf(image).some(isLedgerRecord) ||
     [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
+}
+
+/** Loads the data of an agent or a replica with its code. */
+function tryAgent(
+  entry: AgentEntry,
+  definition: AgentDefinition,
+  { image, storage }: StoredData,
+  { definitions, onProgress }: Pick<CheckedGrid, "definitions"> & {
+    onProgress: OnProgress | undefined;
+  },
+): Pick<DataVerdict, "fault" | "entities"> {
+  try {
+    const instance = new AgentInstance(entry, definition, () => 0, storage);
+    finish(instance.rebuild(image));
+    const found = checkAgent(instance, definitions, onProgress);
+    const { fieldWithNaN } = instance;
+    if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${countRecords(image)} records`);
+    return found;
+  } catch (error) {
+    return { fault: messageOf(error) };
+  }
 }
 
 /** Checks all that a start does not read. */

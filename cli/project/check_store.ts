@@ -1,5 +1,6 @@
 // `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in bounded memory, and writes nothing.
 
+import { readOnlyLimits } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/define.ts";
 import type { DurableImage } from "../../core/envelope.ts";
@@ -16,9 +17,6 @@ import { keysIn, storeError, type StoreView, tables } from "../../core/store.ts"
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { EntityCheck } from "./check_entities.ts";
-
-/** Nothing is flushed. The records of a journal fit in memory, since a snapshot replaces them when they are many. */
-const limits = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
 
 /**
  * What an agent needs to read its data in `journal`.
@@ -50,7 +48,7 @@ export function storageToCheck(
     open: (name: string) => Object.assign(viewOf(name), { name, commit: refuse }),
     view: refuse,
   };
-  const storage = { stores, limits };
+  const storage = { stores, limits: readOnlyLimits };
   // A replica chooses among its stores, and skips the records that they have.
   if (checkpoint === undefined || isReplica) return { storage, image };
   const view = viewOf(checkpoint.name);

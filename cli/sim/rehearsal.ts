@@ -3,6 +3,7 @@
 import { roleOf } from "../../core/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
+import type { Upgraded } from "../../sim/runs/repeat_command.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
@@ -22,7 +23,11 @@ import { printError } from "../shell/output.ts";
  * @throws {UsageError} if one of them is no grid file.
  * @throws {BadGridError} if one of them has mistakes, or they differ in more than their code.
  */
-export async function loadRehearsal(path: string, from: string, call: Call): Promise<Scenario> {
+export async function loadRehearsal(
+  path: string,
+  { from, acceptedLosses }: Upgraded,
+  call: Call,
+): Promise<Scenario> {
   const other = [path, from].find((each) => !each.endsWith(".json"));
   if (other !== undefined) {
     throw new UsageError(
@@ -46,7 +51,13 @@ export async function loadRehearsal(path: string, from: string, call: Call): Pro
   await watch.start();
   let rehearsal;
   try {
-    rehearsal = rehearsalOf(next, { ...code, definitions, grid: file.grid, simulation });
+    rehearsal = rehearsalOf(next, {
+      ...code,
+      definitions,
+      grid: file.grid,
+      simulation,
+      acceptedLosses,
+    });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const what = `the upgrade from ${JSON.stringify(from)} to ${JSON.stringify(path)}`;

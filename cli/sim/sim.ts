@@ -94,10 +94,13 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
   alternatives: [["guided", "steps"], ["from", "apply-to"]],
+  repeatable: ["accept-loss"],
   flags: {
     "--seed N": "Seed of a comparison, or in place of SEED; default: random",
     "--from OLD_GRID":
       "Rehearse an upgrade: start with the code of OLD_GRID, and upgrade the boxes one by one",
+    "--accept-loss FIELD,...":
+      "With --from: let the upgrade lose these fields, each PATH or AGENT:PATH",
     "--apply-to GRID": "Rehearse `ovid apply`: start with GRID, and change it while it runs",
     "--lost BOX,...": "With --apply-to: these boxes go down for good before the change",
     "--idle": "With --apply-to: make the change without clients and invariants",
@@ -158,7 +161,7 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     const first = seed === undefined ? drawSeed() : readSeed(seed);
     const scenario = from === undefined
       ? await findScenario(name, call)
-      : typeof from === "string"
+      : "from" in from
       ? await (await import("./rehearsal.ts")).loadRehearsal(name, from, call)
       : await (await import("./change.ts")).loadChange(name, from, call);
     const batch = readBatch(call, { scenario, name, from, first });
@@ -176,12 +179,14 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
 };
 
 function readOrigin(call: Call): Origin | undefined {
-  const to = call.value("apply-to");
+  const [from, to] = [call.value("from"), call.value("apply-to")];
+  if (from === undefined) refuseFlags(call, ["accept-loss"], "without --from OLD_GRID");
   if (to !== undefined) {
     return { to, lost: call.value("lost")?.split(",") ?? [], isIdle: call.has("idle") };
   }
   refuseFlags(call, ["lost", "idle"], "without --apply-to GRID");
-  return call.value("from");
+  const acceptedLosses = call.value("accept-loss")?.split(",") ?? [];
+  return from === undefined ? undefined : { from, acceptedLosses };
 }
 
 /** What to run, with the flags that say how often and how. */

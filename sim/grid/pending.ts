@@ -250,7 +250,7 @@ export class PendingWatch {
         isCommitted: true,
         state,
         definition: this.#world.inspect(id)?.definition,
-        timers: () => this.#world.timersOf(id),
+        timers: () => this.#world.hostOf(id)?.timers.filter(({ agent }) => agent === id) ?? [],
       });
       if (runner === undefined || (runners.get(name)?.term ?? 0) > runner.term) continue;
       runners.set(name, { ...runner, agent: ownNameOf(entry), name, box });

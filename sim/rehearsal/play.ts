@@ -2,14 +2,18 @@
 // group catch up with each other, and then have the same state. A plain run compares only those that happen to be
 // equally far, and only for agents with `boxes`.
 
+import { describeFields } from "../../core/config/field_report.ts";
+import { isRefused } from "../../core/field_check/tally.ts";
 import type { AgentEntry } from "../../core/grid.ts";
-import type { AgentId } from "../../core/id.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { wholeType } from "../../core/parts.ts";
 import { randomInteger } from "../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../grid/replicated.ts";
+import { acceptLossFlag } from "../runs/repeat_command.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
-import { consensusOf, sameVersionAdvice } from "../world/upgrade.ts";
+import { consensusOf, refusal, sameVersionAdvice } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
+import { checkFields } from "./fields.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
 import type { Program } from "./mismatch.ts";
 
@@ -24,7 +28,13 @@ const callMs = 125;
 const compareMs = 20;
 
 /** The play of a run in which boxes are upgraded to `next`. */
-export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: Program): Play {
+export function rehearsed(
+  play: Play,
+  stage: Stage<string>,
+  next: Program,
+  old: Program,
+  acceptedLosses: readonly string[],
+): Play {
   const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
   const groups = groupsIn(next);
   const hasAgreed = agreementIn(next, stage);
@@ -49,7 +59,12 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
   };
   callAll();
   world.observe((event) => {
-    if (event.kind === "upgrade") callAll();
+    if (event.kind !== "upgrade") return;
+    const refused = refusedFields(world, event.box, next, acceptedLosses);
+    if (refused !== "") {
+      violated(`The new code would harm the data of box ${event.box}:\n${refused}`);
+    }
+    callAll();
   });
   return {
     ...play,
@@ -59,6 +74,21 @@ export function rehearsed(play: Play, stage: Stage<string>, next: Program, old: 
     },
     converged: () => (play.converged?.() ?? true) && hasAgreed(),
   };
+}
+
+/** What `ovid check --data` would refuse in the data of a box; empty if nothing. */
+function refusedFields(
+  world: World,
+  box: BoxId,
+  next: Program,
+  accepted: readonly string[],
+): string {
+  try {
+    return checkFields(world, [box], next, accepted).filter(isRefused)
+      .map((report) => describeFields(report, acceptLossFlag)).join("\n");
+  } catch (error) {
+    throw refusal(box, error);
+  }
 }
 
 /** Makes the test of whether the replicas of every group have agreed. Call that after each event, once all is answered. */

@@ -35,6 +35,8 @@ import { completeWhole } from "../../core/updates.ts";
 export interface OldRelease extends Release {
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
+  /** The fields whose stored values the upgrade may lose, as `--accept-loss` names them. */
+  readonly acceptedLosses?: readonly string[];
 }
 
 /** A scenario, and what its user should know about it, a sentence each. */
@@ -99,7 +101,7 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
       definitions: oldTypes,
       stackOf: old.stackOf ?? (() => undefined),
     }),
-    play: (stage) => rehearsed(plain.play(stage), stage, next, old),
+    play: (stage) => rehearsed(plain.play(stage), stage, next, old, old.acceptedLosses ?? []),
   });
   return { scenario, notices: [...notices, ...restartNotices(next, boxes)] };
 }

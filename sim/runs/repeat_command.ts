@@ -25,12 +25,23 @@ export interface Applied {
   readonly isIdle: boolean;
 }
 
+/** The grid that an upgrade begins with, and the fields whose values it may lose. */
+export interface Upgraded {
+  readonly from: string;
+  readonly acceptedLosses: readonly string[];
+}
+
+export const acceptLossFlag = "--accept-loss";
+
 /** What a rehearsal begins with: the old grid of an upgrade, or that of a change. */
-export type Origin = string | Applied;
+export type Origin = Upgraded | Applied;
 
 /** The arguments of `ovid sim` for it. */
 export function originArguments(from: Origin | undefined): string[] {
-  if (typeof from !== "object") return from === undefined ? [] : ["--from", from];
+  if (from === undefined) return [];
+  if ("from" in from) {
+    return ["--from", from.from, ...from.acceptedLosses.flatMap((loss) => [acceptLossFlag, loss])];
+  }
   const { to, lost, isIdle } = from;
   const flags = [...lost.length > 0 ? ["--lost", lost.join(",")] : [], ...isIdle ? ["--idle"] : []];
   return ["--apply-to", to, ...flags];

@@ -9,7 +9,6 @@ import type { Grid } from "../../core/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
-import type { Timer } from "../../core/host/timers.ts";
 import { ownAgentsOf, requireStandIns, SimulatedActivities } from "./activities.ts";
 import type { Action, Due } from "./due.ts";
 import { skipNote } from "./service_words.ts";
@@ -437,8 +436,8 @@ export class World {
   }
 
   /** @internal */
-  timersOf(agent: string): Timer[] {
-    return this.hostOf(agent)?.timers.filter((each) => each.agent === agent) ?? [];
+  dataOn(box: string): Pick<SimulatedBox["disk"], "images" | "stores"> {
+    return this.#boxes.get("look at", box).disk;
   }
 
   /** @internal */

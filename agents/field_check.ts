@@ -1,0 +1,156 @@
+// What a deploy will do to the stored fields of a grid's agents, for `ovid check --data` and `ovid sim --from`. It takes
+// the data of one box after the other, reads one entity at a time, and counts only the latest replica of each group.
+
+import { finish } from "../core/data/capture.ts";
+import { fieldsOf } from "../core/data/record.ts";
+import type { AgentDefinition } from "../core/define.ts";
+import type { DurableImage } from "../core/envelope.ts";
+import { assert, messageOf } from "../core/error.ts";
+import { compareState, type Finding } from "../core/field_check/compare.ts";
+import { type FieldReport, FieldTally } from "../core/field_check/tally.ts";
+import { storedStateOf, unconverted } from "../core/field_check/unconverted.ts";
+import type { AgentEntry, Grid } from "../core/grid.ts";
+import { AgentInstance } from "../core/host/instance.ts";
+import { entityKeysIn } from "../core/host/store/entity_cache.ts";
+import type { StoreLimits } from "../core/host/store/rules.ts";
+import type { Storage } from "../core/host/store/storage.ts";
+import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/parts.ts";
+import { isFields } from "../core/state_schema.ts";
+import { replayLog, requireRunnable } from "./replay_log.ts";
+import { withParts } from "./replicated/definitions.ts";
+import { isLater, survivorOf } from "./stored_replica.ts";
+
+type Definitions = ReadonlyMap<string, AgentDefinition>;
+
+/** Nothing is flushed. The records of a journal fit in memory, since a snapshot replaces them when they are many. */
+export const readOnlyLimits: StoreLimits = {
+  entities: Infinity,
+  rows: Infinity,
+  recordsLength: Infinity,
+};
+
+/** The data of an agent or a replica. The storage has `readOnlyLimits`. */
+export interface StoredData {
+  readonly image: DurableImage;
+  readonly storage: Storage;
+}
+
+/** The findings in one group, or in an agent on a single box. */
+interface Counted {
+  readonly agent: string;
+  readonly isKeyed: boolean;
+  /** Whether the data are from before the agent moved to several boxes. */
+  readonly isFormer: boolean;
+  readonly rank: readonly number[];
+  readonly tally: FieldTally;
+}
+
+interface States {
+  readonly size: number;
+  keys(): Iterable<string>;
+  get(key: string): unknown;
+}
+
+export class FieldCheck {
+  readonly #definitions: Definitions;
+  readonly #unconverted: Definitions;
+  readonly #counted = new Map<string, Counted>();
+
+  constructor(grid: Grid, definitions: Definitions) {
+    const standIns = [...definitions]
+      .filter(([type, agent]) => roleOf(type) === undefined && agent["~updates"] !== undefined)
+      .map(([type, agent]) => [type, unconverted(agent)] as const);
+    this.#definitions = definitions;
+    this.#unconverted = withParts(new Map(standIns), grid);
+  }
+
+  /**
+   * Counts the data of an agent or a replica, if its `durable` is a schema.
+   *
+   * @throws {Error} if they cannot be read.
+   */
+  add(entry: AgentEntry, data: StoredData, tell?: (progress: () => string) => void): void {
+    const agent = this.#definitions.get(wholeType(entry.type));
+    const role = roleOf(entry.type);
+    if (agent?.["~updates"] === undefined) return;
+    if (role !== undefined && role !== "replica" && role !== "former") return;
+    const group = role === undefined ? entry.id : groupOf(entry.id);
+    const place = role === "replica" ? group : entry.id;
+    const rank = role === "replica" ? survivorOf(entry, this.#unconverted, data.image).rank : [0];
+    if (!isLater({ rank }, this.#counted.get(place))) return;
+
+    const name = describeGroup(group);
+    const stored = loadStates(entry, this.#unconverted, data, name);
+    const applied = agent["~updates"].hasRecord
+      ? loadStates(entry, this.#definitions, data, name)
+      : undefined;
+    const tally = new FieldTally();
+    for (const key of stored.keys()) {
+      tally.add(key, findingsOf(agent, key, stored, applied));
+      tell?.(() => `compared ${tally.entities} of ${stored.size} entities of ${name}`);
+    }
+    const [isKeyed, isFormer] = [agent.keyedBy !== undefined, role === "former"];
+    this.#counted.set(place, { agent: agentOfGroup(group), isKeyed, isFormer, rank, tally });
+  }
+
+  /** @param accepted The losses that do not stop the deploy, each as `PATH` or `AGENT:PATH`. */
+  reports(accepted: readonly string[] = []): FieldReport[] {
+    const filled = this.#counted.values().filter(({ tally }) => tally.entities > 0);
+    return Array.from(Map.groupBy(filled, ({ agent }) => agent), ([agent, all]) => {
+      const present = all.filter(({ isFormer }) => !isFormer);
+      const total = new FieldTally();
+      for (const { tally } of present.length > 0 ? present : all) total.merge(tally);
+      const paths = accepted.map((loss) =>
+        loss.startsWith(`${agent}:`) ? loss.slice(agent.length + 1) : loss
+      );
+      const isKeyed = all.some((each) => each.isKeyed);
+      return { agent, isKeyed, entities: total.entities, changes: total.changes(paths) };
+    });
+  }
+}
+
+/** @param applied The states after the author's `apply`, if there is one. Only those tell what fits. */
+function findingsOf(
+  agent: AgentDefinition,
+  key: string,
+  stored: States,
+  applied: States | undefined,
+): Finding[] {
+  try {
+    const found = compareState(agent, storedStateOf(agent, fieldsOf(stored.get(key))));
+    const updates = agent["~updates"];
+    if (applied === undefined || updates === undefined) return found;
+    const misfits = updates.differencesOf(updates.recorded(applied.get(key)))
+      .flatMap(({ kind, path, detail }) => kind === "misfit" ? [{ kind, path, detail }] : []);
+    return [...found.filter(({ kind }) => kind !== "misfit"), ...misfits];
+  } catch (error) {
+    return [{
+      kind: "misfit",
+      path: "(the whole state)",
+      detail: `cannot be loaded: ${messageOf(error)}`,
+    }];
+  }
+}
+
+/** @param name The key for the one state of an agent without `keyedBy`. */
+function loadStates(
+  entry: AgentEntry,
+  definitions: Definitions,
+  { image, storage }: StoredData,
+  name: string,
+): States {
+  const [own, agent] = [definitions.get(entry.type), definitions.get(wholeType(entry.type))];
+  assert(own !== undefined && agent !== undefined, "an agent and its parts have definitions");
+  const instance = new AgentInstance(entry, own, () => 0, storage);
+  finish(instance.rebuild(image));
+  const application = replayLog(instance);
+  const logged = application && requireRunnable(agent, application);
+  const entities = instance.stores[0]?.entities;
+  if (logged === undefined && entities !== undefined) {
+    const { size } = entities;
+    return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
+  }
+  const whole = application === undefined ? fieldsOf(instance.state).durable : logged;
+  if (whole instanceof Map) return whole;
+  return new Map(isFields(whole) && Object.keys(whole).length > 0 ? [[name, whole]] : []);
+}
