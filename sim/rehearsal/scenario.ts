@@ -30,6 +30,7 @@ import { findMismatches, type Program } from "./mismatch.ts";
 import { rehearsed, upgradeCallsRange } from "./play.ts";
 import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
 import { completeWhole } from "../../core/updates.ts";
+import { answerBodyFor } from "../../core/fields/message.ts";
 
 /** The grid that an upgrade begins with. */
 export interface OldRelease extends Release {
@@ -202,8 +203,10 @@ function withOpenProxies(
     if (proxy === undefined) continue;
     const either = Object.entries(after.protocol).map(([name, second]) => {
       const first = proxy.protocol[name] ?? second;
-      const accept: Schema<unknown>["~standard"]["validate"] = (message) =>
-        (validate(first, message).ok ? first : second)["~standard"].validate(message);
+      const accept: Schema<unknown>["~standard"]["validate"] = (message) => {
+        const schema = validate(first, answerBodyFor(first, message)).ok ? first : second;
+        return schema["~standard"].validate(answerBodyFor(schema, message));
+      };
       return [name, { "~standard": { version: 1, vendor: "ovid", validate: accept } }];
     });
     const protocol = { ...proxy.protocol, ...Object.fromEntries(either) };
