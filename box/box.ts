@@ -34,7 +34,7 @@ import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
 import { Post } from "./post.ts";
 import { hostGridOf, keepingCode, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
 import { memoryJournal } from "./journal/memory.ts";
-import { enrol } from "./journal/manifest.ts";
+import { prepareEnrolment } from "./journal/manifest.ts";
 import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, describeHold, statusOf } from "./status.ts";
@@ -311,15 +311,15 @@ export class Box {
 
   async #begin(): Promise<void> {
     const { box, grid, definitions, journal, stageDriver } = this.#options;
-    if (journal?.folder !== undefined && !stageDriver?.standsBy) {
-      const images = this.#images;
-      await enrol(journal.folder, { grid, box, definitions, images });
-    }
+    const folder = stageDriver?.standsBy ? undefined : journal?.folder;
+    const writers = { grid, box, definitions, images: this.#images };
+    const enrol = folder === undefined ? undefined : await prepareEnrolment(folder, writers);
     if (this.#options.holdWork) this.#log.warn(describeHold(this.#options));
     // The texts of large states would double the memory of the box.
     journal?.images.clear();
     // Before the others can reach this box, since large states take long.
     await this.#driver.build(this.#images);
+    if (this.host.agents.every((agent) => !this.host.inspect(agent)?.tainted)) await enrol?.();
     stageDriver?.start(this);
     await this.#mesh.start();
     await this.#masterPort?.start();

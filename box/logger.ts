@@ -50,6 +50,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "activity.set_aside",
     "it may be what ends the box, as by a lack of memory. It waits, and the other work goes on",
   ],
+  [
+    "replica.no_upgrade",
+    "it votes, but cannot run the agent unless another replica has converted entities to copy",
+  ],
   ["entity.unindexed", "no filter finds it until its state or the code changes"],
   ["workflow.stuck", "the run keeps its steps, and goes on once the code is mended"],
   ["activity.unfit", "it waits until the agent's code can run it"],
@@ -177,6 +181,9 @@ export class BoxLogger {
     }
     if (event === "entities.upgraded") {
       return this.#log.info(`agent ${agent} has upgraded all of its entities`);
+    }
+    if (event === "state.upgraded") {
+      return this.#log.info(`agent ${agent} has upgraded all of its state`);
     }
     if (event === "store.copying" || event === "store.copied") {
       const { entities, of, from } = fieldsOf(detail);

@@ -52,6 +52,12 @@ export interface EntityParts {
 export interface Updates {
   /** Whether the author has declared `record` and `apply` too. */
   readonly hasRecord: boolean;
+  /**
+   * Like {@linkcode complete}, after the last stored record.
+   *
+   * @throws {Error} if the state was of an older version, and the code cannot convert it.
+   */
+  finish(state: unknown, key?: string): unknown;
   /** The `upgrade` of one state, as the author has written it. */
   readonly ownUpgrade: AgentDefinition["upgrade"];
   /** Makes a stored state one for handlers, in place: it gets the defaults that it lacks, as implied fields. */
@@ -62,6 +68,7 @@ export interface Updates {
   findMisfit(state: unknown): string | undefined;
   /** How a state without implied fields differs from the schema, with one entry for each place. */
   differencesOf(recorded: unknown): Difference[];
+  /** Whether an update must precede the next record of `apply`: for implied fields, or to mark its version. */
   hasImplied(state: unknown): boolean;
   /** A complete state without its implied fields. */
   recorded(state: unknown): unknown;

@@ -99,6 +99,8 @@ export type EntitySummary = {
   readonly index?: IndexFields;
   /** The first of its work that has an error. */
   readonly failing?: WorkView;
+  /** Only in a list of failing entities: why the code cannot use its state. */
+  readonly problem?: string;
 };
 
 /** An entry with its place in the whole timeline, from 1. */

@@ -5,9 +5,19 @@
 // has set. Those are *implied*: rows leave them out, and the next record has them.
 //
 // An update names the fields of the version that wrote it. So a state that `upgrade` has made keeps its *origin*: an older
-// update changes that, which is then upgraded again. The next newer update has all that `upgrade` has changed.
+// update changes that, which is then upgraded again (conversion.ts). The next newer update has all that `upgrade` has
+// changed. It also marks the later records of `apply` as new, since those have no version.
 
-import { copyData, type Data, fromJsonValue, setProperty, toJsonValue } from "./data/data.ts";
+import { afterUpdate, changedFields, type Convert, withApplied, withFields } from "./conversion.ts";
+import { refuseRename } from "./upgrade_errors.ts";
+import {
+  copyData,
+  type Data,
+  encodeData,
+  fromJsonValue,
+  setProperty,
+  toJsonValue,
+} from "./data/data.ts";
 import type { AgentDefinition, Updates } from "./definition.ts";
 import { messageOf } from "./error.ts";
 import type { QuickChecks } from "./quick_check.ts";
@@ -23,10 +33,22 @@ const originField = "ovid.origin";
 /** In an array, so that older code refuses it even if all fields of its records are optional. */
 type UpdateRecord = readonly [{ readonly [updateField]: unknown; readonly version?: number }];
 
+/** An update repeats no longer field than this that `upgrade` has changed beside `apply`, where fields can outgrow a record. */
+const repeatedLengthMax = 100_000;
+
 interface Origin {
+  /** Empty if the code has no `upgrade`. */
   readonly state: Fields;
   /** Set once an older update has changed it. More may follow, so a row must keep it. */
   readonly isChanged?: true;
+  /** The version of `state`; missing if only records of Object.assign have made it. */
+  readonly version?: number;
+  /** Set until {@linkcode Updates.finish} has accepted the result. */
+  readonly isOpen?: true;
+  /** Set once `apply` has changed the converted state. */
+  readonly isApplied?: true;
+  /** Why `upgrade` has failed. It may still succeed after a later update. */
+  readonly problem?: string;
 }
 
 export function isUpdateRecord(record: unknown): record is UpdateRecord {
@@ -72,14 +94,15 @@ interface OwnParts {
 
 class StateUpdates implements Updates {
   readonly hasRecord: boolean;
+  readonly #hasUpgrade: boolean;
   readonly ownUpgrade: AgentDefinition["upgrade"];
   readonly #schema: StateSchema;
   readonly #own: OwnParts;
-  /** Not with an `apply` of the author's, which knows only the present shape. */
-  readonly #keepsOrigins: boolean;
   readonly #implied = new WeakMap<Fields, Set<string>>();
   /** Those of complete states. Any other state has its origin as a field. */
   readonly #origins = new WeakMap<Fields, Origin>();
+  /** The states that an update of this version has changed. Any other may still be old on a disk, or on another replica. */
+  readonly #marked = new WeakSet<Fields>();
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
   readonly #verdicts = new WeakMap<Fields, Difference | null>();
@@ -90,7 +113,7 @@ class StateUpdates implements Updates {
     this.#nested = new NestedDefaults(schema.type);
     this.ownUpgrade = own.upgrade;
     this.hasRecord = own.apply !== undefined;
-    this.#keepsOrigins = own.upgrade !== undefined && !this.hasRecord;
+    this.#hasUpgrade = own.upgrade !== undefined;
   }
 
   complete(state: unknown): unknown {
@@ -141,6 +164,7 @@ class StateUpdates implements Updates {
 
   hasImplied(state: unknown): boolean {
     return this.#implied.has(state as Fields) ||
+      (this.hasRecord && this.#hasUpgrade && !this.#marked.has(state as Fields)) ||
       this.#nested.recordedIn(state as Fields) !== undefined;
   }
 
@@ -150,8 +174,9 @@ class StateUpdates implements Updates {
     for (const name of this.#implied.get(state) ?? []) fields[name] = state[name];
     for (const name in this.#nested.recordedIn(state)) fields[name] = state[name];
     const old = this.#origins.get(state)?.state;
-    for (const name in old && { ...old, ...state }) {
-      if (!isEqual(old?.[name], state[name])) fields[name] = state[name];
+    for (const name of old === undefined ? [] : changedFields(old, state)) {
+      if (this.hasRecord && encodeData(state[name]).length > repeatedLengthMax) continue;
+      fields[name] = state[name];
     }
     try {
       Object.assign(fields, this.#schema.changesOf(state, update));
@@ -162,43 +187,141 @@ class StateUpdates implements Updates {
   }
 
   apply(state: Fields, record: unknown): undefined {
-    this.#verdicts.delete(state);
-    this.#nested.restore(state);
-    const origin = this.#origins.get(state) ?? state[originField] as Origin | undefined;
-    if (origin !== undefined && !this.#origins.delete(state)) delete state[originField];
-    if (!isUpdateRecord(record)) {
-      const hasOrigin = this.#keepsOrigins && (origin !== undefined || this.#isBlank(state));
-      this.#applyOwn(state, record);
-      if (!hasOrigin) return;
-      // A record of Object.assign has no version, so it counts as written. Older updates may follow it.
-      const old = copyData({ ...origin?.state ?? state, ...record as Fields });
-      state[originField] = { state: old, isChanged: true };
-      return;
-    }
-    const [{ [updateField]: written, version = 1 }] = record;
-    const fields = fromJsonValue(written, 0, {}) as Fields;
-    if (!this.#keepsOrigins || version >= this.#own.version) {
-      this.#nested.updated(state, fields);
-      return void this.#assign(state, fields);
-    }
-    if (origin === undefined && !this.#isBlank(state)) {
-      throw new Error(`an update of version ${version} follows a state of a later version`);
-    }
-    const old = { ...origin?.state };
-    this.#assign(old, fields);
-    const upgraded = this.#upgraded(copyData(old) as Data, version);
-    for (const name in state) delete state[name];
-    this.#implied.delete(state);
-    Object.assign(state, upgraded, { [originField]: { state: old, isChanged: true } });
+    const origin = this.#takeOrigin(state);
+    const next = isUpdateRecord(record)
+      ? this.#applyUpdate(state, record, origin)
+      : this.#applyRecord(state, record, origin);
+    if (next !== undefined) state[originField] = next;
   }
 
-  upgrade(stored: Data, from: number): unknown {
-    if (this.#own.upgrade === undefined) return stored;
-    if (!isFields(stored)) return this.#upgraded(stored, from);
+  upgrade(stored: Data, version: number): unknown {
+    if (!isFields(stored)) return this.#hasUpgrade ? this.#upgraded(stored, version) : stored;
     const old = filterFields(stored, (name) => name !== originField);
     if (this.#isBlank(old)) return old;
-    const origin = this.#keepsOrigins && { [originField]: { state: copyData(old) } };
-    return { ...this.#upgraded(old as Data, from), ...origin };
+    const origin: Origin = { state: this.#hasUpgrade ? copyData(old) : {}, version, isOpen: true };
+    return {
+      ...this.#hasUpgrade ? this.#upgraded(old as Data, version) : old,
+      [originField]: origin,
+    };
+  }
+
+  finish(state: unknown, key?: string): unknown {
+    if (!isFields(state)) return state;
+    const origin = this.#originOf(state);
+    if (!origin?.isOpen) return this.complete(state);
+    this.#takeOrigin(state);
+    try {
+      const closed = this.#close(state, origin);
+      if (this.#hasUpgrade) this.#origins.set(state, closed);
+      else {refuseRename(
+          this.differencesOf(this.recorded(this.complete(state))),
+          origin.version ?? 1,
+        );}
+      const misfit = this.findMisfit(state);
+      if (misfit === undefined) return state;
+      throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
+    } catch (error) {
+      const what = key === undefined ? "its state" : `entity ${JSON.stringify(key)}`;
+      throw new Error(`Cannot upgrade ${what}: ${messageOf(error)}`, { cause: error });
+    }
+  }
+
+  #originOf(state: Fields): Origin | undefined {
+    return this.#origins.get(state) ?? state[originField] as Origin | undefined;
+  }
+
+  /** Prepares a state for a change, and removes its origin. */
+  #takeOrigin(state: Fields): Origin | undefined {
+    this.#verdicts.delete(state);
+    this.#nested.restore(state);
+    const origin = this.#originOf(state);
+    if (origin !== undefined && !this.#origins.delete(state)) delete state[originField];
+    return origin;
+  }
+
+  /** Applies a record that is no update. Returns the origin after that. */
+  #applyRecord(state: Fields, record: unknown, origin: Origin | undefined): Origin | undefined {
+    if (origin?.problem !== undefined) return { ...origin, isApplied: true };
+    const wasBlank = this.#isBlank(state);
+    this.#applyOwn(state, record);
+    if (!this.#hasUpgrade) return origin;
+    if (this.hasRecord) {
+      return origin && { ...origin, isChanged: true, isOpen: true, isApplied: true };
+    }
+    if (origin === undefined && !wasBlank) return undefined;
+    // A record of Object.assign has no version, so it counts as written. Older updates may follow it.
+    return { state: copyData({ ...origin?.state ?? state, ...record as Fields }), isChanged: true };
+  }
+
+  /** Returns the origin after the update. */
+  #applyUpdate(
+    state: Fields,
+    record: UpdateRecord,
+    origin: Origin | undefined,
+  ): Origin | undefined {
+    const [{ [updateField]: written, version = 1 }] = record;
+    const fields = fromJsonValue(written, 0, {}) as Fields;
+    const isOlder = version < this.#own.version;
+    if (isOlder && this.#hasUpgrade) return this.#applyOlder(state, fields, version, origin);
+    if (origin !== undefined) this.#close(state, origin);
+    if (this.hasRecord && this.#hasUpgrade) this.#marked.add(state);
+    this.#nested.updated(state, fields);
+    this.#assign(state, fields);
+    return isOlder ? { state: {}, version, isOpen: true } : undefined;
+  }
+
+  #applyOlder(state: Fields, fields: Fields, version: number, found: Origin | undefined): Origin {
+    // Records of `apply` may precede the first update.
+    if (found === undefined && !this.hasRecord && !this.#isBlank(state)) {
+      throw new Error(`an update of version ${version} follows a state of a later version`);
+    }
+    let origin = found ?? { state: copyData(this.recorded(state) as Fields) };
+    const marks = { version, isChanged: true, isOpen: true } as const;
+    try {
+      const update = this.#convertFrom(version);
+      if (origin.isApplied) {
+        origin = this.#close(state, origin);
+        const conversion = { old: origin.state, state: this.recorded(state) as Fields };
+        this.#replace(
+          state,
+          afterUpdate(conversion, fields, { old: this.#convertFrom(origin.version), update }),
+        );
+      } else this.#replace(state, update(withFields(origin.state, fields)));
+    } catch (error) {
+      return {
+        ...origin,
+        ...marks,
+        state: withFields(origin.state, fields),
+        problem: messageOf(error),
+      };
+    }
+    const { problem: _, ...rest } = origin;
+    return { ...rest, ...marks, state: withFields(origin.state, fields) };
+  }
+
+  /**
+   * Brings a state and its origin up to date with the older records so far.
+   *
+   * @throws {Error} if `upgrade` has failed.
+   */
+  #close(state: Fields, { isOpen, ...origin }: Origin): Origin {
+    if (origin.problem !== undefined) throw new Error(origin.problem);
+    if (!isOpen || !origin.isApplied) return origin;
+    const before = { old: origin.state, state: this.recorded(state) as Fields };
+    const after = withApplied(before, this.#convertFrom(origin.version));
+    this.#replace(state, after.state);
+    return { ...origin, state: after.old };
+  }
+
+  #convertFrom(version = 1): Convert {
+    return (old) => this.#upgraded(copyData(old) as Data, version);
+  }
+
+  #replace(state: Fields, { ...fields }: Fields): void {
+    for (const name in state) delete state[name];
+    this.#implied.delete(state);
+    Object.assign(state, fields);
+    this.#nested.updated(state, fields);
   }
 
   #upgraded(old: Data, from: number): Fields {
@@ -260,9 +383,8 @@ export function requireType(
 /** Completes the whole durable state of an agent in place: with `keyedBy`, each entity. */
 export function completeWhole({ "~updates": updates }: AgentDefinition, durable: unknown): void {
   if (updates === undefined) return;
-  for (const state of durable instanceof Map ? durable.values() : [durable]) {
-    updates.complete(state);
-  }
+  if (!(durable instanceof Map)) updates.finish(durable);
+  else for (const [key, state] of durable) updates.finish(state, key);
 }
 
 /** The whole durable state of an agent without its implied fields. */

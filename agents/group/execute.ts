@@ -178,7 +178,7 @@ export function reply(
 
 /**
  * Makes a checkpoint if enough was executed since the last one, so that the log need not be kept for ever; or if an audit
- * wants one.
+ * or the end of an upgrade wants one.
  */
 export function checkpointIfDue(step: Step): void {
   const { state: { supply, audit: { own }, durable }, ctx, rules, consensus } = step;
@@ -191,7 +191,8 @@ export function checkpointIfDue(step: Step): void {
     operations / logLimit(step, "checkpointOperations"),
     supply.uncoveredLength / checkpointLength,
   );
-  if (operations === 0 || (excess < 1 && executed < audited)) return;
+  const isWanted = executed >= audited || step.state.versions.conversion === "executed";
+  if (operations === 0 || (excess < 1 && !isWanted)) return;
   const from = consensus.checkpointOf(step).position;
   let to = Math.min(executed, audited);
   if (to <= from) return;

@@ -50,6 +50,8 @@ export interface Versions {
   handsOverAt: number;
   /** Whether it has noted that its code is older than its data. */
   isNoted: boolean;
+  /** How far a replica without a store is in getting a checkpoint of its new version. */
+  conversion?: "begun" | "executed" | "ended";
   /** Whether the agent beside it has failed for good. */
   hasNoExecutor: boolean;
 }

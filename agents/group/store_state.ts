@@ -43,6 +43,8 @@ export interface Upkeep {
   /** Whether it has fetched a copy because of an audit, and whether it has seen its group raise its version. */
   hasDiffered?: true;
   hasUpgraded?: true;
+  /** Whether it has fetched a copy because its code lacks the `upgrade` that its rows need. */
+  hasLackedUpgrade?: true;
 }
 
 export function upkeepOf({ state }: { readonly state: { upkeep?: Upkeep } }): Upkeep {

@@ -37,6 +37,14 @@ export function keepUpStore(step: Step): void {
     beginCopy(step, damage === undefined ? "behind" : "damaged", sourcesOf(step));
   }
   if (store.data.snapshot === "failed") setTimer(step, "snapshot", snapshotMs);
+  const missing = store.data.missingUpgrade();
+  if (missing !== undefined) {
+    if (upkeep.hasLackedUpgrade || upkeep.copying !== undefined) return;
+    // A replica with a new disk may execute a log from before an upgrade that the others have ended.
+    upkeep.hasLackedUpgrade = true;
+    ctx.note("replica.no_upgrade", missing.message);
+    return beginCopy(step, "damaged", sourcesOf(step));
+  }
   if (!store.canServe && hasRowsAhead(step, store)) beginCopy(step, "damaged", sourcesOf(step));
   if (group === undefined || !hasGroupsCode(step, store)) return;
   if (!group.isSettled) upkeep.hasUpgraded = true;
@@ -122,16 +130,17 @@ export function storeStatus(step: Step): AgentStatus {
   if (store === undefined) return {};
   const { damage, refusal, group, sweep, snapshot } = store.data;
   const { copying } = upkeepOf(step);
-  const fault = damage ?? refusal ?? store.incoming?.refusal ??
+  const missing = store.data.missingUpgrade();
+  const fault = damage ?? missing?.message ?? refusal ?? store.incoming?.refusal ??
     (snapshot === "failed" ? noSnapshot : undefined);
   const copied = `${store.incoming?.entities.size ?? 0} of ${copying?.entities}`;
   return {
     ...fault !== undefined && { [storeFaultField]: fault },
-    ...store.data.isStopped && { ready: false },
+    ...(store.data.isStopped || missing !== undefined) && { ready: false },
     // Until then, a restart or a backup may find only the old store.
     ...snapshot !== "none" && { ready: false, [awaitsField]: "a snapshot of its copy" },
     ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of the entities (${copied})` },
     ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
-    ...sweep?.isUpgrading && { upgraded: sweep.count },
+    ...sweep?.status,
   };
 }

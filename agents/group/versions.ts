@@ -11,7 +11,10 @@
 import type { AgentStatus } from "../../core/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
+import { convertedEvent } from "../../core/host/upgrade_end.ts";
+import { wayBack } from "../../core/upgrade_errors.ts";
 import type { AnyMachine } from "../machine/machine.ts";
+import { checkpointIfDue } from "./execute.ts";
 import type { Entry, GroupMessage, Report } from "./protocol.ts";
 import { enqueue } from "./requests.ts";
 import {
@@ -112,7 +115,10 @@ export function requireReadable(
   if (version <= codeVersion(machine)) return;
   throw new NewerDataError(
     `its data have version ${version}, and its code only version ${codeVersion(machine)}. ` +
-      `Install version ${version} again, or restore a backup from before the upgrade`,
+      `Install version ${version} again` +
+      (machine.journal === undefined
+        ? ", or restore a backup from before the upgrade"
+        : `. ${wayBack(version)}`),
   );
 }
 
@@ -155,6 +161,7 @@ export function isFitToLead(step: Step): boolean {
 export function settleVersion(step: Step): void {
   const { state: { versions }, ctx, machine, consensus } = step;
   if (machine.journal !== undefined) noteIfOutdated(step);
+  if (machine.journal !== undefined && codeVersion(machine) > 1) noteIfConverted(step);
   if (!consensus.leads(step)) {
     if (versions.codes.size > 0) versions.codes.clear();
     versions.ledAt = undefined;
@@ -172,6 +179,22 @@ function noteIfOutdated(step: Step): void {
   versions.isNoted = true;
   const data = heldVersion(machine, applicationOf(step));
   ctx.note("replica.outdated", { version: codeVersion(machine), data });
+}
+
+/** Without a store, an upgrade ends when a snapshot has a checkpoint of the new version. */
+function noteIfConverted(step: Step): void {
+  const { state: { versions }, ctx, machine, consensus, store } = step;
+  if (store !== undefined || versions.conversion === "ended") return;
+  const checkpoint = () => consensus.checkpointOf(step).application.state;
+  if (groupVersion(step) < codeVersion(machine)) return void (versions.conversion = "begun");
+  const { wasUpgraded, agreed } = machine.journal ?? {};
+  const isReplayed = wasUpgraded?.(checkpoint()) || wasUpgraded?.(applicationOf(step).state);
+  if (versions.conversion === undefined && !isReplayed) return;
+  versions.conversion = "executed";
+  checkpointIfDue(step);
+  if ((agreed?.(checkpoint()) ?? 0) < codeVersion(machine)) return;
+  versions.conversion = "ended";
+  ctx.note(convertedEvent, "state");
 }
 
 /** The latest version that all members have; 1 until each was heard. */

@@ -66,6 +66,8 @@ export interface JournalVersions<S, Op> {
   shared(state: S): Data;
   /** Whether the group has left the format of earlier releases. It never goes back. */
   hasNewFormat?(state: S): boolean;
+  /** Whether the log has raised the version of this very object, since it was read from a snapshot. */
+  wasUpgraded?(state: S): boolean;
   /** Brings a state that was read from the disk to the version of the code, or throws. */
   open(state: S): void;
   /** Only for an agent with `keyedBy`: how many records the stores have; undefined while its data are in the state. */

@@ -107,6 +107,8 @@ interface Code {
   readonly quick: QuickChecks;
   /** A cursor saves going through all earlier slices. It changes no result, so it is no part of the state. */
   readonly cursors: WeakMap<Journal, Cursor>;
+  /** The states whose version the log has raised. */
+  readonly raised: WeakSet<Journal>;
   /** Saves reading the attrs for each operation. */
   readonly attrs: WeakMap<Journal, { readonly logged: Json; readonly attrs: unknown }>;
 }
@@ -129,6 +131,7 @@ export function journalOf(
     quick: new QuickChecks(),
     cursors: new WeakMap(),
     attrs: new WeakMap(),
+    raised: new WeakSet(),
   };
 
   /** Code without durable state counts as version 1, and so does all that its own version or an older one has written. */
@@ -173,6 +176,7 @@ export function journalOf(
       shared: ({ version, agreed = 1, backlog, durable }) =>
         version === agreed && backlog === undefined ? durable : undefined,
       hasNewFormat,
+      wasUpgraded: (state) => code.raised.has(state),
       open: (state) => catchUp(state, code),
     },
   });
@@ -255,7 +259,10 @@ function applyWrite(
   if (operation.kind === "adopt") return adoptOldPart(state, operation);
   if (operation.kind === "close") return void (state.closed = true);
   cursors.delete(state);
-  if (operation.kind === "upgrade") return takeUpgrade(state, operation);
+  if (operation.kind === "upgrade") {
+    code.raised.add(state);
+    return takeUpgrade(state, operation);
+  }
   raiseAgreed(state, operation.version);
   if (operation.kind === "arrive") return takePieces(state, operation, code);
   const records = state.newFormat

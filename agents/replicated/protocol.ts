@@ -97,7 +97,12 @@ export const journalOperation = z.discriminatedUnion("kind", [
   /** From now on, records may come in bundles, and be of kinds that earlier releases lack. These stop at this entry. */
   z.object({ kind: z.literal("newFormat") }),
   /** For an agent with `keyedBy`: its entities are in stores from now on, and the group has this version. */
-  z.object({ kind: z.literal("store"), term: count, version }),
+  z.object({
+    kind: z.literal("store"),
+    term: count,
+    version,
+    hasUpgrade: z.literal(true).optional(),
+  }),
   /** Like `arrive`, for rows that go to such stores. They come in bundles. */
   z.object({ kind: z.literal("rows"), term: count, records: z.array(z.string()), version }),
   /** Ends the agent's life in this group, unless another executor has taken over. Nothing is written after it, in any term. */

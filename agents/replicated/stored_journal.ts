@@ -52,7 +52,7 @@ export function storedJournalOf(
       if (!isWrite) return applyOther(execution, operation);
       const result = inMemory({ kind: "confirm" });
       if (!isLatest(operation.term, state.term) || !mayWrite(state.closed ?? false)) return result;
-      if (operation.kind === "store") beginVersion(execution, operation.version ?? 1);
+      if (operation.kind === "store") beginVersion(execution, operation);
       else if (operation.kind === "rows") takeRows(execution, operation.records);
       else {
         state.version = state.agreed ?? 1;
@@ -95,7 +95,10 @@ function begin(
 }
 
 /** Moves the data to the stores if they are still in memory, and raises the group's version. */
-function beginVersion(execution: Execution, version: number): void {
+function beginVersion(
+  execution: Execution,
+  { version = 1, hasUpgrade }: Extract<Operation, { kind: "store" }>,
+): void {
   const { state } = execution;
   if (state.stored === undefined) {
     state.attrs = termOf(state).attrs;
@@ -106,7 +109,9 @@ function beginVersion(execution: Execution, version: number): void {
   if (version <= (state.agreed ?? 1)) return;
   state.agreed = version;
   if (state.version > 0) state.version = version;
-  commit(execution, [formatRowRecord("version", version)]);
+  commit(execution, [
+    hasUpgrade ? formatRowRecord("version", version, true) : formatRowRecord("version", version),
+  ]);
 }
 
 function moveToStore(execution: Execution): void {

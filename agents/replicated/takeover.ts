@@ -14,6 +14,7 @@ import { untilTick } from "../group/heartbeat.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type Copy, endCopy, takeStep } from "../../core/data/copy.ts";
+import { hasOwnUpgrade } from "../../core/host/upgrade_end.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid.ts";
 import { storedAfter } from "../../core/host/arrival.ts";
@@ -254,7 +255,13 @@ function beginStores(step: ExecutorStep): void {
   const { state, ctx, inner: { version } } = step;
   state.status = "upgrading";
   if (state.agreed < version) ctx.note("agent.upgraded", { version });
-  submitToGroup(step, { kind: "store", term: state.term, ...versionField(step) });
+  const hasUpgrade = state.agreed < version && hasOwnUpgrade(step.inner);
+  submitToGroup(step, {
+    kind: "store",
+    term: state.term,
+    ...versionField(step),
+    ...hasUpgrade && { hasUpgrade },
+  });
 }
 
 function runOnStore(step: ExecutorStep): void {

@@ -19,6 +19,7 @@ import {
   roleOf,
   wholeType,
 } from "../../core/parts.ts";
+import { wayBack } from "../../core/upgrade_errors.ts";
 import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
 import {
@@ -161,7 +162,7 @@ function requireSameWriter(
 /** What to do about code that is older than the data of an agent. */
 function laterVersionAdvice(id: AgentId, version: number, { agents }: Grid): string {
   const advice = `Start this box with version ${version} of the agent's code, or a later one`;
-  if (roleOf(agents.get(id)?.type ?? "") !== "former") return advice;
+  if (roleOf(agents.get(id)?.type ?? "") !== "former") return `${advice}. ${wayBack(version)}`;
   return `These are the data that "${groupOf(id)}" had before it moved to several boxes. ${advice}`;
 }
 
@@ -207,7 +208,21 @@ export async function enrol(folder: string, options: ManifestOptions): Promise<v
   }
 }
 
-/** The same for a box that runs, and is about to start the agents of another grid. */
+/**
+ * Checks a folder now, and returns what enrols its agents once they have read their data. Code that refuses the data must
+ * not record its version, or the earlier code could not start again.
+ */
+export async function prepareEnrolment(
+  folder: string,
+  options: ManifestOptions,
+): Promise<() => Promise<void>> {
+  await requireOwn(folder, options);
+  // A start drops each image that it has read, and a manifest needs only their names.
+  const images = new Map(options.images.keys().map((agent) => [agent, { records: [] }]));
+  return () => enrol(folder, { ...options, images });
+}
+
+/** Like {@linkcode enrol}, for a box that runs, and is about to start the agents of another grid. */
 export async function enrolMore(
   folder: string,
   options: Omit<ManifestOptions, "images">,

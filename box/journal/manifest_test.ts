@@ -56,8 +56,11 @@ Deno.test("enrol() refuses data that another type or a newer version wrote", () 
         `type "counter", version 3. Give it the type "till" again, or give the new agent another name`,
     );
     assertEquals(
-      (await refused("till", 2)).message.split(". ").at(-1),
-      "Start this box with version 3 of the agent's code, or a later one",
+      (await refused("till", 2)).message.split(". ").slice(-3, -1),
+      [
+        "Start this box with version 3 of the agent's code, or a later one",
+        "To go back without losing writes, give the old code version 4, and an upgrade() that converts from version 3",
+      ],
     );
     await enrol(folder, { ...asked("till", 3), images });
     // Without data there is nothing to misread.

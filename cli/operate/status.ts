@@ -295,7 +295,9 @@ function describeStatus(
   { agent, life, says, needs }: Reported,
   positions: ReadonlyMap<string, number>,
 ): string[] {
-  const { ready, leader, position, [pendingField]: _, ...rest } = says;
+  const { ready, leader, position, [pendingField]: _, ...all } = says;
+  const { toUpgrade, upgraded: _upgraded, outdated, ...others } = all;
+  const rest = typeof toUpgrade === "number" ? others : all;
   // A replica's remarks have lines of their own.
   const isShown = (name: string) =>
     position === undefined || (name !== "upgrade" && name !== "differsFrom");
@@ -316,8 +318,14 @@ function describeStatus(
       if (typeof value === "boolean") return value ? name : `not ${name}`;
       return `${name} ${JSON.stringify(value)}`;
     }),
+    ...typeof toUpgrade === "number" ? [describeUpgrade(toUpgrade, outdated)] : [],
     ...countPending(says),
   ];
+}
+
+function describeUpgrade(left: number, failed: unknown): string {
+  const remain = left === 1 ? "1 entity remains" : `${left} entities remain`;
+  return `upgrading (${remain}${failed === undefined ? "" : `, ${failed} failing`})`;
 }
 
 /** The longest round trip to another box. */

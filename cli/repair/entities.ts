@@ -26,7 +26,8 @@ their work. It needs the right to control.`,
   repeatable: ["where"],
   flags: {
     "--where FIELD=VALUE": "List only those whose index has this value; repeat it for more fields",
-    "--failing": "List only those whose work fails, or has given up lately",
+    "--failing":
+      "List only those whose state does not fit the code, or whose work fails or has given up lately",
     ...pagingFlags,
     ...inspectorFlags,
   },
@@ -87,11 +88,19 @@ function readWhere(call: Call): Record<string, string> {
 function tableOf(entities: readonly EntitySummary[]): string[] {
   const fields = [...new Set(entities.flatMap(({ index = {} }) => Object.keys(index)))];
   return inColumns([
-    ["KEY", ...fields, entities.some(({ failing }) => failing) ? "FAILING" : ""],
-    ...entities.map(({ key, index = {}, failing }) => [
+    [
+      "KEY",
+      ...fields,
+      entities.some(({ failing, problem }) => failing ?? problem) ? "FAILING" : "",
+    ],
+    ...entities.map(({ key, index = {}, failing, problem }) => [
       pastable(key),
       ...fields.map((field) => Object.hasOwn(index, field) ? pastable(`${index[field]}`) : "-"),
-      failing === undefined ? "" : `${failing.name}: ${shortError(failing.error ?? "")}`,
+      problem !== undefined
+        ? shortError(problem)
+        : failing === undefined
+        ? ""
+        : `${failing.name}: ${shortError(failing.error ?? "")}`,
     ]),
   ]);
 }

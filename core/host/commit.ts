@@ -9,6 +9,7 @@
 import type { Append, Batch, Fault, Note, Outgoing, Output } from "../envelope.ts";
 import type { AgentId } from "../id.ts";
 import { flushDefaults, type FlushDuties, Flushes, type FlushOptions } from "./store/flushes.ts";
+import { convertedEvent, upgradedEvents } from "./upgrade_end.ts";
 import { WakeUp, type WakeUpClock } from "./wake_up.ts";
 
 /** The effects of an agent that another host runs. That host keeps the agent's timers. */
@@ -98,6 +99,8 @@ export class CommitPath {
   readonly #faulted = new Map<AgentId, number>();
   #compacting = false;
   #mustCompact = false;
+  /** The notes that end upgrades: those that wait for the next snapshot, and those that wait for the running one. */
+  readonly #upgrades = { next: new Map<Note["agent"], Note>(), running: [] as Note[] };
   /** After a failed snapshot: how long the journal must be before the next attempt. */
   #retryBytes = 0;
   #closed = false;
@@ -143,7 +146,10 @@ export class CommitPath {
   /** Takes the batch of a step. The arrays of the batch may be reused afterwards. */
   take(batch: Batch | Carried): void {
     const { appends, sends, notes, faults } = batch;
-    for (const note of notes) this.#duties.note(note);
+    for (const note of notes) {
+      if (note.event === convertedEvent) this.#endUpgrade(note);
+      else this.#duties.note(note);
+    }
     for (const { fault } of notes) if (fault !== undefined) this.#duties.fault(fault);
     for (const fault of faults) this.#duties.fault(fault);
     if ("busy" in batch) this.wakeUp.arm(batch);
@@ -184,8 +190,22 @@ export class CommitPath {
   compacted(isDone: boolean): void {
     this.#compacting = false;
     this.#noteSnapshot("begun", isDone ? "none" : "failed");
+    for (const data of this.#duties.flushing?.stored().keys() ?? none) {
+      if (data.naming === "begun") data.naming = isDone && data.isNamed ? "done" : "none";
+    }
+    for (const note of this.#upgrades.running.splice(0)) {
+      if (isDone) this.#duties.note(note);
+      else this.#upgrades.next.set(note.agent, note);
+    }
     this.#retryBytes = isDone ? 0 : Math.max(1, 2 * this.#duties.journal.bytesSinceSnapshot);
     this.#goOn();
+  }
+
+  /** See {@linkcode convertedEvent}. */
+  #endUpgrade({ agent, detail }: Note): void {
+    const event = upgradedEvents[detail === "entities" ? detail : "state"];
+    this.#upgrades.next.set(agent, { agent, event });
+    this.#mustCompact = true;
   }
 
   /** Makes a snapshot soon, however short the journal is. */
@@ -275,6 +295,11 @@ export class CommitPath {
       this.#compacting = true;
       this.#mustCompact = false;
       this.#noteSnapshot("wanted", "begun");
+      for (const data of this.#duties.flushing?.stored().keys() ?? none) {
+        if (data.naming !== "done") data.naming = "begun";
+      }
+      this.#upgrades.running = [...this.#upgrades.next.values()];
+      this.#upgrades.next.clear();
       this.#duties.compact();
     }
   }
@@ -300,7 +325,7 @@ export class CommitPath {
     const stored = this.#duties.flushing?.stored();
     for (const data of stored === undefined || stored.size === 0 ? none : stored.keys()) {
       compactBytes = Math.min(compactBytes, compactBytesWithStores);
-      if (data.snapshot === "wanted") return true;
+      if (data.snapshot === "wanted" || data.naming === "wanted") return true;
       if (data.isNamed || data.isBlank) continue;
       // Until a snapshot names its store, each start makes that anew.
       snapshotBytes = 0;

@@ -134,14 +134,15 @@ export function loadEntity(
   const deleted = later.length === 0 ? -1 : later.lastIndexOf(deletionOf(key));
   const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
   const isCurrent = row?.version === definition.version && row.records === undefined;
-  if (isCurrent && later.length === 0) return completed(definition, row.state);
+  const updates = definition["~updates"];
+  if (isCurrent && later.length === 0) return updates?.finish(row.state, key) ?? row.state;
   const one: Entities = new Map();
   if (row !== undefined && "state" in row) one.set(key, upgradeEntity(code, key, row, text ?? ""));
   for (const record of [...row?.records ?? [], ...later.slice(deleted + 1)]) {
     if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, undefined, code.attrs);
     else definition.apply?.(one, readRecord(definition, quick, readJson(record)), attrs);
   }
-  return completed(definition, one.get(key));
+  return updates?.finish(one.get(key), key) ?? one.get(key);
 }
 
 function upgradeEntity(

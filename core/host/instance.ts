@@ -56,6 +56,7 @@ import { ReplicaStore } from "./store/replica_store.ts";
 import { wholeOf, WholeView } from "./store/view.ts";
 import { findNaN, readRecord } from "./stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schema.ts";
+import { convertedEvent, mayBeOlder } from "./upgrade_end.ts";
 import { Tap } from "./tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
 import { Intakes } from "./intake.ts";
@@ -134,6 +135,8 @@ export class AgentInstance {
   /** Gets its records while it is handed over. */
   tap: Tap | undefined;
   recordedAttrs: RecordedAttrs = new RecordedAttrs();
+  /** Whether it has no store, and its disk may have data of an older version. */
+  #isConverted = false;
   #durable: unknown;
   #ledger: Ledger | undefined;
   #view: WholeView | undefined;
@@ -194,6 +197,7 @@ export class AgentInstance {
     const isReplayed = definition.replica === undefined && countRecords(image) > 0;
     const replayed = data?.entities.changedStates ?? ownOf(stored);
     this.fieldWithNaN = isReplayed ? yield* findNaN(replayed) : undefined;
+    this.#isConverted = data === undefined && mayBeOlder(definition, image);
     this.startReason = empty ? "new" : "recovered";
     this.#begin(stored, storage && data);
     if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
@@ -263,6 +267,7 @@ export class AgentInstance {
   /** The agent starts. Data that it has got from an earlier instance are its own from now on. */
   start(note: (event: string, detail: Json) => void): void {
     const { data, ownData, definition, entry } = this;
+    if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
     const options = replicaOptionsOf(this, this.storage);
     if (options !== undefined) this.replicaStore?.start(options, () => this.onData());
     if (data === undefined || definition["~entity"] === undefined) return;

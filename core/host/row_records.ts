@@ -22,7 +22,7 @@ const end = "]}";
 export type RowRecord =
   | readonly [kind: "bookmark", source: number, text: string]
   | readonly [kind: "ledger", ledger: Ledger]
-  | readonly [kind: "version", version: number]
+  | readonly [kind: "version", version: number, hasUpgrade?: true]
   | readonly [kind: "unsettled", key: string]
   | readonly [kind: "arrived" | "settled"];
 

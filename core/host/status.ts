@@ -38,8 +38,7 @@ function addedBy(step: EventStep): AgentStatus {
   const fault = damage ?? refusal;
   return {
     ...entities && { entities: entities.size },
-    ...sweep?.isUpgrading && { upgraded: sweep.count },
-    ...sweep !== undefined && sweep.failures > 0 && { outdated: sweep.failures },
+    ...sweep?.status,
     ...index?.isBuilding && definition.index && { indexed: index.count },
     ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&
       { holdsWork: true },

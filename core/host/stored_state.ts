@@ -7,6 +7,7 @@ import type { AgentDefinition } from "../definition.ts";
 import { messageOf, OvidError } from "../error.ts";
 import type { QuickChecks } from "../quick_check.ts";
 import { describeIssues, validate } from "../schema.ts";
+import { wayBack } from "../upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
 import { isFields } from "../state_schema.ts";
 
@@ -103,7 +104,7 @@ function namesIn(value: unknown): string[] {
 export function requireUpgradable({ version, upgrade }: AgentDefinition, from: number): void {
   if (from === version || (upgrade !== undefined && from < version)) return;
   const problem = `its durable state has version ${from}, expected ${version} or`;
-  if (upgrade !== undefined) throw new Error(`${problem} older`);
+  if (from > version) throw new Error(`${problem} older. ${wayBack(from)}`);
   throw new OvidError("agent.no_upgrade", `${problem} an upgrade()`);
 }
 

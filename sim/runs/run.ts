@@ -32,7 +32,8 @@ import { describeStandingBy, unansweredIn, withoutFalseTimeout } from "./livenes
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
-import { lacksUpgrade, sameVersionAdvice } from "../world/upgrade.ts";
+import { lacksUpgrade } from "../../core/upgrade_errors.ts";
+import { sameVersionAdvice } from "../world/upgrade.ts";
 import { type RunUntilOptions, World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
 import { StepChecks } from "../purity/step_checks.ts";

@@ -48,12 +48,6 @@ export function isNewerData(error: unknown): boolean {
   return error instanceof NewerDataError || (error instanceof Error && isNewerData(error.cause));
 }
 
-/** Whether an agent could not read its durable state, since that has another version and the agent no `upgrade`. */
-export function lacksUpgrade(error: unknown): boolean {
-  if (error instanceof OvidError && error.code === "agent.no_upgrade") return true;
-  return error instanceof Error && lacksUpgrade(error.cause);
-}
-
 /** The failure of a box whose new code cannot read what the old one has left. */
 export function refusal(box: BoxId, error: unknown): OvidError {
   const text = `The new code refuses the data of box ${box}: ${messageOf(error)}`;

@@ -11,6 +11,7 @@ import { baseOf } from "../store/overlay.ts";
 import { type KeySource, mergeKeys } from "../store/rows.ts";
 import { findItems, type Found, sourceOf, startOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
+import { findUnfit, problemOf } from "./unfit.ts";
 import { failingEntities, failingOf } from "./views.ts";
 
 /** By their row keys, the fields of the entities that no row has as they are; undefined for a deleted one. */
@@ -38,16 +39,19 @@ export function listEntities(
   const withFresh = (stored: KeySource = () => []): KeySource => (from, limit) =>
     mergeKeys([stored, fresh], from, limit, (key) => !changed.has(key) || fits(changed.get(key)));
   const sources = wanted.map(([field, value]) => withFresh(index?.keysWith(field, value)));
-  if (failing) sources.push(failingEntities(step));
-  if (sources.length === 0) sources.push(withFresh(data?.entities.keys.bind(data.entities)));
   const [start, first] = [startOf(question), rowKeyOf(prefix)];
+  const from = start > first ? start : first;
+  const unfit = failing ? findUnfit(step, from) : undefined;
+  const rest = unfit?.rest?.startsWith(first) ? unfit.rest : undefined;
+  if (unfit !== undefined) sources.push(anyOf([failingEntities(step), sourceOf(unfit.keys)], rest));
+  if (sources.length === 0) sources.push(withFresh(data?.entities.keys.bind(data.entities)));
   const within = (source: KeySource): KeySource => (from, limit) =>
     source(from, limit).filter((key) => key.startsWith(first));
   const errorOf = showsWork ? failingOf(step) : undefined;
   const hasIndex = definition.index !== undefined && !index?.isBuilding;
   const found = findItems(
     sources.map(within),
-    { from: start > first ? start : first, limit },
+    { from, limit },
     (rowKey) => {
       const isStored = hasIndex && index !== undefined && !changed.has(rowKey);
       const fields = isStored
@@ -56,13 +60,27 @@ export function listEntities(
       if (!fits(fields)) return undefined;
       const key = textOfRowKey(rowKey);
       const [work] = errorOf?.(key, 1) ?? [];
-      return { key, ...hasIndex && { index: fields }, ...work && { failing: work } };
+      const problem = failing ? problemOf(step, key) : undefined;
+      if (failing && work === undefined && problem === undefined) return undefined;
+      return {
+        key,
+        ...hasIndex && { index: fields },
+        ...work && { failing: work },
+        ...problem !== undefined && { problem },
+      };
     },
   );
   return {
     ...found,
+    rest: found.rest ?? rest,
     problems: wanted.flatMap(([field]) => validateField(step, field, changed) ?? []),
   };
+}
+
+/** The keys below `end` that any of the sources has. */
+function anyOf(sources: KeySource[], end: string | undefined): KeySource {
+  return (from, limit) =>
+    mergeKeys(sources, from, limit, () => true).filter((key) => end === undefined || key < end);
 }
 
 function changedIn({ instance: { definition, data, state } }: Step): Changed {

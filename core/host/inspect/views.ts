@@ -82,6 +82,8 @@ function stateOf(
     shown = problem === undefined
       ? { ...shown, state: json }
       : { ...shown, problem, excerpt: text.slice(0, room) };
+    const misfit = definition["~updates"]?.findMisfit(durable);
+    if (misfit !== undefined) return { exists: true, ...shown, problem: misfit };
     return {
       exists: true,
       ...shown,

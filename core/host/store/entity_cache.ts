@@ -81,6 +81,8 @@ export class EntityCache {
   /** About the characters of the changed entities, and of the largest of them. */
   changedLength = 0;
   largestLength = 0;
+  /** The characters of all rows that were read so far. */
+  readLength = 0;
   observer: CacheObserver = {};
   /** Set if the records are of newer code. They are kept in their rows then, and not applied. */
   isOutdated = false;
@@ -407,6 +409,7 @@ export class EntityCache {
 
   #rowOf(rowKey: string): string | undefined {
     const row = this.#rows.get("entity", rowKey);
+    this.readLength += row?.length ?? 0;
     if (row !== lostRow) return row;
     throw storeError(
       this.#options.name,

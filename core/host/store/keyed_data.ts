@@ -22,6 +22,8 @@ import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.
 import { attrsInRecord, isAttrsRecord } from "../recorded_attrs.ts";
 import { isEntityRow, parseEntityRow, parseRowRecord, type RowRecord } from "../row_records.ts";
 import { readRecord } from "../stored_state.ts";
+import { hasOwnUpgrade } from "../upgrade_end.ts";
+import { unfinishedUpgrade } from "../../upgrade_errors.ts";
 import { EntityCache } from "./entity_cache.ts";
 import { type GroupSummary, GroupVersion } from "./group_version.ts";
 import { RecordLog } from "./record_log.ts";
@@ -76,6 +78,10 @@ export interface Versions {
   newest: number;
   /** The rows with lower keys have the newest version. */
   sweptTo: string;
+  /** How many rows the sweep has passed up to `sweptTo`. */
+  swept?: number;
+  /** The latest version whose code had an `upgrade`. Code without one would misread the rows below it. */
+  converting?: number;
 }
 
 export const metaKey = "state";
@@ -139,9 +145,9 @@ export class KeyedData {
   /** Whether they have changes that the journal lacks, and so need a snapshot. */
   snapshot: "none" | "wanted" | "begun" | "failed" = "none";
   /** How far the upgrade of all entities is. */
-  sweep:
-    | { readonly isUpgrading: boolean; readonly count: number; readonly failures: number }
-    | undefined;
+  sweep: { readonly status: Readonly<Record<string, number>> } | undefined;
+  /** How far the first snapshot is that names the store. Until it is `done`, each start makes the store anew. */
+  naming: "none" | "wanted" | "begun" | "done";
   /** Whether a snapshot names the store, or is about to. */
   isNamed: boolean;
   /** Set if the data came from a snapshot that has them whole. The next one should name the store instead. */
@@ -201,6 +207,7 @@ export class KeyedData {
     this.bookmark = meta?.bookmark;
     this.damage = this.#loss = meta?.damage;
     this.isNamed = meta !== undefined;
+    this.naming = this.isNamed ? "done" : "none";
     this.#raiseVersion();
   }
 
@@ -211,6 +218,14 @@ export class KeyedData {
   /** Whether nothing was ever stored. */
   get isBlank(): boolean {
     return this.position === 0 && !this.isImported && !this.isNamed;
+  }
+
+  /** Set if rows may be left that need an `upgrade` which the code lacks. */
+  missingUpgrade({ definition }: EntityCode = this.entities.code): Error | undefined {
+    const { oldest, converting = 0 } = this.versions;
+    const isNeeded = oldest < converting && converting <= definition.version;
+    if (!isNeeded || definition["~isIdle"] || hasOwnUpgrade(definition)) return undefined;
+    return unfinishedUpgrade(oldest, converting);
   }
 
   /** A row cannot be read. */
@@ -324,7 +339,10 @@ export class KeyedData {
     else {
       const record = readRecord(definition, quick, readJson(text)) as EntityRecord;
       const [key] = record;
-      const isApplied = record.length === 1 || this.#canLoad(key);
+      // Older updates are applied when the state is needed. If `upgrade` then fails, the entity keeps them.
+      const isDeferred = definition["~updates"] !== undefined &&
+        (group?.version ?? this.versions.oldest) < definition.version;
+      const isApplied = record.length === 1 || (!isDeferred && this.#canLoad(key));
       if (isApplied) entities.apply(record, text);
       else entities.keep(key, text);
       if (record.length === 1) group?.mark(key, false);
@@ -365,6 +383,7 @@ export class KeyedData {
         // Their rows must have the old version, and all records that this code can apply.
         entities.recode(entities.code);
         Object.assign(group, { version: record[1], isSettled: false });
+        if (record[2]) this.versions.converting = record[1];
         return this.#raiseVersion();
       case "unsettled":
         return group?.mark(record[1], true);
@@ -510,7 +529,8 @@ export class KeyedData {
 
   #raiseVersion(): void {
     const { version } = this.entities.code.definition;
-    this.entities.isOutdated = version < (this.group?.version ?? version);
+    this.entities.isOutdated = this.group !== undefined &&
+      (version < this.group.version || this.missingUpgrade() !== undefined);
     this.#noteVersion(this.group?.version ?? version);
   }
 

@@ -82,7 +82,7 @@ export class ReplicaStore {
 
   /** Whether the code of this box can run on the data. */
   get canServe(): boolean {
-    return !this.data.isStopped &&
+    return !this.data.isStopped && this.data.missingUpgrade() === undefined &&
       this.data.versions.newest <= this.#options.code.definition.version;
   }
 
@@ -113,6 +113,8 @@ export class ReplicaStore {
     const { data } = this;
     if (data.isStopped || data.isArriving || data.versions.newest > definition.version) return;
     const code = { ...data.entities.code, definition, quick };
+    // The copy that it has begun may need no `upgrade`.
+    if (this.incoming !== undefined && data.missingUpgrade(code) !== undefined) return;
     this.reading(() => {
       requireFit(data, code, "any");
       if (starting === undefined) requireDeterministicUpgrade(data, code);
@@ -295,7 +297,7 @@ export class ReplicaStore {
       ...blankMeta(version),
       ...meta,
       entities: 0,
-      versions: { oldest: versions.oldest, newest: version, sweptTo: "" },
+      versions: { ...versions, newest: version, sweptTo: "" },
       group: { version, isSettled, unsettled: 0 },
     });
     if (ledger !== undefined) data.ledger.import(ledger);
@@ -333,6 +335,7 @@ export class ReplicaStore {
       this.#options,
     );
     data.isNamed = false;
+    data.naming = "none";
     return data;
   }
 

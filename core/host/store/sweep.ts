@@ -4,7 +4,8 @@
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keyAfter, sortable, textOfRowKey } from "../../store.ts";
-import { digestOfRow, formatRow, loadEntity, versionOfRow } from "../entity_row.ts";
+import { digestOfRow, formatRow, loadEntity, parseRow, versionOfRow } from "../entity_row.ts";
+import { hasOwnUpgrade, upgradedEvents } from "../upgrade_end.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { sweptAtOnce } from "./rules.ts";
 
@@ -17,6 +18,13 @@ const sweepMs = { least: 15, busy: 100 };
 /** The agent is busy if it has appended so many records between two steps. */
 const busyRecords = 100;
 
+/** After how many steps a snapshot that has failed is tried again. */
+const namingSteps = 300;
+
+/** Whether a row has records that are not applied. They may be older than its version says. */
+const hasRecords = (row: string): boolean =>
+  row.includes('"records":[') && parseRow(row).records !== undefined;
+
 export class Sweep {
   readonly #data: KeyedData;
   /** The first key of an entity, and of a forgotten idempotency key, that has not been looked at. */
@@ -28,7 +36,9 @@ export class Sweep {
   /** The flush with the last upgraded entity. Code without `upgrade` can start only once the store has that. */
   #lastFlush: number | undefined;
   /** How many entities it has looked at. */
-  count = 0;
+  #count: number;
+  /** How many steps have found no snapshot under way, though the store needs one. */
+  #unnamedSteps = 0;
 
   /** The position of the data at the last step. */
   #sweptAt = Infinity;
@@ -37,21 +47,43 @@ export class Sweep {
   constructor(data: KeyedData, upgrades = true) {
     this.#data = data;
     data.sweep = this;
-    const { oldest, newest, sweptTo } = data.versions;
+    const { oldest, newest, sweptTo, swept = 0 } = data.versions;
+    this.#count = sweptTo === "" ? 0 : swept;
     this.#entity = upgrades && oldest < newest ? sweptTo : undefined;
+    // The log of a group says the same for its replicas.
+    if (
+      oldest < newest && data.group === undefined && hasOwnUpgrade(data.entities.code.definition)
+    ) {
+      data.versions.converting = newest;
+    }
   }
 
   get isUpgrading(): boolean {
     return this.#entity !== undefined || this.#lastFlush !== undefined;
   }
 
-  /** How many entities it could not upgrade. */
-  get failures(): number {
-    return this.#failures;
+  /** Until an upgrade has ended: how many entities are converted, how many remain, and how many of those have failed. */
+  get status(): Readonly<Record<string, number>> {
+    const { versions: { oldest, newest }, entities: { size } } = this.#data;
+    if (oldest === newest && !this.isUpgrading) return {};
+    const outdated = this.#failures;
+    const hasTriedAll = this.#entity === undefined && (outdated > 0 || oldest === newest);
+    const untried = hasTriedAll ? 0 : Math.max(0, size - this.#count);
+    return {
+      upgraded: this.#count - outdated,
+      toUpgrade: untried + outdated,
+      ...outdated > 0 && { outdated },
+    };
   }
 
   get hasMore(): boolean {
-    return this.#hasOlder || this.#data.index.from !== undefined;
+    return this.#hasOlder || this.#data.index.from !== undefined || this.#needsNaming;
+  }
+
+  /** The store must outlast a restart from the beginning of an upgrade, since only it says that one is under way. */
+  get #needsNaming(): boolean {
+    const { naming, isBlank, versions: { oldest, newest } } = this.#data;
+    return naming === "none" && !isBlank && (oldest < newest || this.isUpgrading);
   }
 
   get #hasOlder(): boolean {
@@ -61,6 +93,7 @@ export class Sweep {
   /** Does a little more, unless the store has enough to write. Returns how many milliseconds to wait then. */
   goOn(note: (event: string, detail: Json) => void): number {
     const { load, position, index } = this.#data;
+    if (this.#needsNaming && this.#unnamedSteps++ % namingSteps === 0) this.#data.naming = "wanted";
     if (load < 1) this.#step(note);
     const isBusy = position >= this.#sweptAt + busyRecords;
     this.#sweptAt = position;
@@ -73,8 +106,9 @@ export class Sweep {
     if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
     if (this.#lastFlush === undefined) return this.#deleteKeys();
     if (this.#data.flushed < this.#lastFlush) return;
+    if (this.#data.naming !== "done" && !this.#data.isBlank) return;
     this.#lastFlush = undefined;
-    note("entities.upgraded", { version: this.#data.versions.oldest });
+    note(upgradedEvents.entities, { version: this.#data.versions.oldest });
   }
 
   #deleteKeys(): void {
@@ -97,7 +131,7 @@ export class Sweep {
       try {
         const row = entities.rowOf(key) ?? "";
         length += row.length;
-        if (versionOfRow(row) < version) {
+        if (versionOfRow(row) < version || hasRecords(row)) {
           const [digest, loaded] = [digestOfRow(row), loadEntity(entities.code, key, row)];
           const state = updates?.recorded(loaded) ?? loaded;
           entities.put(key, formatRow({ version, ...digest > 0 && { digest }, state }), true);
@@ -106,10 +140,12 @@ export class Sweep {
         if (isStoreError(error)) this.#data.damaged(error);
         if (this.#failures++ < namedMax) note("entity.outdated", { key, why: messageOf(error) });
       }
-      this.count++;
+      this.#count++;
       this.#entity = keyAfter(rowKey);
       // The next start tries again from the first one that has failed.
-      if (this.#failures === 0) versions.sweptTo = this.#entity;
+      if (this.#failures === 0) {
+        Object.assign(versions, { sweptTo: this.#entity, swept: this.#count });
+      }
       if (length >= sweptAtOnce.length) return;
     }
     if (keys.length === sweptAtOnce.rows) return;

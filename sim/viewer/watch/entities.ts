@@ -57,18 +57,18 @@ const valueIn = (index: EntitySummary["index"] = {}, field: string): string | un
 
 function cellsOf(
   agent: string,
-  { key, index, failing }: EntitySummary,
+  { key, index, failing, problem }: EntitySummary,
   fields: readonly string[],
 ): ComponentChild[] {
   return [
     entityLink(agent, key),
     ...fields.map((field) => valueIn(index, field)).map((value) => value && userText(value)),
-    failing &&
-    h(
-      "span",
-      { class: failing.status === "givenUp" ? "warned" : "failed" },
-      userText(`${failing.name}: ${failing.error}`),
-    ),
+    problem !== undefined ? h("span", { class: "failed" }, userText(problem)) : failing &&
+      h(
+        "span",
+        { class: failing.status === "givenUp" ? "warned" : "failed" },
+        userText(`${failing.name}: ${failing.error}`),
+      ),
   ];
 }
 

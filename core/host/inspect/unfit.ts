@@ -1,0 +1,61 @@
+// Finds the entities that the code cannot load, or whose states do not fit its schema. No row says so, since that depends
+// on the code. So the first list of failing entities tries all of them, a few in each step, and later lists use its findings.
+
+import { fieldsOf } from "../../data/record.ts";
+import type { Entities } from "../../entities.ts";
+import { messageOf } from "../../error.ts";
+import { keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { type Step, volatilePart } from "../step.ts";
+import { baseOf } from "../store/overlay.ts";
+
+/** How many entities one step tries, how many characters of rows it reads, and how many unfit ones are remembered. */
+const most = { tried: 512, length: 1_000_000, remembered: 10_000, problemLength: 2000 };
+
+/** The row keys of unfit entities, up to `rest`: the first key that was not tried, or undefined if all were. */
+interface Findings {
+  readonly keys: string[];
+  rest: string | undefined;
+}
+
+/** Why no handler can get the state of an entity; undefined if one can, or the entity does not exist. */
+export function problemOf({ instance }: Step, key: string): string | undefined {
+  const { definition, data, state } = instance;
+  try {
+    const durable = data === undefined
+      ? (fieldsOf(state).durable as Entities).get(key)
+      : data.entities.peek(key);
+    if (durable === undefined) return undefined;
+    return definition["~updates"]?.findMisfit(durable)?.slice(0, most.problemLength);
+  } catch (error) {
+    return messageOf(error).slice(0, most.problemLength);
+  }
+}
+
+/** The unfit entities from a row key on, as far as one step gets. Some may have been deleted since they were found. */
+export function findUnfit(step: Step, from: string): Findings {
+  const known = volatilePart<Findings>(step, "ovid.unfit", () => ({ keys: [], rest: "" }));
+  if (known.rest === undefined) return known;
+  if (from > known.rest) return tryFrom(step, from);
+  const more = tryFrom(step, known.rest);
+  const all = { keys: [...known.keys, ...more.keys], rest: more.rest };
+  return all.keys.length > most.remembered ? all : Object.assign(known, all);
+}
+
+function tryFrom(step: Step, from: string): Findings {
+  const { data, state } = step.instance;
+  const isUnfit = (rowKey: string) => problemOf(step, textOfRowKey(rowKey)) !== undefined;
+  if (data === undefined) {
+    const all = (fieldsOf(state).durable as Entities).keys().map(rowKeyOf);
+    return { keys: [...all.filter(isUnfit)], rest: undefined };
+  }
+  const { entities } = baseOf(data);
+  const end = entities.readLength + most.length;
+  const keys: string[] = [];
+  for (const [at, rowKey] of entities.keys(from, most.tried).entries()) {
+    if (isUnfit(rowKey)) keys.push(rowKey);
+    if (at + 1 === most.tried || entities.readLength >= end) {
+      return { keys, rest: keyAfter(rowKey) };
+    }
+  }
+  return { keys, rest: undefined };
+}
