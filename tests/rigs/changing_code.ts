@@ -11,6 +11,7 @@ import type { AgentDefinition } from "../../core/define.ts";
 import type { Note } from "../../core/envelope.ts";
 import type { AgentEntry } from "../../core/grid.ts";
 import type { AgentId } from "../../core/id.ts";
+import { roleOf } from "../../core/parts.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
 import { World } from "../../sim/world/world.ts";
 
@@ -32,11 +33,17 @@ export class ChangingCode {
     code: AgentDefinition,
     types: { asks: string[]; answers: string[] },
     seed = 1n,
+    snapshots?: "often" | "never",
   ) {
     const all = { ...agents, ann: { type: "asker", box: "127.0.0.1:4" } };
     const { grid, problems } = parseGrid(JSON.stringify({ agents: all }), "grid.json");
     assert(grid !== undefined, JSON.stringify(problems));
     this.#agents = grid.agents as Map<AgentId, AgentEntry>;
+    for (const [id, entry] of snapshots === "often" ? this.#agents : []) {
+      if (roleOf(entry.type) !== "replica") continue;
+      const attrs = { ...entry.attrs, checkpointOperations: 3, keepOperations: 3 };
+      this.#agents.set(id, { ...entry, attrs });
+    }
     const asker = makeAsker("asker", types.asks, types.answers);
     // A box reads the definitions when it starts.
     this.#install = (code) => {
@@ -54,6 +61,7 @@ export class ChangingCode {
       definitions,
       seed,
       allowFaults: true,
+      ...snapshots && { disk: { compactBytes: snapshots === "often" ? 64 : Infinity } },
     });
     this.world.observe((event) => event.kind === "note" && void this.notes.push(event.note));
     this.world.start();
