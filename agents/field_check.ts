@@ -81,9 +81,7 @@ export class FieldCheck {
 
     const name = describeGroup(group);
     const stored = loadStates(entry, this.#unconverted, data, name);
-    const applied = agent["~updates"].hasRecord
-      ? loadStates(entry, this.#definitions, data, name)
-      : undefined;
+    const applied = agent["~updates"].hasRecord ? this.#applied(entry, data, name) : undefined;
     const tally = new FieldTally();
     for (const key of stored.keys()) {
       tally.add(key, findingsOf(agent, key, stored, applied));
@@ -91,6 +89,19 @@ export class FieldCheck {
     }
     const [isKeyed, isFormer] = [agent.keyedBy !== undefined, role === "former"];
     this.#counted.set(place, { agent: agentOfGroup(group), isKeyed, isFormer, rank, tally });
+  }
+
+  /** Gives the states as the agent's own code loads them. If it refuses the data, it throws for each key. */
+  #applied(entry: AgentEntry, data: StoredData, name: string): Pick<States, "get"> {
+    try {
+      return loadStates(entry, this.#definitions, data, name);
+    } catch (error) {
+      return {
+        get(): never {
+          throw error;
+        },
+      };
+    }
   }
 
   /** @param accepted The losses that do not stop the deploy, each as `PATH` or `AGENT:PATH`. */
@@ -114,21 +125,20 @@ function findingsOf(
   agent: AgentDefinition,
   key: string,
   stored: States,
-  applied: States | undefined,
+  applied: Pick<States, "get"> | undefined,
 ): Finding[] {
+  let found: Finding[] = [];
   try {
-    const found = compareState(agent, storedStateOf(agent, fieldsOf(stored.get(key))));
+    found = compareState(agent, storedStateOf(agent, fieldsOf(stored.get(key))));
     const updates = agent["~updates"];
     if (applied === undefined || updates === undefined) return found;
     const misfits = updates.differencesOf(updates.recorded(applied.get(key)))
       .flatMap(({ kind, path, detail }) => kind === "misfit" ? [{ kind, path, detail }] : []);
     return [...found.filter(({ kind }) => kind !== "misfit"), ...misfits];
   } catch (error) {
-    return [{
-      kind: "misfit",
-      path: "(the whole state)",
-      detail: `cannot be loaded: ${messageOf(error)}`,
-    }];
+    if (found.some(({ kind }) => kind === "misfit")) return found;
+    const detail = `cannot be loaded: ${messageOf(error)}`;
+    return [...found, { kind: "misfit", path: "(the whole state)", detail }];
   }
 }
 
