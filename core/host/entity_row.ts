@@ -92,7 +92,7 @@ export function applyToEntity(
   const one = new OneEntity();
   one.state = state;
   definition.apply?.(one, record, attrs);
-  return completed(definition, one.state);
+  return one.state;
 }
 
 /** A state with the defaults of its schema, as handlers and `index` get it. */

@@ -7,6 +7,7 @@ import { messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
 import {
   applyToEntity,
+  completed,
   digestOfRow,
   type EntityCode,
   formatRow,
@@ -150,7 +151,8 @@ export class EntityCache {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey);
     if (entry !== undefined && !entry.exists) return undefined;
-    return entry?.state ?? loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
+    return completed(this.#code.definition, entry?.state) ??
+      loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
   }
 
   /** A new object with the state that an entity would have after some further records. It changes nothing. */
@@ -195,7 +197,7 @@ export class EntityCache {
   apply(record: readonly [string, unknown?], text: string, initial?: unknown): void {
     const [key] = record;
     const entry = this.#use(key);
-    const state = record.length === 1 ? undefined : this.#loaded(entry) ?? initial;
+    const state = record.length === 1 ? undefined : entry.state ?? this.#loaded(entry) ?? initial;
     entry.state = applyToEntity(this.#code, state, record);
     this.#add(entry, text, entry.state !== undefined);
   }
@@ -398,7 +400,9 @@ export class EntityCache {
   }
 
   #loaded(entry: Entry): unknown {
-    if (!entry.exists || entry.state !== undefined) return entry.state;
+    if (!entry.exists || entry.state !== undefined) {
+      return completed(this.#code.definition, entry.state);
+    }
     return entry.state = loadEntity(
       this.#code,
       entry.key,
