@@ -33,6 +33,19 @@ const converted: Code = {
   add: "ctx.update({ n: d.n + 100 * amount })",
 };
 
+const applying = "record: z.int(), apply: (d, amount) => void d.odd.push(amount)";
+const listing: Code = {
+  parts: `durable: z.object({ n: int(0), odd: z.array(z.int()).default([]) }), ${applying}`,
+  total: "d.odd.reduce((a, b) => a + b, d.n)",
+  add: "amount % 2 ? ctx.append(amount) : ctx.update({ n: d.n + amount })",
+};
+const listingConverted: Code = {
+  parts: `version: 2, durable: z.object({ cents: int(0), odd: z.array(z.int()).default([]) }), ` +
+    `${applying}, upgrade: ({ n, odd }) => ({ cents: 100 * n, odd })`,
+  total: "d.odd.reduce((a, b) => a + b, d.cents / 100)",
+  add: "amount % 2 ? ctx.append(amount) : ctx.update({ cents: d.cents + 100 * amount })",
+};
+
 const simulation = {
   model: "counter",
   workload: {
@@ -73,6 +86,7 @@ const homes = [
 const changes = [
   ["a new field and other defaults", first, grown],
   ["a converted field", first, converted],
+  ["a converted field beside apply", listing, listingConverted],
   ["a schema in place of Object.assign", assigning, {
     ...first,
     parts: `version: 2, ${first.parts}`,
