@@ -73,6 +73,7 @@ function healthOfAgent(agent: string, entries: readonly AgentEntry[], up: Status
     failing: sum(failingIn),
     held: work("held"),
     givenUp: work("givenUp"),
+    outdated: sum((says) => says.toUpgrade && says.outdated),
     holdsWork: all.some(({ says }) => says.holdsWork === true),
     isIndexing: isKeyed && all.some(({ says }) => says.indexed !== undefined),
   };

@@ -53,7 +53,8 @@ browserTest(
     assertStringIncludes(await said("entities", "it", "--failing"), hasText);
     await using watch = new Running(["watch", grid], options);
     const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
-    await withPage(`${url}#view=entities&agent=it&failing=on`, async (page) => {
+    await withPage(url, async (page) => {
+      await page.getByRole("link", { name: "The upgrade of it is failing" }).click();
       await page.locator("main .failed", { hasText }).waitFor();
     });
   },

@@ -57,11 +57,12 @@ function cellsOf(health: AgentHealth): ComponentChild[] {
 }
 
 function conditionOf(
-  { shards, unreached, failing, holdsWork, isIndexing }: AgentHealth,
+  { shards, unreached, failing, outdated, holdsWork, isIndexing }: AgentHealth,
 ): [level: string, words: string] {
   if (unreached.length === shards) return ["failed", "unreachable"];
   if (unreached.length > 0) return ["failed", `cannot reach ${unreached.join(", ")}`];
   if (failing > 0) return ["failed", "work is failing"];
+  if (outdated > 0) return ["failed", "its upgrade is failing"];
   if (holdsWork) return ["warned", "work is on hold"];
   return ["", isIndexing ? "building its index" : "running"];
 }

@@ -78,6 +78,8 @@ export interface AgentHealth {
   readonly failing: number;
   readonly held: number;
   readonly givenUp: number;
+  /** How many entities `upgrade` has failed for. */
+  readonly outdated: number;
   readonly holdsWork: boolean;
   readonly isIndexing: boolean;
 }

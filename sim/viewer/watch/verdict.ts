@@ -21,6 +21,10 @@ export function findingsOf({ boxes, agents, troubles }: Health): Finding[] {
   const unreached = agents.filter((each) => each.unreached.length > 0);
   const down = boxes.filter(({ condition }) => condition === "down").length;
   if (failing > 0) add("failed", `${count(failing, "work item")} failing`, "failing");
+  for (const { agent } of agents.filter(({ outdated }) => outdated > 0)) {
+    const place: Place = { view: "entities", agent, failing: true };
+    found.push({ level: "failed", words: `The upgrade of ${agent} is failing`, place });
+  }
   if (down > 0) add("failed", `${down} ${down === 1 ? "box" : "boxes"} down`);
   if (unreached.length > 0) {
     const names = unreached.flatMap((each) =>
