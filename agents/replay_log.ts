@@ -11,7 +11,7 @@ import { findNaN, misread } from "../core/host/stored_state.ts";
 import { validate } from "../core/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
-import { type Journal, journalOf, termOf } from "./replicated/journal.ts";
+import { type Journal, journalOf, layoutOf, termOf } from "./replicated/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";
@@ -31,7 +31,7 @@ export function replayLog(instance: AgentInstance): GroupApplication | undefined
   executeWholeLog(durable, (each) => instance.apply(each));
   const { application } = durable.checkpoint;
   // A store that lacks records which the log no longer has counts as damaged.
-  instance.replicaStore?.apply(journalIn(application).stored?.position ?? 0, []);
+  instance.replicaStore?.apply(layoutOf(journalIn(application)).stored?.position ?? 0, []);
   return application;
 }
 
@@ -45,7 +45,7 @@ export function requireRunnable(
   agent: AgentDefinition,
   application: GroupApplication,
 ): unknown {
-  if (journalIn(application).stored !== undefined) return;
+  if (layoutOf(journalIn(application)).stored !== undefined) return;
   const { state } = application;
   const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
   const checked = validate(agent.attrs, termOf(journalIn(application)).attrs);

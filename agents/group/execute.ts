@@ -13,6 +13,7 @@ import type { GroupRules } from "./rules.ts";
 import { type GroupApplication, type GroupVolatile, logLimit, type Step } from "./step.ts";
 import { cutLengths, releaseSupply } from "./supply.ts";
 import { type Fetched, fetchedState } from "./transfer.ts";
+import { newestFormat } from "../../core/stored_format.ts";
 
 /** A RECONFIGURATION of the current epoch. */
 export type Reconfiguration = DeepReadonly<Extract<Command, { kind: "reconfigure" }>>;
@@ -42,8 +43,14 @@ export function requireMachine(
     const names = [name, machine.name].sort().join(" and ");
     throw new TypeError(`The grid has changed the machine of these data: found ${names}`);
   }
+  const format = machine.journal?.format(state) ?? 3;
+  if (format > newestFormat) {
+    throw new TypeError(
+      `The data have format ${format}, expected at most ${newestFormat}. A newer version of Ovid wrote them; use that version`,
+    );
+  }
   // A machine makes only the state of version 1.
-  const isFirstForm = version === 1 && !machine.journal?.hasNewFormat?.(state);
+  const isFirstForm = version === 1 && format < 4;
   const problem = isFirstForm ? validateShape(machine.initial(), state) : undefined;
   if (problem !== undefined) throw new TypeError(`The data do not fit machine ${name}: ${problem}`);
 }

@@ -191,6 +191,8 @@ export const memberReport = z.object({
   stores: z.boolean().optional(),
   /** It has no store, and could follow the entry `newFormat`, which its journal has not had yet. */
   newFormat: z.boolean().optional(),
+  /** The newest stored format that it reads, if its journal has an older one. Since format 5. */
+  format: count.optional(),
   /** It was in no audit since it started again. */
   restarted: z.boolean().optional(),
   digest: z.object({ position: count, sum: count }).optional(),
@@ -249,13 +251,15 @@ export const groupProtocol = {
   follow: z.object({}),
   /**
    * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
-   * entities can move to stores. With `newFormat`, a journal without stores can have that entry.
+   * entities can move to stores. With `newFormat`, a journal without stores can have that entry. `format` is a
+   * stored format from 5 on that the journal can step to.
    */
   leading: z.object({
     leads: z.boolean(),
     waits: z.boolean().optional(),
     stores: z.boolean().optional(),
     newFormat: z.boolean().optional(),
+    format: count.optional(),
   }),
 
   /** Reads a replica's own copy of the state, which may be out of date. */

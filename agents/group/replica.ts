@@ -249,7 +249,7 @@ function tellFollower(step: Step): void {
   const leading = leadingOf(step);
   const now = leading.waits
     ? "waits"
-    : leading.stores || leading.newFormat
+    : leading.stores || leading.newFormat || leading.format
     ? "format"
     : leading.leads;
   if (now === told) return;

@@ -28,20 +28,21 @@ export interface GroupApplication {
   hasShared?: true;
 }
 
+/** What a member has said of its code, and when. */
+export interface MemberCode {
+  readonly version: number;
+  readonly isUnfit: boolean;
+  readonly stores?: true;
+  readonly newFormat?: true;
+  readonly format?: number;
+  readonly impaired?: true;
+  readonly heardAt: number;
+}
+
 /** What a replica knows of the members' code: see versions.ts. */
 export interface Versions {
   /** Only at a leader: what each member has said last, and when. */
-  readonly codes: Map<
-    AgentId,
-    {
-      readonly version: number;
-      readonly isUnfit: boolean;
-      readonly stores?: true;
-      readonly newFormat?: true;
-      readonly impaired?: true;
-      readonly heardAt: number;
-    }
-  >;
+  readonly codes: Map<AgentId, MemberCode>;
   /** Since when this replica has led with other code than the group's. */
   ledAt: number | undefined;
   /** Since when it has led a group whose format could be raised. */

@@ -21,11 +21,13 @@ import {
   applicationOf,
   type GroupApplication,
   isMember,
+  type MemberCode,
   othersOf,
   quorumOf,
   type Step,
   storedPosition,
 } from "./step.ts";
+import { newestFormat } from "../../core/stored_format.ts";
 
 /** The name under which a leader logs an upgrade. */
 const upgradeClient = "ovid/upgrade";
@@ -84,12 +86,22 @@ function isImpaired({ store, state: { upkeep } }: Step): boolean {
   return damage !== undefined || refusals >= refusalsMax || upkeep?.copying?.why === "differs";
 }
 
-/** The format that this replica could follow, and its group does not have yet. Stores include the new format of records. */
-function awaitedFormat(step: Step): "stores" | "newFormat" | undefined {
+/** The stored format of the group. Only a journal logs one. */
+function groupFormat(step: Step): number {
+  return step.machine.journal?.format(applicationOf(step).state) ?? newestFormat;
+}
+
+/** The part of format 4 that the group lacks, by its word on the wire. Stores include the records of that format. */
+function missingOfFormat4(step: Step): "stores" | "newFormat" | undefined {
   if (step.store !== undefined) return storedPosition(step) === undefined ? "stores" : undefined;
-  return step.machine.journal?.hasNewFormat?.(applicationOf(step).state) === false
-    ? "newFormat"
-    : undefined;
+  return groupFormat(step) < 4 ? "newFormat" : undefined;
+}
+
+/** What this replica could follow, and its group does not have yet. */
+function formatOffer(step: Step): Report | undefined {
+  const part = missingOfFormat4(step);
+  const offer = part && { [part]: true };
+  return groupFormat(step) < newestFormat ? { ...offer, format: newestFormat } : offer;
 }
 
 /** The disk of a replica has data that newer code has written. */
@@ -127,8 +139,7 @@ export function codeReport(step: Step): Report | undefined {
   const version = codeVersion(step.machine);
   const isUnfit = step.machine.journal !== undefined &&
     (step.state.toRedirect !== undefined || isUnable(step));
-  const format = awaitedFormat(step);
-  const offer = format && { [format]: true };
+  const offer = formatOffer(step);
   if (isUnfit) return { version, unfit: true, ...offer };
   if (isImpaired(step)) return { version, impaired: true };
   return version > 1 ? { version, ...offer } : offer;
@@ -138,15 +149,16 @@ export function codeReport(step: Step): Report | undefined {
 export function takeCodeReport(step: Step, report: Report | undefined): void {
   const { state, ctx, machine } = step;
   const { codes } = state.versions;
-  const { version = 1, unfit: isUnfit = false, stores, newFormat, impaired } = report ?? {};
+  const { version = 1, unfit: isUnfit = false, stores, newFormat, format, impaired } = report ?? {};
   const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
-  if (isFirst && step.store === undefined && !codes.has(ctx.from) && !awaitedFormat(step)) return;
+  if (isFirst && step.store === undefined && !codes.has(ctx.from) && !formatOffer(step)) return;
   codes.set(ctx.from, {
     version,
     isUnfit,
     heardAt: ctx.now,
     ...stores && { stores },
     ...newFormat && { newFormat },
+    ...format && { format },
     ...impaired && { impaired },
   });
 }
@@ -243,19 +255,36 @@ function giveWay(step: Step): void {
  * earlier release cannot. A new group does not wait for members that are down.
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  const leading = leadingByFormat4(step);
+  if (!leading.leads || groupFormat(step) >= newestFormat) return leading;
+  const heard = recentCodes(step);
+  const isNew = step.machine.journal?.agreed(applicationOf(step).state) === undefined &&
+    groupFormat(step) < 4;
+  if (!isNew && heard.length < othersOf(step).length) return leading;
+  const format = Math.min(newestFormat, ...heard.map((code) => code.format ?? 0));
+  return format > groupFormat(step) ? { ...leading, format } : leading;
+}
+
+/** What the other members have said of their code, as far as it still counts. */
+function recentCodes(step: Step): MemberCode[] {
+  return othersOf(step).flatMap((agent) => step.state.versions.codes.get(agent) ?? [])
+    .filter(({ heardAt }) => step.ctx.now < heardAt + formatValidMs);
+}
+
+/** Adds the step to format 4, which has no number on the wire. A new group has no leader until a majority was heard. */
+function leadingByFormat4(step: Step): Omit<GroupMessage<"leading">, "type"> {
   const { state: { versions }, ctx, machine } = step;
   const leading = leadingByVersion(step);
-  const format = leading.leads ? awaitedFormat(step) : undefined;
+  const format = leading.leads ? missingOfFormat4(step) : undefined;
   if (format === undefined) return leading;
   const others = othersOf(step);
-  const heard = others.flatMap((agent) => versions.codes.get(agent) ?? [])
-    .filter(({ heardAt }) => ctx.now < heardAt + formatValidMs);
+  const heard = recentCodes(step);
   if (heard.some((code) => !code.stores && !code[format])) return leading;
   const raising = { ...leading, [format]: true };
   if (heard.length === others.length) return raising;
   const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
   const { state } = applicationOf(step);
-  if (machine.journal?.agreed(state) !== undefined && !machine.journal.hasNewFormat?.(state)) {
+  if (machine.journal?.agreed(state) !== undefined && groupFormat(step) < 4) {
     // Only the move to stores would need a second takeover.
     return isEarly && format === "stores" ? { leads: false } : leading;
   }

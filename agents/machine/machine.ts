@@ -64,8 +64,8 @@ export interface JournalVersions<S, Op> {
   writer(operation: Op): number;
   /** The part of the state that is the same on all replicas; undefined while this one has a form of its own. */
   shared(state: S): Data;
-  /** Whether the group has left the format of earlier releases. It never goes back. */
-  hasNewFormat?(state: S): boolean;
+  /** The stored format that the group has logged; 3 stands for the earlier ones too. It never falls. */
+  format(state: S): number;
   /** Whether the log has raised the version of this very object, since it was read from a snapshot. */
   wasUpgraded?(state: S): boolean;
   /** Brings a state that was read from the disk to the version of the code, or throws. */

@@ -24,7 +24,6 @@ import {
   type ExecutorContext,
   type ExecutorStep,
   type Held,
-  isOldFormat,
   type Mail,
   nothingCopied,
   replicaOf,
@@ -166,7 +165,7 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   let length = listedLength(records);
   const isWhole = length <= stepLengthMax;
   if (!isWhole) {
-    if (isOldFormat(state)) records = holdApart(step, batch, mail);
+    if (state.format < 4) records = holdApart(step, batch, mail);
     else holdBundle(state, records.splice(0), mail);
     length = listedLength(records);
   }

@@ -104,8 +104,8 @@ export interface Executor {
   overlay?: Overlay | undefined;
   /** For an agent with `keyedBy`: whether its entities are in stores, or can move there by what the replica has said. */
   stores?: "used" | "possible" | undefined;
-  /** Whether the journal is known to have had its entry `newFormat`. */
-  hasNewFormat?: boolean;
+  /** The stored format that the journal is known to have reached. */
+  format: number;
   /** See attempts.ts: those that its hosts have started, how some have ended without a host, and the runs that this host took over. */
   readonly attempts: {
     readonly running: Map<AgentId, Attempts>;
@@ -194,6 +194,7 @@ export function newExecutor(): Executor {
     status: "idle",
     term: 0,
     agreed: 1,
+    format: 3,
     text: undefined,
     hesitatesSince: undefined,
     copied: nothingCopied(),
@@ -216,10 +217,6 @@ export function newExecutor(): Executor {
     ledAt: 0,
   };
 }
-
-/** Whether a replica of an earlier release may have to apply the agent's records. */
-export const isOldFormat = ({ hasNewFormat, stores }: Executor): boolean =>
-  !hasNewFormat && stores !== "used";
 
 /** The replicas on the executor's box. */
 export function replicasOf({ attrs: { replica, formerReplica } }: ExecutorContext): AgentId[] {

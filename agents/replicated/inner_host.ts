@@ -9,7 +9,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf, shardIn, wholeType } from "../../core/parts.ts";
 import { shardOf } from "../../core/shard.ts";
 import { askingShardOf } from "../../core/tags.ts";
-import { type ExecutorStep, isOldFormat } from "./executor_state.ts";
+import type { ExecutorStep } from "./executor_state.ts";
 import { stepLengthMax } from "./protocol.ts";
 
 const here = "here" as BoxId;
@@ -58,7 +58,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     needsCopies: true,
     recordsAttrs: false,
     attempts: state.attempts.running,
-    isOldFormat: () => isOldFormat(state),
+    format: () => state.format,
     handlerLengthMax: stepLengthMax,
     ...shardingOf(step),
   });

@@ -57,9 +57,13 @@ export interface Journal {
   backlog?: Backlog;
   /** Set in place of `durable` by stored_journal.ts: how many records the stores have, and the beginning of a bundle. */
   stored?: { position: number; rest: string; isArriving: boolean };
+  /** From format 5 on, `newFormat` and `stored` are here, since release 0.1.0 refuses a checkpoint that has neither. */
+  numbered?: Layout & { format: number };
   /** The state of the next version, as far as it has arrived. */
   next?: { length: number; readonly reader: DataReader };
 }
+
+type Layout = Pick<Journal, "newFormat" | "stored">;
 
 /** The records that follow `durable`, if the code was too old for them. */
 interface Backlog {
@@ -80,10 +84,13 @@ export function versionOf({ durable, version }: AgentDefinition): number {
 }
 
 /** What has the attrs of the latest term. */
-export const termOf = (state: Journal): { attrs: Json } => state.newFormat ?? state;
+export const termOf = (state: Journal): { attrs: Json } => layoutOf(state).newFormat ?? state;
 
-const hasNewFormat = ({ newFormat, stored }: Journal): boolean =>
-  (newFormat ?? stored) !== undefined;
+/** What has the fields `newFormat` and `stored`. */
+export const layoutOf = (state: Journal): Layout => state.numbered ?? state;
+
+const formatOf = ({ numbered, newFormat, stored }: Journal): number =>
+  numbered?.format ?? ((newFormat ?? stored) === undefined ? 3 : 4);
 
 const heldVersion = ({ version, agreed = 1 }: Journal): number => Math.max(version, agreed);
 
@@ -150,7 +157,8 @@ export function journalOf(
       if (operation.kind === "copy") return copySlice(state, operation, code);
       if (operation.kind === "confirm") return summaryOf(state);
       if (operation.kind === "take") beginTerm(state, operation, code);
-      else if (operation.kind === "newFormat") beginNewFormat(state);
+      else if (operation.kind === "newFormat") beginFormat4(state);
+      else if (operation.kind === "format") raiseFormat(state, operation.format);
       else if (operation.kind === "read") {
         const { term, version, durable, adopted = false } = state;
         if (version === 0) return { term };
@@ -175,7 +183,7 @@ export function journalOf(
       },
       shared: ({ version, agreed = 1, backlog, durable }) =>
         version === agreed && backlog === undefined ? durable : undefined,
-      hasNewFormat,
+      format: formatOf,
       wasUpgraded: (state) => code.raised.has(state),
       open: (state) => catchUp(state, code),
     },
@@ -187,7 +195,7 @@ function catchUp(state: Journal, code: Code): void {
   const { version } = code;
   const { backlog } = state;
   const isBehind = backlog !== undefined || (state.version > 0 && state.version < version);
-  if (!isBehind || state.stored !== undefined || heldVersion(state) > version) return;
+  if (!isBehind || layoutOf(state).stored !== undefined || heldVersion(state) > version) return;
   delete state.backlog;
   const { records = [], earlier = [] } = backlog ?? {};
   let start = 0;
@@ -207,19 +215,35 @@ function beginTerm(
   if (state.term++ === 0) raiseAgreed(state, version);
   takeAttrs(state, attrs);
   delete state.next;
-  if (state.newFormat !== undefined) state.newFormat.rest = "";
+  const { newFormat } = layoutOf(state);
+  if (newFormat !== undefined) newFormat.rest = "";
   if (state.version === 0 && (awaits || state.arrival)) state.arrival = [];
 }
 
-function beginNewFormat(state: Journal): void {
-  if (hasNewFormat(state)) return;
+function beginFormat4(state: Journal): void {
+  if (formatOf(state) >= 4) return;
   state.newFormat = { attrs: state.attrs, rest: "" };
   Reflect.deleteProperty(state, "attrs");
 }
 
+/** Takes a journal to a format from 5 on, unless it has a later one. */
+function raiseFormat(state: Journal, format: number): void {
+  if (format <= formatOf(state)) return;
+  beginFormat4(state);
+  const { newFormat, stored } = layoutOf(state);
+  state.numbered = { format, ...newFormat && { newFormat }, ...stored && { stored } };
+  delete state.newFormat;
+  delete state.stored;
+}
+
 /** What the answers to `confirm` and `copy` begin with. */
-function summaryOf({ term, closed, newFormat }: Journal): Infer<typeof journalResult> {
-  return { term, ...closed && { closed }, ...newFormat && { newFormat: true } };
+function summaryOf({ term, closed, newFormat, numbered }: Journal): Infer<typeof journalResult> {
+  return {
+    term,
+    ...closed && { closed },
+    ...newFormat && { newFormat: true },
+    ...numbered && { format: numbered.format },
+  };
 }
 
 /** Begins a term with these attrs. Records that wait keep those of their own term. */
@@ -265,9 +289,8 @@ function applyWrite(
   }
   raiseAgreed(state, operation.version);
   if (operation.kind === "arrive") return takePieces(state, operation, code);
-  const records = state.newFormat
-    ? unbundle(state.newFormat, operation.records)
-    : operation.records;
+  const { newFormat } = layoutOf(state);
+  const records = newFormat ? unbundle(newFormat, operation.records) : operation.records;
   if (heldVersion(state) > version) keepForLater(state, records, version);
   else applyRecords(state, records, code);
 }

@@ -83,7 +83,7 @@ for (const consensus of ["vr", "paxos"]) {
     const { grid, write, journal } = open();
     for (const each of replicas) grid.ofEarlierRelease.add(each);
     grid.ask("diary", { type: "write", key: "a", pages: 1, again: 3 });
-    assertEquals([write(0), journal().newFormat], [4, undefined]);
+    assertEquals([write(0), journal().newFormat ?? journal().numbered], [4, undefined]);
   });
 
   for (const [kind, more] of Object.entries({ plain: {}, keyed: { keyedBy: "key" } })) {
@@ -91,7 +91,8 @@ for (const consensus of ["vr", "paxos"]) {
       const { grid, code, write, tell, journal } = open(diaryWith(more));
       assertEquals(write(1), 1);
       const leader = replicas.indexOf(String(grid.leader()?.["leader"]));
-      const rest = () => (journal(leader).stored ?? journal(leader).newFormat).rest;
+      const rest = () =>
+        (journal(leader).numbered.stored ?? journal(leader).numbered.newFormat).rest;
       tell(8);
       grid.world.runUntil(() => rest().length > 250_000, { what: "two whole records" });
       assert(rest().length < 500_000);

@@ -9,6 +9,7 @@ import { lengths } from "../../core/data/lengths.ts";
 import { quickParse } from "../../core/quick_check.ts";
 import { agentSchema } from "../group/protocol.ts";
 import { pieceSchema } from "./handover/protocol.ts";
+import { newestFormat } from "../../core/stored_format.ts";
 
 const json = z.unknown() as unknown as z.ZodType<Json>;
 const count = z.int().nonnegative();
@@ -94,8 +95,10 @@ export const journalOperation = z.discriminatedUnion("kind", [
   formerProtocol["ovid.oldPart"].extend({ kind: z.literal("adopt"), term: count }),
   /** Takes pieces of the data that another place hands over, unless there are data already. The last one completes them. */
   z.object({ kind: z.literal("arrive"), term: count, pieces: z.array(pieceSchema), version }),
-  /** From now on, records may come in bundles, and be of kinds that earlier releases lack. These stop at this entry. */
+  /** The step to format 4: records may come in bundles, and be of new kinds. Earlier releases stop at this entry. */
   z.object({ kind: z.literal("newFormat") }),
+  /** The step to a later format, which includes all earlier ones. A build that lacks the format stops at this entry. */
+  z.object({ kind: z.literal("format"), format: z.int().min(5).max(newestFormat) }),
   /** For an agent with `keyedBy`: its entities are in stores from now on, and the group has this version. */
   z.object({
     kind: z.literal("store"),
@@ -134,6 +137,8 @@ export const journalResult = z.object({
   stored: z.enum(["blank", "arriving", "filled"]).optional(),
   /** In the answer to a read: the journal has had its entry `newFormat`. */
   newFormat: z.boolean().optional(),
+  /** In the answer to a read: its stored format, from 5 on. */
+  format: count.optional(),
   closed: z.boolean().optional(),
   awaits: z.boolean().optional(),
 });

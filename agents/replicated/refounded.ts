@@ -21,7 +21,8 @@ import {
   survivorOf,
 } from "../stored_replica.ts";
 import { DraftStores } from "./draft_stores.ts";
-import { type Journal, termOf } from "./journal.ts";
+import { type Journal, layoutOf, termOf } from "./journal.ts";
+import { newestFormat } from "../../core/stored_format.ts";
 
 /** A replica whose store has all records of its log. */
 export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
@@ -61,7 +62,9 @@ export function latestDonor(options: DonorOptions): Donor | undefined {
     if (next !== undefined && isLater(next, latest)) latest = next;
     if ((next?.aheadAt ?? 0) > (ahead?.aheadAt ?? 0)) ahead = next;
   }
-  return (ahead?.aheadAt ?? 0) > (latest?.journal.stored?.position ?? 0) ? ahead : latest;
+  return (ahead?.aheadAt ?? 0) > ((latest && layoutOf(latest.journal).stored?.position) ?? 0)
+    ? ahead
+    : latest;
 }
 
 function donorOf(
@@ -76,7 +79,7 @@ function donorOf(
   const journal = durable.checkpoint.application.state as unknown as Journal;
   const data = replicaStoreOf(durable)?.data;
   assert(data !== undefined, "a replica of an agent with keyedBy has a store");
-  const logged = journal.stored?.position ?? 0;
+  const logged = layoutOf(journal).stored?.position ?? 0;
   if (data.damage !== undefined || data.position < logged) return undefined;
   if (data.position === 0) return { ...survivor, journal };
   data.store.commit(finish(data.beginFlush()));
@@ -98,7 +101,8 @@ function caughtUp(journal: Journal, data: KeyedData): Journal {
     version: hasData ? agreed : 0,
     ...agreed > 1 && { agreed },
     ...hasData && { adopted: true },
-    stored: { position, rest: "", isArriving },
+    // The lost entries may have raised the format.
+    numbered: { format: newestFormat, stored: { position, rest: "", isArriving } },
   } as Journal;
 }
 
@@ -124,10 +128,11 @@ export function refounded(
   const { closed: _closed, arrival: _arrival, ...state } = journal;
   Object.assign(blank.durable.checkpoint.application, { state });
   const images = foundedOn(blank, founders, definitions);
-  if (stores === undefined || journal.stored === undefined) return images;
+  const { stored } = layoutOf(journal);
+  if (stores === undefined || stored === undefined) return images;
   for (const [id, { snapshot }] of images) {
     assert(snapshot !== undefined, "a founder begins with a snapshot");
-    const checkpoint = { name: nameStore(id), position: journal.stored.position };
+    const checkpoint = { name: nameStore(id), position: stored.position };
     const named = checkpointOfReplica(checkpoint, decodeData(snapshot.durable.join("")));
     images.set(id, {
       snapshot: { ...snapshot, durable: [encodeData(named)] },

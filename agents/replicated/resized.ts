@@ -9,6 +9,7 @@ import type { AgentId } from "../../core/id.ts";
 import { replicaName, type ReplicaPart, replicaPartOf } from "../../core/parts.ts";
 import { OfflineGroup, type OfflineOptions } from "../group/offline.ts";
 import { journalResult, oldPartLength } from "./protocol.ts";
+import { newestFormat } from "../../core/stored_format.ts";
 
 /**
  * The replicas that a group had, by one of them and the agents that have data. If it has got more boxes since it was
@@ -40,7 +41,7 @@ export function resizedJournal(
     attrs: { ...entry.attrs, bootstrap: true },
   }));
   const group = new OfflineGroup({ ...options, replicas, images: new Map() });
-  group.apply({ kind: "newFormat" });
+  group.apply({ kind: "format", format: newestFormat });
   const { term } = journalResult.parse(group.apply({ kind: "take", attrs: {} }));
   const text = snapshot?.durable.join("") ?? "";
   const { version = 0 } = snapshot ?? {};

@@ -12,7 +12,7 @@ import type { Beginning, ReplicaStore } from "../../core/host/store/replica_stor
 import type { Infer } from "../../core/schema.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
-import { type Journal, type JournalRules, termOf } from "./journal.ts";
+import { type Journal, type JournalRules, layoutOf, termOf } from "./journal.ts";
 import type { journalOperation } from "./protocol.ts";
 import { executorRules } from "./rules.ts";
 
@@ -48,7 +48,9 @@ export function storedJournalOf(
       const execution = { state, store, inMemory };
       const isWrite = operation.kind === "store" || operation.kind === "append" ||
         operation.kind === "rows";
-      if (state.stored === undefined && operation.kind !== "store") return inMemory(operation);
+      if (layoutOf(state).stored === undefined && operation.kind !== "store") {
+        return inMemory(operation);
+      }
       if (!isWrite) return applyOther(execution, operation);
       const result = inMemory({ kind: "confirm" });
       if (!isLatest(operation.term, state.term) || !mayWrite(state.closed ?? false)) return result;
@@ -62,13 +64,14 @@ export function storedJournalOf(
     },
     journal: {
       ...machine.journal,
-      position: (state) => journalIn(state).stored?.position,
+      position: (state) => layoutOf(journalIn(state)).stored?.position,
       on: (store) => bound.getOrInsertComputed(store, () => storedJournalOf(machine, rules, store)),
     },
   };
 }
 
-function storedIn({ stored }: Journal): Stored {
+function storedIn(state: Journal): Stored {
+  const { stored } = layoutOf(state);
   assert(stored !== undefined, "the journal has had its entry store");
   return stored;
 }
@@ -100,10 +103,10 @@ function beginVersion(
   { version = 1, hasUpgrade }: Extract<Operation, { kind: "store" }>,
 ): void {
   const { state } = execution;
-  if (state.stored === undefined) {
+  if (layoutOf(state).stored === undefined) {
     state.attrs = termOf(state).attrs;
-    delete state.newFormat;
-    state.stored = { position: 0, rest: "", isArriving: false };
+    delete layoutOf(state).newFormat;
+    layoutOf(state).stored = { position: 0, rest: "", isArriving: false };
     moveToStore(execution);
   }
   if (version <= (state.agreed ?? 1)) return;
@@ -152,6 +155,7 @@ function applyOther(execution: Execution, operation: Operation): Json {
       agreed,
       adopted,
       stored,
+      ...state.numbered && { format: state.numbered.format },
       ...closed && { closed },
       ...arrival && { awaits: true },
     };

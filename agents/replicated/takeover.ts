@@ -79,7 +79,7 @@ export function followReplica({ ctx }: ExecutorStep): void {
 /** The replica on this box says whether it leads. */
 export function onLeading(
   step: ExecutorStep,
-  { leads, waits, stores, newFormat }: GroupMessage<"leading">,
+  { leads, waits, stores, newFormat, format }: GroupMessage<"leading">,
 ): void {
   const { state, ctx } = step;
   const isOneOfTwo = ctx.attrs.formerReplica !== undefined && replicasOf(ctx).includes(ctx.from);
@@ -89,8 +89,8 @@ export function onLeading(
   const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
   // No answer is awaited. The replica repeats this until it has the entry, and then says so when it is asked for the term.
   // It also comes before the term that moves to stores: after a crash in between, no member that is down is waited for.
-  if ((newFormat || stores) && (!isMoving || incoming(step) !== undefined)) {
-    submitToGroup(step, { kind: "newFormat" }, 0);
+  if ((format || newFormat || stores) && (!isMoving || incoming(step) !== undefined)) {
+    submitToGroup(step, format ? { kind: "format", format } : { kind: "newFormat" }, 0);
   }
   if (state.status === "acting" && leads) {
     return stores && state.overlay === undefined && !isMoving ? resign(step) : checkTerm(step);
@@ -189,9 +189,9 @@ function readSlice(step: ExecutorStep): void {
 export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked">): void {
   const { state, ctx, inner } = step;
   if (state.status === "acting") {
-    const { term, newFormat } = parseResult(result);
-    if (newFormat) state.hasNewFormat = true;
-    if (term > state.term) return resign(step);
+    const summary = parseResult(result);
+    learnFormat(step, summary);
+    if (summary.term > state.term) return resign(step);
   }
   if (id !== state.request || state.status !== "reading") return;
   const found = parseResult(result);
@@ -202,7 +202,7 @@ export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked
   // Old code never runs on newer data. The replica on this box hands over to one with the new code.
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.agreed = agreed;
-  state.hasNewFormat = found.newFormat ?? false;
+  learnFormat(step, found);
   if (closed) state.isClosed = true;
   const needsEntry = stored === undefined ? state.stores === "possible" : agreed < versionOf(inner);
   if (needsEntry && !closed) return beginStores(step);
@@ -225,6 +225,14 @@ export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked
   }
   state.copied = nothingCopied();
   beginBuilding(step, { version: slice.version, copy });
+}
+
+/** A replica that has just restarted may answer with an older format than the group's. */
+function learnFormat(
+  { state }: ExecutorStep,
+  { format, newFormat, stored }: Infer<typeof journalResult>,
+): void {
+  state.format = Math.max(state.format, format ?? (newFormat || stored ? 4 : 3));
 }
 
 /** Whether the journal lacks the data of the agent's old place. The executor then fetches them, or resigns. */

@@ -23,7 +23,9 @@ import { wayBack } from "../../core/upgrade_errors.ts";
 import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
 import {
+  decodeWriter,
   encodeManifest,
+  encodeWriter,
   fileName,
   type Manifest,
   readWriters,
@@ -32,6 +34,9 @@ import {
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
 import { addChecksums, verifySmallFiles } from "./small_files.ts";
+import { newestFormat } from "../../core/stored_format.ts";
+import { isWorkflow } from "../../core/config/agent_options.ts";
+import { newerAdvice } from "./markers.ts";
 
 export { fileName, type Manifest };
 
@@ -52,15 +57,25 @@ function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "imag
     if (!definition || !keepsData(definition)) return [];
     const of = roleOf(type) === "replica" ? definitions.get(wholeType(type))?.type : undefined;
     const writer: Writer = { type: definition.type, version: definition.version, ...of && { of } };
-    return [{ id, writer }];
+    return [{ id, writer: withFormat(writer, formatOf(definition["~importerOf"] ?? definition)) }];
   });
+}
+
+/** The stored format that an agent on a single box writes, if release 0.1.0 lacks it. A replica has that in its log. */
+function formatOf(definition: AgentDefinition): number | undefined {
+  return isWorkflow(definition) || definition.asks !== undefined ? 5 : undefined;
+}
+
+/** A writer with at least this format. */
+function withFormat(writer: Writer, format = 0): Writer {
+  return format > (writer.format ?? 0) ? { ...writer, format } : writer;
 }
 
 /** The file names agents as the journal does. */
 function textOf(manifest: Manifest, { agents }: Grid): string {
   const writers = Object.entries(manifest).map(([id, writer]) => {
     const entry = agents.get(id as AgentId);
-    return [entry === undefined ? id : diskNameOf(entry), writer];
+    return [entry === undefined ? id : diskNameOf(entry), encodeWriter(writer)];
   });
   return encodeManifest(Object.fromEntries(writers));
 }
@@ -73,7 +88,7 @@ function textOf(manifest: Manifest, { agents }: Grid): string {
 export function readManifest(folder: string, grid: Grid, box?: BoxId): Promise<Manifest> {
   return Promise.resolve().then(() => {
     const written = Object.entries(readWriters(folder));
-    const named = written.map(([id, writer]) => [agentId(id), writer] as const);
+    const named = written.map(([id, writer]) => [agentId(id), decodeWriter(writer)] as const);
     return Object.fromEntries(byPresentNames(named, grid, box));
   });
 }
@@ -126,7 +141,7 @@ export async function requireOwn(
           `Call the agent "${older}" again, or ${dismissal(folder)}`,
       );
     }
-    manifest[id] = present;
+    manifest[id] = withFormat(present, manifest[id]?.format);
   }
   return manifest;
 }
@@ -138,6 +153,13 @@ function requireSameWriter(
   { type, version, of }: Manifest[string],
   { folder, grid }: { readonly folder: string; readonly grid: Grid },
 ): void {
+  if ((writer?.format ?? 0) > newestFormat) {
+    throw new OvidError(
+      "format.newer",
+      `Cannot start agent "${id}": its data in "${folder}" have format ${writer?.format}, ` +
+        `expected at most ${newestFormat}. ${newerAdvice}`,
+    );
+  }
   if (writer?.of !== undefined && writer.of !== of) {
     throw new OvidError(
       "journal.foreign",
@@ -230,7 +252,9 @@ export async function enrolMore(
   const before = await readManifest(folder, options.grid, options.box);
   const added = durableAgentsOf(options).filter(({ id }) => before[id]?.left ?? !(id in before));
   if (added.length === 0) return;
-  const writers = Object.fromEntries(added.map(({ id, writer }) => [id, writer]));
+  const writers = Object.fromEntries(
+    added.map(({ id, writer }) => [id, withFormat(writer, before[id]?.format)]),
+  );
   replaceFile(join(folder, fileName), textOf({ ...before, ...writers }, options.grid));
 }
 

@@ -21,6 +21,24 @@ export interface Writer {
   readonly of?: string;
   /** Whether the box has run without this agent since. */
   readonly left?: boolean;
+  /** The stored format of its data, from 5 on. */
+  readonly format?: number;
+}
+
+/**
+ * The file has the format within the type, so release 0.1.0 refuses that agent. A higher version of the file would also
+ * stop the boxes of that release that read it as their neighbour's.
+ */
+export function encodeWriter({ format, ...writer }: Writer): Writer {
+  if (format === undefined) return writer;
+  return { ...writer, type: `${writer.type} (needs an Ovid that reads format ${format})` };
+}
+
+/** The reverse of {@linkcode encodeWriter}. */
+export function decodeWriter(writer: Writer): Writer {
+  const [, type, format] = /^(.*) \(needs an Ovid that reads format (\d+)\)$/.exec(writer.type) ??
+    [];
+  return type === undefined ? writer : { ...writer, type, format: Number(format) };
 }
 
 /** The key of the file's version. Its value is a number, which that of an agent never is. */

@@ -50,11 +50,14 @@ const options: Readonly<Record<keyof Agent, true>> = {
 
 export const agentOptions: readonly string[] = Object.keys(options);
 
+/** Whether `defineWorkflow` has made a definition, here or in a sandbox. */
+export const isWorkflow = ({ protocol = {} }: Pick<AgentShape, "protocol">): boolean =>
+  Object.hasOwn(protocol, childTypes.start);
+
 /** The fields of a definition that are no options, and that Ovid has not added. */
 export function unknownOptionsOf(definition: AgentShape): readonly string[] {
   // `defineWorkflow` refuses unknown options itself.
-  const isWorkflow = Object.hasOwn(definition.protocol ?? {}, childTypes.start);
-  if (isWorkflow || isComposite(definition)) return [];
+  if (isWorkflow(definition) || isComposite(definition)) return [];
   return definition["~unknownOptions"] ??
     Object.keys(definition).filter((name) =>
       !name.startsWith("~") && !Object.hasOwn(options, name)

@@ -452,8 +452,8 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.validateLength(this.self, agent, message);
   }
 
-  get isOldFormat(): boolean {
-    return this.#effects.isOldFormat;
+  get format(): number {
+    return this.#effects.format;
   }
 
   get hasWallClock(): boolean {

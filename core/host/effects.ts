@@ -37,6 +37,7 @@ import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
 import type { HostOptions } from "./options.ts";
 import type { Attempts } from "./step.ts";
+import { newestFormat } from "../stored_format.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {
@@ -82,7 +83,7 @@ export interface EffectsOptions {
   readonly reuseBatch: boolean;
   /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
   readonly handlerLengthMax: number | undefined;
-  readonly isOldFormat: (() => boolean) | undefined;
+  readonly format: (() => number) | undefined;
   readonly recordsAttrs: boolean;
   readonly shard: number | undefined;
   readonly wallNow: (() => number) | undefined;
@@ -122,7 +123,7 @@ export function settingsOf(
     acting: options.acting,
     reuseBatch: options.reuseBatch ?? false,
     handlerLengthMax: options.handlerLengthMax,
-    isOldFormat: options.isOldFormat,
+    format: options.format,
     recordsAttrs: options.recordsAttrs ?? true,
     shard: options.shard,
     wallNow: options.wallNow,
@@ -185,7 +186,7 @@ export class Effects {
     if (length > stepRecordsLengthMax) throw longStepError(length, `${stepRecordsLengthMax}`);
     const lengthMax = this.#options.handlerLengthMax ?? Infinity;
     // Quoting at most doubles a text, and adds three characters.
-    if (2 * length + 3 * (appends.length - first) <= lengthMax || !this.isOldFormat) return;
+    if (2 * length + 3 * (appends.length - first) <= lengthMax || this.format >= 4) return;
     length = listedLength(appends.slice(first).map(({ record }) => record));
     if (length <= lengthMax) return;
     throw longStepError(length, `${lengthMax} until all boxes of the agent run this release`);
@@ -261,8 +262,8 @@ export class Effects {
     return this.#options.shard;
   }
 
-  get isOldFormat(): boolean {
-    return this.#options.isOldFormat?.() ?? false;
+  get format(): number {
+    return this.#options.format?.() ?? newestFormat;
   }
 
   get hasWallClock(): boolean {

@@ -121,7 +121,7 @@ export type LedgerRecord =
   | readonly [kind: "begun", id: string, work: Work, number?: number]
   /** Some work has failed this time, and is tried again at `at`. */
   | readonly [kind: "delayed", id: string, why: "failures" | "throws", at: number, error: string]
-  /** Earlier releases cannot read this one: see `HostOptions.isOldFormat`. */
+  /** Since format 4: see `HostOptions.format`. */
   | readonly [kind: "amended", id: string, fields: Amendment]
   | readonly [kind: "ended", id: string];
 

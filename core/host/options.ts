@@ -37,18 +37,18 @@ export interface HostOptions {
   /** Whether a message for an agent of this box is handed out all the same, as one for another shard is; default: never. */
   readonly leavesBox?: (message: AnyMessage) => boolean;
   /**
-   * How many characters the records of one handler may have while `isOldFormat`, as JSON within JSON; one that appends more
+   * How many characters the records of one handler may have before format 4, as JSON within JSON; one that appends more
    * throws. With it, batches say where the records of each handler begin.
    *
    * @internal
    */
   readonly handlerLengthMax?: number;
   /**
-   * Whether a replica of an earlier release may have to apply the records, so that they must keep to its format; default: no.
+   * The newest stored format that all replicas of the agent can read. It never falls; default: the newest of this build.
    *
    * @internal
    */
-  readonly isOldFormat?: () => boolean;
+  readonly format?: () => number;
   /**
    * Whether the attrs of its agents are stored among their records; default true. See recorded_attrs.ts.
    *

@@ -68,8 +68,8 @@ export interface Step {
   readonly shard: number | undefined;
   /** Whether the time of day can move otherwise than the clock of timers. */
   readonly hasWallClock: boolean;
-  /** See `HostOptions.isOldFormat`. */
-  readonly isOldFormat: boolean;
+  /** See `HostOptions.format`. */
+  readonly format: number;
   /** See the options of the same names in `HostOptions`. */
   readonly holdsWork: boolean;
   readonly checks: boolean;

@@ -28,7 +28,7 @@ export function awaitRepair(
   const error = (successPrefix + why).slice(0, errorLengthMax);
   step.note(unusableNote, { name, id, ...key !== undefined && { key }, error });
   // The old format can neither hold work nor keep a result, so there the attempt is repeated.
-  if (result !== undefined || step.isOldFormat) {
+  if (result !== undefined || step.format < 4) {
     step.appendToLedger(postponement(step, [id, work], error, result));
     return scheduleWork(step, id);
   }

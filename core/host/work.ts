@@ -155,7 +155,7 @@ export function isHeld(step: Step, id: string, work: Work): boolean {
   return work.isHeld ?? (step.holdsWork && !releasedOf(step).has(id) && !isCancelled(work.result));
 }
 
-/** Why pending work cannot be changed while `Step.isOldFormat`. */
+/** Why pending work cannot be changed while `Step.format` is below 4. */
 export const oldFormatProblem =
   "a box of the agent may run an earlier release of Ovid; finish that upgrade first";
 
@@ -195,7 +195,7 @@ export function postponement(
     Math.floor(step.wallNow + waitAfterThrowMs(throws)),
   ];
   const isKept = result !== undefined && result !== kept &&
-    workRulesOf(step.instance.definition).keepsResult(!step.isOldFormat);
+    workRulesOf(step.instance.definition).keepsResult(step.format >= 4);
   return isKept
     ? ["amended", id, { throws: throws + 1, at, error, result }]
     : ["delayed", id, "throws", at, error];

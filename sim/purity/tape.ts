@@ -28,7 +28,7 @@ export interface Code {
   readonly attrs: unknown;
 }
 
-const values = ["self", "from", "key", "attrs", "now", "wallNow"];
+const values = ["self", "from", "key", "attrs", "now", "wallNow", "format"];
 
 /** A context that does what `context` does, and writes it down. */
 export function recording(context: object): readonly [context: object, tape: Tape] {

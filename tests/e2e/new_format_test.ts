@@ -63,6 +63,6 @@ Deno.test({
     boxes.build = release;
     const old = boxes.run("box", grid, addresses[0]);
     await old.end();
-    assertMatch(old.stderr, /does not take operation \{"kind":"newFormat"\}/);
+    assertMatch(old.stderr, /does not take operation \{"kind":"format","format":5\}/);
   },
 });

@@ -23,6 +23,8 @@ export class ChangingCode {
   readonly notes: Note[] = [];
   /** The replicas that seem to be of an earlier release: the others do not hear their reports. */
   readonly ofEarlierRelease = new Set<string>();
+  /** The replicas that seem to be of release 0.1.0: their reports name no format. */
+  readonly ofFormat4 = new Set<string>();
   readonly #definitions = new Map<string, AgentDefinition>();
   readonly #agents: Map<AgentId, AgentEntry>;
   readonly #install: (code: AgentDefinition) => void;
@@ -74,6 +76,9 @@ export class ChangingCode {
     const handlers = Object.entries(on).map(([type, handler]) => [
       type,
       (state: object, message: object, ctx: { self: string; from: string }) => {
+        if ("report" in message && this.ofFormat4.has(ctx.from)) {
+          message = { ...message, report: { ...Object(message.report), format: undefined } };
+        }
         const isOld = "report" in message && this.ofEarlierRelease.has(ctx.from);
         handler(state, isOld ? { ...message, report: undefined } : message, ctx);
         this.#statuses.set(ctx.self, status(state, ctx));

@@ -25,7 +25,7 @@ export function actOnWork(
   if (ifFailing && (work.error === undefined || work.isGivenUp || replacesResult)) {
     return { work: viewOfWork(step, id, work), isSkipped: true };
   }
-  if (step.isOldFormat) throw new Refusal(oldFormatProblem);
+  if (step.format < 4) throw new Refusal(oldFormatProblem);
   if (work.isGivenUp && action !== "cancel") {
     throw new Refusal("it has given up, and its handler was told so; cancel takes it off the list");
   }
