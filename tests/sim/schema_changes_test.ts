@@ -41,6 +41,11 @@ const withVisits = ({ fields }: ObjectShape): ObjectShape => ({
   fields: [...fields, visits],
 });
 
+/** Stands for a step that the author has deleted from `upgrade`, since all entities had taken it. */
+const removed: Conversion = () => {
+  throw new Error("an upgrade that had ended runs again");
+};
+
 function codeOf(
   setting: Setting,
   shape: ObjectShape,
@@ -66,7 +71,7 @@ function codeOf(
     requests: { set: "is", push: "is", visit: "is" },
     queries: { get: "is" },
     durable: libraries[setting.library](withVisits(shape)),
-    ...steps.length > 0 && {
+    ...steps.some((step) => step !== removed) && {
       upgrade: (old, from) => steps.slice(from - 1).reduce((state, step) => step(state), old),
     },
     ...setting.hasApply && {
@@ -107,7 +112,8 @@ class Trial {
     this.#code = codeOf(setting, this.#shape, []);
     this.#boxes = setting.isReplicated ? boxes : [boxes[0]];
     this.#keys = setting.isKeyed ? ["a", "b", "c"] : ["a"];
-    const it = { type: "code", ...setting.isReplicated ? { boxes } : { box: boxes[0] } };
+    const consensus = this.#dice.pick(["vr", "paxos"]);
+    const it = { type: "code", ...setting.isReplicated ? { boxes, consensus } : { box: boxes[0] } };
     const types = { asks: ["set", "push", "visit", "get"], answers: ["is"] };
     this.#grid = new ChangingCode(
       { it },
@@ -124,7 +130,7 @@ class Trial {
       for (let left = round === 0 ? 6 : this.#dice.upTo(3); left > 0; left--) this.#write();
       if (this.#dice.upTo(3) === 0) this.#restart();
       this.#deploy(drawEdit(this.#dice, this.#shape));
-      // An entity that nobody reads may skip a version.
+      // Some entities are left to the upgrade in the background.
       for (const key of this.#keys) if (this.#dice.upTo(1) === 0) this.#ask("get", key);
     }
     this.#restart();
@@ -164,13 +170,16 @@ class Trial {
       const isGraceful = this.#dice.upTo(1) === 0;
       this.story.push(`${isGraceful ? "stop" : "crash"} and start ${box}`);
       if (isGraceful) this.#grid.stop(box);
+      // The next start crashes it, perhaps in the middle of its upgrade.
+      if (this.#dice.upTo(2) === 0) this.#grid.start(box, this.#code, this.#dice.upTo(5));
       this.#grid.start(box, this.#code);
     }
   }
 
   #deploy(edit: Edit): void {
     const { kind, shape, intent, upgrade = (state) => state } = edit;
-    const steps = edit.upgrade === undefined ? this.#steps : [...this.#steps, upgrade];
+    const kept = kind === "remove upgrade" ? this.#steps.map(() => removed) : this.#steps;
+    const steps = edit.upgrade === undefined ? kept : [...kept, upgrade];
     const code = codeOf(this.#setting, shape, steps);
     if (kind === "remove") this.#retired.add(edit.retired);
     const refusal = this.#setting.skipsCheck ? "" : this.#refusalOf(code);

@@ -28,6 +28,7 @@ export const editKinds = [
   "rename without upgrade",
   "convert without upgrade",
   "omit in upgrade",
+  "remove upgrade",
 ] as const;
 
 const same: Conversion = (state) => state;
@@ -68,6 +69,8 @@ export function drawEdit(dice: Dice, before: ObjectShape): Edit {
       return { ...edit, retired: name };
     case "change a default":
       field.initial += 10;
+      return edit;
+    case "remove upgrade":
       return edit;
     case "omit in upgrade":
       return { ...careless, upgrade: replacing(name, () => ({})) };
