@@ -12,7 +12,7 @@ export default defineAgent({
   ${more}
   protocol: { put: z.object({ key: z.string() }), done: z.object({}) },
   requests: { put: "done" },
-  durable: z.object({ ${field}: z.int().default(0), owner: z.string().default("nobody") }),
+  durable: z.object({ ${field}: z.int().default(0), owner: z.string().default("") }),
   on: {
     put(_state, _message, ctx) {
       ctx.update({ ${field}: 5, owner: "ann" });
