@@ -6,19 +6,22 @@ import { jsonLength } from "./data/lengths.ts";
 import { fieldsOf } from "./data/record.ts";
 import { withoutPasswords } from "./escape.ts";
 import type { Emitter } from "./emitted.ts";
-import { messageOf } from "./error.ts";
+import { type Cause, causeOf, messageOf } from "./error.ts";
 import { declaredSchemaOf, describeIssues, type Schema, validate } from "./schema.ts";
 import { trimResult } from "./trim_result.ts";
+import { isWorkflow } from "./config/agent_options.ts";
 
 /** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
 export const resultLengthMax = 64 * 1024;
 
 export type Outcome =
   | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
-  | { readonly type: "failed"; readonly error: string; readonly isFinal: boolean };
+  | { readonly type: "failed"; readonly error: string; readonly isFinal: boolean; readonly cause?: Cause };
 
-export function outcomeOfThrow(error: unknown): Outcome {
-  return { type: "failed", error: messageWithCause(error), isFinal: isNonRetryable(error) };
+/** Only a workflow gets the `cause`, since the handlers of other agents may store or compare a whole result. */
+export function outcomeOfThrow(error: unknown, agent?: Emitter): Outcome {
+const cause = agent && isWorkflow(agent) ? causeOf(error) : undefined;
+  return { type: "failed", error: messageWithCause(error), isFinal: isNonRetryable(error), ...cause && { cause } };
 }
 
 /** The activity has acted, so it is done whatever it has returned. The fields that its `output` drops need not be storable. */

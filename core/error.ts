@@ -37,3 +37,32 @@ export function messageOf(error: unknown): string {
 
 /** How many characters of an error's message are stored. */
 export const errorLengthMax = 1000;
+
+/** What is stored of an error beside its message. */
+export type Cause = { readonly name?: string; readonly code?: string | number };
+
+/** How many characters of a name or a code are stored, and how many nested errors are searched for a code. */
+const causeLimits = { length: 100, depth: 8 };
+
+/** The name of a thrown value, and the first code in its chain of causes; undefined if it has neither. */
+export function causeOf(thrown: unknown): Cause | undefined {
+  const name = readField(thrown, "name");
+  const named = typeof name === "string" ? { name: name.slice(0, causeLimits.length) } : undefined;
+  let error = thrown;
+  for (let depth = 0; depth < causeLimits.depth; depth++) {
+    const code = readField(error, "code");
+    if (typeof code === "string") return { ...named, code: code.slice(0, causeLimits.length) };
+    if (typeof code === "number" && Number.isFinite(code)) return { ...named, code };
+    error = readField(error, "cause");
+  }
+  return named;
+}
+
+/** A field of any thrown value; undefined if its getter throws. */
+function readField(thrown: unknown, field: string): unknown {
+  try {
+    return Reflect.get(Object(thrown), field);
+  } catch {
+    return undefined;
+  }
+}

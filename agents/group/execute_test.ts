@@ -42,7 +42,7 @@ Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so 
     let notes = 0;
     const durable = { base: 0 };
     const step = {
-      state: { supply, durable, audit: {} },
+      state: { supply, durable, audit: {}, versions: {} },
       ctx: { attrs: { checkpointOperations: 10 }, now: 0, note: () => notes++ },
       rules: groupRules,
       consensus: {

@@ -51,7 +51,7 @@ const options: Readonly<Record<keyof Agent, true>> = {
 export const agentOptions: readonly string[] = Object.keys(options);
 
 /** Whether `defineWorkflow` has made a definition, here or in a sandbox. */
-export const isWorkflow = ({ protocol = {} }: Pick<AgentShape, "protocol">): boolean =>
+export const isWorkflow = ({ protocol = {} }: { readonly protocol?: object | undefined }): boolean =>
   Object.hasOwn(protocol, childTypes.start);
 
 /** The fields of a definition that are no options, and that Ovid has not added. */
