@@ -140,7 +140,12 @@ export type ActivityEnd =
   & (
     /** `unstorable` says why there is no value, though the code has returned one. */
     | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
-    | { readonly type: "failed"; readonly error: string; readonly isFinal: boolean; readonly cause?: { readonly name?: string; readonly code?: string | number } }
+    | {
+      readonly type: "failed";
+      readonly error: string;
+      readonly isFinal: boolean;
+      readonly cause?: { readonly name?: string; readonly code?: string | number };
+    }
     /** Its box stops gracefully. It may still end, or may never have started. */
     | { readonly type: "stopping" }
   );

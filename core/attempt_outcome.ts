@@ -16,12 +16,22 @@ export const resultLengthMax = 64 * 1024;
 
 export type Outcome =
   | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
-  | { readonly type: "failed"; readonly error: string; readonly isFinal: boolean; readonly cause?: Cause };
+  | {
+    readonly type: "failed";
+    readonly error: string;
+    readonly isFinal: boolean;
+    readonly cause?: Cause;
+  };
 
 /** Only a workflow gets the `cause`, since the handlers of other agents may store or compare a whole result. */
 export function outcomeOfThrow(error: unknown, agent?: Emitter): Outcome {
-const cause = agent && isWorkflow(agent) ? causeOf(error) : undefined;
-  return { type: "failed", error: messageWithCause(error), isFinal: isNonRetryable(error), ...cause && { cause } };
+  const cause = agent && isWorkflow(agent) ? causeOf(error) : undefined;
+  return {
+    type: "failed",
+    error: messageWithCause(error),
+    isFinal: isNonRetryable(error),
+    ...cause && { cause },
+  };
 }
 
 /** The activity has acted, so it is done whatever it has returned. The fields that its `output` drops need not be storable. */

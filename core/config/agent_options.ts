@@ -51,8 +51,9 @@ const options: Readonly<Record<keyof Agent, true>> = {
 export const agentOptions: readonly string[] = Object.keys(options);
 
 /** Whether `defineWorkflow` has made a definition, here or in a sandbox. */
-export const isWorkflow = ({ protocol = {} }: { readonly protocol?: object | undefined }): boolean =>
-  Object.hasOwn(protocol, childTypes.start);
+export const isWorkflow = (
+  { protocol = {} }: { readonly protocol?: object | undefined },
+): boolean => Object.hasOwn(protocol, childTypes.start);
 
 /** The fields of a definition that are no options, and that Ovid has not added. */
 export function unknownOptionsOf(definition: AgentShape): readonly string[] {

@@ -281,7 +281,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart> {
   /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */
   fail(attempt: ActivityStart | string, error: Error | string): void {
     const outcome = outcomeOfThrow(error, this.#definition);
-this.#step([this.#attempts.ending(endOf(this.#attempts.find(attempt), outcome))]);
+    this.#step([this.#attempts.ending(endOf(this.#attempts.find(attempt), outcome))]);
   }
 
   /** Lets an attempt emit an event, which {@linkcode published} then has. It throws what `context.emit` throws. */
