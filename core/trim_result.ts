@@ -38,7 +38,7 @@ export function trimResult<T>(
 }
 
 /** Arktype keeps undeclared fields unless it is told otherwise. */
-function dropping(schema: Schema<unknown>): Schema<unknown> {
+export function dropping(schema: Schema<unknown>): Schema<unknown> {
   const { onDeepUndeclaredKey: derive } = fieldsOf(schema);
   try {
     return typeof derive === "function" ? derive.call(schema, "delete") : schema;

@@ -4,7 +4,7 @@
 import { fieldsOf } from "../data/record.ts";
 import { isSchema } from "../define.ts";
 import { declaredSchemaOf } from "../schema.ts";
-import { inputOutlineOf, type Outliner } from "./input_outline.ts";
+import { inputOutlineOf } from "./input_outline.ts";
 import type { AgentShape, Unsendable } from "./shape.ts";
 
 /** How many parts are named for one type of agent, and how many characters of each text. */
@@ -16,8 +16,7 @@ const searchMax = { depth: 200, parts: 20_000 } as const;
 export function unsendableIn(shape: AgentShape): readonly Unsendable[] {
   return shape["~unsendable"] ?? schemasOf(shape).flatMap(([root, schema]) => {
     if (!isSchema(schema)) return [];
-    const [start, outline] = inputOutlineOf(declaredSchemaOf(schema));
-    return search(start, outline, new Map(), 0).map(({ path, kind, isOptional }) => ({
+    return search(declaredSchemaOf(schema), new Map(), 0).map(({ path, kind, isOptional }) => ({
       path: (root + path).slice(0, unsendableMax.length),
       kind: kind.slice(0, unsendableMax.length),
       isOptional,
@@ -47,7 +46,6 @@ function schemasOf(shape: AgentShape): (readonly [path: string, schema: unknown]
 /** @param known The findings for each part so far; none for a part that is still being searched. */
 function search(
   part: unknown,
-  outline: Outliner,
   known: Map<unknown, readonly Unsendable[]>,
   depth: number,
 ): readonly Unsendable[] {
@@ -55,20 +53,20 @@ function search(
     return known.get(part) ?? [];
   }
   known.set(part, []);
-  const { kind, parts = [], branches = [], isOptional = false } = outline(part);
-  const within = (inner: unknown) => search(inner, outline, known, depth + 1);
-  const byBranch = branches.filter((each) => !outline(each).isNothing).map(within);
+  const { kind, parts = [], branches = [], isOptional = false } = inputOutlineOf(part);
+  const within = (inner: unknown) => search(inner, known, depth + 1);
+  const byBranch = branches.filter((each) => !inputOutlineOf(each).isNothing).map(within);
   const hasWay = byBranch.length < branches.length ||
     byBranch.some((all) => all.every((each) => each.isOptional));
   // A union of a Date and a string works. A Date within one kind of object leaves that kind unusable.
   const hasOtherForm = byBranch.some((all) => all.every(({ path }) => path !== ""));
   const found = [
     ...kind === undefined ? [] : [{ path: "", kind, isOptional }],
-    ...parts.flatMap(([step, inner]) =>
+    ...parts.flatMap(([step, inner, mayBeMissing = false]) =>
       within(inner).map((each) => ({
         ...each,
         path: step + each.path,
-        isOptional: isOptional || each.isOptional,
+        isOptional: isOptional || mayBeMissing || each.isOptional,
       }))
     ),
     ...byBranch.flat().filter(({ path }) => path !== "" || !hasOtherForm)

@@ -97,7 +97,7 @@ class Comparison {
         return this.#recursive(type.resolve(), value);
       case "pipe":
         if (typeof type.output !== "function") return this.#compare(type.output, value);
-        return this.#transformed(type.input, type.output, value);
+        return this.#transformed(type, type.output, value);
     }
   }
 
@@ -191,12 +191,18 @@ class Comparison {
     if (this.#found.length > length) met.delete(value);
   }
 
-  /** A transform may give null, or add fields. Otherwise it has the type of its input, unless a sample shows another. */
-  #transformed(input: ValueType, transform: (value: unknown) => unknown, value: unknown): void {
+  /** A transform may give null, or add fields. Otherwise it has the type of its input, unless it has conditions or a sample shows another. */
+  #transformed(
+    { input, hasBranches }: ValueType & { readonly kind: "pipe" },
+    transform: (value: unknown) => unknown,
+    value: unknown,
+  ): void {
     if (value === null) return;
     const found = this.of(input, value);
-    if (found.length === 0) return;
+    if (found.length === 0 || (hasBranches && found.some(isMisfit))) return;
     try {
+      // Many transforms make a missing value of an empty text.
+      if (value === undefined && input.parse("").ok && transform("") === undefined) return;
       const made = this.of(input, transform(sampleOf(input)), true);
       if (made.some(({ kind }) => kind === "misfit" || kind === "default")) return;
       this.#addAll(

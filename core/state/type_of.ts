@@ -1,44 +1,139 @@
-// Reads the type of a schema by the reader for its library. A schema of any other library may give any value.
+// Builds the type of a schema from its nodes. A schema that no reader understands may give any value.
 
-import { fieldsOf } from "../data/record.ts";
-import type { Schema } from "../schema.ts";
-import { readArktype } from "./read_arktype.ts";
-import { readValibot } from "./read_valibot.ts";
-import { readZod } from "./read_zod.ts";
-import { readZod3 } from "./read_zod_3.ts";
-import { anyType, parserOf, type ReadType, type ValueType } from "./value_type.ts";
+import { anything, type Schema } from "../schema.ts";
+import {
+  type Member,
+  type ObjectNode,
+  type Parser,
+  parserOf,
+  type SchemaNode,
+} from "../schemas/node.ts";
+import { nodeOf, resolved } from "../schemas/node_of.ts";
+import {
+  anyType,
+  type Field,
+  fieldOf,
+  orLiteral,
+  plainField,
+  type Shape,
+  type ValueType,
+} from "./value_type.ts";
+
+/** Gives the type of a schema within the one that is being read. */
+type ReadType = (schema: unknown) => ValueType;
+
+/** Getters may make new schemas without end. Beyond these limits, an object is read when a value reaches it. */
+const eagerMax = { depth: 40, schemas: 5000 } as const;
+
+const undeclared: SchemaNode = { kind: "opaque" };
 
 export function typeOf(root: Schema<unknown>): ValueType {
-  const reader = readerFor(root);
-  if (reader === undefined) return { ...anyType, parse: parserOf(root) };
-  const known = new Map<unknown, ValueType>();
+  const known = new Map<unknown, ValueType>([[anything, anyType]]);
+  let depth = 0;
   const read: ReadType = (schema) => {
     const found = known.get(schema);
     if (found !== undefined) return found;
+    const [node, parse] = [nodeOf(schema, undeclared), parserOf(schema)];
+    const later: ValueType = { kind: "lazy", resolve: () => read(schema), parse, rules: [] };
+    const isFar = depth > eagerMax.depth || (depth > 0 && known.size > eagerMax.schemas);
+    if (node === undeclared && depth === 0) return { ...anyType, parse };
+    if (node === undeclared || (isFar && node.kind === "object")) return later;
     // A recursive schema meets itself while it is being read.
-    const resolve = () => read(schema);
-    const later: ValueType = { kind: "lazy", resolve, parse: parserOf(schema), rules: [] };
     known.set(schema, later);
-    try {
-      known.set(schema, reader(schema, read));
-      return resolve();
-    } catch (error) {
-      known.delete(schema);
-      // A getter may name a schema that its module declares after the agent.
-      if (error instanceof ReferenceError) return later;
-      throw error;
-    }
+    depth++;
+    const type = typeOfNode(node, parse, read);
+    depth--;
+    known.set(schema, type);
+    return type;
   };
   return read(root);
 }
 
-function readerFor(schema: Schema<unknown>): typeof readZod | undefined {
-  switch (schema["~standard"].vendor) {
-    case "zod":
-      return fieldsOf(schema)._zod === undefined ? readZod3 : readZod;
-    case "valibot":
-      return readValibot;
-    case "arktype":
-      return readArktype;
+function typeOfNode(node: SchemaNode, parse: Parser, read: ReadType): ValueType {
+  try {
+    const rules = node.makeRules?.() ?? [];
+    const shape: Shape & { readonly rules?: readonly Parser[] } = shapeOf(node, rules, read);
+    return { ...shape, parse, rules: [...shape.rules ?? [], ...rules] };
+  } catch {
+    // This version of the library cannot run the rules of a schema apart from it.
+    return { ...anyType, parse };
   }
+}
+
+function shapeOf(node: SchemaNode, rules: readonly Parser[], read: ReadType): Shape {
+  switch (node.kind) {
+    case "special":
+    case "dynamic":
+    case "opaque":
+      return { kind: "any" };
+    case "literal":
+      return { kind: "literal", values: node.values };
+    case "object":
+      return objectOf(node, read);
+    case "array": {
+      const items = node.items.map((item) => readField(item, read));
+      const element = node.element === undefined ? undefined : read(node.element);
+      return { kind: "array", items, element: node.lastItems ? anyType : element };
+    }
+    case "Map":
+      return { kind: "Map", key: read(node.key), value: read(node.value) };
+    case "Set":
+      return { kind: "Set", element: read(node.element) };
+    case "union":
+    case "intersection":
+      return { kind: node.kind, options: node.options.map(read) };
+    case "wrapper":
+      return node.extras.length > 0
+        ? orLiteral(read(node.inner), ...node.extras)
+        : read(node.inner);
+    case "lazy":
+      return { kind: "lazy", resolve: () => read(resolved(node.resolve)) };
+    case "pipe":
+      return { kind: "pipe", input: read(node.input), output: read(node.output) };
+    case "codec":
+      return { kind: "pipe", input: anyType, output: read(node.output) };
+    case "transform": {
+      const output = (value: unknown): unknown => {
+        const verdict = rules[0]?.(value);
+        return verdict?.ok ? verdict.value : undefined;
+      };
+      return {
+        kind: "pipe",
+        input: read(node.input),
+        output,
+        hasBranches: node.functions.some(hasBranches),
+      };
+    }
+    default:
+      return { kind: node.kind };
+  }
+}
+
+/** Whether the source of a function has a condition. A false match only makes the check of stored values more lenient. */
+const hasBranches = (code: unknown): boolean =>
+  /\?|\|\||&&|\b(if|switch|catch)\b/.test(String(code));
+
+function readField({ schema, ifMissing }: Member, read: ReadType): Field {
+  const type = read(schema);
+  if (ifMissing === "parse") return fieldOf(type);
+  if (typeof ifMissing === "string") return plainField(type, ifMissing === "accept");
+  const given = ifMissing.default;
+  return fieldOf(type, () => type.parse(typeof given === "function" ? given() : given));
+}
+
+function objectOf({ fields: members, signatures, rest }: ObjectNode, read: ReadType): Shape {
+  const fields = new Map(Array.from(members, ([name, member]) => [name, readField(member, read)]));
+  const [first] = signatures;
+  if (first === undefined) return { kind: "object", fields, rest };
+  if (signatures.length === 1 && !first.isPattern) {
+    return { kind: "object", fields, rest: { key: read(first.key), value: read(first.value) } };
+  }
+  // With patterns, only the whole schema can parse a field.
+  const output: ValueType = {
+    ...anyType,
+    kind: "object",
+    fields,
+    rest: { key: anyType, value: anyType },
+  };
+  return { kind: "pipe", input: anyType, output };
 }

@@ -1,8 +1,8 @@
-// The type of the values that a schema gives, apart from its rules: `z.int().max(9)` is a number. Standard Schema does not
-// tell that, so each library has a reader, which type_of.ts chooses.
+// The type of the values that a schema gives, apart from its rules: `z.int().max(9)` is a number.
 
 import { copyData, encodeData, isPlainObject } from "../data/data.ts";
-import { type Schema, validate, type Validation } from "../schema.ts";
+import type { Validation } from "../schema.ts";
+import type { Parser } from "../schemas/node.ts";
 
 export type Fields = Record<string, unknown>;
 
@@ -17,16 +17,7 @@ export const ownField = (fields: Fields, name: string): unknown =>
 export const isEqual = (one: unknown, other: unknown): boolean =>
   one === other || encodeData(one) === encodeData(other);
 
-export type Parser = (value: unknown) => Validation<unknown>;
-
-export const parserOf = (schema: unknown): Parser => (value) =>
-  validate(schema as Schema<unknown>, value);
-
-/** A parser as a plain function, which gives undefined for what it refuses. */
-export const outputOf = (parse: Parser) => (value: unknown): unknown => {
-  const verdict = parse(value);
-  return verdict.ok ? verdict.value : undefined;
-};
+export type { Parser };
 
 export interface Field {
   readonly type: ValueType;
@@ -70,6 +61,8 @@ export type Shape =
     readonly kind: "pipe";
     readonly input: ValueType;
     readonly output: ValueType | ((value: unknown) => unknown);
+    /** Whether the function has conditions, so that one result does not show the type of all. */
+    readonly hasBranches?: boolean;
   };
 
 export type ValueType = Shape & {
@@ -78,9 +71,6 @@ export type ValueType = Shape & {
   /** What the schema does once the parts of a value are parsed: its own checks and transforms. */
   readonly rules: readonly Parser[];
 };
-
-/** Gives the type of a schema within the one that is being read. */
-export type ReadType = (schema: unknown) => ValueType;
 
 export const anyType: ValueType = {
   kind: "any",
