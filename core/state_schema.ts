@@ -5,8 +5,8 @@ import { copyData, encodeData } from "./data/data.ts";
 import { fieldsOf } from "./data/record.ts";
 import { messageOf } from "./error.ts";
 import { describeIssues, type Schema, stepsOf, validate, type Validation } from "./schema.ts";
-import { differencesOf, fillDefaults, isMisfit } from "./state/differences.ts";
-import { applyRules, joined, parseChange } from "./state/parse_change.ts";
+import { differencesOf, fillDefaults } from "./state/differences.ts";
+import { applyRules, completed, joined, parseChange } from "./state/parse_change.ts";
 import { typeOf } from "./state/type_of.ts";
 import {
   type Fields,
@@ -137,25 +137,11 @@ function parseUpdate(root: Root, state: Fields, given: Fields): Validation<unkno
     if (type === undefined) continue;
     const key = field === undefined && typeof rest !== "string" ? rest.key.parse(name) : undefined;
     const verdict = value === undefined
-      ? field?.parseMissing() ?? { ok: true, value }
+      ? completed(type, field?.parseMissing() ?? { ok: true, value })
       : parseChange(type, value, ownField(state, name));
-    parts.push([name, key?.ok === false ? key : completed(type, verdict)]);
+    parts.push([name, key?.ok === false ? key : verdict]);
   }
   const changes = joined(parts, (entries): Fields => Object.fromEntries(entries));
   if (!changes.ok || rules.length === 0) return changes;
   return applyRules(rules, { ok: true, value: defined({ ...state, ...changes.value }) });
-}
-
-/** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may have been changed in place. */
-function completed(type: ValueType, verdict: Validation<unknown>): Validation<unknown> {
-  if (!verdict.ok || (verdict.value ?? null) === null) return verdict;
-  const found = differencesOf(type, verdict.value);
-  if (found.length === 0) return verdict;
-  const misfit = found.find(isMisfit);
-  if (misfit !== undefined) {
-    return { ok: false, issues: [{ message: `${misfit.path || "it"} ${misfit.detail}` }] };
-  }
-  const value = copyData(verdict.value);
-  fillDefaults(differencesOf(type, value));
-  return { ok: true, value };
 }

@@ -69,7 +69,7 @@ function readPipe(pipe: readonly Valibot[]): SchemaNode {
   return {
     kind: "transform",
     input,
-    functions: last.type === "transform" ? [last.operation] : [],
+    functions: [last.operation],
     makeRules,
   };
 }

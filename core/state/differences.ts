@@ -46,7 +46,13 @@ export const isMisfit = ({ kind }: Difference): boolean => kind === "misfit";
 export function optionFor(options: readonly ValueType[], value: unknown): ValueType | undefined {
   const candidates = options.filter((option) => resembles(option, value));
   if (candidates.length <= 1) return candidates[0];
-  return candidates[closest(candidates.map((option) => differencesOf(option, value, true)))];
+  const results = candidates.map((option) => differencesOf(option, value, true));
+  // Options of the same type differ by their rules, and the libraries take the first that accepts the value.
+  const fitting = candidates.filter((_, at) =>
+    !results[at]?.some((each) => isMisfit(each) || isUnknown(each))
+  );
+  const accepting = fitting.length > 1 ? fitting.find(({ parse }) => parse(value).ok) : undefined;
+  return accepting ?? candidates[closest(results)];
 }
 
 const anyElement = "[]";
@@ -164,7 +170,12 @@ class Comparison {
       : options.filter((option) => hasKind(option, value));
     if (alike.length === 1 && alike[0] !== undefined) return this.#compare(alike[0], value);
     if (alike.length === 0) return this.#misfit(union, value);
-    const results = alike.map((option) => this.of(option, value, true));
+    const results: Difference[][] = [];
+    for (const option of alike) {
+      const found = this.of(option, value, true);
+      if (found.every(({ kind }) => kind === "absent")) return this.#addAll(found);
+      results.push(found);
+    }
     this.#addAll(results[closest(results)] ?? []);
   }
 
@@ -199,11 +210,19 @@ class Comparison {
   ): void {
     if (value === null) return;
     const found = this.of(input, value);
-    if (found.length === 0 || (hasBranches && found.some(isMisfit))) return;
+    if (found.length === 0) return;
     try {
       // Many transforms make a missing value of an empty text.
       if (value === undefined && input.parse("").ok && transform("") === undefined) return;
-      const made = this.of(input, transform(sampleOf(input)), true);
+      const outputs = samplesOf(input).map(transform);
+      const isUnsure = hasBranches ||
+        outputs.some((each) => Array.isArray(each) && each.length === 0);
+      // The conditions of a function that sorts or filters a list leave the fields of its elements alone.
+      const inElement = `${pathOf([...this.#path, anyElement])}.`;
+      if (isUnsure && found.some((each) => isMisfit(each) && !each.path.startsWith(inElement))) {
+        return;
+      }
+      const made = outputs.flatMap((each) => this.of(input, each, true));
       if (made.some(({ kind }) => kind === "misfit" || kind === "default")) return;
       this.#addAll(
         found.filter((each) => !isUnknown(each) || !made.some(({ path }) => path === each.path)),
@@ -311,6 +330,12 @@ function namesOf(type: ValueType): string[] {
   if (type.kind !== "literal") return [withArticle(type.kind)];
   return type.values.filter((value) => value !== undefined)
     .map((value) => typeof value === "string" ? JSON.stringify(value) : String(value));
+}
+
+/** A value for each option of a union, and each member of an enum. */
+function samplesOf(type: ValueType): readonly unknown[] {
+  if (type.kind === "union") return type.options.flatMap(samplesOf);
+  return type.kind === "literal" ? type.values : [sampleOf(type)];
 }
 
 /** A value of a type, with one element in each collection. It has none for a recursive part. */

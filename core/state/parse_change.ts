@@ -2,9 +2,10 @@
 // that is added to a list would escape the others again, or fail for an old one that a stricter rule refuses. The rules
 // of a changed collection itself, such as its greatest length, still run.
 
+import { copyData } from "../data/data.ts";
 import type { SchemaIssue, Validation } from "../schema.ts";
-import { hasKind, optionFor } from "./differences.ts";
-import { StoredParts } from "./stored_parts.ts";
+import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
+import { isSame, StoredParts } from "./stored_parts.ts";
 import {
   anyType,
   type ArrayShape,
@@ -23,11 +24,25 @@ const accepted = (value: unknown): Verdict => ({ ok: true, value });
 
 export function parseChange(type: ValueType, value: unknown, stored: unknown): Verdict {
   const whole = type.parse(value);
-  if (whole.ok && isUnchanged(value, whole.value)) return whole;
-  if (typeof stored !== "object") return whole;
+  if (whole.ok && isSame(value, whole.value)) return whole;
+  if (typeof stored !== "object") return completed(type, whole);
   const verdict = parsePart(type, value, new StoredParts([stored]));
   // The schema may accept what one of its parts refuses, as with `catch`.
-  return !verdict.ok && whole.ok ? whole : verdict;
+  return completed(type, !verdict.ok && whole.ok ? whole : verdict);
+}
+
+/** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may have been changed in place. */
+export function completed(type: ValueType, verdict: Verdict): Verdict {
+  if (!verdict.ok || (verdict.value ?? null) === null) return verdict;
+  const found = differencesOf(type, verdict.value);
+  if (found.length === 0) return verdict;
+  const misfit = found.find(isMisfit);
+  if (misfit !== undefined) {
+    return { ok: false, issues: [{ message: `${misfit.path || "it"} ${misfit.detail}` }] };
+  }
+  const value = copyData(verdict.value);
+  fillDefaults(differencesOf(type, value));
+  return { ok: true, value };
 }
 
 /** Runs the rules of a schema on a value whose parts are parsed. */
@@ -48,18 +63,6 @@ export function joined<K, T>(
     }
   }
   return issues.length > 0 ? { ok: false, issues } : { ok: true, value: build(entries) };
-}
-
-function isUnchanged(given: unknown, parsed: unknown): boolean {
-  if (given === parsed) return true;
-  if (Array.isArray(given) && Array.isArray(parsed)) {
-    return given.length === parsed.length &&
-      given.every((each, at) => isUnchanged(each, parsed[at]));
-  }
-  if (!isFields(given) || !isFields(parsed)) return false;
-  const names = Object.keys(given);
-  return names.length === Object.keys(parsed).length &&
-    names.every((name) => isUnchanged(given[name], parsed[name]));
 }
 
 function parsePart(type: ValueType, value: unknown, stored: StoredParts): Verdict {
@@ -100,6 +103,9 @@ function parseParts(type: ValueType, value: object, stored: StoredParts): Verdic
     case "union": {
       const optionOf = (each: unknown) => optionFor(type.options, each);
       const option = optionOf(value);
+      // An exclusive union refuses a value that fits several options.
+      const hasRivals = type.options.some((each) => each !== option && hasKind(each, value));
+      if (hasRivals && option?.parse(value).ok && !type.parse(value).ok) return undefined;
       return option && parseByParts(option, value, stored.group(option, optionOf));
     }
     case "intersection": {
