@@ -16,7 +16,8 @@ import {
   type WorkflowProtocol,
 } from "./protocol.ts";
 import { applyToRun, newRun, type Run, runRecord, type RunStatus } from "./run.ts";
-import { requiredAlarms, runAlarms, Runner } from "./runner.ts";
+import { requiredAlarms, runAlarms } from "./context.ts";
+import { Runner } from "./runner.ts";
 import { validateWorkflow } from "./validate.ts";
 import { asRun, timelineOf, verifyRun } from "./views.ts";
 

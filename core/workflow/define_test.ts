@@ -37,7 +37,11 @@ for (const replays of [false, true]) {
       assertEquals(run.request(type).answer?.status, "unknown");
     }
     const waiting = [run.request("start", { input: 1, wait: true }), run.request("result")];
-    assertEquals(run.request("start", { input: 2 }).answer, { type: "run", status: "running" });
+    assertEquals(run.request("start", { input: 2 }).answer, {
+      type: "run",
+      status: "running",
+      otherInput: true,
+    });
     assertEquals(run.running(), ["a 1"]);
     run.finish("a", "x");
     run.advance(499);
@@ -46,7 +50,7 @@ for (const replays of [false, true]) {
     for (
       const { answer } of [
         ...waiting,
-        run.request("start"),
+        run.request("start", { input: 1 }),
         run.request("cancel"),
         run.request("yes"),
       ]
@@ -119,7 +123,7 @@ for (const replays of [false, true]) {
     }
   });
 
-  test("is cancelled once, and runs its finally blocks", () => {
+  test("is cancelled, and runs its finally blocks", () => {
     const run = started(function* (flow) {
       try {
         yield* flow.all([undoing(flow, "x"), flow.signal("yes")]);
@@ -127,8 +131,8 @@ for (const replays of [false, true]) {
         yield* flow.all([flow.run("b", "last")]);
       }
     });
+    run.request("cancel");
     for (const next of ["undo x", "b last"]) {
-      run.request("cancel");
       assertEquals(run.running(), [next]);
       run.finish(next.split(" ")[0]);
     }
@@ -294,7 +298,7 @@ for (const replays of [false, true]) {
     assertEquals(run.status(), cancelled);
   });
 
-  test("cancels the children that a restart leaves behind", () => {
+  test("cancels its children before it restarts", () => {
     const run = started(function* (flow, round) {
       function* again() {
         yield* flow.sleep(5);
@@ -303,9 +307,10 @@ for (const replays of [false, true]) {
       if (round === 1) yield* flow.race([flow.child("other", 1, { key: "c" }), again()]);
     }, { children: { other: { input: z.int(), output: z.int() } } });
     run.advance(5);
-    const { message } = run.agent.sent.find(({ message }) => message.type === "workflow.cancel") ??
-      {};
-    assertEquals([message?.key, run.status().status], ["c", "done"]);
+    const cancel = run.agent.sent.find(({ message }) => message.type === "workflow.cancel");
+    assertEquals([cancel?.message.key, run.status().status], ["c", "running"]);
+    run.agent.answer(cancel, { type: "workflow.run", ...cancelled });
+    assertEquals(run.status().status, "done");
   });
 
   test("fails if a task cannot undo its work after a cancellation, also within all", () => {

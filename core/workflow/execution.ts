@@ -2,49 +2,33 @@
 // that the code no longer fits the steps that are recorded. A box keeps it, so that a step need not replay the earlier ones.
 
 import type { AnyMessage } from "../agent.ts";
-import { copyJson, type Json } from "../data/data.ts";
-import { validateMessageBytes } from "../data/lengths.ts";
+import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import { assert, errorLengthMax, messageOf, stackOf } from "../error.ts";
-import { describeIssues, describeMismatch, type Schema } from "../schema.ts";
+import { assert } from "../error.ts";
+import { describeIssues } from "../schema.ts";
+import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
+import { type GeneratorObserver, GeneratorWatch } from "./generators.ts";
 import { Inbox } from "./inbox.ts";
-import { childTypes } from "./protocol.ts";
+import { notices } from "./notices.ts";
+import { nothing, type Outcome } from "./outcome.ts";
 import {
+  type Beginning,
   type Closing,
   type Ending,
+  isStepEnd,
+  type Notice,
+  type Parsed,
   type Run,
   type RunEvent,
   runLimits,
   type RunStep,
+  type StepEnd,
 } from "./run.ts";
-import { type Outcome, Scheduler, type Steps } from "./scheduler.ts";
-import { type Command, type FlowState, newFlow } from "./tasks.ts";
-import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
-import { trimResult } from "../trim_result.ts";
-import { answerBodyFor } from "../fields/message.ts";
-import { dropUnknown, validateBy } from "../fields/unknown.ts";
-
-/** Why a run cannot go on with this code. */
-export class StuckError extends Error {
-  /** Where the code has thrown, as `trip.ts:12:5`. It is not stored, since each edit of the file would change it. */
-  line: string | undefined;
-}
-
-/** Code throws these by mistake, and any other error on purpose. */
-const bugClasses = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
-const bugNames = [
-  "AssertionError",
-  "AmbientError",
-  "ZodError",
-  "$ZodError",
-  "ValiError",
-  "TraversalError",
-];
-
-const isBug = (thrown: unknown): boolean =>
-  bugClasses.some((kind) => thrown instanceof kind) ||
-  (thrown instanceof Error && bugNames.includes(thrown.name));
+import { Scheduler, type Steps } from "./scheduler.ts";
+import { isBug, lineOf, stuckAt, StuckError } from "./stuck.ts";
+import { type Command, type FlowState, newFlow, restartInstruction, usedTwice } from "./tasks.ts";
+import { inputSource, readStored, type Source } from "./values.ts";
 
 /** How often tasks may go on after one event. A loop over `all([])` takes no step, and would never end. */
 const turnsMax = 50 * runLimits.steps;
@@ -52,15 +36,19 @@ const turnsMax = 50 * runLimits.steps;
 export const nameOfStep = ({ kind, name }: Pick<RunStep, "kind" | "name">): string =>
   `${kind} ${name}`.trim();
 
-export class Execution implements Steps {
+export class Execution implements Steps, GeneratorObserver {
   /** What is not recorded yet: steps, each with the time at which the code asked for it, and ends of steps. */
   readonly commands: (readonly [Command, at: number])[] = [];
   readonly closings: Closing[] = [];
+  readonly notices: Notice[] = [];
   readonly inbox: Inbox = new Inbox();
   readonly #workflow: Workflow;
   readonly #run: Readonly<Run>;
   readonly #history: readonly RunEvent[];
-  readonly #state: FlowState = { isReplaying: false, events: [], unused: new Map() };
+  readonly #state: FlowState;
+  readonly #watch: GeneratorWatch = new GeneratorWatch(this);
+  /** The stack of the call of each step, if the execution is traced. */
+  readonly #traces: Error[] = [];
   readonly #flow: { wallNow: number };
   readonly #scheduler: Scheduler;
   /** The steps that the code waits for. */
@@ -72,14 +60,41 @@ export class Execution implements Steps {
   /** The step that has ended last. */
   #latest: number | undefined;
 
-  constructor(workflow: Workflow, run: Readonly<Run>, key: string) {
+  constructor(workflow: Workflow, run: Readonly<Run>, key: string, isTraced = false) {
     const { beginning } = run;
     assert(beginning !== undefined, "only a run that has begun is executed");
     this.#workflow = workflow;
     this.#run = run;
     this.#history = run.history;
+    this.#state = {
+      isReplaying: false,
+      isFormat4: beginning.format === undefined,
+      isTraced,
+      events: [],
+      notice: (notice) => this.#notice(notice),
+      unused: new Map(),
+      excused: new Map(),
+    };
     const flow = this.#flow = newFlow(workflow, key, beginning, this.#state);
-    this.#scheduler = new Scheduler(main(workflow, flow, beginning.input), this);
+    this.#scheduler = new Scheduler(this.#main(flow, beginning), this);
+  }
+
+  /** The line of the user's code at which a run is stuck. It takes a further replay to find the line of a step. */
+  static lineOf(
+    { step, cause }: StuckError,
+    workflow: Workflow,
+    run: Run,
+    key: string,
+  ): string | undefined {
+    const thrownAt = step === undefined ? lineOf(cause) : undefined;
+    if (thrownAt !== undefined) return thrownAt;
+    const traced = new Execution(workflow, run, key, true);
+    traced.findTrouble();
+    return lineOf(traced.#traces[step ?? -1] ?? traced.#traces.at(-1));
+  }
+
+  get isFormat4(): boolean {
+    return this.#state.isFormat4;
   }
 
   /** The events that it has published, and that are not sent yet. */
@@ -92,7 +107,7 @@ export class Execution implements Steps {
   }
 
   get isOver(): boolean {
-    return (this.#scheduler.outcome ?? this.restart) !== undefined;
+    return this.#scheduler.outcome !== undefined || (this.isFormat4 && this.restart !== undefined);
   }
 
   get isRecorded(): boolean {
@@ -122,13 +137,38 @@ export class Execution implements Steps {
       for (let event; (event = history[this.#position]) !== undefined; this.#position++) {
         if (this.isOver) continue;
         this.#state.isReplaying = this.#position < handled;
-        this.#take(event);
+        this.#watch.during(this.#take.bind(this, event));
       }
       if (isFirst) this.#requireRecordedSteps();
       return this.#ending();
     } catch (cause) {
       throw cause instanceof StuckError ? cause : this.#stuckBy(cause);
     }
+  }
+
+  /** Like {@linkcode catchUp}, but returns why the run is stuck, if it is. */
+  findTrouble(): StuckError | undefined {
+    try {
+      this.catchUp();
+    } catch (error) {
+      return error as StuckError;
+    }
+  }
+
+  *#main(flow: unknown, { input, parsed }: Beginning): Generator<Instruction, unknown, unknown> {
+    return yield* this.#workflow.run(flow as never, this.#read(inputSource, input, parsed));
+  }
+
+  #read(
+    source: Source,
+    sent: Json | undefined,
+    parsed: Parsed | undefined,
+    step?: number,
+  ): unknown {
+    const verdict = readStored(this.#workflow, source, sent, parsed);
+    if (verdict.ok) return verdict.value;
+    const what = step === undefined ? "input" : `result of ${this.#describe(step)}`;
+    throw stuckAt(step, `The schema refuses the stored ${what}: ${describeIssues(verdict.issues)}`);
   }
 
   #stuckBy(cause: unknown): StuckError {
@@ -144,44 +184,49 @@ export class Execution implements Steps {
     this.#flow.wallNow = Math.max(this.#flow.wallNow, event[1]);
     this.#turns = 0;
     if (event[0] === "cancel") scheduler.cancel();
-    else if (event[0] === "signal") this.inbox.add(event[2], event[3]);
-    else if (event.length !== 2) this.#endStep(event);
+    else if (event[0] === "signal") this.inbox.add(event);
+    else if (event[0] === "upgraded") this.#state.isFormat4 = false;
+    else if (isStepEnd(event)) this.#endStep(event);
     scheduler.run();
     // Only once all tasks wait, so that the signal that came first wins a race, and none is taken by a loser.
     for (let match; !this.isOver && (match = this.inbox.take()) !== undefined; scheduler.run()) {
       this.#close([match.step, "done"]);
-      this.#endStep(["done", event[1], match.step, match.fields]);
+      const [, , , ...value] = match.signal;
+      this.#endStep(["done", event[1], match.step, ...value]);
     }
   }
 
-  #endStep(event: RunEvent & { 2: number }): void {
+  #endStep(event: StepEnd): void {
     const [, , step] = event;
     if (step >= this.#count) throw this.#lacksStep();
     const command = this.#forget(step);
     // Its end was recorded while the run was stuck, and the code has cancelled it since.
     if (command === undefined) return;
     this.#latest = step;
-    this.#scheduler.resume(step, this.#outcomeOf(command, event));
+    const signal = command.kind === "signal" && event[0] === "done" ? command.name : undefined;
+    this.#scheduler.resume(step, this.#outcomeOf(command, event), signal);
   }
 
-  #outcomeOf({ kind, name, result, isTimed }: Command, event: RunEvent & { 2: number }): Outcome {
-    if (event[0] === "failed") return { ok: false, error: new StepFailedError(name, event[3]) };
-    if (event[0] === "due" || result === undefined) return { ok: true, value: undefined };
-    const isAbsent = kind === "signal" && isAbsentSignal(result, event[3]);
-    const stored = isAbsent ? undefined : event[3];
-    const shown = kind === "ask" ? answerBodyFor(result, stored) as Json : stored;
-    const value = read(
-      this.#workflow,
-      result,
-      shown,
-      () => `result of ${this.#describe(event[2])}`,
-    );
-    // Undefined would look like the timeout.
-    if (isAbsent && isTimed) return { ok: true, value: value ?? {} };
-    return {
-      ok: true,
-      value: kind === "ask" ? { ...copyJson(event[3]) as object, ...value as object } : value,
-    };
+  #outcomeOf(command: Command, event: StepEnd): Outcome {
+    const [, , step] = event;
+    switch (event[0]) {
+      case "failed":
+        return { ok: false, error: new StepFailedError(command.name, event[3], event[4]) };
+      case "due":
+        return nothing;
+      case "refused": {
+        const problem = `the key ${JSON.stringify(command.detail)} has a run with another input`;
+        throw stuckAt(
+          step,
+          `Cannot begin ${this.#describe(step)}: ${problem}. Give this child a key of its own`,
+        );
+      }
+      case "done": {
+        const value = this.#read(command, event[3], event[4], step);
+        // Undefined would look like the timeout.
+        return { ok: true, value: value === undefined && command.isTimed ? {} : value };
+      }
+    }
   }
 
   #forget(step: number): Command | undefined {
@@ -193,7 +238,8 @@ export class Execution implements Steps {
 
   begin(instruction: Instruction): number {
     const command = instruction as Command;
-    const step = this.#count++;
+    const step = this.#count;
+    if (command.trace !== undefined) this.#traces[step] = command.trace;
     const recorded = this.#run.steps[step];
     if (recorded === undefined) this.#addCommand(step, command);
     else if (recorded.kind !== command.kind || recorded.name !== command.name) {
@@ -201,6 +247,7 @@ export class Execution implements Steps {
     } else if (recorded.digest !== command.digest) {
       throw this.#otherPath(step, "gives it other arguments");
     }
+    this.#count++;
     this.#open.set(step, command);
     if (command.kind === "signal") this.inbox.wait(command.name, step);
     return step;
@@ -210,8 +257,12 @@ export class Execution implements Steps {
     const problem = this.#state.isReplaying
       ? "the code takes another path, since the run had no such step at this point"
       : validateRoom(step, this.#run) ?? command.validate?.();
-    if (problem === undefined) this.commands.push([command, this.#flow.wallNow]);
-    else throw new StuckError(`Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`);
+    if (problem === undefined) return void this.commands.push([command, this.#flow.wallNow]);
+    const error = stuckAt(
+      step,
+      `Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`,
+    );
+    throw this.#state.isReplaying ? this.#diverged(error) : error;
   }
 
   abandon(step: number): void {
@@ -226,20 +277,46 @@ export class Execution implements Steps {
   }
 
   interrupt(): void {
-    this.#state.unused.clear();
+    const { unused, excused } = this.#state;
+    unused.forEach((method, task) => excused.set(task, method));
+    unused.clear();
+  }
+
+  errorDropped(error: unknown): void {
+    this.#notice(notices.errorDropped(error));
+  }
+
+  signalDropped(name: string): void {
+    this.#notice(notices.signalDropped(name));
+  }
+
+  stopIgnored(): void {
+    this.#notice(notices.stopIgnored());
+  }
+
+  #notice(notice: Notice): void {
+    if (!this.#state.isReplaying) this.notices.push(notice);
+  }
+
+  reused(): void {
+    if (this.isFormat4) return;
+    this.#state.mistake ??= new TypeError(`A generator gets a second yield*, but ${usedTwice}`);
+  }
+
+  restartIn(returned: unknown): Instruction | undefined {
+    return returned !== undefined && returned === this.#state.restartTask
+      ? restartInstruction
+      : undefined;
   }
 
   mayGoOn(thrown?: unknown): boolean {
     if (this.#state.mistake !== undefined) throw this.#state.mistake;
     if (thrown instanceof StuckError) throw thrown;
-    if (thrown !== undefined && isBug(thrown)) {
-      const line = /^ +at .*\/([^/]+:\d+:\d+)\)?$/m.exec(stackOf(thrown))?.[1];
-      throw Object.assign(this.#stuckBy(thrown), { line });
-    }
+    if (thrown !== undefined && isBug(thrown)) throw this.#stuckBy(thrown);
     if (++this.#turns > turnsMax) {
       throw new RangeError("The workflow loops without waiting for a step");
     }
-    return this.restart === undefined;
+    return !this.isOver;
   }
 
   #requireRecordedSteps(): void {
@@ -256,7 +333,9 @@ export class Execution implements Steps {
   #ending(): Ending | undefined {
     const { outcome } = this.#scheduler;
     if (!this.isOver) return undefined;
-    if (outcome?.ok === false) return failureOf(outcome.error);
+    if (outcome?.ok === false) {
+      return failureOf(outcome.error, outcome.isUndo && this.#run.isCancelled);
+    }
     // Only now, since a task may be kept for later. After a restart, a task that waits may still hold some.
     const [unused] = this.#open.size === 0 ? this.#state.unused.values() : [];
     if (unused !== undefined) {
@@ -264,7 +343,9 @@ export class Execution implements Steps {
         `flow.${unused} was called without yield*, so it never ran. If it is not always needed, keep it as () => flow.${unused}(...)`,
       );
     }
-    if (outcome === undefined) {
+    for (const method of this.#state.excused.values()) this.#notice(notices.taskUnused(method));
+    this.#state.excused.clear();
+    if (outcome === undefined || this.restart !== undefined) {
       return this.#run.isCancelled ? failureOf(new CancelledError()) : undefined;
     }
     if (typeof fieldsOf(outcome.value).next === "function") {
@@ -283,49 +364,14 @@ export class Execution implements Steps {
   }
 
   #otherPath(step: number, how: string): StuckError {
-    return new StuckError(`The code takes another path at ${this.#describe(step)}: it ${how}`);
+    return this.#diverged(
+      stuckAt(step, `The code takes another path at ${this.#describe(step)}: it ${how}`),
+    );
   }
-}
 
-function* main(
-  workflow: Workflow,
-  flow: unknown,
-  input: Json | undefined,
-): Generator<Instruction, unknown, unknown> {
-  return yield* workflow.run(flow as never, read(workflow, workflow.input, input, () => "input"));
-}
-
-/** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
-function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
-  const store = (output: unknown) => {
-    const ending = copyJson({ status: "done" as const, output: output as Json });
-    const problem = describeMismatch(schema, ending.output, "output") ??
-      validateMessageBytes({ type: childTypes.answer, ...ending });
-    if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
-    const known = unknownFields === "drop" ? dropUnknown(schema, ending.output) : ending.output;
-    return known === ending.output ? ending : { ...ending, output: known as Json };
-  };
-  try {
-    return store(returned);
-  } catch (error) {
-    const trimmed = trimResult(schema, returned, (candidate) => store(candidate).output);
-    if (trimmed === undefined) throw error;
-    return store(trimmed.value);
+  #diverged(error: StuckError): StuckError {
+    return Object.assign(error, { divergence: { events: this.#position, steps: this.#count } });
   }
-}
-
-/** A copy of a stored value, as its schema reads it. */
-function read(
-  workflow: Workflow,
-  schema: Schema<unknown>,
-  stored: Json | undefined,
-  nameOf: () => string,
-): unknown {
-  const verdict = validateBy(workflow, schema, nullAsAbsent(schema, stored && copyJson(stored)));
-  if (verdict.ok) return verdict.value;
-  throw new StuckError(
-    `The schema refuses the stored ${nameOf()}: ${describeIssues(verdict.issues)}`,
-  );
 }
 
 function validateRoom(step: number, { size }: Readonly<Run>): string | undefined {
@@ -334,9 +380,4 @@ function validateRoom(step: number, { size }: Readonly<Run>): string | undefined
   if (step >= steps) return `a run has at most ${steps} steps. ${advice}`;
   if (size.length <= historyLength) return undefined;
   return `its results and signals have more than ${historyLength} characters. ${advice}`;
-}
-
-export function failureOf(thrown: unknown): Ending {
-  const status = thrown instanceof CancelledError ? "cancelled" : "failed";
-  return { status, error: messageOf(thrown).slice(0, errorLengthMax) };
 }

@@ -13,7 +13,7 @@ import type { Infer, InferInput, Schema } from "../schema.ts";
  */
 export interface Instruction {
   /** What the task waits for. */
-  readonly waitsFor: "step" | "all" | "race" | "shield";
+  readonly waitsFor: "step" | "all" | "race" | "shield" | "restart";
 }
 
 /**
@@ -125,7 +125,7 @@ export interface Flow<
   shield<T>(task: Task<T>): Task<T>;
   /** Sends a message of `protocol` to the run's subscribers; a replay does not. It needs no `yield*`. */
   publish(event: DirectMessage<P>): Task<void>;
-  /** Forgets all steps, and begins anew under the same key. Kept signals and waiting callers stay. No further step runs. */
+  /** Begins anew under the same key, once shielded tasks and `finally` blocks have ended. Kept signals and waiting callers stay. */
   restart(input: DeepReadonly<InferInput<I>>): Task<never>;
 }
 
@@ -206,18 +206,25 @@ export interface Workflow<
 export class StepFailedError extends Error {
   /** Tells it from other errors where `instanceof` cannot. */
   override readonly name = "StepFailedError";
+  /** The `code` of the error that the activity or the child has thrown, if it had one. */
+  declare readonly code?: string | number;
+  /** The `name` of the error that the activity or the child has thrown, such as `TimeoutError`. */
+  declare readonly errorName?: string;
 
-  /** Makes one with the message of the failure. */
+  /** Makes one with the message of the failure, and the name and code of the original error. */
   constructor(
     /** The name of the activity, the type of the question, or the route of the child. */
     readonly step: string,
     message: string,
+    original?: { readonly name?: string; readonly code?: string | number },
   ) {
-    super(message);
+    super(message, original && { cause: Object.assign(new Error(message), original) });
+    if (original?.code !== undefined) this.code = original.code;
+    if (original?.name !== undefined) this.errorName = original.name;
   }
 }
 
-/** Thrown once where a task waits when its run is cancelled, or `all` or `race` no longer needs it. */
+/** Thrown where a task waits, each time its run is cancelled, or once `all` or `race` no longer needs it. */
 export class CancelledError extends Error {
   /** Tells it from other errors where `instanceof` cannot. */
   override readonly name = "CancelledError";

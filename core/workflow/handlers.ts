@@ -5,11 +5,15 @@ import type { AnyMessage } from "../agent.ts";
 import type { Json } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
 import { describeMismatch } from "../schema.ts";
-import { failureOf } from "./execution.ts";
+import { cancelChildren, noticesOfEnd } from "./children.ts";
+import { isFormat4, nowOf, type RunContext } from "./context.ts";
+import { failureOf } from "./ending.ts";
 import { CancelledError, type Workflow } from "./flow.ts";
-import { answerOf, childTypes, signalFieldsOf } from "./protocol.ts";
-import { isOpen, type Run, runLimits, type Waiter } from "./run.ts";
-import { nowOf, type RunContext, type Runner } from "./runner.ts";
+import { notices, report } from "./notices.ts";
+import { answerOf, childTypes, rewindType, signalFieldsOf } from "./protocol.ts";
+import { type Cause, isOpen, type Parsed, type Run, runLimits, type Waiter } from "./run.ts";
+import type { Runner } from "./runner.ts";
+import { parseOnce, type Source } from "./values.ts";
 
 type State = { readonly durable: Run };
 
@@ -17,14 +21,15 @@ export type RequestHandler = (state: State, message: AnyMessage, ctx: RunContext
 
 /** The handlers for what clients send. */
 export function clientHandlers(
-  { signals = {} }: Workflow,
+  workflow: Workflow,
   runner: Runner,
 ): Record<string, RequestHandler> {
   return {
     start({ durable: run }, { input, wait }, ctx) {
+      const otherInput = runner.hasOtherInput(run, input);
       if (run.status === "unknown") runner.start(run, ctx, input);
-      if (wait) answerAtEnd(run, ctx, "clients");
-      else ctx.answer(answerOf(run));
+      if (wait) answerAtEnd(run, ctx, "clients", otherInput);
+      else ctx.answer(answerOf(run, "clients", otherInput));
     },
     result: ({ durable: run }, _, ctx) => answerAtEnd(run, ctx, "clients"),
     status: ({ durable: run }, _, ctx) => ctx.answer(answerOf(run)),
@@ -32,20 +37,39 @@ export function clientHandlers(
       if (isOpen(run)) cancel(runner, run, ctx, force === true);
       ctx.answer(answerOf(run));
     },
-    ...mapValues(signals, (_, name): RequestHandler => ({ durable: run }, message, ctx) => {
-      if (isOpen(run) || run.status === "unknown") {
-        requireRoom(run, name);
-        runner.add(run, ctx, ["signal", nowOf(ctx), name, signalFieldsOf(message) as Json]);
-      }
-      ctx.answer(answerOf(run));
-    }),
+    [rewindType]({ durable: run }, _, ctx) {
+      const problem = runner.rewind(run, ctx);
+      ctx.answer({
+        ...answerOf(run),
+        ...problem && { error: `Cannot rewind the run: ${problem}` },
+      });
+    },
+    ...mapValues(
+      workflow.signals ?? {},
+      (_, name): RequestHandler => ({ durable: run }, message, ctx) => {
+        if (isOpen(run) || run.status === "unknown") {
+          requireRoom(run, name);
+          const fields = toStore(
+            workflow,
+            ctx,
+            { kind: "signal", name },
+            signalFieldsOf(message) as Json,
+          );
+          runner.add(run, ctx, ["signal", nowOf(ctx), name, ...fields]);
+        } else report(run, ctx, [notices.signalLate(name)]);
+        ctx.answer(answerOf(run));
+      },
+    ),
   };
 }
 
 /** The handlers for what a parent sends. */
 export function parentHandlers(workflow: Workflow, runner: Runner): Record<string, RequestHandler> {
   return {
-    [childTypes.start]({ durable: run }, { input }, ctx) {
+    [childTypes.start]({ durable: run }, { input, refusesOtherInput }, ctx) {
+      if (refusesOtherInput && runner.hasOtherInput(run, input)) {
+        return ctx.answer(answerOf(run, "parents", true));
+      }
       if (run.status === "unknown") {
         const problem = describeMismatch(workflow.input, input, "input");
         // The parent asks again, until the code of both fits.
@@ -63,8 +87,25 @@ export function parentHandlers(workflow: Workflow, runner: Runner): Record<strin
 }
 
 function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): void {
-  if (isForced) runner.end(run, ctx, failureOf(new CancelledError()));
-  else if (!run.isCancelled) runner.add(run, ctx, ["cancel", nowOf(ctx)]);
+  if (isForced) return runner.end(run, ctx, failureOf(new CancelledError()));
+  if (run.isCancelled && isFormat4(ctx)) return;
+  if (run.history.filter(([kind]) => kind === "cancel").length >= runLimits.cancels) {
+    throw new RangeError(
+      `Cannot cancel a run more than ${runLimits.cancels} times. End it with "force": true`,
+    );
+  }
+  runner.add(run, ctx, ["cancel", nowOf(ctx)]);
+}
+
+/** A value that the run has got, and what its schema makes of it. */
+function toStore(
+  workflow: Workflow,
+  ctx: RunContext,
+  source: Source,
+  sent: Json,
+): readonly [Json, Parsed?] {
+  const parsed = isFormat4(ctx) ? undefined : parseOnce(workflow, source, sent);
+  return parsed === undefined ? [sent] : [sent, parsed];
 }
 
 function requireRoom({ size }: Run, signal: string): void {
@@ -75,20 +116,25 @@ function requireRoom({ size }: Run, signal: string): void {
   );
 }
 
-function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter): void {
-  if (!isOpen(run)) return ctx.answer(answerOf(run, waiter));
+function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter, otherInput = false): void {
+  if (!isOpen(run)) return ctx.answer(answerOf(run, waiter, otherInput));
   const { clients, parents } = run.waiting;
   if (waiter === "parents" && parents.length >= runLimits.waitingParents) {
     throw new RangeError(`Cannot wait for this run: ${parents.length} parents do`);
   }
-  ctx.append(["waits", waiter, ctx.request]);
+  ctx.append(otherInput ? ["waits", waiter, ctx.request, true] : ["waits", waiter, ctx.request]);
   if (clients.length <= runLimits.waitingClients) return;
   // Nothing tells that a client has given up, and the oldest most likely has.
-  ctx.answer(answerOf(run), clients[0]);
+  const [oldest = ""] = clients;
+  ctx.answer(answerOf(run, "clients", run.otherInputs?.includes(oldest)), oldest);
   ctx.append(["answered", "clients", 1]);
 }
 
-type Result = ActivityResult<Json | undefined>;
+type Result = ActivityResult<Json | undefined> & { readonly cause?: Cause };
+
+/** The number of the step whose work the handler completes; -1 if the run no longer waits for it. */
+const completedStep = (run: Run, ctx: RunContext): number =>
+  run.pending?.get(ctx.completed ?? "") ?? -1;
 
 /** The parts of the definition that end steps. `asks` has the questions to children too. */
 export function stepHandlers(
@@ -97,23 +143,36 @@ export function stepHandlers(
   runner: Runner,
 ): object {
   const end = ({ durable: run }: State, ctx: RunContext, result: Result) => {
-    const [step, at] = [run.pending?.get(ctx.completed ?? ""), nowOf(ctx)];
-    // The run no longer waits for it.
+    const [number, at] = [completedStep(run, ctx), nowOf(ctx)];
+    const step = run.steps[number];
     if (step === undefined) return;
-    if (!result.ok) return runner.add(run, ctx, ["failed", at, step, result.error]);
-    const { value } = result;
-    runner.add(run, ctx, value === undefined ? ["done", at, step] : ["done", at, step, value]);
+    if (!result.ok) {
+      const cause: [Cause?] = result.cause === undefined || isFormat4(ctx) ? [] : [result.cause];
+      return runner.add(run, ctx, ["failed", at, number, result.error, ...cause]);
+    }
+    if (result.value === undefined) return runner.add(run, ctx, ["done", at, number]);
+    runner.add(run, ctx, ["done", at, number, ...toStore(workflow, ctx, step, result.value)]);
   };
   const onResult = (state: State, result: Result, ctx: RunContext) => end(state, ctx, result);
-  const onAnswer = (state: State, [answer]: [AnyMessage], ctx: RunContext, { type }: AnyMessage) =>
-    end(
-      state,
-      ctx,
-      type === childTypes.start ? resultOfChild(answer) : { ok: true, value: answer as Json },
-    );
+  const onAnswer = (
+    state: State,
+    [answer]: [AnyMessage],
+    ctx: RunContext,
+    { type, key }: AnyMessage,
+  ) => {
+    const [{ durable: run }, step] = [state, completedStep(state.durable, ctx)];
+    if (type === childTypes.cancel && step < 0) report(run, ctx, noticesOfEnd(String(key), answer));
+    else if (type !== childTypes.start) end(state, ctx, { ok: true, value: answer as Json });
+    else if (!answer.otherInput) end(state, ctx, resultOfChild(answer));
+    else if (step >= 0) runner.add(run, ctx, ["refused", nowOf(ctx), step]);
+  };
   // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
-  const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string) =>
+  const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string) => {
+    // The wait for a child has no timeout, so an operator has cancelled it.
+    const step = state.durable.steps[completedStep(state.durable, ctx)];
+    if (step !== undefined) cancelChildren([step], ctx);
     end(state, ctx, { ok: false, error: why ?? "it got no answer in time" });
+  };
   return {
     onResult: mapValues(workflow.activities ?? {}, () => onResult),
     onAnswer: mapValues(asks, () => onAnswer),
@@ -122,13 +181,15 @@ export function stepHandlers(
       step: ({ durable: run }: State, ctx: RunContext, number: string) =>
         runner.add(run, ctx, ["due", nowOf(ctx), Number(number) - 1]),
       resume: ({ durable: run }: State, ctx: RunContext) => runner.resume(run, ctx),
-      delete: (_: State, ctx: RunContext) => ctx.delete(),
+      delete: ({ durable: run }: State, ctx: RunContext) => runner.expire(run, ctx),
     },
   };
 }
 
-function resultOfChild({ status, output, error }: AnyMessage): Result {
-  return status === "done"
-    ? { ok: true, value: output }
-    : { ok: false, error: String(error ?? status) };
+function resultOfChild({ status, output, error, cause }: AnyMessage): Result {
+  return status === "done" ? { ok: true, value: output } : {
+    ok: false,
+    error: String(error ?? status),
+    ...cause !== undefined && { cause: cause as Cause },
+  };
 }

@@ -1,10 +1,12 @@
 // The signals of a run, and the steps that wait for them. Each signal goes to one step: the oldest to the oldest.
 
-import type { Json } from "../data/data.ts";
+import type { RunEvent } from "./run.ts";
+
+type Signal = Extract<RunEvent, { 0: "signal" }>;
 
 interface Channel {
   /** All that have come, each with its place among those of all names. */
-  readonly signals: (readonly [order: number, fields: Json])[];
+  readonly signals: (readonly [order: number, signal: Signal])[];
   taken: number;
   readonly steps: Set<number>;
 }
@@ -20,8 +22,8 @@ export class Inbox {
     return Array.from(this.#channels, ([name, { taken }]) => [name, taken]);
   }
 
-  add(name: string, fields: Json): void {
-    this.#channelOf(name).signals.push([this.#count++, fields]);
+  add(signal: Signal): void {
+    this.#channelOf(signal[2]).signals.push([this.#count++, signal]);
   }
 
   wait(name: string, step: number): void {
@@ -33,14 +35,14 @@ export class Inbox {
   }
 
   /** The oldest signal that a step waits for. */
-  take(): { readonly step: number; readonly fields: Json } | undefined {
+  take(): { readonly step: number; readonly signal: Signal } | undefined {
     let first: Channel | undefined;
     for (const channel of this.#channels.values()) {
       if (channel.steps.size > 0 && nextOrder(channel) < nextOrder(first)) first = channel;
     }
     if (first === undefined) return undefined;
-    const [[step = 0], [, fields = null] = []] = [first.steps, first.signals[first.taken++]];
-    return { step, fields };
+    const [[step = 0], [, signal] = []] = [first.steps, first.signals[first.taken++]];
+    return signal && { step, signal };
   }
 
   #channelOf(name: string): Channel {

@@ -29,6 +29,9 @@ export const childTypes = {
   answer: "workflow.run",
 } as const;
 
+/** The request of rewind.ts. Its prefix keeps it apart from the signals of users. */
+export const rewindType = "workflow.rewind";
+
 /** @internal */
 type Keyed<Fields = unknown> = Schema<
   & { key: string }
@@ -49,7 +52,8 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol> = A
     result: Keyed;
     status: Keyed;
     cancel: Keyed<{ force?: boolean }>;
-    run: Schema<{ status: RunStatus; output?: Returned<O>; error?: string }>;
+    "workflow.rewind": Keyed;
+    run: Schema<{ status: RunStatus; output?: Returned<O>; error?: string; otherInput?: true }>;
   }
   & { [K in keyof Sig]: Keyed<InferInput<Sig[K]>> }
   & { [K in Exclude<keyof P, OwnRequest | "run" | keyof Sig>]: P[K] },
@@ -57,7 +61,7 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol> = A
 >;
 
 /** @internal */
-type OwnRequest = "start" | "result" | "status" | "cancel";
+type OwnRequest = "start" | "result" | "status" | "cancel" | "workflow.rewind";
 
 const statuses: readonly RunStatus[] = [
   "unknown",
@@ -69,15 +73,14 @@ const statuses: readonly RunStatus[] = [
 ];
 
 export function answerOf(
-  { status, output, error }: DeepReadonly<Run>,
+  { status, output, error, cause, isUndoFailed }: DeepReadonly<Run>,
   waiter: Waiter = "clients",
+  otherInput = false,
 ): AnyMessage {
-  return {
-    type: waiter === "clients" ? "run" : childTypes.answer,
-    status,
-    output,
-    error,
-  } as AnyMessage;
+  const fields = { status, output, error, ...otherInput && { otherInput } };
+  return (waiter === "clients"
+    ? { type: "run", ...fields }
+    : { type: childTypes.answer, ...fields, cause, isUndoFailed }) as AnyMessage;
 }
 
 /** The fields of a signal, without those of its message. */
@@ -235,7 +238,14 @@ function withKey(own: Fields): Fields {
 
 /** The output is checked when the run ends. It must stay readable if its schema changes after that. */
 function answerSchema(output?: Schema<unknown>): Schema<unknown> {
-  const properties = { status: { type: "string", enum: statuses }, error: { type: "string" } };
+  const properties = {
+    status: { type: "string", enum: statuses },
+    error: { type: "string" },
+    otherInput: {
+      type: "boolean",
+      description: "Set if the key had a run with another input, so this start did nothing",
+    },
+  };
   const issues = [{ path: ["status"], message: `expected one of ${statuses.join(", ")}` }];
   return schemaOf(
     (message) => statuses.some((each) => each === fieldsOf(message).status) ? undefined : issues,
@@ -267,6 +277,7 @@ export function ownProtocolOf(
       () => objectWith({ key }, ["key"], "force", force),
       keeping({ force: anything }),
     ),
+    [rewindType]: keyed(keeping({})),
     ...mapValues(signals, signalSchema),
     run: answerSchema(output),
     // Its input may be that of a child, so only the run that reads it drops fields.

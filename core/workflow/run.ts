@@ -1,10 +1,11 @@
 // The durable state of one run of a workflow, and its records. `apply` never calls the workflow's code, so a run can be
 // stored, replicated and shown whatever that code does.
 
-import type { DeepReadonly, Json } from "../data/data.ts";
+import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { assert } from "../error.ts";
 import { plainSchema, type Schema } from "../schema.ts";
+import type { Divergence } from "./stuck.ts";
 
 /** Where a run stands. A `stuck` one has met a bug or changed code, and goes on once that is mended. */
 export type RunStatus = "unknown" | "running" | "done" | "failed" | "cancelled" | "stuck";
@@ -17,15 +18,37 @@ export const runLimits = {
   historyLength: 16_000_000,
   waitingClients: 1000,
   waitingParents: 20_000,
+  cancels: 1000,
+  /** Beyond so many different notices, the oldest is only in the log. */
+  notices: 50,
 } as const;
 
-/** What a run has heard of, at a time of day. Values are as they were sent, so that each replay reads them by its schemas. */
+/** What a schema has made of a value: 0 for the value as it was sent, or else the result, encoded as a state is. */
+export type Parsed = 0 | readonly [Json];
+
+/** The name and the code of the error behind a failure. */
+export type Cause = { readonly name?: string; readonly code?: string | number };
+
+/** What a run has heard of, at a time of day. */
 export type RunEvent =
-  | readonly [kind: "start" | "cancel", at: number]
-  | readonly [kind: "signal", at: number, name: string, fields: Json]
-  | readonly [kind: "done", at: number, step: number, value?: Json]
-  | readonly [kind: "failed", at: number, step: number, error: string]
-  | readonly [kind: "due", at: number, step: number];
+  /** A run that began in format 4 follows today's rules from its event `upgraded` on. */
+  | readonly [kind: "start" | "cancel" | "upgraded", at: number]
+  | readonly [kind: "signal", at: number, name: string, fields: Json, parsed?: Parsed]
+  | StepEnd;
+
+export type StepEnd =
+  | readonly [kind: "done", at: number, step: number, value?: Json, parsed?: Parsed]
+  | readonly [kind: "failed", at: number, step: number, error: string, cause?: Cause]
+  /** A child is `refused` if its key has a run with another input. */
+  | readonly [kind: "due" | "refused", at: number, step: number];
+
+export const isStepEnd = (event: RunEvent): event is StepEnd => typeof event[2] === "number";
+
+/** A line of the timeline for something that the run's code does not get; see notices.ts. */
+export type Notice = { readonly name: string; readonly status: string; readonly detail: string };
+
+/** A step that a rewind has set aside, with the event that had ended it. */
+export type SetAside = { readonly step: RunStep; readonly event?: StepEnd; isReused?: true };
 
 /** Something that a run has waited for, or waits for. */
 export type RunStep = {
@@ -40,6 +63,8 @@ export type RunStep = {
   work?: string | number | null;
   /** The key of its child, or its error. */
   detail?: string;
+  /** The index of the step in `setAside` that it stands for. */
+  readonly reuses?: number;
   /** Missing while it waits. */
   end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
 };
@@ -48,11 +73,26 @@ export type RunStep = {
 export type Closing = readonly [step: number, how: "done" | "cancelled"];
 
 /** What a run begins with. */
-export type Beginning = { readonly version: number; readonly seed: number; readonly input?: Json };
+export type Beginning = {
+  readonly version: number;
+  readonly seed: number;
+  readonly input?: Json;
+  /** Missing in format 4. */
+  readonly format?: 5;
+  readonly parsed?: Parsed;
+  /** The digests of the input of the first start, as it was sent and as it was parsed. A restart keeps them. */
+  readonly digests?: readonly number[];
+};
 
 export type Ending =
   | { readonly status: "done"; readonly output?: Json }
-  | { readonly status: "failed" | "cancelled"; readonly error: string };
+  | {
+    readonly status: "failed" | "cancelled";
+    readonly error: string;
+    readonly cause?: Cause;
+    /** Set if the run was cancelled, and has failed while it undid its work. */
+    readonly isUndoFailed?: true;
+  };
 
 /** The durable state of one run. */
 export interface Run {
@@ -75,6 +115,19 @@ export interface Run {
   readonly waiting: Record<Waiter, string[]>;
   output?: Json;
   error?: string;
+  cause?: Cause;
+  isUndoFailed?: true;
+  /** Where in its code it is stuck. */
+  line?: string;
+  /** Set once a run that began in format 4 has had its event `upgraded`. */
+  isUpgraded?: true;
+  /** The requests among `waiting` that came with another input. */
+  otherInputs?: string[];
+  /** Oldest first. Each has when it last happened, and how often. */
+  notices?: (Notice & { at: number; count: number })[];
+  setAside?: SetAside[];
+  /** The `retentionMs` by which its deletion is timed. */
+  keptMs?: number;
 }
 
 export type Waiter = "clients" | "parents";
@@ -84,9 +137,12 @@ export type RunRecord =
   /** After a restart, `taken` says how many signals of each name are used up. */
   | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
   | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
-  | readonly [kind: "stuck", at: number, error: string]
-  | readonly [kind: "ended", at: number, Ending]
-  | readonly [kind: "waits", Waiter, request: string]
+  | readonly [kind: "stuck", at: number, error: string, line?: string]
+  | readonly [kind: "ended", at: number, Ending & { readonly keptMs?: number }]
+  | readonly [kind: "noticed", at: number, Notice, count: number]
+  | readonly [kind: "rewound", at: number, Divergence]
+  | readonly [kind: "kept", ms: number]
+  | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
   | readonly [kind: "answered", Waiter, count: number];
 
 const recordKinds: readonly RunRecord[0][] = [
@@ -101,6 +157,11 @@ const recordKinds: readonly RunRecord[0][] = [
   "failed",
   "cancel",
   "stuck",
+  "upgraded",
+  "refused",
+  "noticed",
+  "rewound",
+  "kept",
 ];
 
 export const runRecord: Schema<RunRecord> = plainSchema<RunRecord>(
@@ -133,6 +194,8 @@ export function applyToRun(run: Run, record: RunRecord): void {
       return addSteps(run, record);
     case "stuck":
       setStatus(run, "stuck", record[1]);
+      if (record[3] === undefined) delete run.line;
+      else run.line = record[3];
       return void (run.error = record[2]);
     case "ended":
       setStatus(run, record[2].status, record[1]);
@@ -140,9 +203,16 @@ export function applyToRun(run: Run, record: RunRecord): void {
       forgetHistory(run);
       return void Object.assign(run, record[2]);
     case "waits":
+      if (record[3]) (run.otherInputs ??= []).push(record[2]);
       return void run.waiting[record[1]].push(record[2]);
     case "answered":
-      return void run.waiting[record[1]].splice(0, record[2]);
+      return forgetWaiting(run, record);
+    case "noticed":
+      return addNotice(run, record);
+    case "rewound":
+      return setAside(run, record);
+    case "kept":
+      return void (run.keptMs = record[1]);
     default:
       return addEvent(run, record);
   }
@@ -150,7 +220,10 @@ export function applyToRun(run: Run, record: RunRecord): void {
 
 function setStatus(run: Run, status: RunStatus, at: number): void {
   if (run.status === status) return;
-  if (run.status === "stuck") delete run.error;
+  if (run.status === "stuck") {
+    delete run.error;
+    delete run.line;
+  }
   run.status = status;
   run.since = at;
 }
@@ -168,6 +241,7 @@ function begin(run: Run, [, at, beginning, taken]: RunRecord & { 0: "began" }): 
   run.beginning = beginning;
   run.steps = [];
   run.pending = null;
+  if (run.setAside !== undefined) delete run.setAside;
   addEvent(run, ["start", at]);
   const toSkip = new Map(taken);
   for (const event of history) {
@@ -184,9 +258,54 @@ function addSteps(run: Run, [, at, steps, closings, isAll]: RunRecord & { 0: "st
     run.steps.push(step);
   }
   for (const [step, how] of closings) endStep(run, step, [how, at]);
-  if (!isAll) return;
-  run.handled = run.history.length;
-  setStatus(run, "running", at);
+  if (isAll) {
+    run.handled = run.history.length;
+    setStatus(run, "running", at);
+  }
+  if (run.setAside === undefined) return;
+  steps.forEach(({ reuses = -1 }, index) => {
+    const earlier = run.setAside?.[reuses];
+    if (earlier === undefined) return;
+    earlier.isReused = true;
+    const [kind, , , ...result] = earlier.event ?? [];
+    const step = run.steps.length - steps.length + index;
+    if (kind !== undefined) addEvent(run, [kind, at, step, ...copyJson(result)] as StepEnd);
+  });
+}
+
+function setAside(run: Run, [, , { events, steps }]: RunRecord & { 0: "rewound" }): void {
+  const isKept = (event: RunEvent) => !isStepEnd(event) || event[2] < steps;
+  const ends = new Map(run.history.filter(isStepEnd).map((event) => [event[2], event]));
+  run.steps.splice(steps).forEach((step, index) => {
+    assert(!step.work, "no step is set aside while its work is pending");
+    const event = ends.get(steps + index);
+    // A signal stays in the history, and a child that was refused has not run.
+    if (step.kind === "signal" || event?.[0] === "refused") return;
+    (run.setAside ??= []).push({ step, ...event && { event } });
+  });
+  run.handled = run.history.slice(0, Math.min(events, run.handled)).filter(isKept).length;
+  run.history = run.history.filter(isKept);
+}
+
+function forgetWaiting(run: Run, [, waiter, count]: RunRecord & { 0: "answered" }): void {
+  const answered = run.waiting[waiter].splice(0, count);
+  if (run.otherInputs === undefined) return;
+  run.otherInputs = run.otherInputs.filter((request) => !answered.includes(request));
+}
+
+export function findNotice(
+  { notices = [] }: Run,
+  { name, status, detail }: Notice,
+): NonNullable<Run["notices"]>[number] | undefined {
+  return notices.find((each) =>
+    each.name === name && each.status === status && each.detail === detail
+  );
+}
+
+function addNotice(run: Run, [, at, notice, count]: RunRecord & { 0: "noticed" }): void {
+  const known = findNotice(run, notice);
+  if (known !== undefined) Object.assign(known, { at, count: known.count + count });
+  else run.notices = [...run.notices ?? [], { ...notice, at, count }].slice(-runLimits.notices);
 }
 
 function addEvent(run: Run, event: RunEvent): void {
@@ -195,6 +314,8 @@ function addEvent(run: Run, event: RunEvent): void {
   if (value !== undefined) run.size.length += jsonLength(value);
   if (event[0] === "signal") run.size.signals++;
   else if (event[0] === "cancel") run.isCancelled = true;
+  else if (event[0] === "upgraded") run.isUpgraded = true;
+  else if (event[0] === "refused") endStep(run, event[2], ["failed", at]);
   else if (event[0] === "done") endStep(run, event[2], ["done", at]);
   else if (event[0] === "failed") endStep(run, event[2], ["failed", at]).detail = event[3];
   else if (event[0] === "due") {

@@ -1,11 +1,21 @@
 // Runs the generators of one run, in an order that depends only on the order in which their steps end. It is structured
 // concurrency: a task ends only after all that it has begun, so no `finally` block is skipped or runs unnoticed.
+//
+// A task is *stopped* in one of two ways. A cancellation throws into it. A restart makes it return, which runs its
+// `finally` blocks but no `catch`, and goes up through its parents as an error would.
 
-import { CancelledError, type Instruction, type Task } from "./flow.ts";
-
-export type Outcome =
-  | { readonly ok: true; readonly value: unknown }
-  | { readonly ok: false; readonly error: unknown };
+import type { Instruction, Task } from "./flow.ts";
+import {
+  cancelled,
+  isCancelled,
+  nothing,
+  type Outcome,
+  prevailing,
+  prevailingInFormat4,
+  restarting,
+  wrapsCancellation,
+} from "./outcome.ts";
+import type { RunStep } from "./run.ts";
 
 /** What `all`, `race` and `shield` yield. */
 export interface Fork extends Instruction {
@@ -13,61 +23,94 @@ export interface Fork extends Instruction {
   readonly tasks: readonly Task<unknown>[];
 }
 
+type Wait = Instruction & Partial<Pick<RunStep, "kind" | "name">>;
+
 /** A task that runs. */
 interface Fiber {
   readonly iterator: Iterator<Instruction, unknown, unknown>;
   readonly onEnd: (outcome: Outcome) => void;
   /** The number of a step, or its children; undefined while it is ready, and after its end. */
   awaited: number | Join | undefined;
-  /** It is thrown once, so that no second one interrupts what the task does about the first. */
-  cancellation: "none" | "due" | "thrown";
+  /** What it waits for, or has waited for last. */
+  wait: Wait | undefined;
+  /** Set once it is stopped. Only a further cancel of the run interrupts what it does about that. */
+  stop: Stop | undefined;
+  /** The stop after which one of its parents has begun it, without a shield. */
+  readonly inherited: Stop | undefined;
+  /** How many waits it has begun after its own stop or the inherited one. */
+  lateWaits: number;
+  /** Whether one of its children has failed to undo its work. */
+  hasFailedUndo: boolean;
+  /** Whether a restart has made it return. */
+  isUnwinding: boolean;
+  /** The names of the signals that it has taken, and those of its children whose results it has got. */
+  readonly signals: string[];
+}
+
+interface Stop {
+  /** What the task gets at its next wait without a shield; undefined once it has got it. */
+  due: Outcome | undefined;
+  /** The wait that the stop has ended. */
+  interrupted: Wait | undefined;
+  isReported: boolean;
 }
 
 interface Join {
   readonly kind: Fork["waitsFor"];
   readonly children: Set<Fiber>;
-  /** Once it is set, the remaining children are cancelled. */
+  /** Once it is set, the remaining children are stopped. */
   outcome?: Outcome;
 }
 
 /** What a scheduler needs of its execution. */
 export interface Steps {
+  /** Whether the present event was recorded in format 4, and must be replayed by its rules. */
+  readonly isFormat4: boolean;
   /** Returns the number of the step. */
   begin(instruction: Instruction): number;
   abandon(step: number): void;
-  /** An error is thrown into a task. So the tasks that are made by now may never begin. */
+  /** A task is stopped, or gets an error. So the tasks that are made by now may never begin. */
   interrupt(): void;
   /** Whether the run's code may go on. It is asked each time that code has returned, yielded or thrown. */
   mayGoOn(thrown?: unknown): boolean;
+  /** A task has thrown an error that its parent does not get. */
+  errorDropped(error: unknown): void;
+  /** A task has taken a signal, and its parent does not get its result. */
+  signalDropped(name: string): void;
+  /** A stopped task seems to go on with its work, where it should undo it. */
+  stopIgnored(): void;
 }
 
-const cancelled = (): Outcome => ({ ok: false, error: new CancelledError() });
-const isCancelled = (outcome: Outcome) => !outcome.ok && outcome.error instanceof CancelledError;
-const nothing: Outcome = { ok: true, value: undefined };
+/** A stopped task that begins so many waits is reported, whatever they are. */
+const lateWaitsMax = 20;
 
 export class Scheduler {
-  /** That of the first task, once it has ended. */
+  /** The outcome of the first task, once it has ended. */
   outcome: Outcome | undefined;
   readonly #steps: Steps;
   readonly #root: Fiber;
   readonly #waiting = new Map<number, Fiber>();
   /** A queue in place of calls, so that no depth of tasks overflows the stack. */
   #ready: (readonly [Fiber, Outcome])[] = [];
+  #isCancelled = false;
 
   constructor(task: Task<unknown>, steps: Steps) {
     this.#steps = steps;
-    this.#root = this.#spawn(task, (outcome) => void (this.outcome = outcome));
+    this.#root = this.#spawn(task, undefined, (outcome) => void (this.outcome = outcome));
   }
 
-  /** Makes the task ready that waits for a step. */
-  resume(step: number, outcome: Outcome): void {
+  /** Makes the task ready that waits for a step. `signal` names the signal that has ended the step, if one has. */
+  resume(step: number, outcome: Outcome, signal?: string): void {
     const fiber = this.#waiting.get(step);
     this.#waiting.delete(step);
-    if (fiber !== undefined) this.#wake(fiber, outcome);
+    if (fiber === undefined) return;
+    if (signal !== undefined) fiber.signals.push(signal);
+    this.#wake(fiber, outcome);
   }
 
   cancel(): void {
-    this.#cancel(this.#root);
+    this.#stop(this.#root, cancelled, this.#isCancelled);
+    this.#isCancelled = true;
   }
 
   /** Runs until all tasks wait or have ended. */
@@ -79,12 +122,18 @@ export class Scheduler {
     }
   }
 
-  #spawn(task: Task<unknown>, onEnd: Fiber["onEnd"]): Fiber {
+  #spawn(task: Task<unknown>, inherited: Stop | undefined, onEnd: Fiber["onEnd"]): Fiber {
     const fiber: Fiber = {
       iterator: task[Symbol.iterator](),
       onEnd,
       awaited: undefined,
-      cancellation: "none",
+      wait: undefined,
+      stop: undefined,
+      inherited,
+      lateWaits: 0,
+      hasFailedUndo: false,
+      isUnwinding: false,
+      signals: [],
     };
     this.#wake(fiber, nothing);
     return fiber;
@@ -99,49 +148,81 @@ export class Scheduler {
   #continue(fiber: Fiber, outcome: Outcome): boolean {
     const { iterator } = fiber;
     let next: IteratorResult<Instruction, unknown>;
-    if (!outcome.ok) this.#steps.interrupt();
+    if (!outcome.ok || (outcome === restarting && fiber.stop?.interrupted)) this.#steps.interrupt();
+    if (!outcome.ok && outcome.isUndo) fiber.hasFailedUndo = true;
     try {
-      if (outcome.ok) next = iterator.next(outcome.value);
+      if (outcome === restarting) next = this.#unwind(fiber);
+      else if (outcome.ok) next = iterator.next(outcome.value);
       else if (iterator.throw !== undefined) next = iterator.throw(outcome.error);
       else throw outcome.error;
     } catch (error) {
       if (!this.#steps.mayGoOn(error)) return false;
-      fiber.onEnd({ ok: false, error });
+      const hasUndone = fiber.hasFailedUndo || (fiber.stop !== undefined && fiber.lateWaits > 0);
+      fiber.onEnd({ ok: false, error, isUndo: hasUndone && !wrapsCancellation(error) });
       return true;
     }
     if (!this.#steps.mayGoOn()) return false;
-    if (next.done) fiber.onEnd({ ok: true, value: next.value });
-    else this.#wait(fiber, next.value);
+    if (!next.done) this.#wait(fiber, next.value);
+    else fiber.onEnd(fiber.isUnwinding ? restarting : { ok: true, value: next.value });
     return true;
+  }
+
+  #unwind(fiber: Fiber): IteratorResult<Instruction, unknown> {
+    fiber.isUnwinding = true;
+    stopOf(fiber).due = undefined;
+    return fiber.iterator.return?.() ?? { done: true, value: undefined };
   }
 
   #wait(fiber: Fiber, instruction: Instruction | undefined): void {
     if (instruction?.waitsFor === undefined) {
       throw new TypeError("A workflow waits by yield*, and this yield has no star");
     }
-    if (fiber.cancellation === "due" && instruction.waitsFor !== "shield") {
-      fiber.cancellation = "thrown";
-      this.#wake(fiber, cancelled());
-    } else if (instruction.waitsFor === "step") {
+    if (instruction.waitsFor === "restart") return this.#wake(fiber, restarting);
+    const { stop } = fiber;
+    if (stop?.due !== undefined && instruction.waitsFor !== "shield") {
+      this.#wake(fiber, stop.due);
+      stop.due = undefined;
+      stop.interrupted = instruction;
+      return;
+    }
+    fiber.wait = instruction;
+    this.#watchLateWait(fiber, instruction);
+    if (instruction.waitsFor === "step") {
       this.#waiting.set(fiber.awaited = this.#steps.begin(instruction), fiber);
     } else this.#fork(fiber, instruction as Fork);
+  }
+
+  /** An undo seldom sleeps, waits for a signal, or repeats the step that was interrupted. A loop with a catch-all does. */
+  #watchLateWait(fiber: Fiber, { kind, name }: Wait): void {
+    const stop = fiber.stop ?? fiber.inherited;
+    if (stop === undefined) return;
+    const isRepeated = kind !== undefined && kind === stop.interrupted?.kind &&
+      name === stop.interrupted.name;
+    const goesOn = ++fiber.lateWaits >= lateWaitsMax || isRepeated || kind === "sleep" ||
+      kind === "signal";
+    if (!goesOn || stop.isReported || this.#steps.isFormat4) return;
+    stop.isReported = true;
+    this.#steps.stopIgnored();
   }
 
   #fork(parent: Fiber, { waitsFor: kind, tasks }: Fork): void {
     const join: Join = parent.awaited = { kind, children: new Set() };
     const values: unknown[] = Array.from(tasks, () => undefined);
+    const ended: (readonly [Fiber, Outcome])[] = [];
     const wakeAtEnd = () => {
-      if (join.children.size === 0) this.#wake(parent, join.outcome ?? { ok: true, value: values });
+      if (join.children.size > 0) return;
+      for (const [child, outcome] of ended) {
+        this.#account(parent, child, outcome, join.outcome ?? outcome);
+      }
+      this.#wake(parent, join.outcome ?? { ok: true, value: values });
     };
+    const inherited = kind === "shield" ? undefined : parent.stop ?? parent.inherited;
     tasks.forEach((task, index) => {
-      const child = this.#spawn(task, (outcome) => {
+      const child = this.#spawn(task, inherited, (outcome) => {
         join.children.delete(child);
-        if (outcome.ok && kind === "all") values[index] = outcome.value;
-        else if (join.outcome === undefined) this.#decide(join, outcome);
-        else if (!outcome.ok && child.cancellation === "thrown" && isCancelled(join.outcome)) {
-          // A cancellation must not hide that the undoing has failed.
-          join.outcome = outcome;
-        }
+        if (!outcome.ok || child.signals.length > 0) ended.push([child, outcome]);
+        if (outcome.ok && outcome !== restarting && kind === "all") values[index] = outcome.value;
+        else this.#settle(join, child, outcome);
         wakeAtEnd();
       });
       join.children.add(child);
@@ -149,22 +230,52 @@ export class Scheduler {
     wakeAtEnd();
   }
 
-  #decide(join: Join, outcome: Outcome): void {
+  /** The first outcome of a join stops its other children. Theirs may take its place. */
+  #settle(join: Join, child: Fiber, outcome: Outcome): void {
+    if (join.outcome !== undefined) {
+      const choose = this.#steps.isFormat4 ? prevailingInFormat4 : prevailing;
+      join.outcome = choose(join.outcome, outcome, child.stop?.due === undefined);
+      return;
+    }
     join.outcome = outcome;
-    for (const child of join.children) this.#cancel(child);
+    for (const each of join.children) {
+      this.#stop(
+        each,
+        outcome === restarting ? () => restarting : cancelled,
+        false,
+      );
+    }
   }
 
-  #cancel(fiber: Fiber): void {
-    if (fiber.cancellation !== "none") return;
-    const { awaited } = fiber;
-    fiber.cancellation = "thrown";
+  /** Reports the error and the signals of a child, unless its parent gets its outcome. */
+  #account(parent: Fiber, child: Fiber, outcome: Outcome, delivered: Outcome): void {
+    if (outcome === delivered && !(outcome === restarting && child.stop?.interrupted)) {
+      for (const name of child.signals) parent.signals.push(name);
+      return;
+    }
+    for (const name of child.signals) this.#steps.signalDropped(name);
+    if (!outcome.ok && !isCancelled(outcome)) this.#steps.errorDropped(outcome.error);
+  }
+
+  /** @param isRepeated Whether to interrupt tasks that are stopped already, too. */
+  #stop(fiber: Fiber, how: () => Outcome, isRepeated: boolean): void {
+    if (fiber.stop !== undefined && !isRepeated) return;
+    const [{ awaited }, stop] = [fiber, stopOf(fiber)];
+    stop.interrupted = fiber.wait;
     if (typeof awaited === "number") {
       this.#steps.abandon(awaited);
-      this.resume(awaited, cancelled());
-    } else if (
-      awaited !== undefined && awaited.kind !== "shield" && awaited.outcome === undefined
-    ) {
-      this.#decide(awaited, cancelled());
-    } else fiber.cancellation = "due";
+      return this.resume(awaited, how());
+    }
+    const join = awaited?.kind === "shield" ? undefined : awaited;
+    if (join !== undefined && join.outcome === undefined) join.outcome = how();
+    else if (join?.outcome === undefined || !isRepeated || !isCancelled(join.outcome)) {
+      stop.due = how();
+    }
+    for (const child of join?.children ?? []) this.#stop(child, how, isRepeated);
   }
+}
+
+function stopOf(fiber: Fiber): Stop {
+  if (fiber.stop === undefined) fiber.lateWaits = 0;
+  return fiber.stop ??= { due: undefined, interrupted: undefined, isReported: false };
 }

@@ -9,10 +9,11 @@ import { lengths, validateSize } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { type Random, seededRandom } from "../random.ts";
-import { describeMismatch, type Schema } from "../schema.ts";
-import { CancelledError, type Instruction, type Task, type Workflow } from "./flow.ts";
+import { describeMismatch } from "../schema.ts";
+import { runChild } from "./children.ts";
+import type { Instruction, Task, Workflow } from "./flow.ts";
 import { childTypes } from "./protocol.ts";
-import type { Beginning, RunStep } from "./run.ts";
+import type { Beginning, Notice, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
 import { activityInputFor } from "../absent.ts";
 import { bodyFor } from "../fields/message.ts";
@@ -26,8 +27,8 @@ export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "d
   readonly ms?: number | undefined;
   /** Whether a wait for a signal has options, so that the code takes `undefined` for its timeout. */
   readonly isTimed?: boolean;
-  /** The schema of what it returns. */
-  readonly result?: Schema<unknown> | undefined;
+  /** An error with the stack of the call, if the execution is traced. */
+  readonly trace?: Error;
   /** Why it cannot begin. A step that is replayed is not asked, so schemas may get stricter. */
   validate?(): string | undefined;
 }
@@ -36,12 +37,21 @@ export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "d
 export interface FlowState {
   /** Whether what the code does now has been recorded before. */
   isReplaying: boolean;
+  /** Whether the present event was recorded in format 4. A restart then ends all tasks at once. */
+  isFormat4: boolean;
+  /** Whether each step keeps the stack of its call, which is slow. */
+  readonly isTraced: boolean;
   readonly events: AnyMessage[];
+  notice(notice: Notice): void;
   /** The tasks that have not begun, each with the method that has made it. */
   readonly unused: Map<object, string>;
+  /** The tasks that have not begun, and need not, since an error or a stop came after they were made. */
+  readonly excused: Map<object, string>;
   /** The first wrong call. */
   mistake?: Error;
+  /** The latest call of `flow.restart`, with the task that it has returned. */
   restart?: { readonly input?: Json };
+  restartTask?: Task<unknown>;
 }
 
 type Timeout = { readonly timeoutMs?: number };
@@ -51,7 +61,9 @@ function* waitFor(instruction: Instruction): Steps {
   return yield instruction;
 }
 
-/** No code goes on after a mistake or a restart, so this never begins. */
+export const restartInstruction: Instruction = { waitsFor: "restart" };
+
+/** No code goes on after a mistake, so this never begins. */
 const halt: Instruction = { waitsFor: "step" };
 
 const done: Task<void> = { *[Symbol.iterator]() {} };
@@ -67,6 +79,9 @@ export function newFlow(
   let forked: WeakSet<object> | undefined;
   const fork = (kind: Fork["waitsFor"], tasks: unknown) =>
     task(kind, () => waitFor(forkOf(kind, tasks, forked ??= new WeakSet())));
+  const traced = (command: Command): Command =>
+    state.isTraced ? { ...command, trace: new Error() } : command;
+  const step = (method: string, make: () => Command) => task(method, () => waitFor(traced(make())));
   let random: Random | undefined;
   let children = 0;
   // The only place where the types of a flow are erased. The schemas of the definition check what passes.
@@ -76,19 +91,19 @@ export function newFlow(
     // Its execution sets this. V8 keeps a getter in its old generation, and with it all that the run has made.
     wallNow: 0,
     random: () => (random ??= seededRandom(BigInt(seed)))(),
-    run: (name: string, input: unknown) =>
-      task("run", () => waitFor(activityOf(workflow, name, input))),
+    run: (name: string, input: unknown) => step("run", () => activityOf(workflow, name, input)),
     sleep: (ms: number) =>
-      task("sleep", () => waitFor(commandOf("sleep", "", null, { ms: durationOf(ms ?? NaN) }))),
+      step("sleep", () => commandOf("sleep", "", null, { ms: durationOf(ms ?? NaN) })),
     signal: (name: string, options?: Timeout) =>
-      task("signal", () => waitFor(signalOf(workflow, name, options))),
+      step("signal", () => signalOf(workflow, name, options)),
     ask: (route: string, question: AnyMessage, options?: Timeout) =>
-      task("ask", () => waitFor(questionOf(workflow, route, question, options))),
+      step("ask", () => questionOf(workflow, route, question, options)),
     child: (route: string, input: unknown, options?: { readonly key?: string }) =>
       task("child", () => {
         // With the seed, no run gets the child of an earlier one under the same key.
         const own = optionOf(options, "key") ?? `${key}/${seed.toString(36)}-${++children}`;
-        return runChild(childOf(workflow, route, input, own));
+        // As for a generator of the user's, a restart must go on after its `finally` block.
+        return runChild(traced(childOf(workflow, route, input, own)), state)[Symbol.iterator]();
       }),
     all: (tasks: unknown) => fork("all", tasks),
     race: (tasks: unknown) => fork("race", tasks),
@@ -98,11 +113,11 @@ export function newFlow(
       return done;
     },
     restart: (input: unknown) =>
-      task("restart", () => {
+      state.restartTask = task("restart", () => {
         const restart = copyJson({ input: input as Json });
         refuse(describeMismatch(workflow.input, restart.input, "input"));
-        state.restart ??= restart;
-        return waitFor(halt);
+        if (!state.isFormat4 || state.restart === undefined) state.restart = restart;
+        return waitFor(restartInstruction);
       }),
   } as { wallNow: number };
 }
@@ -135,14 +150,14 @@ function guardsOf(state: FlowState) {
     return new FlowTask(() => {
       const steps = unused ?? call(method, () => refuse(usedTwice)) ?? waitFor(halt);
       unused = undefined;
-      state.unused.delete(make);
+      if (!state.unused.delete(make)) state.excused.delete(make);
       return steps;
     });
   };
   return { call, task };
 }
 
-const usedTwice = "a task runs once; make a new one for each wait";
+export const usedTwice = "a task runs once; make a new one for each wait";
 
 function refuse(problem: string | undefined): undefined {
   if (problem !== undefined) throw new TypeError(problem);
@@ -190,21 +205,20 @@ function commandOf(
 }
 
 function activityOf({ activities }: Workflow, name: string, given: unknown): Command {
-  const { input, output: result } = declared("activities", activities, name);
+  const { input } = declared("activities", activities, name);
   const body = copyJson(given ?? null) as Json;
   return commandOf("run", name, body, {
     body,
-    result,
     validate: () => describeMismatch(input, activityInputFor(input, body), "input"),
   });
 }
 
 function signalOf({ signals }: Workflow, name: string, options: Timeout | undefined): Command {
   const ms = durationOf(optionOf(options, "timeoutMs"));
+  declared("signals", signals, name);
   return commandOf("signal", name, ms !== undefined, {
     ms,
     isTimed: options !== undefined,
-    result: declared("signals", signals, name),
   });
 }
 
@@ -215,34 +229,22 @@ function questionOf(
   options: Timeout | undefined,
 ): Command {
   const body = copyJson(question) as AnyMessage & Json;
-  const result = declared("protocol", protocol, declared("asks", asks, body.type));
+  declared("asks", asks, body.type);
   const schema = declared("protocol", protocol, body.type);
   // The host fills in a number `id`.
   const validate = () =>
     describeMismatch(schema, bodyFor(schema, body)) &&
     describeMismatch(schema, bodyFor(schema, { id: 1, ...question }), "question");
   const ms = durationOf(optionOf(options, "timeoutMs"));
-  return commandOf("ask", body.type, [route, body], { body, route, ms, result, validate });
+  return commandOf("ask", body.type, [route, body], { body, route, ms, validate });
 }
 
 function childOf({ children }: Workflow, route: string, given: unknown, key: string): Command {
-  const { input, output: result } = declared("children", children, route);
+  const { input } = declared("children", children, route);
   if (typeof key !== "string") refuse(`key is ${key}, expected a string`);
   const body = copyJson({ type: childTypes.start, key, input: given as Json });
   const validate = () => describeMismatch(input, body.input, "input");
-  return commandOf("child", route, body, { body, route, detail: key, result, validate });
-}
-
-function* runChild(start: Command): Steps {
-  try {
-    return yield start;
-  } catch (error) {
-    if (!(error instanceof CancelledError)) throw error;
-    const { name: route, detail: key = "" } = start;
-    const body = { type: childTypes.cancel, key };
-    yield commandOf("ask", body.type, [route, body], { body, route, detail: key });
-    throw error;
-  }
+  return commandOf("child", route, body, { body, route, detail: key, validate });
 }
 
 function forkOf(kind: Fork["waitsFor"], given: unknown, forked: WeakSet<object>): Fork {

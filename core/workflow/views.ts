@@ -2,34 +2,72 @@
 
 import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import { messageOf } from "../error.ts";
 import type { TimelineEntry } from "../timeline.ts";
 import { Execution, nameOfStep } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
-import { isOpen, type Run } from "./run.ts";
+import { isAtRefusedChild } from "./rewind.ts";
+import { isOpen, type Run, type RunStep } from "./run.ts";
 
-/** The steps of a run; then its end, or why it is stuck. */
-export function timelineOf({ steps, status, since, error }: Run): TimelineEntry[] {
-  const entries = steps.map((step): TimelineEntry => ({
+/** The steps of a run, what it has set aside or reported, and its cancel; then its end, or why it is stuck. */
+export function timelineOf(run: Run): TimelineEntry[] {
+  const { steps, setAside = [], notices = [] } = run;
+  return [
+    ...steps.map(entryOf),
+    ...setAside.filter(({ isReused }) => !isReused).map(({ step }) => ({
+      ...entryOf(step),
+      status: `${step.end?.[0] ?? "stopped"}, set aside`,
+      endedAt: step.end?.[1] ?? step.since,
+    })),
+    ...notices.map(({ name, status, detail, at, count }) => ({
+      name,
+      status,
+      since: at,
+      endedAt: at,
+      detail: count === 1 ? detail : `${detail} (${count} times)`,
+    })),
+    ...cancelOf(run),
+    ...endOf(run),
+  ];
+}
+
+function entryOf(step: RunStep): TimelineEntry {
+  const detail = step.detail ??
+    (step.reuses === undefined ? undefined : "it began before the rewind");
+  return {
     name: nameOfStep(step),
     status: step.end?.[0] ?? "waiting",
     since: step.since,
     ...step.end !== undefined && { endedAt: step.end[1] },
     ...step.dueAt !== undefined && { dueAt: step.dueAt },
-    ...step.detail !== undefined && { detail: step.detail },
-  }));
-  if (status === "running" || status === "unknown") return entries;
+    ...detail !== undefined && { detail },
+  };
+}
+
+function cancelOf({ isCancelled, status, since, history }: Run): TimelineEntry[] {
+  if (isCancelled && status === "done") {
+    const detail = "the code caught it, or had only shielded steps left";
+    return [{ name: "cancel", status: "received", since, endedAt: since, detail }];
+  }
+  const at = history.findLast(([kind]) => kind === "cancel")?.[1];
+  const detail = "a further cancel interrupts each step that has no shield";
+  return at === undefined
+    ? []
+    : [{ name: "cancel", status: "pending", since: at, endedAt: at, detail }];
+}
+
+function endOf({ status, since, error, line }: Run): TimelineEntry[] {
+  if (status === "running" || status === "unknown") return [];
   const last = status === "stuck" ? { name: "code" } : { name: "end", endedAt: since };
-  return [...entries, { ...last, status, since, ...error !== undefined && { detail: error } }];
+  const detail = line === undefined ? error : `${line}: ${error}`;
+  return [{ ...last, status, since, ...detail !== undefined && { detail } }];
 }
 
 /** Why a run would be stuck with this code; undefined if it would not. */
 export function verifyRun(workflow: Workflow, run: Run, key: string): string | undefined {
-  try {
-    if (isOpen(run)) new Execution(workflow, run, key).catchUp();
-  } catch (error) {
-    return messageOf(error);
-  }
+  const trouble = isOpen(run) ? new Execution(workflow, run, key).findTrouble() : undefined;
+  return trouble?.divergence && isAtRefusedChild(run, trouble.divergence)
+    ? undefined
+    : trouble?.message;
 }
 
 /** What {@linkcode historyOf} returns. All values are as they were sent, before any schema. */

@@ -29,8 +29,11 @@ export class StuckWatch {
       if (event.kind !== "note" || event.note.event !== stuckNote) return;
       // The upgrade may be what mends it. If it is not, `conclude` finds the run.
       if (world.oldBoxes.includes(event.box)) return;
-      const { key, error } = fieldsOf(event.note.detail);
-      this.#fail(`${event.note.agent} ${JSON.stringify(key)}`, String(error));
+      const { key, error, line } = fieldsOf(event.note.detail);
+      this.#fail(
+        `${event.note.agent} ${JSON.stringify(key)}`,
+        line ? `${error} (${line})` : String(error),
+      );
     });
   }
 

@@ -2,6 +2,7 @@
 // mostly meet ended runs. These clients start new ones, and tend to send the signals that runs, also children, wait for.
 
 import { type Random, randomInteger } from "../../core/random.ts";
+import { rewindType } from "../../core/workflow/protocol.ts";
 import type { Run } from "../../core/workflow/run.ts";
 import { pick } from "../values/pattern.ts";
 import type { Aim } from "./rivals.ts";
@@ -47,7 +48,10 @@ export class WorkflowRequests {
     );
     const isAwaited = awaited.length > 0 && random() < this.#signalShare;
     return {
-      type: pick(random, isAwaited ? awaited : types.filter((type) => type !== "cancel")) ??
+      type: pick(
+        random,
+        isAwaited ? awaited : types.filter((type) => type !== "cancel" && type !== rewindType),
+      ) ??
         "status",
       key,
     };

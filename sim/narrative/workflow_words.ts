@@ -31,6 +31,9 @@ export function tellWorkflowCall(
   } else if (record[0] === "due") {
     const isSleep = run.steps[record[2]]?.kind === "sleep";
     entry.head = `${nameStep(run, record[2])} ${isSleep ? "is over" : "times out"}`;
+  } else if (record[0] === "noticed") {
+    effects.push(`${record[2].name} ${record[2].status}`);
+    entry.isUnusual = true;
   } else if (record[0] === "stuck") {
     effects.push("STUCK");
     entry.isUnusual = true;

@@ -6,7 +6,7 @@ import { ownNameOf } from "../../core/grid.ts";
 import type { Work } from "../../core/host/ledger.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/parts.ts";
-import { childTypes } from "../../core/workflow/protocol.ts";
+import { childTypes, rewindType } from "../../core/workflow/protocol.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
 import type { World } from "./world.ts";
 
@@ -21,7 +21,7 @@ export const isWorkflow = (definition: Running["definition"]): boolean =>
 
 /** Whether a message that a workflow takes from clients is one of its signals. */
 export const isSignal = (type: string): boolean =>
-  !["start", "result", "status", "cancel"].includes(type);
+  !["start", "result", "status", "cancel", rewindType].includes(type);
 
 /** No time is skipped for the alarm that deletes an ended run: invariants would then find none. */
 export const isRetention = ({ definition }: Running, work: Work): boolean =>

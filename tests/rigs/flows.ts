@@ -11,7 +11,7 @@ const any = { input: z.any(), output: z.any(), concurrency: 50_000, timeoutMs: 1
  * @param replays Whether it restarts after each event, so that the same test holds a replay to the live run.
  */
 export function flowRig(code, { replays = false, ...parts }: Record<string, unknown> = {}) {
-  const definition = defineWorkflow({
+  const workflow = {
     type: "flow",
     input: z.any(),
     output: z.any(),
@@ -19,7 +19,8 @@ export function flowRig(code, { replays = false, ...parts }: Record<string, unkn
     signals: { yes: z.object({ n: z.int().default(0) }), no: z.strictObject({}) },
     run: (flow, input) => code(flow, input),
     ...parts,
-  });
+  };
+  const definition = defineWorkflow(workflow);
   const agent = rig(definition, { peers: ["ann"], routes: { other: ["other"] }, wallNow: 1e12 });
   let crashed = "";
   const settled = <T>(value: T): T => {
@@ -37,6 +38,8 @@ export function flowRig(code, { replays = false, ...parts }: Record<string, unkn
   return {
     agent,
     definition,
+    /** A change of these parts stands for a deploy. */
+    workflow,
     request,
     state,
     status() {

@@ -1,0 +1,78 @@
+// How a parent stops a child: it asks the child to cancel, and hears how the child has ended.
+
+import type { AnyMessage } from "../agent.ts";
+import { digestOf } from "../data/digest.ts";
+import { isFormat4, type RunContext } from "./context.ts";
+import { CancelledError, type Instruction, StepFailedError } from "./flow.ts";
+import { notices } from "./notices.ts";
+import { childTypes } from "./protocol.ts";
+import type { Cause, Notice, RunStep } from "./run.ts";
+
+type ChildStep = Pick<RunStep, "name" | "detail">;
+type Steps = Generator<Instruction, unknown, unknown>;
+
+/** What a child's task needs of its execution. */
+interface Parent {
+  readonly isFormat4: boolean;
+  notice(notice: Notice): void;
+}
+
+export function* runChild(start: Instruction & ChildStep, parent: Parent): Steps {
+  let isStopped = true;
+  try {
+    const output = yield start;
+    isStopped = false;
+    return output;
+  } catch (error) {
+    isStopped = error instanceof CancelledError;
+    throw error;
+  } finally {
+    if (isStopped) yield* awaitCancelled(start, parent);
+  }
+}
+
+/** Cancels a child, and waits for its end. Each further cancel of the parent goes to the child too. */
+function* awaitCancelled({ name: route, detail: key = "" }: ChildStep, parent: Parent): Steps {
+  const body = { type: childTypes.cancel, key };
+  const digest = digestOf([route, body]);
+  const ask = {
+    waitsFor: "step",
+    kind: "ask",
+    name: body.type,
+    digest,
+    body,
+    route,
+    detail: key,
+  } as const;
+  let answer: AnyMessage | undefined;
+  while (answer === undefined) {
+    try {
+      answer = (yield ask) as AnyMessage;
+    } catch (error) {
+      if (!(error instanceof CancelledError)) throw error;
+    }
+  }
+  if (parent.isFormat4) return;
+  if (answer.isUndoFailed) {
+    throw new StepFailedError(route, String(answer.error), answer.cause as Cause);
+  }
+  noticesOfEnd(key, answer).forEach((each) => parent.notice(each));
+}
+
+/** Reports a child that was cancelled, and has ended otherwise. */
+export function noticesOfEnd(key: string, { status, error }: AnyMessage): Notice[] {
+  return status === "cancelled" ? [] : [notices.childEnded(key, String(status), error)];
+}
+
+/** Cancels the children among these steps that still run, and does not wait for them. */
+export function cancelChildren(steps: readonly RunStep[], ctx: RunContext): void {
+  for (const { kind, name: route, detail: key = "", end } of steps) {
+    if (kind !== "child" || end !== undefined || ctx.targets(route).length !== 1) continue;
+    ctx.ask(route, { type: childTypes.cancel, key }, { durable: true, timeoutMs: Infinity });
+  }
+}
+
+/** The question that starts a child. A parent in format 4 would take a refusal for a failure of the child. */
+export function startOfChild(ctx: RunContext, body: AnyMessage): AnyMessage {
+  return isFormat4(ctx) ? body : { ...body, refusesOtherInput: true };
+}

@@ -1,0 +1,58 @@
+// The context in which the handlers of a workflow run, and its alarms.
+
+import type { ActivityDeclarations } from "../activity.ts";
+import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../agent.ts";
+import type { RunRecord } from "./run.ts";
+
+/** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
+export const runAlarms = ["step", "resume", "delete"] as const;
+
+export const requiredAlarms = {
+  step:
+    'its run would wait for ever; resolve it with null to end the wait, or send the run "cancel"',
+  resume: 'its run would never go on; mend the code, or send the run "cancel" with "force": true',
+} as const;
+
+/** The context of a workflow's handlers, whose messages only its definition knows. */
+export interface RunContext extends
+  Pick<
+    Context<
+      Nothing,
+      Protocol,
+      string,
+      typeof runAlarms[number],
+      never,
+      never,
+      never,
+      Nothing,
+      ActivityDeclarations,
+      "key"
+    >,
+    | "key"
+    | "request"
+    | "completed"
+    | "wallNow"
+    | "random"
+    | "targets"
+    | "setAlarm"
+    | "clearAlarm"
+    | "run"
+    | "cancel"
+    | "delete"
+    | "note"
+  > {
+  /** The newest stored format that all replicas of the agent can read. */
+  readonly format: number;
+  append(record: RunRecord): void;
+  ask(route: string, question: AnyMessage, options: AskOptions): number;
+  answer(message: AnyMessage, request?: string): void;
+  publish(event: AnyMessage): void;
+}
+
+export const nowOf = (ctx: RunContext): number => Math.floor(ctx.wallNow);
+
+/** Whether a box of release 0.1.0 may still take over the agent's runs, so that they must keep to its records and rules. */
+export const isFormat4 = (ctx: RunContext): boolean => ctx.format < 5;
+
+/** What one handler does at most, so that other runs have their turn. */
+export const atOnce = { steps: 256, restarts: 8, length: 1_000_000 };

@@ -1,0 +1,43 @@
+// How a run ends, by what its code has returned or thrown.
+
+import { copyJson, type Json } from "../data/data.ts";
+import { validateMessageBytes } from "../data/lengths.ts";
+import { fieldsOf } from "../data/record.ts";
+import { errorLengthMax, messageOf } from "../error.ts";
+import { dropUnknown } from "../fields/unknown.ts";
+import { describeMismatch } from "../schema.ts";
+import { trimResult } from "../trim_result.ts";
+import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
+import { childTypes } from "./protocol.ts";
+import type { Cause, Ending } from "./run.ts";
+
+/** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
+export function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
+  const store = (output: unknown) => {
+    const ending = copyJson({ status: "done" as const, output: output as Json });
+    const problem = describeMismatch(schema, ending.output, "output") ??
+      validateMessageBytes({ type: childTypes.answer, ...ending });
+    if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
+    const known = unknownFields === "drop" ? dropUnknown(schema, ending.output) : ending.output;
+    return known === ending.output ? ending : { ...ending, output: known as Json };
+  };
+  try {
+    return store(returned);
+  } catch (error) {
+    const trimmed = trimResult(schema, returned, (candidate) => store(candidate).output);
+    if (trimmed === undefined) throw error;
+    return store(trimmed.value);
+  }
+}
+
+export function failureOf(thrown: unknown, isUndoFailed = false): Ending {
+  const error = messageOf(thrown).slice(0, errorLengthMax);
+  if (thrown instanceof CancelledError) return { status: "cancelled", error };
+  const cause = causeOf(thrown instanceof StepFailedError ? thrown.cause : thrown);
+  return { status: "failed", error, ...cause && { cause }, ...isUndoFailed && { isUndoFailed } };
+}
+
+function causeOf(thrown: unknown): Cause | undefined {
+  const { name, code } = fieldsOf(thrown);
+  return typeof name === "string" ? { name, ...typeof code === "string" && { code } } : undefined;
+}

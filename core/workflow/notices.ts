@@ -1,0 +1,77 @@
+// What a run reports because its code does not get it: an error, a signal, a cancel or a step that would otherwise vanish.
+// A notice stays in the run's timeline, and is logged the first time.
+
+import { errorLengthMax, messageOf } from "../error.ts";
+import { isFormat4, nowOf, type RunContext } from "./context.ts";
+import { findNotice, type Notice, type Run } from "./run.ts";
+
+/** The note of a notice. It has `key` and `notice`. */
+export const noticeNote = "workflow.notice";
+
+const signalNotice = (name: string, detail: string): Notice => ({
+  name: `signal ${name}`,
+  status: "dropped",
+  detail,
+});
+
+export const notices = {
+  errorDropped: (error: unknown): Notice => ({
+    name: "error",
+    status: "dropped",
+    detail: `all or race had another outcome: ${messageOf(error)}`,
+  }),
+  signalDropped: (name: string): Notice =>
+    signalNotice(
+      name,
+      "a task took it, and all or race then had another outcome. It is lost unless the code has kept it",
+    ),
+  signalUntaken: (name: string): Notice => signalNotice(name, "the run never took it"),
+  signalLate: (name: string): Notice => signalNotice(name, "it came after the end of the run"),
+  stopIgnored: (): Notice => ({
+    name: "cancelled task",
+    status: "goes on",
+    detail:
+      "the run waits for its end. Rethrow CancelledError in each catch, and put flow.shield around an undo",
+  }),
+  taskUnused: (method: string): Notice => ({
+    name: `flow.${method}`,
+    status: "never ran",
+    detail: "an error or a cancel came first, or the call lacks yield*",
+  }),
+  childEnded: (key: string, status: string, error: unknown): Notice => ({
+    name: "cancelled child",
+    status,
+    detail: error === undefined ? key : `${key}: ${error}`,
+  }),
+};
+
+export function report(run: Run, ctx: RunContext, found: readonly Notice[]): void {
+  if (found.length === 0) return;
+  const cut = found.map((each) => ({ ...each, detail: each.detail.slice(0, errorLengthMax) }));
+  for (
+    const [text, { 0: notice, length }] of Map.groupBy(
+      cut,
+      ({ name, status, detail }) => `${name} ${status}: ${detail}`,
+    )
+  ) {
+    if (notice === undefined) continue;
+    if (findNotice(run, notice) === undefined) ctx.note(noticeNote, { key: ctx.key, notice: text });
+    if (!isFormat4(ctx) && run.status !== "unknown") {
+      ctx.append(["noticed", nowOf(ctx), notice, length]);
+    }
+  }
+}
+
+/** A notice for each signal that no step has taken. */
+export function untakenSignals({ history, steps, size }: Run): Notice[] {
+  if (size.signals === 0) return [];
+  const taken = Map.groupBy(
+    steps.filter(({ kind, end }) => kind === "signal" && end?.[0] === "done"),
+    ({ name }) => name,
+  );
+  return history.flatMap((event) =>
+    event[0] === "signal" && taken.get(event[2])?.pop() === undefined
+      ? [notices.signalUntaken(event[2])]
+      : []
+  );
+}

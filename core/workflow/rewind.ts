@@ -1,0 +1,28 @@
+// The way on for a run whose steps the mended code does not repeat, as after a bug that ran a `finally` block. A rewind sets
+// aside the steps from the first one that differs. They have happened, so the code gets the stored result if it later asks
+// for one of them, and none runs twice.
+
+import { nowOf, type RunContext } from "./context.ts";
+import { nameOfStep } from "./execution.ts";
+import type { Run } from "./run.ts";
+import { stopStep } from "./steps.ts";
+import type { Divergence } from "./stuck.ts";
+
+/** Why a run cannot be rewound now; undefined if it can. */
+export function validateRewind({ steps }: Run, divergence: Divergence): string | undefined {
+  const at = steps.findIndex(({ work }, at) => at >= divergence.steps && work);
+  const step = steps[at];
+  return step &&
+    `step ${at + 1} (${nameOfStep(step)}) still runs. Wait for its end, or end it with ovid work`;
+}
+
+export function rewind(run: Run, ctx: RunContext, divergence: Divergence): void {
+  for (let step = divergence.steps; step < run.steps.length; step++) stopStep(run, ctx, step);
+  ctx.append(["rewound", nowOf(ctx), divergence]);
+}
+
+/** Whether the first step that differs is a child which was refused. That had no effect, so no operator need decide. */
+export function isAtRefusedChild(run: Run, divergence: Divergence): boolean {
+  return validateRewind(run, divergence) === undefined &&
+    run.history.some((event) => event[0] === "refused" && event[2] === divergence.steps);
+}

@@ -1,0 +1,107 @@
+// The values that a run gets: its input, results and signals. Each is parsed once, when it comes, and stored with what the
+// schema has made of it. Otherwise a deploy that changes a default or a transform would change the past of open runs.
+
+import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
+import { copyJson, fromJsonValue, type Json, setProperty, toJsonValue } from "../data/data.ts";
+import { answerBodyFor } from "../fields/message.ts";
+import { validateBy } from "../fields/unknown.ts";
+import type { Schema, Validation } from "../schema.ts";
+import { differencesOf, fillDefaults, isMisfit } from "../state/differences.ts";
+import { typeOf } from "../state/type_of.ts";
+import { isFields, ownField, type ValueType } from "../state/value_type.ts";
+import type { Workflow } from "./flow.ts";
+import type { Parsed, RunStep } from "./run.ts";
+
+/** Where a value comes from. */
+export type Source = { readonly kind: RunStep["kind"] | "input"; readonly name: string };
+
+export const inputSource: Source = { kind: "input", name: "" };
+
+// deno-lint-ignore ovid/pure -- Schemas never change, so this cache cannot influence a result.
+const types = new WeakMap<Schema<unknown>, ValueType>();
+
+function schemaFor(workflow: Workflow, { kind, name }: Source): Schema<unknown> | undefined {
+  switch (kind) {
+    case "input":
+      return workflow.input;
+    case "run":
+      return workflow.activities?.[name]?.output;
+    case "signal":
+      return workflow.signals?.[name];
+    case "child":
+      return workflow.children?.[name]?.output;
+    case "ask":
+      return workflow.protocol?.[workflow.asks?.[name] ?? ""];
+  }
+}
+
+function parseSent(
+  workflow: Workflow,
+  source: Source,
+  sent: Json | undefined,
+): Validation<unknown> {
+  const [schema, copy] = [schemaFor(workflow, source), sent && copyJson(sent)];
+  if (schema === undefined) return { ok: true, value: copy };
+  const isAbsent = source.kind === "signal" && isAbsentSignal(schema, copy);
+  const body = isAbsent ? undefined : source.kind === "ask" ? answerBodyFor(schema, copy) : copy;
+  const verdict = validateBy(workflow, schema, nullAsAbsent(schema, body));
+  if (!verdict.ok || source.kind !== "ask") return verdict;
+  return { ok: true, value: { ...copy as object, ...verdict.value as object } };
+}
+
+/** What to store beside a value. Undefined if the schema refuses it or makes no plain data of it, so each replay parses it. */
+export function parseOnce(
+  workflow: Workflow,
+  source: Source,
+  sent: Json | undefined,
+): Parsed | undefined {
+  const verdict = parseSent(workflow, source, sent);
+  if (!verdict.ok) return undefined;
+  if (verdict.value === sent) return 0;
+  try {
+    const encoded = copyJson(toJsonValue(verdict.value, storedDepth)) as Json;
+    const text = JSON.stringify(encoded);
+    return text === JSON.stringify(sent) && !text.includes('{"$') ? 0 : [encoded];
+  } catch {
+    return undefined;
+  }
+}
+
+/** How deep a parsed value may lie within the row of its run. */
+const storedDepth = 8;
+
+/**
+ * A new copy of a stored value, with the type that its schema has today. What it lacks comes from the value as it was
+ * sent, and so does all of it if its type has changed.
+ */
+export function readStored(
+  workflow: Workflow,
+  source: Source,
+  sent: Json | undefined,
+  parsed: Parsed | undefined,
+): Validation<unknown> {
+  const schema = schemaFor(workflow, source);
+  if (parsed === undefined || schema === undefined) return parseSent(workflow, source, sent);
+  const value = parsed === 0 ? sent && copyJson(sent) : fromJsonValue(parsed[0], 0, {});
+  const type = types.getOrInsertComputed(schema, typeOf);
+  if (type.kind !== "any" && differencesOf(type, value, true).length === 0) {
+    return { ok: true, value };
+  }
+  const fresh = parseSent(workflow, source, sent);
+  if (fresh.ok) addMissing(value, fresh.value);
+  const differences = differencesOf(type, value);
+  if (differences.some(isMisfit)) return fresh;
+  fillDefaults(differences);
+  return { ok: true, value };
+}
+
+function addMissing(stored: unknown, fresh: unknown): void {
+  if (Array.isArray(stored) && Array.isArray(fresh) && stored.length === fresh.length) {
+    return stored.forEach((each, at) => addMissing(each, fresh[at]));
+  }
+  if (!isFields(stored) || !isFields(fresh)) return;
+  for (const [name, value] of Object.entries(fresh)) {
+    if (ownField(stored, name) === undefined) setProperty(stored, name, value);
+    else addMissing(stored[name], value);
+  }
+}
