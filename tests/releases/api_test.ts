@@ -18,6 +18,9 @@ const newInView = /Invariant\.always\(0\): needs (wallNow|entities|standIn)$/;
 const newInContext =
   /Agent\.start\(1\): needs (key|request|setAlarm|clearAlarm|run|cancel|delete|publish|update)$/;
 
+/** Each release marks `JournalVersions` as internal. Only Ovid makes and reads one, and it leads to a replica's store. */
+const withinJournal = /(AnyMachine|machineModel\(0\))\.journal[.:]/;
+
 /** Differences that are no break, or in which the two first releases contradict each other. Never add a break. */
 const accepted: Record<string, readonly RegExp[]> = {
   "dc2de9db": [
@@ -44,7 +47,8 @@ const accepted: Record<string, readonly RegExp[]> = {
     newInContext,
     newInView,
   ],
-  "8cd9f530": [newInContext],
+  "8cd9f530": [newInContext, withinJournal],
+  "b633f0ce": [withinJournal],
 };
 
 /** It answers only requests with `more`, which the first two releases do not send. */
