@@ -78,7 +78,12 @@ export function onPull(step: ExecutorStep, message: Pull): void {
   if (!hasData(step)) return;
   // The replica on this box may not have executed the last entries yet.
   if (isClosed && state.overlay?.isCommitted === false) return;
-  answerPull(state, { instance, definition, handover, isClosed }, message, ctx);
+  answerPull(
+    state,
+    { instance, definition, handover, isClosed, format: state.format },
+    message,
+    ctx,
+  );
 }
 
 /** The handover that brings data to this executor's group, if any. */
@@ -105,6 +110,7 @@ export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
     handover,
     ctx,
     state.stores === "used" ? { data: storeOf(step)?.data } : undefined,
+    state.format,
   );
   state.arriving = {
     intake,

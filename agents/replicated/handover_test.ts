@@ -375,3 +375,22 @@ Deno.test("an agent that stores nothing moves without its old box", () => {
     b,
   ]);
 });
+
+for (const { from, to, old } of [moves[0], moves[2], moves[4]]) {
+  Deno.test(`data of format 5 leave ${JSON.stringify(from)} only once ${JSON.stringify(to)} reads it`, () => {
+    const boxes = new Boxes(from, to);
+    boxes.put(old, 1);
+    boxes.until(() => boxes.answers.length === 1);
+    // Release 0.1.0 names no format.
+    boxes.passes = ({ message }) =>
+      message.type !== "ovid.pull" || Reflect.deleteProperty(message, "format");
+    boxes.finish(0);
+    boxes.enter(1);
+    boxes.run(1000);
+    assert(!boxes.isDone(1));
+    boxes.passes = () => true;
+    boxes.until(() => boxes.isDone(1));
+    boxes.finish(2, 3);
+    assertEquals(boxes.texts, ["note 1"]);
+  });
+}

@@ -34,8 +34,7 @@ import {
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
 import { addChecksums, verifySmallFiles } from "./small_files.ts";
-import { newestFormat } from "../../core/stored_format.ts";
-import { isWorkflow } from "../../core/config/agent_options.ts";
+import { formatNeededBy, newestFormat } from "../../core/stored_format.ts";
 import { newerAdvice } from "./markers.ts";
 
 export { fileName, type Manifest };
@@ -57,13 +56,11 @@ function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "imag
     if (!definition || !keepsData(definition)) return [];
     const of = roleOf(type) === "replica" ? definitions.get(wholeType(type))?.type : undefined;
     const writer: Writer = { type: definition.type, version: definition.version, ...of && { of } };
-    return [{ id, writer: withFormat(writer, formatOf(definition["~importerOf"] ?? definition)) }];
+    return [{
+      id,
+      writer: withFormat(writer, formatNeededBy(definition["~importerOf"] ?? definition)),
+    }];
   });
-}
-
-/** The stored format that an agent on a single box writes, if release 0.1.0 lacks it. A replica has that in its log. */
-function formatOf(definition: AgentDefinition): number | undefined {
-  return isWorkflow(definition) || definition.asks !== undefined ? 5 : undefined;
 }
 
 /** A writer with at least this format. */

@@ -10,6 +10,7 @@ import type { AgentId } from "../../../core/id.ts";
 import type { HandoverContext, Part } from "./protocol.ts";
 import type { HandoverRules } from "./rules.ts";
 import { RowIntake } from "./rows.ts";
+import { newestFormat } from "../../../core/stored_format.ts";
 
 /** How soon a source that had nothing more is asked again: while it serves, and when it is about to close. */
 const pollMs = { copying: 20, closing: 2 };
@@ -35,6 +36,8 @@ interface Inflow {
 }
 
 export interface Intake {
+  /** The stored format of the target when it began to pull. */
+  readonly format: number;
   /** By the numbers that the pieces have. */
   readonly inflows: readonly Inflow[];
   /** Set while the target asks for rows. */
@@ -57,6 +60,7 @@ export function beginIntake(
   handover: Handover,
   ctx: HandoverContext<"pull">,
   store?: { readonly data?: KeyedData | undefined },
+  format: number = newestFormat,
 ): Intake {
   const { sources, targets, from, into } = handover;
   const shard = placeOf(targets, ctx.self) ?? 0;
@@ -72,7 +76,11 @@ export function beginIntake(
     heardAt: ctx.now,
     then: "more",
   }));
-  const intake = { inflows, rows: store && new RowIntake({ from, into, shard }, store.data) };
+  const intake = {
+    format,
+    inflows,
+    rows: store && new RowIntake({ from, into, shard }, store.data),
+  };
   pullNow({ intake, ctx, handover });
   return intake;
 }
@@ -103,6 +111,7 @@ export function pull(
       supply,
       index,
       isClosing,
+      format: intake.format,
       ...intake.rows && { rows: { bookmark: intake.rows.bookmarks[source] } },
     });
   }
@@ -117,7 +126,7 @@ export function intakeAfter({ intake, ctx, handover }: IntakeStep, { id, rows }:
   if (intake.rows === undefined || rows === "part" || rows === "last") return intake;
   if (!intake.inflows.some((each) => each.status === "asking" && each.id === id)) return intake;
   ctx.note("handover.restarted");
-  return beginIntake(handover, ctx, rows && {});
+  return beginIntake(handover, ctx, rows && {}, intake.format);
 }
 
 /**

@@ -22,6 +22,8 @@ export const handoverProtocol = {
     supply: z.string(),
     index: count,
     isClosing: z.boolean(),
+    /** The newest stored format that all boxes of the target read; default 4. */
+    format: count.optional(),
     /** Set by a target with a store: see rows.ts. */
     rows: z.object({ bookmark: z.string().optional() }).optional(),
   }),

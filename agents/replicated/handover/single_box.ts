@@ -36,6 +36,7 @@ import { handoverProtocol, type Part, pieceSchema, reportTask } from "./protocol
 import type { RowSupplies } from "./rows.ts";
 import { type HandoverRules, handoverRules } from "./rules.ts";
 import { answerPull, prepareMore, type Supply } from "./supply.ts";
+import { newestFormat } from "../../../core/stored_format.ts";
 
 /** How often an importer repeats that its task is done. */
 const reportMs = 1000;
@@ -128,7 +129,10 @@ export function importerFor(
       takePiece(durable[arrivalField], record[arrivalField], inner, quick),
     // Each share knows its own version.
     upgrade: (durable) => durable as { [arrivalField]: Arrival },
-    init: (): Omit<Importer, "durable"> => ({ intake: { inflows: [] }, hasReported: false }),
+    init: (): Omit<Importer, "durable"> => ({
+      intake: { format: newestFormat, inflows: [] },
+      hasReported: false,
+    }),
     start(state, ctx) {
       // Once it may have reported that it has everything, the sources may be gone.
       if (hasAll(state as Importer, ctx)) return report(state as Importer, ctx);

@@ -12,6 +12,7 @@ import type { Tap } from "../../../core/host/tap.ts";
 import { baseOf } from "../../../core/host/store/overlay.ts";
 import { type HandoverContext, type Part, partLength, type Pull } from "./protocol.ts";
 import { type RowSupplies, supplyRows } from "./rows.ts";
+import { formatNeededBy, newestFormat } from "../../../core/stored_format.ts";
 
 type SupplyContext = HandoverContext<"prepare">;
 
@@ -40,6 +41,8 @@ export interface Source {
   readonly handover: Handover;
   /** Whether it is durable that it appends nothing more, and all that it has appended is. */
   readonly isClosed: boolean;
+  /** The stored format of its group; default: the newest. */
+  readonly format?: number;
 }
 
 /** Answers a target. */
@@ -54,6 +57,8 @@ export function answerPull(
   const isClosed = source.isClosed && pull.isClosing;
   const target = placeOf(handover.targets, ctx.from);
   if (target === undefined || instance.tainted) return;
+  const format = Math.min(source.format ?? newestFormat, formatNeededBy(definition) ?? 0);
+  if ((pull.format ?? 4) < format) return ctx.note("handover.old_format", { to: ctx.from, format });
   if (pull.rows !== undefined && instance.data !== undefined) {
     const division = { from: handover.from, into: handover.into, shard: target };
     const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };

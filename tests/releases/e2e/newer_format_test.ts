@@ -1,0 +1,53 @@
+// Release 0.1.0 refuses data of format 5, and leaves them whole.
+
+import { assertStringIncludes } from "@std/assert";
+import { olderBuild } from "../../e2e/older.ts";
+import { freePorts, ovidCommand, Workspace } from "../../e2e/support.ts";
+import { ThreeBoxes } from "../../e2e/three_boxes.ts";
+import { eventually } from "../../eventually.ts";
+
+const unpack = olderBuild("b633f0ce");
+
+const workflow = `import { defineWorkflow } from "ovid";
+import { z } from "zod";
+export default defineWorkflow({
+  type: "echo",
+  input: z.string(),
+  output: z.string(),
+  *run(_flow, text) {
+    return text;
+  },
+});`;
+
+for (const place of ["box", "boxes"]) {
+  Deno.test({
+    name: `b633f0ce refuses a workflow of format 5 with "${place}"`,
+    ignore: unpack === undefined,
+    async fn() {
+      using sources = new Workspace();
+      using project = new Workspace();
+      await unpack?.(sources.path);
+      const [grid, box] = [project.file("grid.json"), `127.0.0.1:${freePorts(1)[0]}`];
+      const echo = { type: "./echo.ts", [place]: place === "box" ? box : [box] };
+      Deno.writeTextFileSync(project.file("echo.ts"), workflow);
+      Deno.writeTextFileSync(grid, JSON.stringify({ agents: { echo } }));
+      await using boxes = new ThreeBoxes(grid, [box]);
+      const send = (message: object) => boxes.ovid("send", grid, "echo", JSON.stringify(message));
+      boxes.start(box, "--new");
+      await boxes.whole();
+      await send({ type: "start", key: "a", input: "kept" });
+      await boxes.stop(box, "SIGTERM");
+
+      boxes.build = (args) => ovidCommand(args, sources.path);
+      const old = boxes.run("box", grid, box);
+      const refusal = /(Cannot start|was stopped).*(reads format 5|"format":5)/;
+      await eventually("it refuses the data", () => refusal.test(old.stderr), 60_000);
+      await old[Symbol.asyncDispose]();
+
+      boxes.build = ovidCommand;
+      boxes.start(box);
+      await boxes.whole();
+      assertStringIncludes(await send({ type: "result", key: "a" }), "kept");
+    },
+  });
+}
