@@ -65,6 +65,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     unknownFieldEvent,
     'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition',
   ],
+  [
+    "request.held_back",
+    "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
+  ],
   ["answer.too_large", "its caller gets an error"],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
@@ -88,6 +92,7 @@ const frequent: ReadonlySet<string> = new Set([
   "activity.unfit",
   "activity.unusable",
   "answer.too_large",
+  "request.held_back",
 ]);
 
 const quiet: ReadonlySet<string> = new Set(["agent.faulted", "agent.stopped"]);

@@ -25,6 +25,7 @@ import { readServed, type Served } from "../core/served.ts";
 import { shardOf } from "../core/shard.ts";
 import { answerField, receiptType, validateIdempotencyKey, withoutTags } from "../core/tags.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
+import { reportFor, wantedBy, type WantedReport } from "../core/open_report.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { mailHead } from "../transport/wire.ts";
@@ -36,6 +37,7 @@ import { OperationError } from "./operation_error.ts";
 import {
   errorOfFailure,
   formatPlain,
+  formatReport,
   formatTagged,
   isUnsent,
   kindOf,
@@ -477,9 +479,19 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const id = isReceipt ? message.asked : message.id;
     const question = typeof id === "number" ? this.#questions.get(id) : undefined;
     if (question === undefined) return;
-    if (isReceipt) this.#lanes[question.shard]?.defer(question, place, this.#clock.now());
+    const wanted = isReceipt ? wantedBy(message) : undefined;
+    if (wanted !== undefined) this.#sendReport(question, place, wanted);
+    else if (isReceipt) this.#lanes[question.shard]?.defer(question, place, this.#clock.now());
     // Only a tag answers a request: an `id` may be the protocol's own.
     else if (question.kind === "plain") this.#answered(id, place)?.answer(message);
+  }
+
+  #sendReport(question: Question, place: number, wanted: WantedReport): void {
+    const served = this.#served.get(place);
+    if (served === undefined || kindOf(question.type, served) !== "request") return;
+    const open = Array.from(this.#questions.all(), ({ id }) => id);
+    const copy = formatReport(question, served, reportFor(wanted, this.#session.last, open));
+    if (copy !== undefined) this.#links.all[place]?.link?.sendLine(this.#head + copy);
   }
 
   #takeFailure(failure: AnyMessage, place: number): void {

@@ -10,6 +10,8 @@ import { parseGrid } from "../core/config/parse.ts";
 import { defineAgent } from "../core/define.ts";
 import type { AgentDefinition } from "../core/definition.ts";
 import type { AnyMessage } from "../core/agent.ts";
+import { ledgerOf } from "../core/host/ledger.ts";
+import { agentId } from "../core/id.ts";
 import { seededRandom } from "../core/random.ts";
 import { requestTagOf } from "../core/tags.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
@@ -88,6 +90,7 @@ async function start(clock: TestClock, count: number) {
   const clients: { close(): Promise<void> }[] = [];
   return {
     seen,
+    boxes,
     /** A network on which answers take some milliseconds. */
     slowNetwork: new FaultyTransport(transport, seededRandom(1n), { delayMsMax: 20 }, clock),
     connect(options: Partial<AgentClientOptions> = {}) {
@@ -104,6 +107,22 @@ async function start(clock: TestClock, count: number) {
 
 const failure = (asked: Promise<unknown>, text = "") =>
   assertRejects(() => asked, OperationError, text).then(({ certain, code }) => [certain, code]);
+
+virtualTimeTest(
+  "AgentClient lets its agent forget the answers after one long wait",
+  async (clock) => {
+    await using grid = await start(clock, 1);
+    const client = grid.connect();
+    const waiting = client.ask({ type: "wait" });
+    for (let round = 0; round < 35; round++) {
+      await Promise.all(Array.from({ length: 100 }, () => client.ask({ type: "add", amount: 1 })));
+    }
+    const weight = ledgerOf(grid.boxes[0]?.host.stateOf(agentId("till")))?.answers.sessions.weight;
+    assert(weight !== undefined && weight < 1300, `${weight} answers are kept`);
+    await client.ask({ type: "release" });
+    assertEquals((await waiting).total, 3500);
+  },
+);
 
 for (const count of [1, 3]) {
   virtualTimeTest(

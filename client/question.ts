@@ -3,6 +3,9 @@
 
 import type { AnyMessage } from "../core/agent.ts";
 import { readFailure } from "../core/failure.ts";
+import { readJson } from "../core/data/json.ts";
+import { validateMessageBytes } from "../core/data/lengths.ts";
+import { type OpenReport, withReport } from "../core/open_report.ts";
 import type { Served } from "../core/served.ts";
 import { requestField } from "../core/tags.ts";
 import type { Asked } from "./lane.ts";
@@ -48,6 +51,16 @@ export function formatTagged(question: Question, { numbered }: Served, acked: nu
   const filled = !hasId && numbered.includes(type) ? `,"id":${key === undefined ? id : 1}` : "";
   const more = key === undefined ? "" : `,${JSON.stringify({ key })}`;
   return `${json.slice(0, -1)}${filled},"${requestField}":[${id},${stamp},${acked}${more}]}`;
+}
+
+/** A copy of a request that carries a report; undefined if it would be too large. */
+export function formatReport(
+  question: Question,
+  served: Served,
+  report: OpenReport,
+): string | undefined {
+  const copy = withReport(readJson(formatTagged(question, served, 0)) as AnyMessage, report);
+  return validateMessageBytes(copy) === undefined ? JSON.stringify(copy) : undefined;
 }
 
 /** Whether a question cannot have reached its agent. With an idempotency key, an earlier call may have. */

@@ -24,6 +24,7 @@ import {
   requestTag,
   type Session,
 } from "./retry.ts";
+import { reportFor, wantedBy, withReport } from "./open_report.ts";
 import { anything } from "./schema.ts";
 import { bodyFor } from "./fields/message.ts";
 import { parseBy } from "./fields/unknown.ts";
@@ -73,6 +74,7 @@ interface AskingContext {
   open(from: AgentId): void;
   random(): number;
   sendTo(agent: AgentId, message: AnyMessage): void;
+  validateLength(agent: AgentId, message: AnyMessage): string | undefined;
   armTimer(timer: string, ms: number | readonly [number, number], key: string): void;
   disarmTimer(timer: string, key: string): void;
   takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined;
@@ -284,6 +286,16 @@ function findByOwnId({ open, name }: Questions, answer: AnyMessage): Question | 
   return open.values().find(({ message }) => message.id === answer.id);
 }
 
+/** A plain question gets a receipt only if its receiver wants a report. */
+function takeReceipt({ open, last }: Questions, receipt: AnyMessage, ctx: AskingContext): void {
+  const [question, wanted] = [open.get(Number(receipt.asked)), wantedBy(receipt)];
+  if (wanted === undefined || !question?.to.includes(ctx.from)) {
+    return ctx.takeDurableReceipt(receipt);
+  }
+  const copy = withReport(question.message, reportFor(wanted, last, open.keys()));
+  if (ctx.validateLength(ctx.from, copy) === undefined) ctx.sendTo(ctx.from, copy);
+}
+
 /** Takes a receipt or a failure. An agent without a handler for the failure relies on an answer, and a later try may get one. */
 function takeNews(
   definition: AgentDefinition,
@@ -291,7 +303,7 @@ function takeNews(
   news: AnyMessage,
   ctx: AskingContext,
 ): Done {
-  if (news.type === receiptType) return ctx.takeDurableReceipt(news);
+  if (news.type === receiptType) return takeReceipt(questionsOf(state), news, ctx);
   const failure = news as AnyMessage & Failure;
   const { asked, why } = failure;
   const { open } = questionsOf(state);

@@ -63,7 +63,8 @@ export type TagOptions = {
   readonly addedId?: true;
 };
 
-const isCount = (value: unknown) => Number.isSafeInteger(value) && Number(value) >= 0;
+export const isCount = (value: unknown): boolean =>
+  Number.isSafeInteger(value) && Number(value) >= 0;
 
 const isName = (value: unknown) =>
   value === undefined || (typeof value === "string" && value.length <= idempotencyKeyLengthMax);

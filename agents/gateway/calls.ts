@@ -10,6 +10,7 @@ import { assert } from "../../core/error.ts";
 import { type FailureCode, failureType, readFailure } from "../../core/failure.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
+import { validateMessageBytes } from "../../core/data/lengths.ts";
 import {
   backoffMs,
   clientRetryMs,
@@ -18,7 +19,8 @@ import {
   nextTag,
   type Session,
 } from "../../core/retry.ts";
-import { answerField, requestField, withoutTags } from "../../core/tags.ts";
+import { reportFor, wantedBy, withReport } from "../../core/open_report.ts";
+import { answerField, receiptType, requestField, withoutTags } from "../../core/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import type { Question } from "./routes.ts";
 import type { Call, Gateway, GatewayContext } from "./state.ts";
@@ -99,6 +101,7 @@ export function openCall(
 
 /** Takes a message from any agent. One that answers no open call is late, and is dropped. */
 export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMessage): void {
+  if (message.type === receiptType) return sendReport(state, ctx, message);
   const call = state.sessions.get(ctx.from)?.open.get(Number(message[answerField]));
   if (call === undefined) return;
   if (message.type === failureType) return endCall(state, ctx, call, failureAnswer(call, message));
@@ -106,6 +109,15 @@ export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMess
   const { type: _, ...fields } = withoutTags(message);
   const body = call.type === "ovid.list" ? listBodyOf(message) : fields;
   endCall(state, ctx, call, { status: 200, body: JSON.stringify(body) });
+}
+
+/** Tells an agent which calls are open, if its receipt asks for that. */
+function sendReport({ sessions }: Gateway, ctx: GatewayContext, receipt: AnyMessage): void {
+  const [session, wanted] = [sessions.get(ctx.from), wantedBy(receipt)];
+  const call = session?.open.get(Number(receipt.asked));
+  if (session === undefined || call === undefined || wanted === undefined) return;
+  const copy = withReport(call.message, reportFor(wanted, session.last, session.open.keys()));
+  if (validateMessageBytes(copy) === undefined) internalsOf(ctx).sendUnchecked(call.agent, copy);
 }
 
 /** Repeats the calls that are late, and ends those whose time is over. */

@@ -6,6 +6,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { defineAgent } from "../../core/define.ts";
 import { httpLimits } from "../../core/devices.ts";
+import { ledgerOf } from "../../core/host/ledger.ts";
 import { seededRandom } from "../../core/random.ts";
 import { SimulatedHttp } from "../../sim/world/http.ts";
 import { World } from "../../sim/world/world.ts";
@@ -94,6 +95,17 @@ function site(home: object = homes["one box"], attrs: object = {}, seed = 1n) {
   const marks = (name = "a") => post("/counter/get", { name })[1].marks;
   return { world, http, begin, finish, post, marks };
 }
+
+Deno.test("gateway lets its agent forget the answers after one long call", () => {
+  const { world, begin, finish, post } = site();
+  const waiting = begin("/counter/slow", { name: "a", ms: 15_000 });
+  for (let name = 0; name < 1100; name++) {
+    assertEquals(post("/counter/add", { name, mark: 1 }), [200, { marks: [1] }]);
+  }
+  const weight = ledgerOf(world.stateOf("counter"))?.answers.sessions.weight;
+  assert(waiting.state === "open" && weight < 200, `${weight} answers are kept`);
+  assertEquals(finish(waiting), [200, { marks: [] }]);
+});
 
 for (const [where, home] of Object.entries(homes)) {
   Deno.test(`gateway serves the requests and queries of an agent on ${where}`, () => {

@@ -312,6 +312,9 @@ function describeStatus(
     ...position === undefined ? [] : [`position ${position}`],
     ...Object.entries(rest).filter(([name]) => isShown(name)).map(([name, value]) => {
       if (name === "holdsWork" && value === true) return "holds all work";
+      if (name === "holdsBackQuestionsOf") {
+        return `holds back questions of ${value} (too many are open)`;
+      }
       if (name === "indexed" && "entities" in rest) {
         return `builds its index (${value} of ${rest.entities})`;
       }

@@ -10,6 +10,7 @@
 //   3. A copy arrives, and is in no table. Its stamp is below the horizon, so it is refused.
 
 import type { AnyMessage } from "../agent.ts";
+import type { OpenReport } from "../open_report.ts";
 
 /** The answer to a request that has taken effect; null until it is given. */
 export type KeptAnswer = AnyMessage | null;
@@ -18,6 +19,8 @@ export type KeptAnswer = AnyMessage | null;
 export interface Session {
   /** The sender has finished with all requests up to this number. */
   floor: number;
+  /** It has also finished with all up to `upTo`, except those in `open`, which is sorted. Since format 5. */
+  reported?: { readonly upTo: number; readonly open: readonly number[] };
   highest: number;
   /** The horizon when the session began here. It may have had an earlier life. */
   readonly horizon: number;
@@ -70,6 +73,14 @@ export type AnswerRecord =
   ]
   /** One that was served in an earlier step has its answer. */
   | readonly [kind: "answered", ...slot: Slot, answer: KeptAnswer]
+  /** A sender has said which requests are open. After the last page, the answers to the others are forgotten. */
+  | readonly [
+    kind: "reported",
+    table: "sessions" | "peers",
+    name: string,
+    report: OpenReport,
+    isLast: boolean,
+  ]
   | readonly [kind: "rotate", table: "sessions" | "keys", now: number]
   /** The time of day has jumped. No generation ends. */
   | readonly [kind: "redated", table: "keys", since: number]
@@ -105,6 +116,24 @@ export function findSession(table: AnswerTable, [kind, name]: Slot): Session | u
 
 export function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | undefined {
   return keys.recent.get(name) ?? keys.older.get(name);
+}
+
+/** Whether the sender has finished with a request, so that a copy of it must not run. */
+export function isFinished({ floor, reported }: Session, number: number): boolean {
+  if (number <= floor) return true;
+  if (reported === undefined || number > reported.upTo) return false;
+  return reported.open[countUpTo(reported.open, number) - 1] !== number;
+}
+
+/** How many of some sorted numbers are at most `limit`. */
+function countUpTo(sorted: readonly number[], limit: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((sorted[middle] ?? Infinity) <= limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
@@ -143,6 +172,8 @@ export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
       else findSession(table, [kind, name, number])?.answers.set(number, answer);
       return;
     }
+    case "reported":
+      return applyReport(table, record);
     case "rotate":
       return rotate(table, record[1], record[2]);
     case "redated":
@@ -175,6 +206,7 @@ function keepAnswer(session: Session, number: number, acked: number, answer: Kep
   const { answers, floor } = session;
   if (acked > floor) {
     session.floor = acked;
+    if (session.reported !== undefined && acked >= session.reported.upTo) delete session.reported;
     if (acked - floor <= answers.size) {
       for (let each = floor + 1; each <= acked; each++) answers.delete(each);
     } else {
@@ -187,6 +219,32 @@ function keepAnswer(session: Session, number: number, acked: number, answer: Kep
   }
   answers.set(number, answer);
   if (number > session.highest) session.highest = number;
+}
+
+function applyReport(
+  table: AnswerTable,
+  [, kind, name, [after, upTo, open], isLast]: Extract<AnswerRecord, { readonly 0: "reported" }>,
+): void {
+  const session = findSession(table, [kind, name, 0]);
+  if (session === undefined) return;
+  const { answers, answers: { size }, floor, reported: known = { upTo: 0, open: [] } } = session;
+  session.reported = {
+    upTo: Math.max(upTo, known.upTo),
+    open: known.open.slice(countUpTo(known.open, floor), countUpTo(known.open, after)).concat(
+      // A late report must not open a request again whose answer is forgotten.
+      open.filter((number) => !isFinished(session, number)),
+      known.open.slice(countUpTo(known.open, upTo)),
+    ),
+  };
+  if (!isLast) return;
+  for (const [number, answer] of answers) {
+    // A trim raises the floor beyond requests that still wait.
+    const mayWait = kind === "sessions" && answer === null && number <= floor;
+    if (!mayWait && isFinished(session, number)) answers.delete(number);
+  }
+  if (kind === "sessions" && table.sessions.recent.has(name)) {
+    table.sessions.weight -= size - answers.size;
+  }
 }
 
 function rotate(table: AnswerTable, kind: "sessions" | "keys", now: number): void {

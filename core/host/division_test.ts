@@ -6,6 +6,7 @@ import { finish } from "../data/capture.ts";
 import { defineAgent } from "../define.ts";
 import { shardOf } from "../shard.ts";
 import { concerns, joinShares, shareOf, sourcesOf } from "./division.ts";
+import { workRules } from "./work_rules.ts";
 import { requestLimits } from "./retention.ts";
 
 const job = z.object({ key: z.string(), job: z.int() });
@@ -274,11 +275,13 @@ Deno.test("a question that has moved is not held back, though no shard acknowled
   const ask = (number, acked, session) => {
     const tag = [number, 0, acked, { durable: true, ...session !== undefined && { session } }];
     plant.b.deliver("a", { type: "pass", key: "k", job: 2, "ovid.request": tag });
-    return plant.around.mail.splice(0).length;
+    // A full session also asks for a report.
+    return plant.around.mail.splice(0).filter((mail) => !JSON.stringify(mail).includes("wants"))
+      .length;
   };
   ask(200, 99);
   const { answers } = plant.b.ledgers[0].answers.peers.get("a ");
-  while (answers.size < requestLimits.answersOfSession) answers.set(answers.size + 1000, null);
+  while (answers.size < workRules.questionsMax) answers.set(answers.size + 1000, null);
   assertEquals([ask(300, 99), ask(300, 0, "")], [0, 1]);
 });
 

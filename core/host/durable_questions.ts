@@ -11,7 +11,16 @@ import type { Failure } from "../failure.ts";
 import type { AgentId } from "../id.ts";
 import { agentRetryMs, backoffMs, jitter, requestTag } from "../retry.ts";
 import { requestField, withoutTags } from "../tags.ts";
-import type { DurableQuestion, KeptResult, LedgerRecord } from "./ledger.ts";
+import {
+  type OpenReport,
+  reportFor,
+  wantedBy,
+  type WantedReport,
+  withReport,
+} from "../open_report.ts";
+import { sortable } from "../store.ts";
+import { type DurableQuestion, type KeptResult, type LedgerRecord, workIn } from "./ledger.ts";
+import { parseQueueKey, prefixOf, questionQueue } from "./store/queues.ts";
 import { type Step, volatilePart } from "./step.ts";
 import {
   beginWork,
@@ -170,7 +179,7 @@ function withinTimeout(step: Step, question: DurableQuestion): DurableQuestion {
   return { ...question, ...fields };
 }
 
-function sendCopy(step: Step, question: DurableQuestion): void {
+function sendCopy(step: Step, question: DurableQuestion, report?: OpenReport): void {
   const { to, number, message, addedId, since } = question;
   const { shard, instance: { agenda, ledger } } = step;
   const [lowest = number] = agenda === undefined ? openTo(step, to).keys() : [agenda.lowestTo(to)];
@@ -184,7 +193,26 @@ function sendCopy(step: Step, question: DurableQuestion): void {
   // Other shards may have lower numbers of a session that has been divided.
   const acked = question.session === undefined ? lowest - 1 : 0;
   const tag = requestTag(number, since, acked, more);
-  step.sendChecked(to, { ...message, [requestField]: tag });
+  const copy = { ...message, [requestField]: tag };
+  if (report === undefined) return step.sendChecked(to, copy);
+  const reporting = withReport(copy, report);
+  // The receiver asks again, and a shorter question carries the report.
+  if (step.validateLength(to, reporting) === undefined) step.sendChecked(to, reporting);
+}
+
+/** Tells the receiver of a question which others are open. Of a session that has been divided, no shard knows that. */
+function sendReport(step: Step, question: DurableQuestion, wanted: WantedReport): void {
+  if (question.session !== undefined || question.isHeld) return;
+  const { data, ledger } = step.instance;
+  const [after, , countMax] = wanted;
+  const prefix = prefixOf(questionQueue(question.to));
+  const numbers = data === undefined
+    ? [...workIn(ledger)].flatMap((work) =>
+      work.kind === "question" && work.to === question.to ? work.number : []
+    )
+    : data.rows.keys("queue", prefix + sortable(after + 1), countMax)
+      .filter((key) => key.startsWith(prefix)).map((key) => parseQueueKey(key).order);
+  sendCopy(step, question, reportFor(wanted, ledger?.last ?? 0, numbers));
 }
 
 /** See receipts.ts. */
@@ -194,10 +222,12 @@ export function sendProbe(step: Step, feed: string): void {
   if (work?.kind === "question") sendCopy(step, work);
 }
 
-/** The receiver has taken a question, and will answer it later. */
+/** The receiver has taken a question, and will answer it later; or it wants a report. */
 export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
   const number = Number(receipt.asked);
   const question = questionTo(step, number);
+  const wanted = wantedBy(receipt);
+  if (wanted !== undefined) return question && sendReport(step, question, wanted);
   if (!takeReceipt(step, receipt, question?.isHeld ? undefined : question)) return;
   forgetRepeat(step, step.from, number);
   step.disarmTimer(workTimer, questionId(number));

@@ -5,6 +5,7 @@ import {
   type AnswerTable,
   applyToAnswers,
   findSession,
+  isFinished,
   type KeptAnswer,
   newAnswerTable,
   type Session,
@@ -21,7 +22,7 @@ export function joinAnswers(tables: readonly AnswerTable[]): AnswerTable {
     const session = joinSession(tables.flatMap(({ peers }) => peers.get(name) ?? []), 0);
     // A shard keeps its copies of these until it is asked again, and this session never ends.
     for (const number of session.answers.keys()) {
-      if (number <= session.floor) session.answers.delete(number);
+      if (isFinished(session, number)) session.answers.delete(number);
     }
     joined.peers.set(name, session);
   }
@@ -66,8 +67,13 @@ function joinSession(copies: readonly Session[], horizon: number): Session {
   for (const copy of copies) {
     copy.answers.forEach((answer, number) => answers.set(number, answers.get(number) ?? answer));
   }
+  const [furthest] = copies.flatMap(({ reported }) => reported ?? []).sort((a, b) =>
+    b.upTo - a.upTo
+  );
+  const isOpen = (number: number): boolean => !copies.some((copy) => isFinished(copy, number));
   return {
     floor: Math.max(...copies.map(({ floor }) => floor)),
+    ...furthest && { reported: { upTo: furthest.upTo, open: furthest.open.filter(isOpen) } },
     highest: Math.max(...copies.map(({ highest }) => highest)),
     horizon,
     answers: copies.length === 1 ? answers : new Map([...answers].sort(([a], [b]) => a - b)),

@@ -201,6 +201,7 @@ export function applyToLedger(ledger: Ledger, record: LedgerRecord): void {
     case "older":
     case "session":
     case "answered":
+    case "reported":
     case "rotate":
     case "redated":
     case "trim":

@@ -24,7 +24,9 @@ import {
   withAnswerTag,
   withoutTags,
 } from "../tags.ts";
-import { type AnswerTable, findSession, type KeptAnswer, type Slot } from "./answer_table.ts";
+import { reportIn } from "../open_report.ts";
+import { askForReport, holdsBack, takeReport } from "./confirmation.ts";
+import { findSession, isFinished, type KeptAnswer, type Slot } from "./answer_table.ts";
 import type { Caller } from "./ledger.ts";
 import { type Scope, type Step, volatilePart } from "./step.ts";
 import { findKeyed, recordRequest, refusalOf, requestLimits } from "./retention.ts";
@@ -124,7 +126,7 @@ function durableSlotOf(step: Step, name: string, number: number): Slot {
   const ofClient: Slot = ["sessions", `${name} `, number];
   const table = step.instance.ledger?.answers;
   const session = table && findSession(table, ofClient);
-  if (session !== undefined && (session.answers.has(number) || number <= session.floor)) {
+  if (session !== undefined && (session.answers.has(number) || isFinished(session, number))) {
     return ofClient;
   }
   return step.isClient(step.from) && !table?.peers.has(name) ? ofClient : ofPeer;
@@ -151,6 +153,11 @@ function answerAgain(step: Step, caller: Caller, slot: Slot, tag: RequestTag | u
   step.note("request.repeated");
   if (kept !== null) sendAnswer(step, caller, kept, true);
   else sendReceipt(step, caller);
+  // A session lasts while its caller waits. Otherwise it would end with its generation, and the next copy be refused.
+  const sessions = slot[0] === "sessions" ? step.instance.ledger?.answers.sessions : undefined;
+  if (kept === null && sessions?.older.has(slot[1])) {
+    step.appendToLedger(["served", ...slot, sessions.latest[1], 0, null]);
+  }
   if (kept === null && (slot[0] === "keys" || mayHaveMoved(tag))) addWaiter(step, slot, caller);
   return true;
 }
@@ -158,10 +165,16 @@ function answerAgain(step: Step, caller: Caller, slot: Slot, tag: RequestTag | u
 /** Whether the handler must run. Otherwise the caller gets the earlier answer, or a refusal, or has to wait. */
 function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
   const table = step.instance.ledger?.answers;
-  if (answerAgain(step, caller, slot, tag)) return false;
-  if (table !== undefined && isAhead(table, slot) && !(mayHaveMoved(tag) && tag?.[2] === 0)) {
-    step.note("request.held_back", { from: caller.agent });
+  const report = tag && reportIn(tag);
+  if (report !== undefined) {
+    takeReport(step, slot, report);
     return false;
+  }
+  if (answerAgain(step, caller, slot, tag)) return false;
+  const session = table && slot[0] !== "keys" ? findSession(table, slot) : undefined;
+  if (session !== undefined && tag !== undefined) {
+    askForReport(step, caller, slot, session);
+    if (holdsBack(step, slot, session, tag)) return false;
   }
   const refusal = tag && refusalOf(step, table, slot, tag);
   if (refusal === undefined) return true;
@@ -175,16 +188,6 @@ function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefin
 function mayHaveMoved(tag: RequestTag | undefined): boolean {
   const more = optionsOf(tag);
   return more?.durable === true && more.session !== undefined;
-}
-
-/**
- * No answer to a durable question may be forgotten. So while too many are kept, later questions have to wait. Not those of a
- * session that has been divided: they acknowledge nothing, and would wait for ever.
- */
-function isAhead(table: AnswerTable, slot: Slot): boolean {
-  const session = slot[0] === "peers" ? findSession(table, slot) : undefined;
-  return session !== undefined && session.answers.size >= requestLimits.answersOfSession &&
-    slot[2] > session.highest && slot[2] > session.floor;
 }
 
 /**

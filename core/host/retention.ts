@@ -8,6 +8,7 @@ import {
   type AnswerTable,
   findKey,
   findSession,
+  isFinished,
   type KeyedAnswer,
   type Latest,
   sameSession,
@@ -24,7 +25,7 @@ export const requestLimits = {
   keys: 1_000_000,
   /** With this many answers, of which a session counts as ten, a generation of sessions ends early. */
   weight: 200_000,
-  /** The answers that a session has not acknowledged. */
+  /** The answers that a session has not acknowledged. For durable questions, see `workRules`. */
   answersOfSession: 100_000,
   /** The same for a sender that only numbers its requests, and acknowledges none. */
   answersById: 20_000,
@@ -65,7 +66,7 @@ export function refusalOf(
 ): Refusal | undefined {
   if (slot[0] === "keys") return table && refusalOfKey(step, table, slot[1], at);
   const session = table && findSession(table, slot);
-  if (session !== undefined && number <= session.floor) return tooOld;
+  if (session !== undefined && isFinished(session, number)) return tooOld;
   if (slot[0] === "peers") return undefined;
   const { wallNow } = step;
   if (isFuture(at, wallNow)) {

@@ -6,6 +6,7 @@ import { fieldsOf } from "../data/record.ts";
 import type { Entities } from "../entities.ts";
 import { messageOf } from "../error.ts";
 import { countSubscribers, type EventStep } from "./subscriber_table.ts";
+import { heldBackAgents } from "./confirmation.ts";
 import { pendingStatusOf } from "./pending_status.ts";
 import { baseOf } from "./store/overlay.ts";
 
@@ -35,6 +36,7 @@ function addedBy(step: EventStep): AgentStatus {
   const entities = data?.entities ?? (definition.keyedBy && fieldsOf(state).durable as Entities);
   const subscribers = countSubscribers(step);
   const { sweep, index, damage, refusal } = data === undefined ? {} : baseOf(data);
+  const heldBack = heldBackAgents(step);
   const fault = damage ?? refusal;
   return {
     ...entities && { entities: entities.size },
@@ -43,6 +45,7 @@ function addedBy(step: EventStep): AgentStatus {
     ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&
       { holdsWork: true },
     ...fault !== undefined && { [storeFaultField]: fault },
+    ...heldBack.length > 0 && { holdsBackQuestionsOf: heldBack },
     ...subscribers > 0 && { subscribers },
     ...pending && { [pendingField]: pending },
   };

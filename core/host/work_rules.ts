@@ -1,4 +1,4 @@
-// The rules of pending work that depend only on their arguments.
+// The rules of pending work that depend only on their arguments, and the limits that simulations shrink.
 
 import type { AgentDefinition } from "../definition.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -13,13 +13,19 @@ export const workRules = {
   keepsResult: (isPossible: boolean): boolean => isPossible,
   /** The latest time of day for which a wait can have been set. One that ends later was set by a clock that was ahead. */
   latestEnd: (now: number, waitMsMax: number): number => Math.ceil(now + waitMsMax) + 1,
+  /** With this many answers in a session, its sender is asked which requests are still open: see confirmation.ts. */
+  unconfirmedMax: 1000,
+  /** How many open requests one report lists. */
+  reportedMax: 1000,
+  /** How many durable questions of one agent or shard a receiver keeps. Further ones wait. */
+  questionsMax: 1_000_000,
 };
 
 export type WorkRules = typeof workRules;
 
 const rulesField = "~workRules";
 
-/** A copy of a definition with some rules broken, to check that the error is noticed. */
+/** A copy of a definition with smaller limits, or with some rules broken to check that the error is noticed. */
 export function withWorkRules(
   definition: AgentDefinition,
   broken: Partial<WorkRules>,

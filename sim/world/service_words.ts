@@ -80,6 +80,7 @@ export function describeRecord(text: string): string {
       return `(the session ${record[2]} arrives)`;
     case "redated":
       return "(old answers get their dates by the new time of day)";
+    case "reported":
     case "rotate":
     case "trim":
       return "(old answers may be forgotten)";

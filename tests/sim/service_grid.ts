@@ -12,6 +12,7 @@ import { gridScenario } from "../../sim/grid/scenario.ts";
 import { makePlan } from "../../sim/runs/plan.ts";
 import { type Result, runScenario } from "../../sim/runs/run.ts";
 import type { StandIns } from "../../sim/world/stand_in.ts";
+import { withSmallLimits } from "../rigs/small_limits.ts";
 
 export interface Service {
   /** Each is named after its type. Clients send the first one `go`, which it answers with `ok`. */
@@ -30,7 +31,7 @@ function scenarioOf({ agents, invariant, standIns, isReplicated, faults = {} }: 
   }]);
   const { grid } = parseGrid(JSON.stringify({ agents: Object.fromEntries(entries) }), "grid.json");
   assert(grid !== undefined);
-  const types = new Map(agents.map((each) => [`./${each.type}.ts`, each]));
+  const types = new Map(agents.map((each) => [`./${each.type}.ts`, withSmallLimits(each)]));
   const messages = [{ message: { type: "go", key: "{key}" }, answers: ["ok"] }];
   const workload = { type: "mail", to: agents[0]?.type, messages, requests: [8, 12] };
   return gridScenario({

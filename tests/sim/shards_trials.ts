@@ -7,6 +7,7 @@ import shopGrid from "../../examples/shop/grid.json" with { type: "json" };
 import order from "../../examples/shop/order.ts";
 import bank from "../../examples/shop/stand_in.ts";
 import stock from "../../examples/shop/stock.ts";
+import { withSmallLimits } from "../rigs/small_limits.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { a, b, c, counterOn, d, e, type Trial } from "../rigs/change.ts";
 import { dice, listening } from "../rigs/dice.ts";
@@ -89,14 +90,14 @@ export const trials = {
       orders: { type: "./order.ts", routes: { stock: ["stock"] }, ...placing("order") },
       stock: { type: "./stock.ts", attrs: { unitsOfEach: 25 }, ...way.at(-1 - index)?.("item") },
     })),
-    types: { "./order.ts": order, "./stock.ts": stock },
+    types: { "./order.ts": withSmallLimits(order), "./stock.ts": withSmallLimits(stock) },
     simulation: { workload: { ...shopping, messages: shopping.messages.map(answeredByState) } },
     invariants: [{ name: "books", invariant: books }],
     standIns: { orders: bank },
   }),
   "an agent that asks itself": (way: Placing[]) => ({
     grids: way.map((placing) => ({ bank: { type: "./account.ts", ...placing("account") } })),
-    types: { "./account.ts": accounts },
+    types: { "./account.ts": withSmallLimits(accounts) },
     simulation: {
       workload: {
         type: "mail",

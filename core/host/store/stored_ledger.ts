@@ -186,6 +186,7 @@ export class StoredLedger {
         this.generations[record[1]]++;
         return applyToAnswers(answers, record);
       case "session":
+      case "reported":
         this.#sessions?.changed[record[1]].add(record[2]);
         return applyToAnswers(answers, record);
       case "trim":

@@ -1,0 +1,13 @@
+// Shrinks the limits on requests, so that a simulation with a few dozen of them reaches those limits.
+
+import type { AgentDefinition } from "../../core/define.ts";
+import { withWorkRules, workRules, workRulesOf } from "../../core/host/work_rules.ts";
+
+export const smallLimits = { unconfirmedMax: 2, reportedMax: 2, questionsMax: 12 } as const;
+
+/** A definition that has rules of its own keeps them. */
+export function withSmallLimits(definition: AgentDefinition): AgentDefinition {
+  return workRulesOf(definition) === workRules
+    ? withWorkRules(definition, smallLimits)
+    : definition;
+}
