@@ -19,6 +19,7 @@ import type { DataVerdict } from "./check_data.ts";
 import { printable } from "../../core/escape.ts";
 import { print, printError } from "../shell/output.ts";
 import { checkDefinitions } from "./check_definitions.ts";
+import { checkTasks } from "../tasks/check_tasks.ts";
 
 const entitiesShownMax = 100;
 
@@ -29,6 +30,7 @@ export const command: Command = {
     `Prints all errors, each with its place in the file, what was found, and what was expected. The grid's plugins run in
 a sandbox, and the modules of its "activities" and "simulation" do not run at all. --run-plugins runs them all in this
 program, with all your permissions: use it for code that you trust, and for plugins that cannot run in a sandbox.
+It reads the source of workflows, and fails on a task that lacks its yield* or is begun twice.
 Before you start a new version of your agents, use --data to check that it can read the old version's data. It also
 names the runs of workflows that would take another path, and the entities that verify refuses. For each field, it
 counts the entities that gain a default, lose a value or do not fit. It fails on a misfit, on what looks like a rename,
@@ -94,6 +96,7 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       ...activities.problems,
       ...aging,
       ...checkDefinitions(file),
+      ...await checkTasks(file.loaded),
     ].sort(
       compareProblems,
     );

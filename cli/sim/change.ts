@@ -11,7 +11,12 @@ import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import { BadGridError, type Call, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
-import { readSimulatedGrid, watchedCode, watchedSimulation } from "./grid_scenario.ts";
+import {
+  readSimulatedGrid,
+  requireRightTasks,
+  watchedCode,
+  watchedSimulation,
+} from "./grid_scenario.ts";
 
 /**
  * The scenario in which the grid of `path` is applied to a running one.
@@ -35,6 +40,7 @@ export async function loadChange(path: string, applied: Applied, call: Call): Pr
   const isBare = (before.draft.simulation ?? after.draft.simulation) === undefined;
   const old = await read(applied.to, before, watch, isBare);
   const next = await read(path, after, watch, isBare);
+  await requireRightTasks(path, after);
   const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
   const stranger = applied.lost.find((box) => !leaving.includes(box));
   if (stranger !== undefined) {

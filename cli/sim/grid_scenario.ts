@@ -1,6 +1,6 @@
 // Builds the scenario of a grid file, with the user's code under a watch.
 
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import { type GridFile, refused } from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
 import { definitionsOf, type Loaded } from "../../box/loader.ts";
 import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
@@ -11,6 +11,7 @@ import { readGridFile } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import type { Call } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
+import { checkTasks } from "../tasks/check_tasks.ts";
 
 /** Lets a seed give the same run on every machine. Call it before any plugin can take a function that it replaces. */
 export function leaveAllToSeed(): void {
@@ -35,7 +36,16 @@ export async function readSimulatedGrid(path: string, call: Call): Promise<GridF
 
 /** Reads a grid file that is to be simulated; throws what {@linkcode requireSimulation} throws. */
 export async function readScenarioFile(path: string, call: Call) {
-  return await requireSimulation(path, await readSimulatedGrid(path, call));
+  const read = await requireSimulation(path, await readSimulatedGrid(path, call));
+  await requireRightTasks(path, read.file);
+  return read;
+}
+
+/** Refuses a workflow with a missing or second `yield*`. The old code of a rehearsal is exempt, since the new may mend it. */
+export async function requireRightTasks(path: string, { loaded }: GridFile): Promise<void> {
+  const mistakes = (await checkTasks(loaded)).filter(({ failsCheck }) => failsCheck);
+  if (mistakes.length === 0) return;
+  throw refused("simulate", path, mistakes.map((each) => ({ ...each, severity: "error" })));
 }
 
 /**

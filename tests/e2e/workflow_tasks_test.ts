@@ -1,0 +1,35 @@
+// A missing `yield*` in a file that a workflow imports fails `ovid check` and `ovid sim`.
+
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { ovid, Workspace } from "./support.ts";
+
+function write(workspace: Workspace, name: string, statement: string): void {
+  const files = {
+    [`${name}.json`]: JSON.stringify({ it: { type: `./${name}.ts`, box: "127.0.0.1:5001" } }),
+    [`${name}.ts`]: `import { defineWorkflow } from "ovid"; import { z } from "zod";
+      import { run } from "./${name}_steps.js";
+      export default defineWorkflow({ type: "order", input: z.null(), output: z.null(), run });`,
+    [`${name}_steps.ts`]: `function* pause(flow) { yield* flow.sleep(1); }
+      export function* run(flow) {\n${statement}\nreturn null; }`,
+  };
+  for (const [file, text] of Object.entries(files)) {
+    Deno.writeTextFileSync(workspace.file(file), text);
+  }
+}
+
+Deno.test("check and sim name the line of a missing yield*, and its fix can be rehearsed", async () => {
+  using workspace = new Workspace();
+  const cwd = workspace.path;
+  write(workspace, "old", "pause(flow);");
+  write(workspace, "new", "yield* pause(flow);");
+  for (const args of [["check", "old.json"], ["sim", "old.json", "1"]]) {
+    const { code, stderr } = await ovid(args, { cwd });
+    assertEquals(code, 3, stderr);
+    assertStringIncludes(stderr, "old_steps.ts:3:1: ");
+    assertStringIncludes(stderr, "pause(...) makes a task that never begins; write yield*");
+  }
+  for (const args of [["check", "new.json"], ["sim", "new.json", "1", "--from", "old.json"]]) {
+    const { code, stdout, stderr } = await ovid(args, { cwd });
+    assertEquals(code, 0, stdout + stderr);
+  }
+});
