@@ -9,7 +9,7 @@ import type { Emitter } from "./emitted.ts";
 import { type Cause, causeOf, messageOf } from "./error.ts";
 import { declaredSchemaOf, describeIssues, type Schema, validate } from "./schema.ts";
 import { trimResult } from "./trim_result.ts";
-import { isWorkflow } from "./config/agent_options.ts";
+import { isWorkflow } from "./is_workflow.ts";
 
 /** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
 export const resultLengthMax = 64 * 1024;

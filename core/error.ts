@@ -61,7 +61,7 @@ export function causeOf(thrown: unknown): Cause | undefined {
 /** A field of any thrown value; undefined if its getter throws. */
 function readField(thrown: unknown, field: string): unknown {
   try {
-    return Reflect.get(Object(thrown), field);
+    return typeof thrown === "object" && thrown !== null ? Reflect.get(thrown, field) : undefined;
   } catch {
     return undefined;
   }

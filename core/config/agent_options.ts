@@ -1,7 +1,7 @@
 // The options of `defineAgent`. It ignores any other, and a plugin is not type-checked when it is loaded.
 
 import type { Agent } from "../agent.ts";
-import { childTypes } from "../workflow/protocol.ts";
+import { isWorkflow } from "../is_workflow.ts";
 import { isComposite } from "./composite.ts";
 import type { AgentShape } from "./shape.ts";
 
@@ -49,11 +49,6 @@ const options: Readonly<Record<keyof Agent, true>> = {
 };
 
 export const agentOptions: readonly string[] = Object.keys(options);
-
-/** Whether `defineWorkflow` has made a definition, here or in a sandbox. */
-export const isWorkflow = (
-  { protocol = {} }: { readonly protocol?: object | undefined },
-): boolean => Object.hasOwn(protocol, childTypes.start);
 
 /** The fields of a definition that are no options, and that Ovid has not added. */
 export function unknownOptionsOf(definition: AgentShape): readonly string[] {
