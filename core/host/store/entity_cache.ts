@@ -142,6 +142,12 @@ export class EntityCache {
     return this.#loaded(this.#use(key));
   }
 
+  /** Loads an entity for a record. Unlike {@linkcode get}, it does not search a loaded state for missing defaults. */
+  load(key: string): void {
+    const entry = this.#use(key);
+    if (entry.state === undefined) this.#loaded(entry);
+  }
+
   has(key: string): boolean {
     return this.#use(key).exists;
   }

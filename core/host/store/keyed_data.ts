@@ -543,7 +543,7 @@ export class KeyedData {
   /** An entity that the code cannot upgrade does not keep the others from starting. */
   #canLoad(key: string): boolean {
     try {
-      this.entities.get(key);
+      this.entities.load(key);
       return true;
     } catch (error) {
       if (isStoreError(error)) throw error;
