@@ -2,11 +2,12 @@
 
 import type { AnyMessage } from "../agent.ts";
 import { digestOf } from "../data/digest.ts";
+import type { Cause } from "../error.ts";
 import { isFormat4, type RunContext } from "./context.ts";
 import { CancelledError, type Instruction, StepFailedError } from "./flow.ts";
 import { notices } from "./notices.ts";
 import { childTypes } from "./protocol.ts";
-import type { Cause, Notice, RunStep } from "./run.ts";
+import type { Notice, RunStep } from "./run.ts";
 
 type ChildStep = Pick<RunStep, "name" | "detail">;
 type Steps = Generator<Instruction, unknown, unknown>;
@@ -17,7 +18,10 @@ interface Parent {
   notice(notice: Notice): void;
 }
 
-export function* runChild(start: Instruction & ChildStep, parent: Parent): Steps {
+export function* runChild(
+  start: Instruction & ChildStep & { readonly isBegun?: true },
+  parent: Parent,
+): Steps {
   let isStopped = true;
   try {
     const output = yield start;
@@ -27,7 +31,8 @@ export function* runChild(start: Instruction & ChildStep, parent: Parent): Steps
     isStopped = error instanceof CancelledError;
     throw error;
   } finally {
-    if (isStopped) yield* awaitCancelled(start, parent);
+    // The cancel of a child that was never started would use up its key, or end the run of another caller.
+    if (isStopped && (start.isBegun || parent.isFormat4)) yield* awaitCancelled(start, parent);
   }
 }
 

@@ -76,7 +76,8 @@ export function defineWorkflow<
   return defineAgent(agentOf(workflow) as never) as never;
 }
 
-function agentOf(workflow: Workflow): object {
+/** The definition of the agent, whose handlers get the state of one run. */
+export function agentOf(workflow: Workflow): object {
   const { type, version = 1, doc = "", input, output, activities, children = {} } = workflow;
   const runner = new Runner(workflow);
   const { start, cancel, answer } = childTypes;

@@ -2,14 +2,13 @@
 
 import { copyJson, type Json } from "../data/data.ts";
 import { validateMessageBytes } from "../data/lengths.ts";
-import { fieldsOf } from "../data/record.ts";
-import { errorLengthMax, messageOf } from "../error.ts";
+import { causeOf, errorLengthMax, messageOf } from "../error.ts";
 import { dropUnknown } from "../fields/unknown.ts";
 import { describeMismatch } from "../schema.ts";
 import { trimResult } from "../trim_result.ts";
 import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
 import { childTypes } from "./protocol.ts";
-import type { Cause, Ending } from "./run.ts";
+import type { Ending } from "./run.ts";
 
 /** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
 export function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
@@ -35,9 +34,4 @@ export function failureOf(thrown: unknown, isUndoFailed = false): Ending {
   if (thrown instanceof CancelledError) return { status: "cancelled", error };
   const cause = causeOf(thrown instanceof StepFailedError ? thrown.cause : thrown);
   return { status: "failed", error, ...cause && { cause }, ...isUndoFailed && { isUndoFailed } };
-}
-
-function causeOf(thrown: unknown): Cause | undefined {
-  const { name, code } = fieldsOf(thrown);
-  return typeof name === "string" ? { name, ...typeof code === "string" && { code } } : undefined;
 }

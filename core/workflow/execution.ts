@@ -248,6 +248,7 @@ export class Execution implements Steps, GeneratorObserver {
       throw this.#otherPath(step, "gives it other arguments");
     }
     this.#count++;
+    if (command.kind === "child") command.isBegun = true;
     this.#open.set(step, command);
     if (command.kind === "signal") this.inbox.wait(command.name, step);
     return step;
@@ -290,6 +291,17 @@ export class Execution implements Steps, GeneratorObserver {
     this.#notice(notices.signalDropped(name));
   }
 
+  errorReplaced(error: unknown): void {
+    this.#notice(notices.errorReplaced(error));
+  }
+
+  waitSkipped(instruction: Instruction): void {
+    const command = instruction as Command;
+    if (command.kind === "sleep" || command.kind === "signal") return;
+    const name = command.waitsFor === "step" ? nameOfStep(command) : `flow.${command.waitsFor}`;
+    this.#notice(notices.waitSkipped(name));
+  }
+
   stopIgnored(): void {
     this.#notice(notices.stopIgnored());
   }
@@ -304,7 +316,7 @@ export class Execution implements Steps, GeneratorObserver {
   }
 
   restartIn(returned: unknown): Instruction | undefined {
-    return returned !== undefined && returned === this.#state.restartTask
+    return !this.isFormat4 && this.#state.restartTasks?.has(returned)
       ? restartInstruction
       : undefined;
   }

@@ -44,7 +44,7 @@ function setRunning(watch: GeneratorWatch | undefined): GeneratorWatch | undefin
 }
 
 export class GeneratorWatch {
-  /** The generators that have waited or thrown. Any other one may only list values, and be read in several loops. */
+  /** The generators that have waited, thrown or returned a value. Any other one may only list values, and be read in several loops. */
   readonly begun: WeakSet<Generator> = new WeakSet();
 
   constructor(readonly observer: GeneratorObserver) {}
@@ -104,6 +104,7 @@ class Delegation {
       if (isInstruction(result.value)) begun.add(this.#generator);
       return result;
     }
+    if (result.value !== undefined) begun.add(this.#generator);
     const restart = observer.restartIn(result.value) ?? (this.#isReturning ? unwind : undefined);
     return restart === undefined ? result : { done: false, value: restart };
   }

@@ -4,6 +4,7 @@ import type { ActivityResult } from "../activity.ts";
 import type { AnyMessage } from "../agent.ts";
 import type { Json } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
+import type { Cause } from "../error.ts";
 import { describeMismatch } from "../schema.ts";
 import { cancelChildren, noticesOfEnd } from "./children.ts";
 import { isFormat4, nowOf, type RunContext } from "./context.ts";
@@ -11,7 +12,7 @@ import { failureOf } from "./ending.ts";
 import { CancelledError, type Workflow } from "./flow.ts";
 import { notices, report } from "./notices.ts";
 import { answerOf, childTypes, rewindType, signalFieldsOf } from "./protocol.ts";
-import { type Cause, isOpen, type Parsed, type Run, runLimits, type Waiter } from "./run.ts";
+import { isOpen, type Parsed, type Run, runLimits, type Waiter } from "./run.ts";
 import type { Runner } from "./runner.ts";
 import { parseOnce, type Source } from "./values.ts";
 
@@ -130,7 +131,7 @@ function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter, otherInput = fal
   ctx.append(["answered", "clients", 1]);
 }
 
-type Result = ActivityResult<Json | undefined> & { readonly cause?: Cause };
+type Result = ActivityResult<Json | undefined>;
 
 /** The number of the step whose work the handler completes; -1 if the run no longer waits for it. */
 const completedStep = (run: Run, ctx: RunContext): number =>

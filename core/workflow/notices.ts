@@ -20,6 +20,16 @@ export const notices = {
     status: "dropped",
     detail: `all or race had another outcome: ${messageOf(error)}`,
   }),
+  errorReplaced: (error: unknown): Notice => ({
+    name: "error",
+    status: "dropped",
+    detail: `a cancel or a restart stopped the next step after it: ${messageOf(error)}`,
+  }),
+  waitSkipped: (name: string): Notice => ({
+    name,
+    status: "never ran",
+    detail: "a restart came first. If it is an undo, put flow.shield around it",
+  }),
   signalDropped: (name: string): Notice =>
     signalNotice(
       name,

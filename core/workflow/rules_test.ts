@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
+import { NonRetryableError } from "../activity.ts";
 
 const done = (output) => ({ status: "done", output });
 const cancelled = { status: "cancelled", error: "it was cancelled" };
@@ -287,6 +288,79 @@ for (const replays of [false, true]) {
     fee = 9;
     run.request("yes");
     assertEquals(run.status(), done([2, 2, 2, 9]));
+  });
+
+  test("a failed step has the name and the code of its error, and a parent gets them too", () => {
+    let caught;
+    const run = started(function* (flow) {
+      try {
+        yield* flow.run("a", 1);
+      } catch (error) {
+        throw caught = error;
+      }
+    });
+    run.agent.fail("a", Object.assign(new NonRetryableError("no"), { code: "declined" }));
+    assertEquals([caught.name, caught.errorName, caught.code], [
+      "StepFailedError",
+      "NonRetryableError",
+      "declined",
+    ]);
+    assertEquals(run.request("workflow.start").answer.cause, {
+      name: "NonRetryableError",
+      code: "declined",
+    });
+  });
+
+  test("the error of a shielded step is reported if a cancel then stops the finally block", () => {
+    const run = started((flow) => holding(flow, "x", flow.shield(flow.run("a", 1))));
+    run.request("cancel");
+    run.fail("a", "declined");
+    assertEquals(run.status(), cancelled);
+    assertMatch(logged(run).join(), /^error dropped: .*declined$/);
+  });
+
+  test("a child that a restart keeps from starting is reported, and its key stays free", () => {
+    const run = started(function* (flow, round) {
+      const bill = () => flow.child("other", 1, { key: "bill" });
+      function* work() {
+        yield* flow.shield(flow.run("a", 1));
+        yield* bill();
+      }
+      yield* round === 2 ? bill() : flow.all([work(), flow.restart(2)]);
+    }, { children });
+    run.finish("a");
+    assertEquals(run.steps(), ["child other: waiting", "child other: never ran"]);
+  });
+
+  test("a returned restart holds if another task calls restart meanwhile", () => {
+    function* returning(flow, name) {
+      try {
+        return flow.restart(2);
+      } finally {
+        yield* flow.shield(flow.run("undo", name));
+      }
+    }
+    function* work(flow, name) {
+      yield* returning(flow, name);
+      yield* flow.run("a", "after");
+    }
+    const run = started((flow, round) =>
+      flow.all(round === 2 ? [] : [work(flow, "x"), work(flow, "y")])
+    );
+    run.finish("x");
+    assertEquals(run.running(), ["undo y"]);
+    run.finish("y");
+    assertEquals(run.status(), done([]));
+  });
+
+  test("a second yield* of a generator that has returned without a step makes its run stuck", () => {
+    const run = started(function* (flow, input) {
+      const price = (function* () {
+        return input ?? (yield* flow.run("a", 1));
+      })();
+      return [yield* price, yield* price];
+    });
+    assertMatch(run.status().error, /second yield\*/);
   });
 
   test("signals that a loser took, that no step took, or that came late are reported", () => {

@@ -3,7 +3,7 @@
 
 import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
-import { assert } from "../error.ts";
+import { assert, type Cause } from "../error.ts";
 import { plainSchema, type Schema } from "../schema.ts";
 import type { Divergence } from "./stuck.ts";
 
@@ -25,9 +25,6 @@ export const runLimits = {
 
 /** What a schema has made of a value: 0 for the value as it was sent, or else the result, encoded as a state is. */
 export type Parsed = 0 | readonly [Json];
-
-/** The name and the code of the error behind a failure. */
-export type Cause = { readonly name?: string; readonly code?: string | number };
 
 /** What a run has heard of, at a time of day. */
 export type RunEvent =

@@ -53,6 +53,8 @@ interface Stop {
   /** The wait that the stop has ended. */
   interrupted: Wait | undefined;
   isReported: boolean;
+  /** The errors that the task has got while the stop was due. A `finally` block may be passing them on. */
+  readonly errors: unknown[];
 }
 
 interface Join {
@@ -75,6 +77,10 @@ export interface Steps {
   mayGoOn(thrown?: unknown): boolean;
   /** A task has thrown an error that its parent does not get. */
   errorDropped(error: unknown): void;
+  /** A task has got an error, and is stopped at its next wait. */
+  errorReplaced(error: unknown): void;
+  /** A restart takes the place of a wait, which may be that of a `finally` block. No `catch` sees this. */
+  waitSkipped(instruction: Instruction): void;
   /** A task has taken a signal, and its parent does not get its result. */
   signalDropped(name: string): void;
   /** A stopped task seems to go on with its work, where it should undo it. */
@@ -150,6 +156,9 @@ export class Scheduler {
     let next: IteratorResult<Instruction, unknown>;
     if (!outcome.ok || (outcome === restarting && fiber.stop?.interrupted)) this.#steps.interrupt();
     if (!outcome.ok && outcome.isUndo) fiber.hasFailedUndo = true;
+    if (!outcome.ok && fiber.stop?.due && !isCancelled(outcome)) {
+      fiber.stop.errors.push(outcome.error);
+    }
     try {
       if (outcome === restarting) next = this.#unwind(fiber);
       else if (outcome.ok) next = iterator.next(outcome.value);
@@ -180,6 +189,8 @@ export class Scheduler {
     if (instruction.waitsFor === "restart") return this.#wake(fiber, restarting);
     const { stop } = fiber;
     if (stop?.due !== undefined && instruction.waitsFor !== "shield") {
+      for (const error of stop.errors.splice(0)) this.#steps.errorReplaced(error);
+      if (stop.due === restarting) this.#steps.waitSkipped(instruction);
       this.#wake(fiber, stop.due);
       stop.due = undefined;
       stop.interrupted = instruction;
@@ -277,5 +288,5 @@ export class Scheduler {
 
 function stopOf(fiber: Fiber): Stop {
   if (fiber.stop === undefined) fiber.lateWaits = 0;
-  return fiber.stop ??= { due: undefined, interrupted: undefined, isReported: false };
+  return fiber.stop ??= { due: undefined, interrupted: undefined, isReported: false, errors: [] };
 }

@@ -29,6 +29,8 @@ export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "d
   readonly isTimed?: boolean;
   /** An error with the stack of the call, if the execution is traced. */
   readonly trace?: Error;
+  /** Set once a child has got its step. A stop that is due comes before that. */
+  isBegun?: true;
   /** Why it cannot begin. A step that is replayed is not asked, so schemas may get stricter. */
   validate?(): string | undefined;
 }
@@ -49,9 +51,10 @@ export interface FlowState {
   readonly excused: Map<object, string>;
   /** The first wrong call. */
   mistake?: Error;
-  /** The latest call of `flow.restart`, with the task that it has returned. */
+  /** The latest call of `flow.restart`. */
   restart?: { readonly input?: Json };
-  restartTask?: Task<unknown>;
+  /** The tasks that `flow.restart` has returned. */
+  restartTasks?: Set<unknown>;
 }
 
 type Timeout = { readonly timeoutMs?: number };
@@ -112,13 +115,16 @@ export function newFlow(
       if (!state.isReplaying) call("publish", () => state.events.push(eventOf(workflow, event)));
       return done;
     },
-    restart: (input: unknown) =>
-      state.restartTask = task("restart", () => {
+    restart(input: unknown) {
+      const made = task("restart", () => {
         const restart = copyJson({ input: input as Json });
         refuse(describeMismatch(workflow.input, restart.input, "input"));
         if (!state.isFormat4 || state.restart === undefined) state.restart = restart;
         return waitFor(restartInstruction);
-      }),
+      });
+      (state.restartTasks ??= new Set()).add(made);
+      return made;
+    },
   } as { wallNow: number };
 }
 
