@@ -131,7 +131,7 @@ function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter, otherInput = fal
   ctx.append(["answered", "clients", 1]);
 }
 
-type Result = ActivityResult<Json | undefined>;
+type Result = ActivityResult<Json | undefined> & { readonly cause?: Cause };
 
 /** The number of the step whose work the handler completes; -1 if the run no longer waits for it. */
 const completedStep = (run: Run, ctx: RunContext): number =>
