@@ -70,6 +70,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
   ],
   ["answer.too_large", "its caller gets an error"],
+  [
+    "state.likely_rename",
+    "the new field shows its default, and the old value stays stored. If the field was renamed, raise version again and convert it in upgrade()",
+  ],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [

@@ -80,7 +80,7 @@ export function changedFields(before: Fields, after: Fields): string[] {
 }
 
 /** A three-way merge: `own` with the changes from `before` to `after`. */
-function merge(before: unknown, after: unknown, own: unknown): unknown {
+export function merge(before: unknown, after: unknown, own: unknown): unknown {
   if (!isFields(before) || !isFields(after) || !isFields(own)) return after;
   const changes = changedFields(before, after).map((
     name,

@@ -1,6 +1,6 @@
 // `upgrade` beside `apply`: whatever a snapshot or a store has of the old records, the result is that of the last old state.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { Accounts } from "../tests/rigs/stored.ts";
 import { defineAgent } from "./define.ts";
@@ -37,6 +37,15 @@ const changes = {
     },
     apply: (durable, name) => void durable.readers.push({ name }),
   },
+  "a field that follows from another and from a long collection": {
+    durable: z.object({ title: text, fans: texts, banner: text }),
+    upgrade: ({ title, fans }) => ({
+      title,
+      fans,
+      banner: title === "t1" && fans.length > 18 ? "popular" : "",
+    }),
+    apply: (durable, fan) => void durable.fans.push(fan),
+  },
   "both in one object": {
     durable: z.object({ page: z.object({ title: text, fans: texts }).prefault({}) }),
     upgrade: (page) => ({ page }),
@@ -46,16 +55,18 @@ const changes = {
 
 for (const [what, next] of Object.entries(changes)) {
   Deno.test(`upgrade() converts an agent that has apply: ${what}`, () => {
-    for (let seed = 1n; seed <= 90n; seed++) {
+    for (let seed = 1n; seed <= 180n; seed++) {
       const random = seededRandom(seed);
       const limits = [null, {}, { rows: 1 }][Number(seed % 3n)];
       const agent = new Accounts(article(first), limits);
       const go = (change: unknown) => agent.deliver("ann", { type: "go", key: "k", change });
+      for (let fan = 0; seed > 90n && fan < 20; fan++) go(`e${fan}`);
       for (let step = 0; step < 8; step++) {
+        if (seed > 90n) go({ title: `t${randomInteger(random, 0, 2)}` });
         const all = [`f${step}`, `g${step}`, { title: `t${step % 2}` }, { fans: [] }, {
           fans: ["x"],
         }];
-        go(all[randomInteger(random, 0, all.length - 1)]);
+        go(all[randomInteger(random, 0, seed > 135n ? 2 : all.length - 1)]);
         if (randomInteger(random, 0, 9) === 0) agent[limits ? "checkpoint" : "compact"]();
       }
       const expected = next.upgrade(structuredClone(agent.durable.get("k")));
@@ -68,3 +79,22 @@ for (const [what, next] of Object.entries(changes)) {
     }
   });
 }
+
+Deno.test("alternating older appends and updates give upgrade() a linear amount of work", () => {
+  const [next] = Object.values(changes);
+  const elementsFor = (pairs: number): number => {
+    const agent = new Accounts(article(first), null);
+    for (let pair = 0; pair < pairs; pair++) {
+      for (const change of [`f${pair}`, { title: `t${pair >> 1}` }]) {
+        agent.deliver("ann", { type: "go", key: "k", change });
+      }
+    }
+    const expected = next.upgrade(structuredClone(agent.durable.get("k")));
+    let elements = 0;
+    const upgrade = (old) => (elements += old.fans.length, next.upgrade(old));
+    agent.restart(article({ ...next, version: 2, upgrade }));
+    assertEquals(agent.durable.get("k"), expected);
+    return elements;
+  };
+  assert(elementsFor(1000) < 5 * elementsFor(250));
+});

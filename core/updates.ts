@@ -3,13 +3,9 @@
 // What is stored follows from the records alone, whichever schema the code has. So replicas stay equal while their boxes
 // get another one, and a changed default leaves the past alone. A handler's state also has the defaults that no record
 // has set. Those are *implied*: rows leave them out, and the next record has them.
-//
-// An update names the fields of the version that wrote it. So a state that `upgrade` has made keeps its *origin*: an older
-// update changes that, which is then upgraded again (conversion.ts). The next newer update has all that `upgrade` has
-// changed. It also marks the later records of `apply` as new, since those have no version.
 
-import { afterUpdate, changedFields, type Convert, withApplied, withFields } from "./conversion.ts";
-import { refuseRename } from "./upgrade_errors.ts";
+import { changedFields } from "./conversion.ts";
+import { Converter, type Origin } from "./conversion_origin.ts";
 import {
   copyData,
   type Data,
@@ -35,21 +31,6 @@ type UpdateRecord = readonly [{ readonly [updateField]: unknown; readonly versio
 
 /** An update repeats no longer field than this that `upgrade` has changed beside `apply`, where fields can outgrow a record. */
 const repeatedLengthMax = 100_000;
-
-interface Origin {
-  /** Empty if the code has no `upgrade`. */
-  readonly state: Fields;
-  /** Set once an older update has changed it. More may follow, so a row must keep it. */
-  readonly isChanged?: true;
-  /** The version of `state`; missing if only records of Object.assign have made it. */
-  readonly version?: number;
-  /** Set until {@linkcode Updates.finish} has accepted the result. */
-  readonly isOpen?: true;
-  /** Set once `apply` has changed the converted state. */
-  readonly isApplied?: true;
-  /** Why `upgrade` has failed. It may still succeed after a later update. */
-  readonly problem?: string;
-}
 
 export function isUpdateRecord(record: unknown): record is UpdateRecord {
   return Array.isArray(record) && isFields(record[0]) && isFields(record[0][updateField]);
@@ -103,6 +84,7 @@ class StateUpdates implements Updates {
   readonly #origins = new WeakMap<Fields, Origin>();
   /** The states that an update of this version has changed. Any other may still be old on a disk, or on another replica. */
   readonly #marked = new WeakSet<Fields>();
+  readonly #converter: Converter;
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
   readonly #verdicts = new WeakMap<Fields, Difference | null>();
@@ -111,6 +93,14 @@ class StateUpdates implements Updates {
     this.#schema = schema;
     this.#own = own;
     this.#nested = new NestedDefaults(schema.type);
+    this.#converter = new Converter(own.upgrade, {
+      recorded: (state) => this.recorded(state) as Fields,
+      replace: (state, fields) => this.#replace(state, fields),
+      assign: (state, fields) => {
+        this.#nested.updated(state, fields);
+        this.#assign(state, fields);
+      },
+    });
     this.ownUpgrade = own.upgrade;
     this.hasRecord = own.apply !== undefined;
     this.#hasUpgrade = own.upgrade !== undefined;
@@ -195,12 +185,14 @@ class StateUpdates implements Updates {
   }
 
   upgrade(stored: Data, version: number): unknown {
-    if (!isFields(stored)) return this.#hasUpgrade ? this.#upgraded(stored, version) : stored;
+    if (!isFields(stored)) {
+      return this.#hasUpgrade ? this.#converter.upgraded(stored, version) : stored;
+    }
     const old = filterFields(stored, (name) => name !== originField);
     if (this.#isBlank(old)) return old;
     const origin: Origin = { state: this.#hasUpgrade ? copyData(old) : {}, version, isOpen: true };
     return {
-      ...this.#hasUpgrade ? this.#upgraded(old as Data, version) : old,
+      ...this.#hasUpgrade ? this.#converter.upgraded(old as Data, version) : old,
       [originField]: origin,
     };
   }
@@ -211,12 +203,8 @@ class StateUpdates implements Updates {
     if (!origin?.isOpen) return this.complete(state);
     this.#takeOrigin(state);
     try {
-      const closed = this.#close(state, origin);
+      const closed = this.#converter.close(state, origin);
       if (this.#hasUpgrade) this.#origins.set(state, closed);
-      else {refuseRename(
-          this.differencesOf(this.recorded(this.complete(state))),
-          origin.version ?? 1,
-        );}
       const misfit = this.findMisfit(state);
       if (misfit === undefined) return state;
       throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
@@ -262,59 +250,18 @@ class StateUpdates implements Updates {
     const [{ [updateField]: written, version = 1 }] = record;
     const fields = fromJsonValue(written, 0, {}) as Fields;
     const isOlder = version < this.#own.version;
-    if (isOlder && this.#hasUpgrade) return this.#applyOlder(state, fields, version, origin);
-    if (origin !== undefined) this.#close(state, origin);
+    if (isOlder && this.#hasUpgrade) {
+      // Records of `apply` may precede the first update.
+      if (origin === undefined && !this.hasRecord && !this.#isBlank(state)) {
+        throw new Error(`an update of version ${version} follows a state of a later version`);
+      }
+      return this.#converter.applyOlder(state, fields, version, origin);
+    }
+    if (origin !== undefined) this.#converter.close(state, origin);
     if (this.hasRecord && this.#hasUpgrade) this.#marked.add(state);
     this.#nested.updated(state, fields);
     this.#assign(state, fields);
     return isOlder ? { state: {}, version, isOpen: true } : undefined;
-  }
-
-  #applyOlder(state: Fields, fields: Fields, version: number, found: Origin | undefined): Origin {
-    // Records of `apply` may precede the first update.
-    if (found === undefined && !this.hasRecord && !this.#isBlank(state)) {
-      throw new Error(`an update of version ${version} follows a state of a later version`);
-    }
-    let origin = found ?? { state: copyData(this.recorded(state) as Fields) };
-    const marks = { version, isChanged: true, isOpen: true } as const;
-    try {
-      const update = this.#convertFrom(version);
-      if (origin.isApplied) {
-        origin = this.#close(state, origin);
-        const conversion = { old: origin.state, state: this.recorded(state) as Fields };
-        this.#replace(
-          state,
-          afterUpdate(conversion, fields, { old: this.#convertFrom(origin.version), update }),
-        );
-      } else this.#replace(state, update(withFields(origin.state, fields)));
-    } catch (error) {
-      return {
-        ...origin,
-        ...marks,
-        state: withFields(origin.state, fields),
-        problem: messageOf(error),
-      };
-    }
-    const { problem: _, ...rest } = origin;
-    return { ...rest, ...marks, state: withFields(origin.state, fields) };
-  }
-
-  /**
-   * Brings a state and its origin up to date with the older records so far.
-   *
-   * @throws {Error} if `upgrade` has failed.
-   */
-  #close(state: Fields, { isOpen, ...origin }: Origin): Origin {
-    if (origin.problem !== undefined) throw new Error(origin.problem);
-    if (!isOpen || !origin.isApplied) return origin;
-    const before = { old: origin.state, state: this.recorded(state) as Fields };
-    const after = withApplied(before, this.#convertFrom(origin.version));
-    this.#replace(state, after.state);
-    return { ...origin, state: after.old };
-  }
-
-  #convertFrom(version = 1): Convert {
-    return (old) => this.#upgraded(copyData(old) as Data, version);
   }
 
   #replace(state: Fields, { ...fields }: Fields): void {
@@ -322,12 +269,6 @@ class StateUpdates implements Updates {
     this.#implied.delete(state);
     Object.assign(state, fields);
     this.#nested.updated(state, fields);
-  }
-
-  #upgraded(old: Data, from: number): Fields {
-    const state = this.#own.upgrade?.(old, from);
-    if (isFields(state)) return state;
-    throw new TypeError(`upgrade() from version ${from} gave no object`);
   }
 
   #assign(state: Fields, fields: Fields): void {

@@ -1,7 +1,7 @@
 // What code says when it does not go with the version of the stored data.
 
+import type { AgentDefinition } from "./definition.ts";
 import { OvidError } from "./error.ts";
-import type { Difference } from "./state/differences.ts";
 
 /** What to do when code is older than its data, which have `version`. */
 export function wayBack(version: number): string {
@@ -18,11 +18,22 @@ export function unfinishedUpgrade(from: number, to: number): OvidError {
   );
 }
 
+/** The warning with the text of {@linkcode describeRename}. It is no refusal, since the two fields may be unrelated. */
+export const renameEvent = "state.likely_rename";
+
+/** How many entities are searched for a likely rename. */
+export const renameSampleSize = 10_000;
+
 /**
- * Refuses an older state that looks as if an `upgrade` has been removed: one of its objects has a field that the schema
+ * Describes a state that looks as if an `upgrade` is missing: one of its objects has a field that the schema
  * lacks, and lacks a field of the same kind, whose default would take the place of the value.
  */
-export function refuseRename(differences: readonly Difference[], from: number): void {
+export function describeRename(
+  { version, "~updates": updates }: AgentDefinition,
+  state: unknown,
+): string | undefined {
+  if (version === 1 || updates === undefined || updates.ownUpgrade !== undefined) return undefined;
+  const differences = updates.differencesOf(updates.recorded(state));
   const unknown = new Set(
     differences.filter(({ kind }) => kind === "unknown").map(({ path }) => path),
   );
@@ -33,12 +44,9 @@ export function refuseRename(differences: readonly Difference[], from: number): 
       unknown.has(parent + name) && typeof gap.object[name] === typeof gap.value
     );
     if (old === undefined) continue;
-    throw new OvidError(
-      "agent.no_upgrade",
-      `it has version ${from}, has "${parent}${old}" and no "${path}", and the code has no upgrade(). ` +
-        "Write one, or put it back. If the fields are unrelated, let it return the old state",
-    );
+    return `a stored state has "${parent}${old}" and no "${path}", and the code has no upgrade()`;
   }
+  return undefined;
 }
 
 /** Whether an agent could not read its durable state, since that has another version and the agent no `upgrade`. */

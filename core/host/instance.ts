@@ -25,6 +25,7 @@ import {
 import { deepFreeze, RecordedAttrs } from "./recorded_attrs.ts";
 import { withoutTags } from "../tags.ts";
 import { requireType } from "../updates.ts";
+import { describeRename, renameEvent, renameSampleSize } from "../upgrade_errors.ts";
 import { replay } from "./replay.ts";
 import { Agenda } from "./agenda.ts";
 import { discardRecord } from "./discard.ts";
@@ -267,6 +268,13 @@ export class AgentInstance {
   /** The agent starts. Data that it has got from an earlier instance are its own from now on. */
   start(note: (event: string, detail: Json) => void): void {
     const { data, ownData, definition, entry } = this;
+    const states = definition["~updates"] && this.#durable instanceof Map
+      ? this.#durable
+      : [this.#durable];
+    const rename = states.values().take(renameSampleSize).map((state) =>
+      describeRename(definition, state)
+    ).find(Boolean);
+    if (rename !== undefined) note(renameEvent, rename);
     if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
     const options = replicaOptionsOf(this, this.storage);
     if (options !== undefined) this.replicaStore?.start(options, () => this.onData());

@@ -5,13 +5,17 @@ import { eventually } from "../eventually.ts";
 import { browserTest, withPage } from "./browser.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
-const wallet = (field: string, parts: string) =>
+const wallet = (
+  field: string,
+  parts: string,
+  durable = `z.object({ ${field}: z.int().default(0) })`,
+) =>
   `import { defineAgent } from "ovid"; import { z } from "zod";
   export default defineAgent({
     type: "wallet", keyedBy: "key", ${parts}
     protocol: { add: z.object({ key: z.string() }), has: z.object({ n: z.int() }) },
     requests: { add: "has" },
-    durable: z.object({ ${field}: z.int().default(0) }),
+    durable: ${durable},
     on: { add({ durable }, _, ctx) {
       ctx.update({ ${field}: durable.${field} + 1 });
       ctx.answer({ type: "has", n: durable.${field} });
@@ -25,8 +29,8 @@ browserTest(
     const [box, grid] = [`127.0.0.1:${freePorts(1)[0]}`, workspace.file("g.json")];
     const options = { cwd: workspace.path };
     Deno.writeTextFileSync(grid, JSON.stringify({ it: { type: "./wallet.js", box } }));
-    const start = (field: string, parts = "") => {
-      Deno.writeTextFileSync(workspace.file("wallet.js"), wallet(field, parts));
+    const start = (field: string, parts = "", durable?: string) => {
+      Deno.writeTextFileSync(workspace.file("wallet.js"), wallet(field, parts, durable));
       return new Running(["box", grid, box, "--supervised"], options);
     };
     const said = async (command: string, ...rest: string[]) =>
@@ -38,8 +42,12 @@ browserTest(
     };
     await add();
     {
-      await using refused = start("cents", "version: 2,");
-      await eventually("a refusal", () => refused.stderr.includes('has "euros" and no "cents"'));
+      await using refused = start(
+        "cents",
+        "version: 2, record: z.never(), apply() {},",
+        "() => ({ cents: 0 })",
+      );
+      await eventually("a refusal", () => refused.stderr.includes("Cannot start"));
     }
     assertStringIncludes(await add(), '"n":2');
 

@@ -101,22 +101,40 @@ for (const [where, place] of Object.entries(places)) {
       assertEquals(grid.add("a"), 7);
     });
 
-    Deno.test(`a schema needs no upgrade() for a new field, and does for a renamed one: ${name}`, () => {
+    Deno.test(`older records open without upgrade() after one field went and another came: ${name}`, () => {
+      const grid = new Wallets(place, wallet("sum", 1, kind));
+      const next = wallet("visits", 1, { ...kind, version: 2 });
+      grid.deploy(next, grid.homes, 0);
+      grid.deploy(next);
+      assert(grid.noted("state.likely_rename").length > 0);
+      assertEquals(grid.add("a", 1), 1);
+      grid.deploy(next);
+      assertEquals([grid.add("a"), grid.world.failures], [1, []]);
+    });
+
+    Deno.test(`a schema needs no upgrade() for a new field, and a likely rename warns and keeps the value: ${name}`, () => {
       const grid = new Wallets(place, wallet("sum", 1, kind));
       const durable = z.object({ sum: z.int().default(0), more: z.int().default(1) });
       grid.upgrade(wallet("sum", 1, { ...kind, version: 2, durable }));
-      assertThrows(
-        () => {
-          grid.deploy(wallet("total", 1, { ...kind, version: 3 }));
-          throw grid.world.failures[0].fault.error;
-        },
-        Error,
-        'has "sum" and no "total"',
-      );
-      grid.deploy(wallet("sum", 1, { ...kind, version: 2, durable }));
+      assertEquals(grid.noted("state.likely_rename"), []);
+      grid.deploy(wallet("total", 1, { ...kind, version: 3 }));
+      assert(grid.noted("state.likely_rename").length > 0);
+      assertEquals([grid.add("a"), grid.world.failures], [0, []]);
+      const upgrade = ({ sum }) => ({ total: sum });
+      grid.deploy(wallet("total", 1, { ...kind, version: 4, upgrade }));
       assertEquals(grid.add("a"), 5);
     });
   }
+
+  Deno.test(`an upgrade() that throws for one entity spares the others, before any snapshot: ${where}`, () => {
+    const grid = new Wallets(place, wallet("sum", 1, keyed));
+    grid.add("b", 6);
+    const upgrade = (old) => old.sum === 5 ? assert(false, "a bug") : toCents.upgrade(old);
+    grid.deploy(wallet("sum", 100, { ...keyed, version: 2, upgrade }));
+    assertEquals([grid.add("b", 1), grid.noted("entity.outdated").length], [7, grid.homes.length]);
+    grid.deploy(wallet("sum", 100, { ...keyed, ...toCents }));
+    assertEquals([grid.add("a"), grid.add("b")], [5, 7]);
+  });
 
   Deno.test(`the only entity fails by itself, and upgrade() must stay until it is mended: ${where}`, () => {
     const grid = new Wallets(place, wallet("sum", 1, keyed));

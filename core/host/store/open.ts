@@ -23,8 +23,7 @@ import { ledgerField, ledgerOf, ownField, ownOf, type Work } from "../ledger.ts"
 import { attrsInRecord, firstAttrsRecord } from "../recorded_attrs.ts";
 import { isArriving, parseArriving } from "../row_records.ts";
 import { recordError, requireUpgradable, upgraded } from "../stored_state.ts";
-import { hasOwnUpgrade, mayBeOlder } from "../upgrade_end.ts";
-import { lacksUpgrade } from "../../upgrade_errors.ts";
+import { mayBeOlder } from "../upgrade_end.ts";
 import { entityKeysIn } from "./entity_cache.ts";
 import { KeyedData, type KeyedDataOptions, readMeta } from "./keyed_data.ts";
 
@@ -75,7 +74,6 @@ export function* openData(
     }
     flushIfDue(data);
   }
-  if (stored < count) requireNoRename(data, data.entities.code, sampleSize);
   if (!data.isArriving && data.entities.code.attrs !== code.attrs) data.recode(code);
   return data;
 }
@@ -217,9 +215,7 @@ export function requireFit(
   const missing = data.missingUpgrade(code);
   if (missing !== undefined) throw missing;
   // A schema judges each entity by itself.
-  if (wanted === "any" && definition["~updates"] !== undefined) {
-    return requireNoRename(data, code, limit);
-  }
+  if (wanted === "any" && definition["~updates"] !== undefined) return;
   let [misfit, hasFit]: [{ readonly error: unknown } | undefined, boolean] = [undefined, false];
   for (const key of entityKeysIn(data.entities).take(limit)) {
     try {
@@ -234,20 +230,6 @@ export function requireFit(
     }
   }
   if (!hasFit && misfit !== undefined) throw misfit.error;
-}
-
-/** @throws {Error} if the code has a schema and no `upgrade`, and one of the first entities needs one. */
-function requireNoRename({ entities, versions }: KeyedData, code: EntityCode, limit: number): void {
-  const { definition } = code;
-  if (definition["~updates"] === undefined || hasOwnUpgrade(definition)) return;
-  if (versions.oldest >= definition.version) return;
-  for (const key of entityKeysIn(entities).take(limit)) {
-    try {
-      loadEntity(code, key, entities.rowOf(key));
-    } catch (error) {
-      if (lacksUpgrade(error)) throw error;
-    }
-  }
 }
 
 /**

@@ -4,6 +4,7 @@
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keyAfter, sortable, textOfRowKey } from "../../store.ts";
+import { describeRename, renameEvent, renameSampleSize } from "../../upgrade_errors.ts";
 import { digestOfRow, formatRow, loadEntity, parseRow, versionOfRow } from "../entity_row.ts";
 import { hasOwnUpgrade, upgradedEvents } from "../upgrade_end.ts";
 import type { KeyedData } from "./keyed_data.ts";
@@ -33,6 +34,7 @@ export class Sweep {
   /** The generations of idempotency keys below this one have no rows. */
   #keptFrom = 0;
   #failures = 0;
+  #hasNotedRename = false;
   /** The flush with the last upgraded entity. Code without `upgrade` can start only once the store has that. */
   #lastFlush: number | undefined;
   /** How many entities it has looked at. */
@@ -121,6 +123,18 @@ export class Sweep {
     if (keys.length < sweptAtOnce.rows) this.#keptFrom = kept;
   }
 
+  /** A row of the present version counts too, since a replay of older records may have written it. */
+  #noteRename(key: string, row: string, note: (event: string, detail: Json) => void): void {
+    const { code } = this.#data.entities;
+    if (this.#hasNotedRename || this.#count >= renameSampleSize || hasOwnUpgrade(code.definition)) {
+      return;
+    }
+    const rename = describeRename(code.definition, loadEntity(code, key, row));
+    if (rename === undefined) return;
+    this.#hasNotedRename = true;
+    note(renameEvent, rename);
+  }
+
   #upgrade(from: string, note: (event: string, detail: Json) => void): void {
     const { entities, versions } = this.#data;
     const { version, "~updates": updates } = entities.code.definition;
@@ -131,6 +145,7 @@ export class Sweep {
       try {
         const row = entities.rowOf(key) ?? "";
         length += row.length;
+        this.#noteRename(key, row, note);
         if (versionOfRow(row) < version || hasRecords(row)) {
           const [digest, loaded] = [digestOfRow(row), loadEntity(entities.code, key, row)];
           const state = updates?.recorded(loaded) ?? loaded;
