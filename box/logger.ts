@@ -56,6 +56,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ],
   ["entity.unindexed", "no filter finds it until its state or the code changes"],
   ["workflow.stuck", "the run keeps its steps, and goes on once the code is mended"],
+  ["workflow.notice", "ovid entity shows the timeline of the run"],
   ["activity.unfit", "it waits until the agent's code can run it"],
   [
     "activity.unusable",
@@ -93,6 +94,7 @@ const frequent: ReadonlySet<string> = new Set([
   "entity.unindexed",
   "store.damaged",
   "workflow.stuck",
+  "workflow.notice",
   "activity.unfit",
   "activity.unusable",
   "answer.too_large",
