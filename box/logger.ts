@@ -83,6 +83,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "or apply() is not deterministic",
   ],
   [
+    "handover.old_format",
+    "its move waits, since the new place cannot read the format of its data. Upgrade Ovid on those boxes",
+  ],
+  [
     "replica.outdated",
     "its data are newer than its code. It keeps the log, but cannot run the agent until its box has the new version",
   ],
@@ -90,6 +94,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
 
 /** The warnings that may come once for each entity or request. */
 const frequent: ReadonlySet<string> = new Set([
+  "handover.old_format",
   "entity.unwritable",
   "entity.unindexed",
   "store.damaged",
