@@ -269,5 +269,5 @@ Deno.test("gridSchema: embeds schemas that refer to themselves, and does without
   // References begin with #, so they need an identity that # can mean.
   assert(JSON.stringify(first).includes('"$ref":"#'));
   assertEquals(first?.$id, "urn:ovid:attrs:tree");
-  assertEquals([second, third], [{}, {}]);
+  assertEquals([second, third?.properties, third?.required], [{}, { when: {} }, ["when"]]);
 });
