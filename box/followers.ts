@@ -12,7 +12,8 @@ import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import { movedType, type Moves } from "../core/moves.ts";
 import { proxyOn, roleOf, wholeType } from "../core/parts.ts";
-import { type Served, servedBy } from "../core/served.ts";
+import type { Served } from "../core/definition.ts";
+import { servedBy } from "../core/served.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { movesFor } from "./moves.ts";
 

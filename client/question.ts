@@ -6,7 +6,7 @@ import { readFailure } from "../core/failure.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";
 import { type OpenReport, withReport } from "../core/open_report.ts";
-import type { Served } from "../core/served.ts";
+import type { Served } from "../core/definition.ts";
 import { requestField } from "../core/tags.ts";
 import type { Asked } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";

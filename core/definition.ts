@@ -7,7 +7,6 @@ import type { DeviceName } from "./devices.ts";
 import type { AgentId } from "./id.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import type { Schema } from "./schema.ts";
-import type { Served } from "./served.ts";
 import type { Difference } from "./state/differences.ts";
 import type { IndexFields } from "./index_fields.ts";
 import type { TimelineEntry } from "./timeline.ts";
@@ -31,6 +30,18 @@ type PlainParts = Pick<
   | "durable"
   | "upgrade"
 >;
+
+/**
+ * The types of messages that an agent answers by their tags.
+ *
+ * @internal
+ */
+export type Served = {
+  readonly requests: readonly string[];
+  readonly queries: readonly string[];
+  /** Those of both whose schema wants a number `id`. A caller that gives none has it filled in. */
+  readonly numbered: readonly string[];
+};
 
 /**
  * The parts of a definition that make a single entity.

@@ -1,6 +1,6 @@
 // Which agents have something to lose.
 
-import type { AgentDefinition } from "./define.ts";
+import type { AgentDefinition } from "./definition.ts";
 
 /** Answers and pending activities are data, too. */
 export function keepsData(definition: AgentDefinition | undefined): boolean {

@@ -2,21 +2,10 @@
 // identity of a request (see tags.ts). A box that says nothing has an agent without such types, or is older.
 
 import type { AgentParts } from "./agent.ts";
+import type { Served } from "./definition.ts";
 import { fieldsOf } from "./data/record.ts";
 import { type Schema, stepsOf, validate } from "./schema.ts";
 import { bodyFor } from "./fields/message.ts";
-
-/**
- * The types of messages that an agent answers by their tags.
- *
- * @internal
- */
-export type Served = {
-  readonly requests: readonly string[];
-  readonly queries: readonly string[];
-  /** Those of both whose schema wants a number `id`. A caller that gives none has it filled in. */
-  readonly numbered: readonly string[];
-};
 
 /** What an agent of this type serves. */
 export function servedBy(

@@ -23,7 +23,7 @@ import {
 import type { WorkChange } from "./store/stored_ledger.ts";
 import { Sweep } from "./store/sweep.ts";
 import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
-import { isTaken } from "./receipts.ts";
+import { isTaken } from "./probes.ts";
 import { pace } from "./repeats.ts";
 
 /** The timers on which more open questions are looked at, and on which the store is swept. */

@@ -34,7 +34,7 @@ import {
   waitAfterThrowMs,
   workTimer,
 } from "./work.ts";
-import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./receipts.ts";
+import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./probes.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
 import { failCaller, isWaiting } from "./requests.ts";
 import { forgetRepeat, mayRepeat } from "./repeats.ts";

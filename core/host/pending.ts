@@ -23,7 +23,7 @@ import {
   waitForWork,
   workTimer,
 } from "./work.ts";
-import { probeTimer } from "./receipts.ts";
+import { probeTimer } from "./probes.ts";
 import { repeatSome, repeatTimer } from "./repeats.ts";
 
 /** Takes up the work in the ledger of an agent that starts. An agenda takes up that of a store. */
