@@ -1,7 +1,7 @@
 // The types `vr_replica` and `paxos_member`, whose machines are the built-in ones by default. They stand apart from the
 // protocols because Gobby is one of those machines, and an agent with "boxes" must not load it.
 
-import type { AgentDefinition } from "../core/define.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { ReplicaOptions } from "./group/replica.ts";
 import { builtInMachines } from "./machines.ts";
 import { definePaxosMember } from "./paxos/member.ts";

@@ -3,19 +3,19 @@
 
 import { finish } from "../core/data/capture.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { DurableImage } from "../core/envelope.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { DurableImage } from "../core/messages/envelope.ts";
 import { assert, messageOf } from "../core/error.ts";
 import { compareState, type Finding } from "../core/field_check/compare.ts";
 import { type FieldReport, FieldTally } from "../core/field_check/tally.ts";
 import { storedStateOf, unconverted } from "../core/field_check/unconverted.ts";
-import type { AgentEntry, Grid } from "../core/grid.ts";
+import type { AgentEntry, Grid } from "../core/grid/grid.ts";
 import { AgentInstance } from "../core/host/instance.ts";
 import { entityKeysIn } from "../core/host/store/entity_cache.ts";
 import type { StoreLimits } from "../core/host/store/rules.ts";
 import type { Storage } from "../core/host/store/storage.ts";
-import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/parts.ts";
-import { isFields } from "../core/state_schema.ts";
+import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/grid/parts.ts";
+import { isFields } from "../core/updates/state_schema.ts";
 import { replayLog, requireRunnable } from "./replay_log.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";

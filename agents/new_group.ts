@@ -1,10 +1,10 @@
 // The first start of a group of replicas. A replica treats an empty disk as a lost one, since it may have made promises
 // that are gone. Only at the first start of its group is an empty disk really new.
 
-import type { AgentDefinition } from "../core/define.ts";
-import type { AgentEntry, Grid } from "../core/grid.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { AgentEntry, Grid } from "../core/grid/grid.ts";
 import type { AgentId } from "../core/id.ts";
-import { toJsonSchema } from "../core/schema.ts";
+import { toJsonSchema } from "../core/schemas/schema.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import type { AgentDefinition } from "../core/define.ts";
-import { defineAgent } from "../core/define.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
 import { asNew, strangersIn } from "./new_group.ts";

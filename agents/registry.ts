@@ -1,6 +1,6 @@
 // The agents that come with Ovid. A plugin needs no entry here: a grid finds it by its path or its folder.
 
-import type { AgentDefinition } from "../core/define.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
 import { chat } from "./goovid/chat.ts";
 import { dummy } from "./goovid/dummy.ts";
 import { gateway } from "./gateway/gateway.ts";

@@ -3,15 +3,15 @@
 
 import { finish } from "../core/data/capture.ts";
 import type { AgentInstance } from "../core/host/instance.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import { QuickChecks } from "../core/quick_check.ts";
-import { type Ledger, ledgerOf, ownOf } from "../core/host/ledger.ts";
-import { replay } from "../core/host/replay.ts";
-import { findNaN, misread } from "../core/host/stored_state.ts";
-import { validate } from "../core/schema.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import { QuickChecks } from "../core/schemas/quick_check.ts";
+import { type Ledger, ledgerOf, ownOf } from "../core/host/records/ledger.ts";
+import { replay } from "../core/host/records/replay.ts";
+import { findNaN, misread } from "../core/host/records/stored_state.ts";
+import { validate } from "../core/schemas/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
-import { type Journal, journalOf, layoutOf, termOf } from "./replicated/journal.ts";
+import { type Journal, journalOf, layoutOf, termOf } from "./replicated/log/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";

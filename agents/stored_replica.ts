@@ -4,12 +4,12 @@
 import { fieldsOf } from "../core/data/record.ts";
 import { finish } from "../core/data/capture.ts";
 import { encodeData } from "../core/data/data.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { DurableImage } from "../core/envelope.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { DurableImage } from "../core/messages/envelope.ts";
 import { assert } from "../core/error.ts";
-import type { AgentEntry } from "../core/grid.ts";
+import type { AgentEntry } from "../core/grid/grid.ts";
 import { Host } from "../core/host/host.ts";
-import { piecesOf, recordsOf } from "../core/host/image.ts";
+import { piecesOf, recordsOf } from "../core/host/records/image.ts";
 import type { AgentId } from "../core/id.ts";
 import type { Stores } from "../core/store.ts";
 import { logOnly } from "./group/offline.ts";
@@ -134,7 +134,7 @@ export function latestOf(
   return latest;
 }
 
-/** The data with which `founders` begin a group that has the state of a survivor. For stores, see replicated/refounded.ts. */
+/** The data with which `founders` begin a group that has the state of a survivor. For stores, see replicated/restore/refounded.ts. */
 export function foundedOn(
   { durable: old, position }: Survivor,
   founders: readonly AgentEntry[],

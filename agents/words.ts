@@ -1,6 +1,6 @@
 // GoOvid's texts consist of words: the sender, the command, and the rest of the line.
 
-import { printableEntry } from "../core/escape.ts";
+import { printableEntry } from "../core/text/escape.ts";
 
 /** Splits `text` into its first word and the rest, without the white space between. Either may be empty. */
 export function splitWord(text: string): [word: string, rest: string] {

@@ -1,8 +1,8 @@
 // Which agents of a box run activities, and whether the code that it was given fits them.
 
-import { type AgentEntry, agentsOf, ownNameOf } from "../core/grid.ts";
+import { type AgentEntry, agentsOf, ownNameOf } from "../core/grid/grid.ts";
 import type { AgentId } from "../core/id.ts";
-import { roleOf, wholeType } from "../core/parts.ts";
+import { roleOf, wholeType } from "../core/grid/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { type ActivityCode, hasActivity } from "./devices/activities.ts";
 

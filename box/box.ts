@@ -1,15 +1,15 @@
 // A box: a host driven in real time, its links to the other boxes of the grid, its membership in the chatroom, and a
 // port for its masters.
 
-import type { AnyMessage } from "../core/agent.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import { agentsOf, byPresentNames } from "../core/grid.ts";
-import type { Envelope, Fault, Input, Note } from "../core/envelope.ts";
-import type { DeviceEvent } from "../core/devices.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import { agentsOf, byPresentNames } from "../core/grid/grid.ts";
+import type { Envelope, Fault, Input, Note } from "../core/messages/envelope.ts";
+import type { DeviceEvent } from "../core/contract/devices.ts";
 import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { type Answer, Membership } from "../core/membership.ts";
+import { type Answer, Membership } from "../core/messages/membership.ts";
 import { deriveSeed, seededRandom } from "../core/random.ts";
 import { Backlog } from "../transport/backlog.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";

@@ -1,11 +1,11 @@
 // The options and results of a box: the types around box.ts.
 
-import type { AnyMessage } from "../core/agent.ts";
-import type { GridVersion, Progress } from "../core/change.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import type { GridVersion, Progress } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { Grid } from "../core/grid.ts";
-import type { GridId } from "../core/grid_id.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { Grid } from "../core/grid/grid.ts";
+import type { GridId } from "../core/grid/grid_id.ts";
 import type { Acting, Host } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";
@@ -19,7 +19,7 @@ import type { BoxTelemetry } from "./telemetry.ts";
 import type { BoxStarter } from "./devices/processes.ts";
 import type { SandboxedType } from "./sandbox/type.ts";
 import type { BoxSandboxes } from "./sandbox/sandboxes.ts";
-import type { OptionNamer } from "../core/option_name.ts";
+import type { OptionNamer } from "../core/text/option_name.ts";
 
 /** A box's log. The console fits, and so do the loggers of the standard library. */
 export interface BoxLog {
@@ -185,7 +185,7 @@ export interface StewardedBox {
 }
 
 /**
- * Takes one box through the changes of its grid (see core/change.ts). That means loading grid files, which a box knows
+ * Takes one box through the changes of its grid (see core/grid/change.ts). That means loading grid files, which a box knows
  * nothing of: admin/change/stage_driver.ts does it.
  *
  * @internal

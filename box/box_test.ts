@@ -9,12 +9,12 @@ import {
 } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
-import { stopMsMax } from "../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../core/define.ts";
+import { stopMsMax } from "../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { TestClock } from "../tests/rigs/clock.ts";
 import { boxA, boxB, makeGrid } from "../tests/rigs/hosts.ts";
-import { text } from "../core/text.ts";
+import { text } from "../core/contract/text.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { tcp } from "../transport/tcp.ts";
 import { Box } from "./box.ts";

@@ -16,8 +16,8 @@ export type {
   Question,
   StartReason,
   Text,
-} from "../core/agent.ts";
-export { isAgentDefinition } from "../core/define.ts";
+} from "../core/contract/agent.ts";
+export { isAgentDefinition } from "../core/definitions/define.ts";
 export type {
   DeviceEvent,
   DeviceEvents,
@@ -32,8 +32,8 @@ export type {
   Print,
   ProcessEvent,
   ProcessOutput,
-} from "../core/devices.ts";
-export { oneLine, portMax } from "../core/text.ts";
+} from "../core/contract/devices.ts";
+export { oneLine, portMax } from "../core/contract/text.ts";
 export { builtIns } from "../agents/registry.ts";
 export {
   copyData,
@@ -53,7 +53,7 @@ export {
   toJsonSchema,
   validate,
   type Validation,
-} from "../core/schema.ts";
+} from "../core/schemas/schema.ts";
 export { OvidError } from "../core/error.ts";
 export {
   type AgentEntry,
@@ -62,12 +62,12 @@ export {
   type GridLinks,
   type GridSecurity,
   type Target,
-} from "../core/grid.ts";
+} from "../core/grid/grid.ts";
 export { isLoopback, parseBox } from "../core/config/address.ts";
 export { checkGrid, type CheckOptions } from "../core/config/check.ts";
 export type { Draft, DraftEntry } from "../core/config/draft.ts";
-export type { Sharding } from "../core/shard.ts";
-export type { Consensus } from "../core/parts.ts";
+export type { Sharding } from "../core/grid/shard.ts";
+export type { Consensus } from "../core/grid/parts.ts";
 export { gridOf } from "../core/config/expand.ts";
 export { type ParsedGrid, parseGrid, type ParseOptions } from "../core/config/parse.ts";
 export {
@@ -131,8 +131,8 @@ export type {
   Outgoing,
   Output,
   Release,
-} from "../core/envelope.ts";
-export { type Answer, Membership, type Upkeep } from "../core/membership.ts";
+} from "../core/messages/envelope.ts";
+export { type Answer, Membership, type Upkeep } from "../core/messages/membership.ts";
 export type { BoxStarter, StartedBox } from "./devices/processes.ts";
 export type { Collector } from "./garbage.ts";
 export type { JournalFile, JournalFiles } from "./journal/files.ts";
@@ -143,7 +143,7 @@ export type { BoxSandboxes } from "./sandbox/sandboxes.ts";
 export type { SandboxedType, SandboxOptions } from "./sandbox/type.ts";
 export type { BoxGauges, BoxTelemetry } from "./telemetry.ts";
 export type { Path } from "../core/config/wording.ts";
-export type { Snapshot, SnapshotContent } from "../core/host/journal_format.ts";
+export type { Snapshot, SnapshotContent } from "../core/host/journal/journal_format.ts";
 export type { SandboxLimits } from "./sandbox/limits.ts";
 export type {
   ActivityCall,
@@ -152,5 +152,5 @@ export type {
   ActivityOutput,
   ActivityReply,
   ActivityStart,
-} from "../core/activity.ts";
-export type { Defined } from "../core/define.ts";
+} from "../core/contract/activity.ts";
+export type { Defined } from "../core/definitions/define.ts";

@@ -1,18 +1,18 @@
 // The clients of a box: programs that are not agents of the grid but exchange mail with this box's agents under names of
 // their own. They run inside this program or connect over a link.
 
-import type { AnyMessage } from "../core/agent.ts";
-import { isConfigAgent } from "../core/change.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import { isConfigAgent } from "../core/grid/change.ts";
 import { copyJson, isWithinDepth, messageDepthMax } from "../core/data/data.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { Envelope } from "../core/envelope.ts";
-import { subscribeType, takesSubscribers } from "../core/events.ts";
-import { failureOf, failureSender, failureType } from "../core/failure.ts";
-import { type Grid, isOn } from "../core/grid.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
+import { subscribeType, takesSubscribers } from "../core/messages/events.ts";
+import { failureOf, failureSender, failureType } from "../core/messages/failure.ts";
+import { type Grid, isOn } from "../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
-import { isInspection, needsControl } from "../core/inspection.ts";
-import { exporterOf, proxyOn } from "../core/parts.ts";
-import { requestTagOf } from "../core/tags.ts";
+import { isInspection, needsControl } from "../core/messages/inspection.ts";
+import { exporterOf, proxyOn } from "../core/grid/parts.ts";
+import { requestTagOf } from "../core/contract/tags.ts";
 import {
   formatIdentity,
   type Proof,
@@ -152,7 +152,7 @@ export class ClientTable {
     this.#options.deliver({ ...envelope, message: { ...message, by } });
   }
 
-  /** Why a client may not ask this question of core/inspection.ts; undefined if it may. */
+  /** Why a client may not ask this question of core/messages/inspection.ts; undefined if it may. */
   #validateInspector({ from, to, message: { type } }: Envelope): string | undefined {
     const proof = this.#proofOf(from);
     const { type: agentType = "", isPart } = this.#receiverNamed(to) ?? {};

@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { builtIns } from "../agents/registry.ts";
 import { parseGrid } from "../core/config/parse.ts";
 import { dataDepthMax } from "../core/data/data.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import { agentId } from "../core/id.ts";
 import { boxA, boxB } from "../tests/rigs/hosts.ts";
 import type { Identity, Proof } from "../transport/identity.ts";

@@ -1,11 +1,11 @@
 // The programs that have linked to a box: whether each is let in, and who gets its mail. Most talk to its agents.
 // Others ask the box itself for its status, a trace or a backup, or apply a change of its grid.
 
-import type { AnyMessage } from "../core/agent.ts";
-import { configAgentOn, gridTextLengthMax } from "../core/change.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import { configAgentOn, gridTextLengthMax } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import type { Host } from "../core/host/host.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";

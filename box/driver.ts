@@ -9,17 +9,17 @@ import {
   CommitPath,
   compactBytesDefault,
 } from "../core/host/commit.ts";
-import { isConfigAgent } from "../core/change.ts";
+import { isConfigAgent } from "../core/grid/change.ts";
 import type { Capture } from "../core/data/capture.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { Batch, DurableImage, Input } from "../core/envelope.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { Batch, DurableImage, Input } from "../core/messages/envelope.ts";
 import { messageOf, OvidError } from "../core/error.ts";
-import { discarding } from "../core/host/discard.ts";
+import { discarding } from "../core/host/records/discard.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
-import { formerOf, groupOf } from "../core/parts.ts";
-import type { Snapshot } from "../core/host/journal_format.ts";
+import { formerOf, groupOf } from "../core/grid/parts.ts";
+import type { Snapshot } from "../core/host/journal/journal_format.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { earlyMsMax } from "../transport/timer.ts";

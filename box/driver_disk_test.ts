@@ -2,7 +2,7 @@
 // that was released.
 
 import { assert, assertEquals } from "@std/assert";
-import type { AgentDefinition } from "../core/define.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
 import { Host } from "../core/host/host.ts";
 import { agentId } from "../core/id.ts";
 import { seededRandom } from "../core/random.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../core/define.ts";
-import type { DurableImage, Input, Note, Outgoing, Output } from "../core/envelope.ts";
+import { defineAgent } from "../core/definitions/define.ts";
+import type { DurableImage, Input, Note, Outgoing, Output } from "../core/messages/envelope.ts";
 import { OvidError } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
 import { type AgentId, agentId } from "../core/id.ts";

@@ -2,18 +2,18 @@
 // on several boxes runs. The client then sends its mail there, and saves two trips between boxes. That is told only while
 // the client gets mail through this box. It is told its hello again whenever the box enters a stage of a change.
 
-import type { AnyMessage } from "../core/agent.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import { whereaboutsOf, whereaboutsType } from "../core/proxies.ts";
-import { takesSubscribers } from "../core/events.ts";
-import type { AgentEntry } from "../core/grid.ts";
+import { whereaboutsOf, whereaboutsType } from "../core/grid/proxies.ts";
+import { takesSubscribers } from "../core/messages/events.ts";
+import type { AgentEntry } from "../core/grid/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
-import { movedType, type Moves } from "../core/moves.ts";
-import { proxyOn, roleOf, wholeType } from "../core/parts.ts";
-import type { Served } from "../core/definition.ts";
-import { servedBy } from "../core/served.ts";
+import { movedType, type Moves } from "../core/messages/moves.ts";
+import { proxyOn, roleOf, wholeType } from "../core/grid/parts.ts";
+import type { Served } from "../core/contract/definition.ts";
+import { servedBy } from "../core/messages/served.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { movesFor } from "./moves.ts";
 

@@ -1,7 +1,7 @@
 // The graceful stop of a box: first its running activities end, and then its agents hand over.
 
 import { attemptsMsMax, drain } from "../core/host/drain.ts";
-import { stopMsMax } from "../core/agent.ts";
+import { stopMsMax } from "../core/contract/agent.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";

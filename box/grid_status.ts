@@ -1,17 +1,17 @@
-// What the status of a box says about its grid (see core/change.ts). It has no attrs, which may
+// What the status of a box says about its grid (see core/grid/change.ts). It has no attrs, which may
 // be secrets: every client that may read gets its status.
 
 import { z } from "zod";
-import { boxesOfChange, isFinished, waitedFor } from "../core/change.ts";
+import { boxesOfChange, isFinished, waitedFor } from "../core/grid/change.ts";
 import { jsonLength, lengths } from "../core/data/lengths.ts";
-import { nameOfProxy } from "../core/parts.ts";
+import { nameOfProxy } from "../core/grid/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 
 /** Makes the schema of the field `grid` of a status. */
 export function makeGridSchema() {
   const texts = z.array(z.string()).readonly();
   return z.object({
-    /** See core/grid_id.ts. A box of a release has no id. */
+    /** See core/grid/grid_id.ts. A box of a release has no id. */
     id: z.string().optional(),
     foundedAt: z.number().optional(),
     aliases: texts.optional(),

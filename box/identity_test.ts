@@ -6,7 +6,7 @@ import { connect as connectTls, createServer as createTlsServer } from "node:tls
 import type { ConnectionOptions } from "node:tls";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../core/define.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { TestClock } from "../tests/rigs/clock.ts";
 import { Authority, days } from "../tests/rigs/certificates.ts";
 import { Grounds } from "../tests/rigs/boxes.ts";

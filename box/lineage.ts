@@ -2,9 +2,9 @@
 // origin.ts, founders.ts and heard.ts of journal/, which each keep one file of the data folder.
 
 import type { Json } from "../core/data/data.ts";
-import { agentsOf } from "../core/grid.ts";
+import { agentsOf } from "../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { asInCode } from "../core/option_name.ts";
+import { asInCode } from "../core/text/option_name.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { describeRival, Founders } from "./journal/founders.ts";
 import { HeardReplicas } from "./journal/heard.ts";

@@ -1,6 +1,6 @@
 // Waits until all other boxes of a grid are linked, or until the time for that is over.
 
-import { type Grid, namesOn } from "../core/grid.ts";
+import { type Grid, namesOn } from "../core/grid/grid.ts";
 import type { BoxId } from "../core/id.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { BoxLog } from "./box_options.ts";

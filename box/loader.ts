@@ -2,15 +2,15 @@
 // in a plugin folder, or a path relative to the grid file.
 
 import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
-import type { AgentDefinition } from "../core/define.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
 import { messageOf } from "../core/error.ts";
 import type { Json } from "../core/data/data.ts";
-import { isGateway, isReserved } from "../core/gateway.ts";
+import { isGateway, isReserved } from "../core/grid/gateway.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { LoadedPlugin, LoadOptions } from "./plugins/load.ts";
 import { ifThere } from "./if_there.ts";
 import type { SandboxedType, SandboxOptions } from "./sandbox/type.ts";
-import { asInCode, type OptionNamer } from "../core/option_name.ts";
+import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {

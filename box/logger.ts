@@ -2,16 +2,16 @@
 // message type that the receiver does not take, a body with invalid fields, a route without a target, or an agent that
 // is not in the grid.
 
-import { messageWithCause } from "../core/attempt_outcome.ts";
+import { messageWithCause } from "../core/activities/attempt_outcome.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import { AgentFailure } from "../core/host/instance.ts";
-import type { Fault, Note } from "../core/envelope.ts";
+import type { Fault, Note } from "../core/messages/envelope.ts";
 import { messageOf, stackOf } from "../core/error.ts";
-import { listeningEvent } from "../core/gateway.ts";
-import { typeOf } from "../core/grid.ts";
+import { listeningEvent } from "../core/grid/gateway.ts";
+import { typeOf } from "../core/grid/grid.ts";
 import type { AgentId } from "../core/id.ts";
-import type { AgentEntry } from "../core/grid.ts";
-import { groupOf, reconfigurerType } from "../core/parts.ts";
+import type { AgentEntry } from "../core/grid/grid.ts";
+import { groupOf, reconfigurerType } from "../core/grid/parts.ts";
 import { formatAddress } from "../transport/address.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { NoteThrottle } from "../transport/throttle.ts";

@@ -1,7 +1,7 @@
 // The port at which masters command a box: loopback only, any number of masters, each answered in order. Invalid input
 // never ends the box. A master that does not read its answers is not read from either.
 
-import type { Answer } from "../core/membership.ts";
+import type { Answer } from "../core/messages/membership.ts";
 import { messageOf } from "../core/error.ts";
 import type { Backlog, Share } from "../transport/backlog.ts";
 import type { Clock } from "../transport/clock.ts";

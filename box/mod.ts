@@ -7,7 +7,7 @@
  */
 
 export * from "./building_blocks.ts";
-export type { OptionName, OptionNamer } from "../core/option_name.ts";
+export type { OptionName, OptionNamer } from "../core/text/option_name.ts";
 export type { ActivitiesByAgent, ActivityCode } from "./devices/activities.ts";
 export type { ReachOptions } from "./admin/addresses.ts";
 export type { AppliedGrid, ApplyGridOptions, ApplyStep } from "./admin/apply/options.ts";

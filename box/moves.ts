@@ -1,13 +1,13 @@
-// Where the agents that a client follows are, in the stage that a box runs (see core/moves.ts). The client's hello names
+// Where the agents that a client follows are, in the stage that a box runs (see core/messages/moves.ts). The client's hello names
 // them: `follows` has one agent of the grid file, and `peers` the replicas of a group, or the servers of Gobby.
 
-import { standingBy } from "../core/change.ts";
+import { standingBy } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import { type AgentEntry, type Grid, isOn } from "../core/grid.ts";
+import { type AgentEntry, type Grid, isOn } from "../core/grid/grid.ts";
 import type { AgentId } from "../core/id.ts";
-import type { Moves } from "../core/moves.ts";
-import { groupOf, isPartOf, nameOfProxy, roleOf } from "../core/parts.ts";
+import type { Moves } from "../core/messages/moves.ts";
+import { groupOf, isPartOf, nameOfProxy, roleOf } from "../core/grid/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 
 /** Undefined if the client follows nothing, or the grid has never been changed. */

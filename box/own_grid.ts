@@ -1,8 +1,8 @@
 // The grid of a box that a program starts with nothing but its agents.
 
 import type { Json } from "../core/data/data.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { AgentEntry } from "../core/grid.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { AgentEntry } from "../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, virtualId } from "../core/id.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { BoxOptions } from "./box_options.ts";

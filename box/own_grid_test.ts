@@ -2,8 +2,8 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
-import type { AnyMessage } from "../core/agent.ts";
-import { defineAgent } from "../core/define.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { Folder } from "../tests/rigs/boxes.ts";
 import { Box } from "./box.ts";

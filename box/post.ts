@@ -5,8 +5,8 @@
 // waits here until the box has followed.
 
 import { LateMail } from "../agents/config_agent/late_mail.ts";
-import type { Envelope, Outgoing } from "../core/envelope.ts";
-import { type Grid, isOn } from "../core/grid.ts";
+import type { Envelope, Outgoing } from "../core/messages/envelope.ts";
+import { type Grid, isOn } from "../core/grid/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import type { BoxId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";

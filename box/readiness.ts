@@ -1,12 +1,12 @@
 // What keeps a box from serving. Most of that passes by itself, and the box is not ready until it has. But a group that
 // lacks a majority needs other boxes to start, and a script that starts them one at a time must not wait for this one.
 
-import { type AgentStatus, awaitsField } from "../core/agent.ts";
+import { type AgentStatus, awaitsField } from "../core/contract/agent.ts";
 import type { InstanceStatus } from "../core/host/instance.ts";
-import type { Grid } from "../core/grid.ts";
+import type { Grid } from "../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { agentOfGroup, formerOf, groupOf } from "../core/parts.ts";
-import { isMajority } from "../core/majority.ts";
+import { agentOfGroup, formerOf, groupOf } from "../core/grid/parts.ts";
+import { isMajority } from "../core/grid/majority.ts";
 
 /** An agent of the box, as its host describes it. */
 export interface AgentCondition {

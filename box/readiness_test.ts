@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { awaitsField } from "../core/agent.ts";
+import { awaitsField } from "../core/contract/agent.ts";
 import { parseGrid } from "../core/config/parse.ts";
 import type { BoxId } from "../core/id.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";

@@ -2,14 +2,14 @@
 // message. A box answers whatever its groups do, so that a supervisor never waits for other boxes.
 
 import { z } from "zod";
-import { type AgentStatus, awaitsField } from "../core/agent.ts";
-import { agentsOf } from "../core/grid.ts";
-import type { ClockOffset } from "../core/grid_clock.ts";
+import { type AgentStatus, awaitsField } from "../core/contract/agent.ts";
+import { agentsOf } from "../core/grid/grid.ts";
+import type { ClockOffset } from "../core/grid/grid_clock.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
-import { asInCode } from "../core/option_name.ts";
-import { agentOfGroup, groupOf, roleOf } from "../core/parts.ts";
-import type { Infer } from "../core/schema.ts";
+import { asInCode } from "../core/text/option_name.ts";
+import { agentOfGroup, groupOf, roleOf } from "../core/grid/parts.ts";
+import type { Infer } from "../core/schemas/schema.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
 import type { Driver } from "./driver.ts";

@@ -1,7 +1,7 @@
 // The interface through which a box reports measurements. A box without telemetry measures nothing and reads no clock
 // for it.
 
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import type { Host } from "../core/host/host.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { Driver } from "./driver.ts";

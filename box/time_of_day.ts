@@ -1,10 +1,10 @@
 // The time of day of a real box: it tells the other boxes what its clock shows, and reports a clock that differs from
-// theirs. core/grid_clock.ts decides which time counts.
+// theirs. core/grid/grid_clock.ts decides which time counts.
 
-import { type ClockOffset, GridClock, needsOwnClock } from "../core/grid_clock.ts";
+import { type ClockOffset, GridClock, needsOwnClock } from "../core/grid/grid_clock.ts";
 import type { HostOptions } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { formatSpan } from "../core/span.ts";
+import { formatSpan } from "../core/text/span.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";

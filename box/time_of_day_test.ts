@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../core/define.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { agentId, type BoxId } from "../core/id.ts";
 import { Grounds } from "../tests/rigs/boxes.ts";
 import { TestClock } from "../tests/rigs/clock.ts";

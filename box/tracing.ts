@@ -3,11 +3,11 @@
 // states of the agents. They get them in outline, now and then, so that even a large state costs little.
 
 import { z } from "zod";
-import { isConfigAgent } from "../core/change.ts";
-import type { Envelope } from "../core/envelope.ts";
+import { isConfigAgent } from "../core/grid/change.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import { isLoopback, readBox } from "../core/config/address.ts";
 import { crc32c } from "../core/data/crc.ts";
-import type { Grid } from "../core/grid.ts";
+import type { Grid } from "../core/grid/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import { ownViewOf, stateToShow } from "../core/host/own_view.ts";
 import { WholeAgents } from "../core/host/whole_agents.ts";

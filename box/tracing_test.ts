@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { AnyMessage } from "../core/agent.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import type { Proof } from "../transport/identity.ts";
 import { parseFrame } from "../transport/wire.ts";

@@ -1,6 +1,6 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../core/define.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { tcp } from "../transport/tcp.ts";
 import { TestClock } from "../tests/rigs/clock.ts";

@@ -1,7 +1,7 @@
 // A client of any agent, for programs. It asks as `ctx.ask` does within a grid: each question has a number, and is
 // repeated until its answer arrives. lane.ts decides when, and through which box.
 
-import type { Emitted } from "../core/emitted.ts";
+import type { Emitted } from "../core/activities/emitted.ts";
 import type {
   answerTypes,
   AnyMessage,
@@ -13,20 +13,25 @@ import type {
   Question as Worded,
   Received,
   Written,
-} from "../core/agent.ts";
+} from "../core/contract/agent.ts";
 import { copyJson } from "../core/data/data.ts";
-import { type Whereabouts, whereaboutsType } from "../core/proxies.ts";
-import { failureSender } from "../core/failure.ts";
+import { type Whereabouts, whereaboutsType } from "../core/grid/proxies.ts";
+import { failureSender } from "../core/messages/failure.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import { readJson } from "../core/data/json.ts";
 import { lengths, validateSize } from "../core/data/lengths.ts";
-import { acknowledge, clientRetryMs, newSession } from "../core/retry.ts";
-import type { Served } from "../core/definition.ts";
-import { readServed } from "../core/served.ts";
-import { shardOf } from "../core/shard.ts";
-import { answerField, receiptType, validateIdempotencyKey, withoutTags } from "../core/tags.ts";
+import { acknowledge, clientRetryMs, newSession } from "../core/messages/retry.ts";
+import type { Served } from "../core/contract/definition.ts";
+import { readServed } from "../core/messages/served.ts";
+import { shardOf } from "../core/grid/shard.ts";
+import {
+  answerField,
+  receiptType,
+  validateIdempotencyKey,
+  withoutTags,
+} from "../core/contract/tags.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
-import { reportFor, wantedBy, type WantedReport } from "../core/open_report.ts";
+import { reportFor, wantedBy, type WantedReport } from "../core/messages/open_report.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { mailHead } from "../transport/wire.ts";
@@ -46,7 +51,7 @@ import {
 } from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscriptions.ts";
-import type { IndexFields } from "../core/index_fields.ts";
+import type { IndexFields } from "../core/contract/index_fields.ts";
 import {
   type EntityList,
   type Inspections,
@@ -55,7 +60,7 @@ import {
   type ListOptions,
   type Results,
   validateInspection,
-} from "../core/inspection.ts";
+} from "../core/messages/inspection.ts";
 import { fillPage } from "./pages.ts";
 
 /**

@@ -7,7 +7,7 @@ import { asNew } from "../agents/new_group.ts";
 import { withParts } from "../agents/replicated/definitions.ts";
 import { Box } from "../box/box.ts";
 import { parseGrid } from "../core/config/parse.ts";
-import { type AgentDefinition, defineAgent } from "../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../core/definitions/define.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { AgentClient } from "./agent_client.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { Box } from "../box/box.ts";
-import { defineAgent } from "../core/define.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { AgentClient } from "./agent_client.ts";
 import { OperationError } from "./operation_error.ts";

@@ -1,10 +1,16 @@
 // A client's links to the boxes of its agents. They begin at the addresses that the program gave, and follow the changes
-// of the grid (core/moves.ts): each box that is named gets a link, and a link ends when its box is of no more use.
+// of the grid (core/messages/moves.ts): each box that is named gets a link, and a link ends when its box is of no more use.
 
 import type { Json } from "../core/data/data.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import type { AgentId } from "../core/id.ts";
-import { compareMoves, movedType, type Moves, type Place, readMoves } from "../core/moves.ts";
+import {
+  compareMoves,
+  movedType,
+  type Moves,
+  type Place,
+  readMoves,
+} from "../core/messages/moves.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { ClientLink, withAddress } from "./link.ts";

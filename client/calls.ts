@@ -1,7 +1,7 @@
 // Turns a program's requests to its client (client_host.ts), and the client's answers, into promises. The requests of
 // one turn reach the client together, so that the first does not leave without the others.
 
-import type { AnyMessage } from "../core/agent.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import { copyJson } from "../core/data/data.ts";
 import { failureCodeOf } from "./failure_code.ts";
 import type { ClientHost } from "./client_host.ts";

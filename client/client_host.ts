@@ -1,17 +1,17 @@
 // An agent that lives in a program, as a client of boxes. It is the same agent as within a grid, so that the
 // simulator's results hold here as well. Around it there are links, and one timer.
 
-import type { AgentEntry, Grid } from "../core/grid.ts";
-import type { AnyMessage } from "../core/agent.ts";
+import type { AgentEntry, Grid } from "../core/grid/grid.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
-import type { AgentDefinition } from "../core/define.ts";
-import type { Batch, Envelope } from "../core/envelope.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import type { Batch, Envelope } from "../core/messages/envelope.ts";
 import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
-import type { Moves } from "../core/moves.ts";
-import { QuickChecks } from "../core/quick_check.ts";
-import { describeMismatch } from "../core/schema.ts";
+import type { Moves } from "../core/messages/moves.ts";
+import { QuickChecks } from "../core/schemas/quick_check.ts";
+import { describeMismatch } from "../core/schemas/schema.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type BoxLink, BoxLinks } from "./box_links.ts";

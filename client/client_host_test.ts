@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../core/define.ts";
+import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { LineDecoder } from "../transport/lines.ts";
 import { MemoryNetwork } from "../transport/memory.ts";

@@ -1,7 +1,7 @@
 // A client of a replicated group, for programs. It runs the same agent that asks groups within a grid (client_host.ts), and
 // wraps it in promises.
 
-import type { AnyMessage } from "../core/agent.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import type { AgentId } from "../core/id.ts";
 import type { CallOutcome } from "../agents/group/protocol.ts";

@@ -10,7 +10,7 @@
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
-import { type Backoff, backoffMs } from "../core/retry.ts";
+import { type Backoff, backoffMs } from "../core/messages/retry.ts";
 
 /** How many questions are repeated at first when nothing is answered. */
 export const probesMin = 64;

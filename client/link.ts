@@ -5,7 +5,7 @@
 // answers. If no answer comes, the link is closed and dialled again.
 
 import type { Json } from "../core/data/data.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import type { AgentId } from "../core/id.ts";
 import { lineBytesMax } from "../core/data/lengths.ts";
 import type { Random } from "../core/random.ts";

@@ -38,10 +38,10 @@ export {
 } from "./group_client.ts";
 export { OperationError, type OperationErrorCode } from "./operation_error.ts";
 export type { SubscribeOptions, Subscription } from "./subscription.ts";
-export type { Emitted } from "../core/emitted.ts";
-export type { Missed } from "../core/events.ts";
-export type { IndexFields, IndexValue } from "../core/index_fields.ts";
-export type { EntityList, ListOptions, Paging } from "../core/inspection.ts";
+export type { Emitted } from "../core/activities/emitted.ts";
+export type { Missed } from "../core/messages/events.ts";
+export type { IndexFields, IndexValue } from "../core/contract/index_fields.ts";
+export type { EntityList, ListOptions, Paging } from "../core/messages/inspection.ts";
 export { KvClient } from "./kv.ts";
 export type {
   Comparison,

@@ -1,6 +1,6 @@
 // Fills a page. An agent ends one early if it has read enough for one step, or a message is full.
 
-import { type Page, pageLimits, type Paging } from "../core/inspection.ts";
+import { type Page, pageLimits, type Paging } from "../core/messages/inspection.ts";
 
 export async function fillPage<Item>(
   { limit = pageLimits.usual, after }: Paging,

@@ -1,16 +1,16 @@
-// A question of an `AgentClient` as it travels. A request or a query has a tag (core/tags.ts), any other message an `id`.
+// A question of an `AgentClient` as it travels. A request or a query has a tag (core/contract/tags.ts), any other message an `id`.
 // The box through which a question first goes decides which, and all later copies keep to that.
 
-import type { AnyMessage } from "../core/agent.ts";
-import { readFailure } from "../core/failure.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import { readFailure } from "../core/messages/failure.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";
-import { type OpenReport, withReport } from "../core/open_report.ts";
-import type { Served } from "../core/definition.ts";
-import { requestField } from "../core/tags.ts";
+import { type OpenReport, withReport } from "../core/messages/open_report.ts";
+import type { Served } from "../core/contract/definition.ts";
+import { requestField } from "../core/contract/tags.ts";
 import type { Asked } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
-import { inspections, isInspection } from "../core/inspection.ts";
+import { inspections, isInspection } from "../core/messages/inspection.ts";
 
 /** A question without an answer so far. */
 export interface Question extends Asked {
@@ -68,7 +68,7 @@ export function isUnsent({ sent, idempotencyKey }: Question): boolean {
   return sent === 0 && idempotencyKey === undefined;
 }
 
-/** The error for the failure (core/failure.ts) of a question to `agent`. */
+/** The error for the failure (core/messages/failure.ts) of a question to `agent`. */
 export function errorOfFailure(
   agent: string,
   question: Pick<Question, "type" | "kind" | "sent">,

@@ -1,7 +1,7 @@
 // Events that a program can loop over. Nothing waits for a slow loop: it loses the oldest events, and is told so.
 
-import type { AnyMessage } from "../core/agent.ts";
-import { type Missed, missed } from "../core/events.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
+import { type Missed, missed } from "../core/messages/events.ts";
 import { Queue } from "../core/host/queue.ts";
 import { OperationError } from "./operation_error.ts";
 

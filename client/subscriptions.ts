@@ -1,10 +1,10 @@
-// The subscriptions of an `AgentClient`. They share one subscriber (core/subscriber.ts), to which this file adds a
+// The subscriptions of an `AgentClient`. They share one subscriber (core/messages/subscriber.ts), to which this file adds a
 // timer, and the choice of a box.
 
-import type { AnyMessage } from "../core/agent.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
-import { entityKeyOf, inexactKey, isInexactKey } from "../core/entities.ts";
-import { describeRefusal, type Subscribe } from "../core/events.ts";
+import { entityKeyOf, inexactKey, isInexactKey } from "../core/definitions/entities.ts";
+import { describeRefusal, type Subscribe } from "../core/messages/events.ts";
 import {
   hearAgent,
   newSubscriber,
@@ -15,7 +15,7 @@ import {
   tickSubscriber,
   type Topic,
   unsubscribe,
-} from "../core/subscriber.ts";
+} from "../core/messages/subscriber.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { BoxLinks } from "./box_links.ts";
 import { possibleMs } from "./durations.ts";

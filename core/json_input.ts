@@ -5,7 +5,7 @@ import { visit } from "jsonc-parser";
 import { messageDepthMax } from "./data/data.ts";
 import { readJson } from "./data/json.ts";
 import { fieldsOf } from "./data/record.ts";
-import { inexactKey, isInexactKey } from "./entities.ts";
+import { inexactKey, isInexactKey } from "./definitions/entities.ts";
 
 /** RFC 8259, section 8.1, lets a parser ignore a byte order mark. */
 const withoutMark = (text: string): string => text.startsWith("\ufeff") ? text.slice(1) : text;

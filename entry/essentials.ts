@@ -11,16 +11,16 @@ export type {
   Received,
   State,
   StateOf,
-} from "../core/agent.ts";
+} from "../core/contract/agent.ts";
 export {
   type ActivityContext,
   type ActivityDeclaration,
   type ActivityDeclarations,
   type ActivityResult,
   NonRetryableError,
-} from "../core/activity.ts";
-export type { Activities, ActivityContextOf } from "../core/activity_types.ts";
-export { type AgentDefinition, defineAgent } from "../core/define.ts";
+} from "../core/contract/activity.ts";
+export type { Activities, ActivityContextOf } from "../core/contract/activity_types.ts";
+export { type AgentDefinition, defineAgent } from "../core/definitions/define.ts";
 export { defineWorkflow } from "../core/workflow/define.ts";
 export {
   CancelledError,
@@ -32,8 +32,8 @@ export {
 } from "../core/workflow/flow.ts";
 export type { RunStatus } from "../core/workflow/run.ts";
 export { historyOf, type RunHistory } from "../core/workflow/views.ts";
-export { text } from "../core/text.ts";
-export type { TimelineEntry } from "../core/timeline.ts";
+export { text } from "../core/contract/text.ts";
+export type { TimelineEntry } from "../core/contract/timeline.ts";
 export type { Json } from "../core/data/data.ts";
 export { type AgentId, agentId, type VirtualId, virtualId } from "../core/id.ts";
 export { randomInteger } from "../core/random.ts";

@@ -2,7 +2,7 @@
 // so the file counts both as it is and as it was meant. Pure.
 
 import { quote } from "../core/config/wording.ts";
-import { asInCode, type OptionNamer } from "../core/option_name.ts";
+import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import { compareOutputs, conditionFlaw, type DiffLine, diffLines } from "./diff.ts";
 import type { Lab } from "./labs.ts";
 import { type Flaw, isComment, unknownServer } from "./saved_script.ts";

@@ -5,7 +5,7 @@ import { join, resolve } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import { assert, messageOf } from "../core/error.ts";
 import { compareBytes } from "../core/id.ts";
-import { asInCode } from "../core/option_name.ts";
+import { asInCode } from "../core/text/option_name.ts";
 import { busyMsMax, busyPorts, closingPorts, type LinkClues, untilFree } from "./busy_ports.ts";
 import type { DiffLine } from "./diff.ts";
 import { drawScript, numberOf } from "./drawn_script.ts";

@@ -2,8 +2,8 @@
 // everything as JSON.
 
 import { green, red } from "@std/fmt/colors";
-import { printable, printableEntry, printableLines } from "../core/escape.ts";
-import { asInCode, type OptionNamer } from "../core/option_name.ts";
+import { printable, printableEntry, printableLines } from "../core/text/escape.ts";
+import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import type { DiffLine } from "./diff.ts";
 import type { Question } from "./master.ts";
 

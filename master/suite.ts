@@ -7,7 +7,7 @@ import { decodeSavedJson } from "../core/config/saved_json.ts";
 import { messageOf } from "../core/error.ts";
 import { compareBytes } from "../core/id.ts";
 import { SavedTextError } from "../core/config/saved_text.ts";
-import { asInCode, type OptionNamer } from "../core/option_name.ts";
+import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import type { DrawnScript } from "./drawn_script.ts";
 import { parsePoints, type Worth } from "./points.ts";
 import type { Skipped, TestRun } from "./report.ts";

@@ -5,7 +5,7 @@ import { basename, dirname } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import { messageOf } from "../core/error.ts";
 import { decodeSavedText, type SavedTextError } from "../core/config/saved_text.ts";
-import { asInCode, type OptionNamer } from "../core/option_name.ts";
+import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import { type Expected, readExpected } from "./expected.ts";
 import { type Lab, labs, recogniseLab } from "./labs.ts";
 import { cleanLabLine, cleanLine, type Flaw, readLabScript, readScript } from "./saved_script.ts";

@@ -2,8 +2,8 @@
 // table with all submissions.
 
 import { dirname, relative, resolve } from "@std/path";
-import { printable, printableLines } from "../core/escape.ts";
-import { element, escapeXml } from "../core/xml.ts";
+import { printable, printableLines } from "../core/text/escape.ts";
+import { element, escapeXml } from "../core/text/xml.ts";
 import { formatResult, jsonReport, type Report, sumOf, type TestResult } from "./report.ts";
 
 /** What a writer may need besides the report. */

@@ -30,8 +30,8 @@ export type {
   TimelineView,
   WorkAction,
   WorkView,
-} from "../core/inspection.ts";
-export type { IndexFields, IndexValue } from "../core/index_fields.ts";
+} from "../core/messages/inspection.ts";
+export type { IndexFields, IndexValue } from "../core/contract/index_fields.ts";
 export type { Operator } from "./world/operator.ts";
 export type { Delay } from "./world/chance.ts";
 export type { DiskCounters, DiskOptions } from "./world/disk.ts";

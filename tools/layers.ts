@@ -94,7 +94,7 @@ function mayImport(from: string, to: string): boolean {
   return LAYERS[importer]?.below.includes(imported) ?? true;
 }
 
-/** Every import that the table forbids, as `core/agent.ts imports box/box.ts: core/ imports nothing of the project`. */
+/** Every import that the table forbids, as `core/contract/agent.ts imports box/box.ts: core/ imports nothing of the project`. */
 export function findForbidden(graph: Graph): string[] {
   const problems: string[] = [];
   for (const [from, imports] of graph) {

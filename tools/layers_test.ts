@@ -20,9 +20,9 @@ function graphOf(...lines: readonly string[]): Graph {
 const ALLOWED = [
   "core/host/host.ts -> core/id.ts",
   "core/config/parse.ts -> core/id.ts",
-  "agents/goovid/kvs/tty.ts -> core/agent.ts",
+  "agents/goovid/kvs/tty.ts -> core/contract/agent.ts",
   "agents/gobby/a.ts -> agents/paxos/b.ts",
-  "transport/tcp.ts -> core/envelope.ts",
+  "transport/tcp.ts -> core/messages/envelope.ts",
   "box/box.ts -> transport/tcp.ts",
   "box/loader.ts -> agents/registry.ts",
   "sim/world/world.ts -> core/config/parse.ts",
@@ -64,10 +64,10 @@ const FORBIDDEN = [
   "cli/main.ts -> tools/ok.ts",
   "box/box.ts -> tests/support/wait.ts",
   "box/box.ts -> box/box_test.ts",
-  "core/agent.ts -> core/host/host.ts",
+  "core/contract/agent.ts -> core/host/host.ts",
   "box/box.ts -> box/admin/start.ts",
   "master/grader.ts -> master/bench/puts.ts",
-  "examples/own_agent/agent.ts -> core/agent.ts",
+  "examples/own_agent/agent.ts -> core/contract/agent.ts",
   "examples/own_agent/agent_test.ts -> sim/stories/rig.ts",
   "examples/own_agent/agent.ts -> examples/chat/a.ts",
   "examples/gobby/ticker.ts -> client/gobby.ts",
@@ -84,8 +84,8 @@ Deno.test("findForbidden() names each import up or sideways, and the rule", () =
     assertStringIncludes(problem, `${line.replace(" -> ", " imports ")}: `);
     assertEquals(more, []);
   }
-  assertEquals(findForbidden(graphOf("core/agent.ts -> box/box.ts")), [
-    "core/agent.ts imports box/box.ts: core/ imports nothing of the project",
+  assertEquals(findForbidden(graphOf("core/contract/agent.ts -> box/box.ts")), [
+    "core/contract/agent.ts imports box/box.ts: core/ imports nothing of the project",
   ]);
 });
 

@@ -2,7 +2,7 @@
 
 import { lineBytesMax as lineBytesMaxDefault } from "../core/data/lengths.ts";
 import { assert } from "../core/error.ts";
-import { decodeUtf8 } from "../core/text.ts";
+import { decodeUtf8 } from "../core/contract/text.ts";
 
 /** The lines that a piece of input completed. After a problem, which may follow good lines, nothing more is decoded. */
 export interface Lines {

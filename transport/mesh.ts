@@ -3,7 +3,7 @@
 
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import { assert } from "../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import { Backlog } from "./backlog.ts";

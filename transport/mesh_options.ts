@@ -1,9 +1,9 @@
 // The options and events of a mesh: the types around mesh.ts.
 
 import type { Json } from "../core/data/data.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { heartbeatMs } from "../core/membership.ts";
+import { heartbeatMs } from "../core/messages/membership.ts";
 import type { Random } from "../core/random.ts";
 import { lineBytesMax } from "../core/data/lengths.ts";
 import type { Clock } from "./clock.ts";

@@ -7,7 +7,7 @@
 // one, only silence tells of a death.
 
 import { connect, createInbox, type Msg, type NatsConnection } from "@nats-io/transport-node";
-import { natsServers } from "../core/nats_servers.ts";
+import { natsServers } from "../core/grid/nats_servers.ts";
 import { messageOf } from "../core/error.ts";
 import { addressError, refusedError } from "./address.ts";
 import { pause } from "./pause.ts";

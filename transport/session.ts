@@ -4,7 +4,7 @@
 import type { Json } from "../core/data/data.ts";
 import { assert } from "../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../core/id.ts";
-import { isInspection } from "../core/inspection.ts";
+import { isInspection } from "../core/messages/inspection.ts";
 import type { Clock, ClockTimer } from "./clock.ts";
 import { type Proof, validateBox, validateRight } from "./identity.ts";
 import { Link, type LinkLimits } from "./link.ts";

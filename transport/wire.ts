@@ -2,11 +2,11 @@
 // grids, with agents and mail, and that of the numeric chatroom. Ovid adds `hello` and `mail`, which it sends only to
 // boxes that have said hello.
 
-import type { AnyMessage } from "../core/agent.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import { type Json, parseJson } from "../core/data/data.ts";
-import type { Envelope } from "../core/envelope.ts";
+import type { Envelope } from "../core/messages/envelope.ts";
 import { type AgentId, isToken } from "../core/id.ts";
-import { portMax } from "../core/text.ts";
+import { portMax } from "../core/contract/text.ts";
 
 /** Which set of lines the boxes of a grid speak. */
 export type Dialect = "grid" | "numeric";

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertFalse, assertMatch, assertThrows } from "@std/assert";
 import { fc } from "../tests/rigs/fast_check.ts";
-import type { AnyMessage } from "../core/agent.ts";
+import type { AnyMessage } from "../core/contract/agent.ts";
 import { agentId, isToken } from "../core/id.ts";
 import {
   type Dialect,

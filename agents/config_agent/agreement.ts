@@ -7,10 +7,10 @@
 // 2. A is killed before it tells anybody, and so is the program that has asked it.
 // 3. No box has begun the change, yet no other one can ever be agreed.
 
-import type { Received } from "../../core/agent.ts";
-import { type Change, configAgentOn, isFinished } from "../../core/change.ts";
+import type { Received } from "../../core/contract/agent.ts";
+import { type Change, configAgentOn, isFinished } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
-import { isMajority } from "../../core/majority.ts";
+import { isMajority } from "../../core/grid/majority.ts";
 import { adopt, tellProgress } from "./progress.ts";
 import type { Ballot, ConfigAgent, ConfigAgentContext, configAgentProtocol } from "./protocol.ts";
 

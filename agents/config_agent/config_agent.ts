@@ -1,9 +1,9 @@
-// The config agent of a box: the agent that takes it from one version of its grid to the next (see core/change.ts). It
+// The config agent of a box: the agent that takes it from one version of its grid to the next (see core/grid/change.ts). It
 // stores and sends nothing until the first change. This file is the wiring: agreement.ts decides which change is next, and
 // progress.ts carries it through its stages. The box does the rest when its config agent tells it to enter one.
 
-import { configAgentType, entering, isFinished, standingBy } from "../../core/change.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { configAgentType, entering, isFinished, standingBy } from "../../core/grid/change.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import {
   awaitOutcome,
   fingerprintAt,

@@ -7,7 +7,7 @@ import {
   configAgentType,
   entering,
   isFinished,
-} from "../../core/change.ts";
+} from "../../core/grid/change.ts";
 import { Host } from "../../core/host/host.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { readConfigAgent, relationOf, withConfigAgents } from "./on_box.ts";

@@ -6,12 +6,12 @@
 //
 // So such a box goes on with the version that runs, until a change has moved the data. Real and simulated boxes share this.
 
-import type { AgentDefinition } from "../../core/define.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { keepsData } from "../../core/keeps_data.ts";
-import { isMajority } from "../../core/majority.ts";
-import { entryOfData, formerOf, groupOf, roleOf, wholeType } from "../../core/parts.ts";
+import { keepsData } from "../../core/contract/keeps_data.ts";
+import { isMajority } from "../../core/grid/majority.ts";
+import { entryOfData, formerOf, groupOf, roleOf, wholeType } from "../../core/grid/parts.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 

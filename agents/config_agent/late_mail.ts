@@ -7,9 +7,9 @@
 //
 // Links keep their order. So all that A sends after its config agent has spoken of the later change is of the later agents.
 
-import { configAgentOn } from "../../core/change.ts";
-import type { Envelope } from "../../core/envelope.ts";
-import type { Grid } from "../../core/grid.ts";
+import { configAgentOn } from "../../core/grid/change.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 
 const placesIn = ({ agents }: Grid) =>

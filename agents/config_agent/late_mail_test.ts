@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { configAgentOn } from "../../core/change.ts";
+import { configAgentOn } from "../../core/grid/change.ts";
 import { boxA, boxB, makeGrid } from "../../tests/rigs/hosts.ts";
 import { LateMail } from "./late_mail.ts";
 

@@ -6,11 +6,11 @@ import {
   configAgentType,
   isFinished,
   type Progress,
-} from "../../core/change.ts";
+} from "../../core/grid/change.ts";
 import { finish } from "../../core/data/capture.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { AgentInstance } from "../../core/host/instance.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { asNew } from "../new_group.ts";

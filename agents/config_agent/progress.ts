@@ -10,7 +10,7 @@ import {
   isFinished,
   type Progress,
   standingBy,
-} from "../../core/change.ts";
+} from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { ConfigAgent, ConfigAgentContext, Position } from "./protocol.ts";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { boxItself, configAgentOn, configAgentType, entering } from "../../core/change.ts";
+import { boxItself, configAgentOn, configAgentType, entering } from "../../core/grid/change.ts";
 import { Host } from "../../core/host/host.ts";
 import { mail } from "../../tests/rigs/hosts.ts";
 import { withConfigAgents } from "./on_box.ts";

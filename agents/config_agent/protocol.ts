@@ -1,10 +1,10 @@
 // The messages of a config agent: with the other config agents, with its own box, and with the program that applies a
 // change. The schemas are written by hand, so that a box need not load a library for them.
 
-import type { Context, State } from "../../core/agent.ts";
-import type { Change, GridVersion, Progress } from "../../core/change.ts";
+import type { Context, State } from "../../core/contract/agent.ts";
+import type { Change, GridVersion, Progress } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { plainSchema, type Schema } from "../../core/schema.ts";
+import { plainSchema, type Schema } from "../../core/schemas/schema.ts";
 
 /** A round, and the box that leads it. */
 export type Ballot = readonly [round: number, box: string];

@@ -1,11 +1,11 @@
 // What a starting box runs, given its grid file, its disk and what the running boxes say. Real and simulated boxes gather
 // these facts in their own ways, and decide here.
 
-import { boxesOfChange, type Progress, standingBy } from "../../core/change.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { boxesOfChange, type Progress, standingBy } from "../../core/grid/change.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { entryOfData } from "../../core/parts.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
 import { type Displaced, displacedBy, type Evidence, withData } from "./displaced.ts";
 
 /** A box runs its file, the version that it keeps in place of that, the stage of its progress, or no agent. */

@@ -1,13 +1,13 @@
-// The calls of a gateway. Each is tagged as a client's request is (core/tags.ts), and repeated until it is answered.
+// The calls of a gateway. Each is tagged as a client's request is (core/contract/tags.ts), and repeated until it is answered.
 // The agent recognizes the copies: by the gateway's session, or by the caller's idempotency key, which means the same
 // through every gateway and client.
 //
 // `ctx.ask` would do much the same, but only for the types of an agent's own protocol, and with two timers for each.
 
-import { type AnyMessage, stopMsMax } from "../../core/agent.ts";
-import type { HttpRequest } from "../../core/devices.ts";
+import { type AnyMessage, stopMsMax } from "../../core/contract/agent.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
 import { assert } from "../../core/error.ts";
-import { type FailureCode, failureType, readFailure } from "../../core/failure.ts";
+import { type FailureCode, failureType, readFailure } from "../../core/messages/failure.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateMessageBytes } from "../../core/data/lengths.ts";
@@ -18,9 +18,9 @@ import {
   newSession,
   nextTag,
   type Session,
-} from "../../core/retry.ts";
-import { reportFor, wantedBy, withReport } from "../../core/open_report.ts";
-import { answerField, receiptType, requestField, withoutTags } from "../../core/tags.ts";
+} from "../../core/messages/retry.ts";
+import { reportFor, wantedBy, withReport } from "../../core/messages/open_report.ts";
+import { answerField, receiptType, requestField, withoutTags } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import type { Question } from "./routes.ts";
 import type { Call, Gateway, GatewayContext } from "./state.ts";

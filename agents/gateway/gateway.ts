@@ -2,12 +2,12 @@
 // calls.ts asks the agent, streams.ts serves its events, and openapi.ts describes it all. ../http/ has what this gateway
 // shares with Gobby's.
 
-import type { AnyMessage } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
-import type { HttpRequest } from "../../core/devices.ts";
-import { gatewayType, listeningEvent } from "../../core/gateway.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
+import { gatewayType, listeningEvent } from "../../core/grid/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { mayHavePassed } from "../../core/http_rules.ts";
+import { mayHavePassed } from "../../core/contract/http_rules.ts";
 import {
   type GatewayAnswer,
   respond,

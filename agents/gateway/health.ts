@@ -1,10 +1,10 @@
 // `GET /health`, for load balancers: whether any exposed agent answers. If all had to, one agent that is down would take
 // every gateway out of service.
 
-import type { HttpRequest } from "../../core/devices.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { nextTag } from "../../core/retry.ts";
-import { requestField } from "../../core/tags.ts";
+import { nextTag } from "../../core/messages/retry.ts";
+import { requestField } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";
 import { healthy, probeMs, refuseProbe } from "../http/probe.ts";
 import { sessionWith } from "./calls.ts";

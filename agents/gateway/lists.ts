@@ -1,9 +1,9 @@
 // `GET /AGENT/entities`: the lists of the agents that the attr `list` names.
 
-import type { AnyMessage } from "../../core/agent.ts";
-import type { HttpRequest } from "../../core/devices.ts";
-import { findExposed } from "../../core/gateway.ts";
-import { pageLimits, resultType, validateInspection } from "../../core/inspection.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
+import { findExposed } from "../../core/grid/gateway.ts";
+import { pageLimits, resultType, validateInspection } from "../../core/messages/inspection.ts";
 import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../http/answer.ts";
 import { refuseEncoding } from "../http/encoding.ts";
 import type { Question, Target } from "./routes.ts";

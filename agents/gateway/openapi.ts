@@ -1,11 +1,11 @@
 // The OpenAPI 3.1 document of a gateway, made from the schemas of the agents that it exposes.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/definition.ts";
-import { missed, takesSubscribers } from "../../core/events.ts";
-import { type Exposed, exposedBy, findExposed } from "../../core/gateway.ts";
-import { type Schema, toJsonSchema } from "../../core/schema.ts";
-import { idempotencyKeyLengthMax } from "../../core/tags.ts";
+import type { AgentDefinition } from "../../core/contract/definition.ts";
+import { missed, takesSubscribers } from "../../core/messages/events.ts";
+import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
+import { type Schema, toJsonSchema } from "../../core/schemas/schema.ts";
+import { idempotencyKeyLengthMax } from "../../core/contract/tags.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";
 import { started } from "./streams.ts";

@@ -1,20 +1,25 @@
 // Turns an HTTP request into a question for an agent, or says what is wrong with it. Nothing here has an effect.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { jsonLength, lengths, validateSize } from "../../core/data/lengths.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/definition.ts";
-import type { HttpRequest } from "../../core/devices.ts";
-import { validateEntityKey } from "../../core/entities.ts";
+import type { AgentDefinition } from "../../core/contract/definition.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
+import { validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
-import { takesSubscribers } from "../../core/events.ts";
-import { type Exposed, exposedBy, findExposed } from "../../core/gateway.ts";
+import { takesSubscribers } from "../../core/messages/events.ts";
+import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateWrittenKey } from "../../core/json_input.ts";
-import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema.ts";
-import { validateIdempotencyKey } from "../../core/tags.ts";
+import {
+  describeIssues,
+  issuePath,
+  type SchemaIssue,
+  validate,
+} from "../../core/schemas/schema.ts";
+import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, quote, uncertain, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";

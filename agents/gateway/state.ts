@@ -1,12 +1,12 @@
 // The attrs and the state of a gateway. Nothing in the state must outlive it: the agents remember the requests.
 
 import { z } from "zod";
-import type { AnyMessage, ContextOf } from "../../core/agent.ts";
-import { httpLimits } from "../../core/devices.ts";
-import type { Exposed } from "../../core/gateway.ts";
+import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
+import { httpLimits } from "../../core/contract/devices.ts";
+import type { Exposed } from "../../core/grid/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Session } from "../../core/retry.ts";
-import type { Subscriber, Topic } from "../../core/subscriber.ts";
+import type { Session } from "../../core/messages/retry.ts";
+import type { Subscriber, Topic } from "../../core/messages/subscriber.ts";
 import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";

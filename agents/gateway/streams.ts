@@ -1,15 +1,15 @@
 // Server-sent events: `GET /AGENT/events`, and `?key=KEY` for one entity. The gateway is one subscriber of each agent
-// (core/subscriber.ts), however many streams it has.
+// (core/messages/subscriber.ts), however many streams it has.
 //
 // The answer begins only when the subscription holds, so a reader that has the headers misses nothing in silence. Events
 // are written to a few hundred streams in each step, and those that come meanwhile share the next write. So a large
 // number of streams delays its own events, and not the gateway's requests.
 
-import type { AnyMessage } from "../../core/agent.ts";
-import type { HttpRequest } from "../../core/devices.ts";
-import { describeRefusal, missed, type Refusal } from "../../core/events.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
+import { describeRefusal, missed, type Refusal } from "../../core/messages/events.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { asksForStream, retryLine } from "../../core/http_rules.ts";
+import { asksForStream, retryLine } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   hearAgent,
@@ -21,7 +21,7 @@ import {
   tickSubscriber,
   type Topic,
   unsubscribe,
-} from "../../core/subscriber.ts";
+} from "../../core/messages/subscriber.ts";
 import {
   askToRetry,
   beginEvents,

@@ -2,7 +2,7 @@
 // servers, and between a client and its users, which are agents or programs.
 
 import { z } from "zod";
-import type { Received } from "../../core/agent.ts";
+import type { Received } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentId, isToken } from "../../core/id.ts";
 import { leaseProtocol } from "../lease/protocol.ts";

@@ -2,7 +2,7 @@
 // passed to another client since, and its token must not be given a second time. So the replicas run here, in virtual
 // time, until they have agreed to begin a new store with the old keys.
 
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
 import { offlineClient, OfflineGroup, type OfflineOptions } from "../group/offline.ts";
 import { gobbyRules } from "./rules.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
 import { makeGrid } from "../../tests/rigs/hosts.ts";
 import { OfflineGroup } from "../group/offline.ts";

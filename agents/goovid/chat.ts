@@ -1,8 +1,8 @@
 // Lets a person at a terminal chat with a few others. Messages to a box that is down are lost.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
-import { text } from "../../core/text.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { text } from "../../core/contract/text.ts";
 import { virtualIdAttr } from "../ids.ts";
 import { speech } from "../words.ts";
 

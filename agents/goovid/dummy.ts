@@ -1,7 +1,7 @@
 // An agent that only prints what it receives, for boxes that need some agent to host.
 
-import { defineAgent } from "../../core/define.ts";
-import { text } from "../../core/text.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { text } from "../../core/contract/text.ts";
 import { speech } from "../words.ts";
 
 export const dummy = defineAgent({

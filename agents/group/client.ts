@@ -4,8 +4,8 @@
 //
 // client_calls.ts sends the requests, client_inquiries.ts asks who the replicas are, and client_changes.ts changes them.
 
-import { awaitsField } from "../../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { awaitsField } from "../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { cancel, onDeadline, onRetry, proceed, takeOutcome } from "./client_calls.ts";
 import { reconfigure, renew } from "./client_changes.ts";
 import { endInquiry, inquire, locate, membersOf } from "./client_inquiries.ts";

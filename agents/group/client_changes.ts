@@ -1,7 +1,7 @@
 // How a vr_client changes its group: for a caller, or so that the group takes in the replica on its own box.
 
 import type { AgentId } from "../../core/id.ts";
-import { isMajority } from "../../core/majority.ts";
+import { isMajority } from "../../core/grid/majority.ts";
 import { proceed } from "./client_calls.ts";
 import { endInquiry, locate, stopLocating } from "./client_inquiries.ts";
 import { callsMax, type Client, type ClientContext, type InquiryCall } from "./client_state.ts";

@@ -5,7 +5,7 @@ import { copyData, decodeData, type DeepReadonly, type Json } from "../../core/d
 import { copyInSlices } from "../../core/data/copy.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
-import { validateShape } from "../../core/host/stored_state.ts";
+import { validateShape } from "../../core/host/records/stored_state.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { open } from "../machine/sessions.ts";
 import { checkpointLength, type Command, type Entry, type Outcome } from "./protocol.ts";
@@ -13,7 +13,7 @@ import type { GroupRules } from "./rules.ts";
 import { type GroupApplication, type GroupVolatile, logLimit, type Step } from "./step.ts";
 import { cutLengths, releaseSupply } from "./supply.ts";
 import { type Fetched, fetchedState } from "./transfer.ts";
-import { newestFormat } from "../../core/stored_format.ts";
+import { newestFormat } from "../../core/contract/stored_format.ts";
 
 /** A RECONFIGURATION of the current epoch. */
 export type Reconfiguration = DeepReadonly<Extract<Command, { kind: "reconfigure" }>>;

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { World } from "../../sim/world/world.ts";
 import { paxosMember, vrReplica } from "../built_in_replicas.ts";

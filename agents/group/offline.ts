@@ -5,9 +5,9 @@ import { finish } from "../../core/data/capture.ts";
 import type { Data, Json } from "../../core/data/data.ts";
 import { readPieces } from "../../core/data/reader.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Batch, DurableImage, MailInput } from "../../core/envelope.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Batch, DurableImage, MailInput } from "../../core/messages/envelope.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import {
   checkpointOf,
@@ -17,7 +17,7 @@ import {
   replicaIn,
   streamedImage,
   withStores,
-} from "../../core/host/image.ts";
+} from "../../core/host/records/image.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { type Command, type Outcome, replicaProtocol } from "./protocol.ts";
 

@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { encodeData, type Json } from "../../core/data/data.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
 import { rig } from "../../sim/stories/rig.ts";

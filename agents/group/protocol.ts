@@ -3,7 +3,7 @@
 // Revisited" (2012).
 
 import { z } from "zod";
-import type { Received } from "../../core/agent.ts";
+import type { Received } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentId, idLengthMax, isToken } from "../../core/id.ts";
 import { sessionsMax } from "../machine/sessions.ts";

@@ -9,7 +9,7 @@
 // date. versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
 // The files store_*.ts are for the replicas of an agent with `keyedBy`, which keep its entities in stores.
 
-import { type AgentStatus, awaitsField, type Done } from "../../core/agent.ts";
+import { type AgentStatus, awaitsField, type Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/data/lengths.ts";

@@ -1,7 +1,7 @@
 // A replica of a group, as the shared half sees it: what it knows, whatever its protocol, and what it asks the
 // protocol.
 
-import type { Context } from "../../core/agent.ts";
+import type { Context } from "../../core/contract/agent.ts";
 import type { Data, DeepReadonly } from "../../core/data/data.ts";
 import type { Digest } from "../../core/data/digest.ts";
 import { assert } from "../../core/error.ts";

@@ -1,7 +1,7 @@
 // What a replica with a store does beside its protocol: it repairs the store, has its unsettled entities replaced (see
 // core/host/store/group_version.ts), and sweeps.
 
-import { type AgentStatus, awaitsField } from "../../core/agent.ts";
+import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { storeFaultField } from "../../core/host/status.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";

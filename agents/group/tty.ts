@@ -1,8 +1,8 @@
 // The terminal of a replicated key-value store. It sends one command at a time to a vr_client, and prints the results
 // as JSON.
 
-import type { Context } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
+import type { Context } from "../../core/contract/agent.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { KvOperation } from "../machine/kv.ts";
 import { splitWord } from "../words.ts";
 import { groupProtocol } from "./protocol.ts";

@@ -4,15 +4,15 @@
 // A machine keeps its old rules: `apply` is told the group's version. Any member may lead, and the leader logs `upgrade`
 // once all members have the new code.
 //
-// An agent's new code no longer has its old handlers, so its journal keeps its own version (../replicated/journal.ts).
+// An agent's new code no longer has its old handlers, so its journal keeps its own version (../replicated/log/journal.ts).
 // Here a leader whose code is not the group's hands over to a member whose code is. The last such member must stop to
 // get the new code; then the new code goes on without it, or there would be no service until it returns.
 
-import type { AgentStatus } from "../../core/agent.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
-import { convertedEvent } from "../../core/host/upgrade_end.ts";
-import { wayBack } from "../../core/upgrade_errors.ts";
+import { convertedEvent } from "../../core/host/records/upgrade_end.ts";
+import { wayBack } from "../../core/updates/upgrade_errors.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { checkpointIfDue } from "./execute.ts";
 import type { Entry, GroupMessage, Report } from "./protocol.ts";
@@ -27,7 +27,7 @@ import {
   type Step,
   storedPosition,
 } from "./step.ts";
-import { newestFormat } from "../../core/stored_format.ts";
+import { newestFormat } from "../../core/contract/stored_format.ts";
 
 /** The name under which a leader logs an upgrade. */
 const upgradeClient = "ovid/upgrade";

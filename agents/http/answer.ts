@@ -1,12 +1,12 @@
 // How both gateways answer: in JSON, and with errors that say whether the operation certainly did not happen.
 
-import type { HttpOutput } from "../../core/devices.ts";
+import type { HttpOutput } from "../../core/contract/devices.ts";
 import {
   accessHeaders,
   eventsContentType,
   type PortRules,
   retryLine,
-} from "../../core/http_rules.ts";
+} from "../../core/contract/http_rules.ts";
 
 export interface GatewayAnswer {
   readonly status: number;

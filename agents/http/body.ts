@@ -1,7 +1,7 @@
 // Reads the body of a request to a gateway, which is a JSON object.
 
 import { isWithinDepth, messageDepthMax } from "../../core/data/data.ts";
-import type { HttpRequest } from "../../core/devices.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
 import { readJsonInput } from "../../core/json_input.ts";
 import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";

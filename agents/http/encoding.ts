@@ -1,6 +1,6 @@
 // Text outside ASCII in headers and queries. Clients encode it in different ways, and a key must be the same for all.
 
-import type { HttpHeaders } from "../../core/http_rules.ts";
+import type { HttpHeaders } from "../../core/contract/http_rules.ts";
 import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";
 
 /** Undefined unless the text is percent-encoded UTF-8. */

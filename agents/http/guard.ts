@@ -2,7 +2,7 @@
 // Origin that the page cannot forge, or through a name that was made to point here. Both are refused here, with or
 // without a token.
 
-import type { HttpRequest } from "../../core/devices.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
 import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";
 import { isLoopbackName, type PortAttrs } from "./port.ts";
 

@@ -1,8 +1,8 @@
 // The port of a gateway: the attrs that say where it listens and for whom, which both gateways have.
 
 import { z } from "zod";
-import { tokenForm } from "../../core/gateway.ts";
-import type { PortRules } from "../../core/http_rules.ts";
+import { tokenForm } from "../../core/grid/gateway.ts";
+import type { PortRules } from "../../core/contract/http_rules.ts";
 import type { PortContext } from "./answer.ts";
 
 /** Whether only this machine can reach `hostname`. */

@@ -1,7 +1,7 @@
 // What both gateways do with a load balancer's probe. It needs no token and no known Host, so its answer names nothing.
 
-import type { HttpRequest } from "../../core/devices.ts";
-import { healthPath } from "../../core/gateway.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
+import { healthPath } from "../../core/grid/gateway.ts";
 import { type GatewayAnswer, stoppingAnswer, wrongMethod } from "./answer.ts";
 
 /** Less than the second that a probe of Kubernetes waits by default. */

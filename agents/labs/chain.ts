@@ -6,9 +6,9 @@
 // sender has, so that its neighbours can repair the chain.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { AgentId } from "../../core/id.ts";
 import { crash } from "./crash_point.ts";
 

@@ -6,9 +6,9 @@
 // the arguments of the program.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 
 const version = z.int().min(0);

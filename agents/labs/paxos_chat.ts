@@ -3,9 +3,9 @@
 // between, so that each message goes through all phases, where scripts want servers to crash.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { AgentId } from "../../core/id.ts";
 import { crash, type MayCrash, send } from "./crash_point.ts";
 

@@ -6,9 +6,9 @@
 // knows, since scripts do not wait for the last one that crashed.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { AgentId } from "../../core/id.ts";
 import { crash, type CrashPoint, type MayCrash, send } from "./crash_point.ts";
 

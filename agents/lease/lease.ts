@@ -1,7 +1,7 @@
 // PaxosLease, for any agent to embed. The agent keeps a LeaseState, passes on the messages of the lease, and calls
 // `advance` after `restMs`. `lease_node` in node.ts is the smallest agent that does.
 
-import type { DirectMessage } from "../../core/agent.ts";
+import type { DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   acceptedLease,

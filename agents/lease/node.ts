@@ -2,8 +2,8 @@
 // it.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentIdAttr } from "../ids.ts";
 import { checkLease } from "./invariants.ts";
 import {

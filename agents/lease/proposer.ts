@@ -1,7 +1,7 @@
 // The proposer: asks all acceptors whether they are open, and proposes itself as the owner if a majority is. Sections
 // 3 and 5 to 7.
 
-import type { DirectMessage } from "../../core/agent.ts";
+import type { DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import { acceptedLease } from "./acceptor.ts";
 import type { Ballot, Lease, LeaseProtocol } from "./protocol.ts";

@@ -4,7 +4,7 @@
 // Messages carry durations, never times of a clock, since no two clocks are ever compared.
 
 import { z } from "zod";
-import type { Received } from "../../core/agent.ts";
+import type { Received } from "../../core/contract/agent.ts";
 import { type AgentId, isToken } from "../../core/id.ts";
 
 /** The largest number of nodes. */

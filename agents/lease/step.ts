@@ -2,7 +2,7 @@
 
 import type { AgentId } from "../../core/id.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { DirectMessage } from "../../core/agent.ts";
+import type { DirectMessage } from "../../core/contract/agent.ts";
 import type { LeaseProtocol } from "./protocol.ts";
 import type { LeaseRules } from "./rules.ts";
 import type { LeaseState } from "./state.ts";

@@ -1,7 +1,7 @@
 // Two agents that return a ball to each other, to measure round trips.
 
-import { defineAgent } from "../../core/define.ts";
-import { text } from "../../core/text.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { text } from "../../core/contract/text.ts";
 
 const served = "served";
 

@@ -1,8 +1,8 @@
 // The messages of the load agents. The receiver gives credit for as many messages as it has room for.
 
 import { z } from "zod";
-import type { AnyMessage } from "../../core/agent.ts";
-import { text } from "../../core/text.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { text } from "../../core/contract/text.ts";
 
 /** `order` is a message of medium size, as a service might send it. With `credit`, the sink allows more messages. */
 export const loadProtocol = {

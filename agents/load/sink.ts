@@ -1,7 +1,7 @@
 // Counts the messages that arrive, and gives the sender credit for as many more.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { loadProtocol } from "./protocol.ts";
 import type { AgentId } from "../../core/id.ts";
 

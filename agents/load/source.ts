@@ -1,8 +1,8 @@
 // Sends as many messages as its receiver gives it credit for. Benchmarks use it to load links.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { loadKinds, loadMessage, loadProtocol } from "./protocol.ts";
 
 const attrs = z.strictObject({

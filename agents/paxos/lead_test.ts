@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { agentId } from "../../core/id.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import {

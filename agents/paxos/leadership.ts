@@ -1,6 +1,6 @@
 // What every handler of a member works with, and who leads: the latest ballot that the member knows.
 
-import type { Context, DirectMessage } from "../../core/agent.ts";
+import type { Context, DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import { noteBeat } from "../group/delay.ts";
 import { beginPatience } from "../group/leader.ts";

@@ -2,10 +2,10 @@
 // replica (perform.ts), leader (leader.ts) and acceptor (acceptor.ts) of the paper at once (section 4.4).
 
 import { requestTypes } from "../group/protocol.ts";
-import type { Done } from "../../core/agent.ts";
+import type { Done } from "../../core/contract/agent.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { coldStamp } from "../group/delay.ts";
 import { beginPatience, drawPatience } from "../group/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";

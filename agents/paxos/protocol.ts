@@ -5,7 +5,7 @@
 // empty batch only fills the slot. Clients use the same messages as for any other group.
 
 import { z } from "zod";
-import type { Received } from "../../core/agent.ts";
+import type { Received } from "../../core/contract/agent.ts";
 import type { Machines } from "../machine/machine.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import {

@@ -1,7 +1,7 @@
 // What a member writes, asks and answers, message by message. The test plays the others.
 
 import { assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import {
   ballot,

@@ -10,10 +10,10 @@
 // they are in its phase. The next phase needs a majority of those new boxes too, and no box goes back. So no later phase had
 // changed the group at that epoch, and the group refuses a reconfiguration for any other one.
 
-import type { Received } from "../../core/agent.ts";
-import { taskDone } from "../../core/change.ts";
+import type { Received } from "../../core/contract/agent.ts";
+import { taskDone } from "../../core/grid/change.ts";
 import type { AgentId } from "../../core/id.ts";
-import { isMajority } from "../../core/majority.ts";
+import { isMajority } from "../../core/grid/majority.ts";
 import type { GroupMessage, Member } from "../group/protocol.ts";
 import type {
   Leadership,

@@ -2,7 +2,7 @@
 // On the wire, `leg` is a phase, `usher` a reconfigurer, `steward` a config agent, and `standing` the status of a replica.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import { agentSchema, type GroupMessage, groupProtocol } from "../group/protocol.ts";
 import { agentIdAttr } from "../ids.ts";

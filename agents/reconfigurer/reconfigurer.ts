@@ -4,8 +4,8 @@
 // This file is the wiring, and what every reconfigurer does: it looks at the replicas of its box, and answers the poll. The
 // one beside the group's leader is the coordinator: see coordinator.ts.
 
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { reconfigurerType } from "../../core/parts.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import { reconfigurerType } from "../../core/grid/parts.ts";
 import { waitsToBeTakenIn } from "../group/learner.ts";
 import { onPresent, onReply, pollNodes } from "./coordinator.ts";
 import { parts } from "./protocol.ts";

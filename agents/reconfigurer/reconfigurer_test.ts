@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
-import { reconfigurerType } from "../../core/parts.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { reconfigurerType } from "../../core/grid/parts.ts";
 import { mail, makeHost } from "../../tests/rigs/hosts.ts";
 import { reconfigurer } from "./reconfigurer.ts";
 

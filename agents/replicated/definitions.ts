@@ -1,20 +1,20 @@
 // The types of agents that an agent on several boxes is expanded to. They are made from its own type: `./counter.ts`
 // becomes `./counter.ts#actor`, `./counter.ts#door`, and `./counter.ts#vr` or `./counter.ts#paxos`.
 
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
-import { consensusOfType, groupOf, partType, roleOf, wholeType } from "../../core/parts.ts";
+import { consensusOfType, groupOf, partType, roleOf, wholeType } from "../../core/grid/parts.ts";
 import { definePaxosMember } from "../paxos/member.ts";
 import { reconfigurer } from "../reconfigurer/reconfigurer.ts";
 import { defineVrReplica } from "../vr/replica.ts";
-import { executorOf } from "./executor.ts";
+import { executorOf } from "./executor/executor.ts";
 import { proxyOf, type ProxyRules } from "./proxy.ts";
 import { formerDataOf } from "./former.ts";
 import { exporterFor, importerFor } from "./handover/single_box.ts";
-import { journalOf } from "./journal.ts";
+import { journalOf } from "./log/journal.ts";
 import type { ExecutorRules } from "./rules.ts";
-import { storedJournalOf } from "./stored_journal.ts";
+import { storedJournalOf } from "./log/stored_journal.ts";
 
 /** The definitions, with those of the parts that the grid has. */
 export function withParts(

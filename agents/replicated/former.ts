@@ -1,14 +1,14 @@
 // The data of an agent from when it lived on one box. They stay there, and nothing changes them any more: the first executor
 // that runs the agent on its new boxes fetches them from here.
 
-import type { Context } from "../../core/agent.ts";
+import type { Context } from "../../core/contract/agent.ts";
 import { type Data, encodeData } from "../../core/data/data.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { storedIn } from "../../core/host/ledger.ts";
+import { storedIn } from "../../core/host/records/ledger.ts";
 import { formerProtocol, oldPartLength } from "./protocol.ts";
-import { groupOf, isPartOf } from "../../core/parts.ts";
+import { groupOf, isPartOf } from "../../core/grid/parts.ts";
 import { handoverProtocol, type Pull } from "./handover/protocol.ts";
 import { type RowSupplies, supplyRows } from "./handover/rows.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { formerDataOf } from "./former.ts";
 import { oldPartLength } from "./protocol.ts";

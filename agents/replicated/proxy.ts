@@ -4,21 +4,26 @@
 
 import { z } from "zod";
 import { assert } from "../../core/error.ts";
-import type { AnyMessage, ContextOf } from "../../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { internalsOf, passTo } from "../../core/host/context.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { KnownExecutor } from "../../core/proxies.ts";
-import { eventProtocol, type Subscribe, subscribeType } from "../../core/events.ts";
-import { failureType } from "../../core/failure.ts";
+import type { KnownExecutor } from "../../core/grid/proxies.ts";
+import { eventProtocol, type Subscribe, subscribeType } from "../../core/messages/events.ts";
+import { failureType } from "../../core/messages/failure.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
-import { groupOf, partType, shardIn } from "../../core/parts.ts";
-import { shardOf } from "../../core/shard.ts";
-import { askingShardOf, receiptType } from "../../core/tags.ts";
+import { groupOf, partType, shardIn } from "../../core/grid/parts.ts";
+import { shardOf } from "../../core/grid/shard.ts";
+import { askingShardOf, receiptType } from "../../core/contract/tags.ts";
 import { agentIdAttr } from "../ids.ts";
 import { proxyProtocol } from "./protocol.ts";
-import { isInspection, type Relay, relayField, resultType } from "../../core/inspection.ts";
+import {
+  isInspection,
+  type Relay,
+  relayField,
+  resultType,
+} from "../../core/messages/inspection.ts";
 
 /** How many messages wait until it is known who runs the agent. */
 const heldMax = 20_000;

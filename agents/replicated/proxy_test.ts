@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
-import { shardOf } from "../../core/shard.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { shardOf } from "../../core/grid/shard.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";
 import { proxyOf } from "./proxy.ts";
 

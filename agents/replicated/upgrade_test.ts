@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { formatRequest } from "../../sim/grid/mail.ts";
 import { boxes, ChangingCode } from "../../tests/rigs/changing_code.ts";

@@ -5,7 +5,7 @@
 // the log: `after` is the op-number before the first of `entries`.
 
 import { z } from "zod";
-import type { Received } from "../../core/agent.ts";
+import type { Received } from "../../core/contract/agent.ts";
 import {
   auditCall,
   checkpointPartSchema,

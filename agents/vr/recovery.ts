@@ -1,7 +1,7 @@
 // Starts a replica, for the first time or after a crash: section 4.3, with a journal. From its journal the replica
 // still knows its promises. It only has to learn the current view, and to catch up.
 
-import type { StartReason } from "../../core/agent.ts";
+import type { StartReason } from "../../core/contract/agent.ts";
 import { executeFrom } from "../group/execute.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import { beginPatience } from "../group/leader.ts";

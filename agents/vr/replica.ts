@@ -2,7 +2,7 @@
 // the files beside this one follow it section by section.
 
 import { requestTypes } from "../group/protocol.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
 import { drawPatience } from "../group/leader.ts";

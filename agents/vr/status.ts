@@ -1,6 +1,6 @@
 // What every handler of a replica works with, and how a replica moves from one status to another.
 
-import type { Context, DirectMessage } from "../../core/agent.ts";
+import type { Context, DirectMessage } from "../../core/contract/agent.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";

@@ -2,9 +2,9 @@
 // is reached by a host name, as in containers.
 
 import { isLoopback, readBox } from "../../core/config/address.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { OptionNamer } from "../../core/option_name.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
 import { gridError } from "./error.ts";
 import type { CheckedGrid } from "./load.ts";
 

@@ -4,10 +4,10 @@
 import { basename, dirname, join, resolve } from "@std/path";
 import { ClientLink } from "../../client/link.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { makeBackupSchema } from "../backup.ts";
 import { exists } from "../if_there.ts";

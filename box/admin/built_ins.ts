@@ -1,6 +1,6 @@
 // The built-in agents, loaded individually: a box uses few types, and each takes time and memory to load.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 
 type Load = () => Promise<AgentDefinition>;
 

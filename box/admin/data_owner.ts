@@ -2,7 +2,7 @@
 
 import { join } from "@std/path";
 import { readBox } from "../../core/config/address.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { checkedBody, type Content, readContent, writeChecked } from "../journal/checked_file.ts";
 import { gridError } from "./error.ts";

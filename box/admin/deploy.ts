@@ -3,9 +3,9 @@
 import { withConfigAgents } from "../../agents/config_agent/on_box.ts";
 import type { ConfigAgentAttrs } from "../../agents/config_agent/protocol.ts";
 import { configAgent } from "../../agents/config_agent/config_agent.ts";
-import { configAgentType, type Progress } from "../../core/change.ts";
+import { configAgentType, type Progress } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
-import { type Grid, ownNameOf } from "../../core/grid.ts";
+import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { requireActivities } from "../activity_code.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";

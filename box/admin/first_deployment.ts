@@ -8,10 +8,10 @@ import {
   isConfigAgent,
   isFinished,
   standingBy,
-} from "../../core/change.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import { byPresentNames } from "../../core/grid.ts";
-import { discarding } from "../../core/host/discard.ts";
+} from "../../core/grid/change.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { byPresentNames } from "../../core/grid/grid.ts";
+import { discarding } from "../../core/host/records/discard.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
 import type { GridRecord } from "../journal/grid_record.ts";

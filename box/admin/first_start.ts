@@ -2,10 +2,10 @@
 
 import { join } from "@std/path";
 import { asNew, strangersIn } from "../../agents/new_group.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { formerOf, groupOf, roleOf } from "../../core/parts.ts";
+import { formerOf, groupOf, roleOf } from "../../core/grid/parts.ts";
 import { exists } from "../if_there.ts";
 import { realFiles } from "../journal/files.ts";
 import { foundersOf, markFounders } from "../journal/founders.ts";

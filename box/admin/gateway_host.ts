@@ -1,7 +1,7 @@
 // Moves the gateways of a box to another address. In a container, a port on loopback cannot be published.
 
-import { isGateway } from "../../core/gateway.ts";
-import type { Grid } from "../../core/grid.ts";
+import { isGateway } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { validateAddress } from "./addresses.ts";
 import { gridError } from "./error.ts";
 import type { LoadedGrid } from "./load.ts";

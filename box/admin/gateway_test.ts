@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { describeProblem } from "../../core/config/problem.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { AgentId } from "../../core/id.ts";
 import { withGatewayHost } from "./gateway_host.ts";
 import { inspectGrid } from "./grid_file.ts";

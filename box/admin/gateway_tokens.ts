@@ -2,8 +2,8 @@
 // stored, compared and sent to other boxes as they were written.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import { isGateway, tokenForm } from "../../core/gateway.ts";
-import type { Grid } from "../../core/grid.ts";
+import { isGateway, tokenForm } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { gridError } from "./error.ts";
 import type { RunnableGrid } from "./load.ts";

@@ -22,13 +22,13 @@ import {
 import type { AgentShape, LookUp } from "../../core/config/shape.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { OvidError } from "../../core/error.ts";
-import { isReserved } from "../../core/gateway.ts";
-import type { Grid } from "../../core/grid.ts";
-import { asInCode, type OptionNamer } from "../../core/option_name.ts";
-import { roleOf, wholeType } from "../../core/parts.ts";
-import { anything } from "../../core/schema.ts";
+import { isReserved } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
+import { roleOf, wholeType } from "../../core/grid/parts.ts";
+import { anything } from "../../core/schemas/schema.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import {
   definitionsOf,

@@ -1,8 +1,8 @@
 // Reads the store that has the entities of an agent, or of a replica, outside its box.
 
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, OvidError } from "../../core/error.ts";
-import { checkpointOf } from "../../core/host/image.ts";
+import { checkpointOf } from "../../core/host/records/image.ts";
 import { readMeta } from "../../core/host/store/keyed_data.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../core/store.ts";

@@ -1,8 +1,8 @@
 // Decides which boxes and clients get a certificate, and writes those.
 
 import { messageOf } from "../../core/error.ts";
-import { isGatewayEntry } from "../../core/gateway.ts";
-import type { Grid } from "../../core/grid.ts";
+import { isGatewayEntry } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { type Identity, revokedBefore, type Right, rights } from "../../transport/identity.ts";
 import { exists, ifThere } from "../if_there.ts";
 import { type Certified, certify, makeAuthority, readCertificate } from "./certificates.ts";

@@ -1,8 +1,8 @@
 // The files of the certificates of a grid.
 
 import { dirname } from "@std/path";
-import type { Grid, GridSecurity } from "../../core/grid.ts";
-import type { OptionNamer } from "../../core/option_name.ts";
+import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
 import { draftOf, replaceFile } from "../journal/replace_file.ts";
 import { gridError } from "./error.ts";
 import { describeFileError } from "./files.ts";

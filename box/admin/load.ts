@@ -1,10 +1,10 @@
 // Loads a grid that must be free of errors.
 
 import type { Draft } from "../../core/config/draft.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
-import { asInCode, type OptionNamer } from "../../core/option_name.ts";
-import { roleOf, wholeType } from "../../core/parts.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
+import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import { definitionsOf, type Loaded, type LoaderOptions } from "../loader.ts";
 import type { PluginSource } from "../plugins/source.ts";

@@ -2,7 +2,7 @@
 // from them: those that run say so, and those of this machine have it in their folders.
 
 import { strangersIn } from "../../agents/new_group.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { readFounders } from "../journal/founders.ts";

@@ -1,7 +1,7 @@
 // What the log of a box says about the groups of its agents.
 
 import { standingBy } from "../../agents/new_group.ts";
-import type { OptionNamer } from "../../core/option_name.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
 import type { BoxOptions } from "../box_options.ts";
 
 /** The notes of agents whose part in a group has changed, and what to tell the user. */

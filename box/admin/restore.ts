@@ -2,9 +2,9 @@
 // have other addresses than before.
 
 import { join } from "@std/path";
-import { fingerprintOf, isConfigAgent, isFinished } from "../../core/change.ts";
-import type { DurableImage } from "../../core/envelope.ts";
-import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { fingerprintOf, isConfigAgent, isFinished } from "../../core/grid/change.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { exists, ifThere } from "../if_there.ts";
 import { realFiles } from "../journal/files.ts";

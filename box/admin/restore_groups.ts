@@ -3,12 +3,12 @@
 
 import { NoMajority, OfflineGroup, type OfflineOptions } from "../../agents/group/offline.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { agreedDonor, latestDonor, refounded } from "../../agents/replicated/refounded.ts";
-import { formerReplicas, resizedJournal } from "../../agents/replicated/resized.ts";
+import { agreedDonor, latestDonor, refounded } from "../../agents/replicated/restore/refounded.ts";
+import { formerReplicas, resizedJournal } from "../../agents/replicated/restore/resized.ts";
 import { foundedOn, hasTakenPart, latestOf, type Survivor } from "../../agents/stored_replica.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   groupOf,
@@ -17,7 +17,7 @@ import {
   replicaPartOf,
   roleOf,
   wholeType,
-} from "../../core/parts.ts";
+} from "../../core/grid/parts.ts";
 import { isStoreError } from "../../core/store.ts";
 import { foundersOf } from "../journal/founders.ts";
 import { drawStoreName } from "../store/folder.ts";

@@ -2,13 +2,18 @@ import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "
 import { z } from "zod";
 import { OfflineGroup } from "../../agents/group/offline.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { DraftStores } from "../../agents/replicated/draft_stores.ts";
+import { DraftStores } from "../../agents/replicated/restore/draft_stores.ts";
 import { survivorOf } from "../../agents/stored_replica.ts";
-import { checkpointOf, checkpointOfReplica, piecesOf, replicaIn } from "../../core/host/image.ts";
+import {
+  checkpointOf,
+  checkpointOfReplica,
+  piecesOf,
+  replicaIn,
+} from "../../core/host/records/image.ts";
 import { finish } from "../../core/data/capture.ts";
 import { decodeData, encodeData, type Json } from "../../core/data/data.ts";
-import { defineAgent } from "../../core/define.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { Host } from "../../core/host/host.ts";
 import { metaKey, readMeta } from "../../core/host/store/keyed_data.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";

@@ -2,7 +2,7 @@
 // agents nor read their mail.
 
 import { join } from "@std/path";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { drawSecret, withSecret } from "../../transport/secret.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { ifThere } from "../if_there.ts";

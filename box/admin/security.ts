@@ -2,8 +2,8 @@
 
 import { dirname, join, resolve } from "@std/path";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
-import type { Grid, GridSecurity } from "../../core/grid.ts";
-import type { OptionNamer } from "../../core/option_name.ts";
+import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
 import { validateDates } from "../../transport/expiry.ts";
 import {
   formatIdentity,

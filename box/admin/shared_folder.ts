@@ -2,7 +2,7 @@
 // of the one file becomes a link to that of the other. The folders of two grids are never joined.
 
 import { basename, dirname, join } from "@std/path";
-import { isSameGrid } from "../../core/grid_id.ts";
+import { isSameGrid } from "../../core/grid/grid_id.ts";
 import type { BoxId } from "../../core/id.ts";
 import { exists, ifThere, isFolder } from "../if_there.ts";
 import { isLocked } from "../journal/data_lock.ts";

@@ -6,7 +6,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { basename, join } from "@std/path";
-import type { GridVersion, Progress } from "../../core/change.ts";
+import type { GridVersion, Progress } from "../../core/grid/change.ts";
 import { OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, makeGrid, puppet } from "../../tests/rigs/hosts.ts";

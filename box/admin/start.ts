@@ -2,7 +2,7 @@
 // forgotten what it promised.
 
 import { join } from "@std/path";
-import { boxesOfChange } from "../../core/change.ts";
+import { boxesOfChange } from "../../core/grid/change.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
 import { listenWhenFree } from "../../transport/listen.ts";

@@ -2,7 +2,7 @@
 // OTEL_ variables say. Without them the library is not loaded.
 
 import type { Context, Histogram, Meter, Span, Tracer } from "@opentelemetry/api";
-import type { Envelope } from "../../core/envelope.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Journal } from "../journal/journal.ts";
 import type { BoxGauges, BoxTelemetry } from "../telemetry.ts";

@@ -1,7 +1,7 @@
 // A loaded grid as one version of a running grid: its text, its fingerprint, and the hashes of its code.
 
 import { basename, dirname, resolve } from "@std/path";
-import { fingerprintOf, type GridVersion } from "../../core/change.ts";
+import { fingerprintOf, type GridVersion } from "../../core/grid/change.ts";
 import type { WrittenGrid } from "../../core/config/change/difference.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";

@@ -1,8 +1,8 @@
 // Writes the data of some agents as a new journal, with copies of their stores.
 
-import type { Append, DurableImage } from "../../core/envelope.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import { assert } from "../../core/error.ts";
-import { piecesNaming, piecesOf, recordsOf } from "../../core/host/image.ts";
+import { piecesNaming, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import { openJournal } from "../journal/journal.ts";
 import { StoreCopy } from "../store/copy.ts";

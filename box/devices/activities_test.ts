@@ -3,9 +3,9 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
 import { attemptsMsMax } from "../../core/host/drain.ts";
-import { NonRetryableError } from "../../core/activity.ts";
-import { resultLengthMax } from "../../core/attempt_outcome.ts";
-import { defineAgent } from "../../core/define.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
+import { resultLengthMax } from "../../core/activities/attempt_outcome.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { Box } from "../box.ts";
 import { silent } from "../logger.ts";

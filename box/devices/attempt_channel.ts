@@ -6,10 +6,10 @@ import {
   type ActivityReply,
   type ActivityStart,
   stateIn,
-} from "../../core/activity.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { type Emitter, markEmitted, readEmitted } from "../../core/emitted.ts";
-import { missed } from "../../core/events.ts";
+} from "../../core/contract/activity.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { type Emitter, markEmitted, readEmitted } from "../../core/activities/emitted.ts";
+import { missed } from "../../core/messages/events.ts";
 import { Queue } from "../../core/host/queue.ts";
 import { pause } from "../../transport/pause.ts";
 

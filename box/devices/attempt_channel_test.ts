@@ -1,9 +1,9 @@
 // Activities that emit and read the state, in a real box. tests/contract/events.ts has what holds in every deployment.
 
 import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
-import type { Activities, ActivityContextOf } from "../../core/activity_types.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import type { Emitted } from "../../core/emitted.ts";
+import type { Activities, ActivityContextOf } from "../../core/contract/activity_types.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { Emitted } from "../../core/activities/emitted.ts";
 import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { speaker, subscription } from "../../tests/rigs/speaker.ts";

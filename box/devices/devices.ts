@@ -1,7 +1,7 @@
 // The real devices: standard output and the terminal's lines. Files, other boxes and HTTP requests have modules of
 // their own.
 
-import { type DeviceEvent, type DeviceOutput, httpLimits } from "../../core/devices.ts";
+import { type DeviceEvent, type DeviceOutput, httpLimits } from "../../core/contract/devices.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";

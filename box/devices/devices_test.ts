@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import type { FileOutput } from "../../core/devices.ts";
+import type { FileOutput } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { boxA } from "../../tests/rigs/hosts.ts";

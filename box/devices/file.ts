@@ -2,7 +2,7 @@
 // file keeps its old contents, the agent is told, and the next change is tried as usual.
 
 import { dirname, isAbsolute, join, normalize } from "@std/path";
-import type { DeviceEvents, FileOutput } from "../../core/devices.ts";
+import type { DeviceEvents, FileOutput } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import type { FileOutput } from "../../core/devices.ts";
+import type { FileOutput } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
 import { type DeviceFile, type DeviceFiles, FileDevice, realDeviceFiles } from "./file.ts";
 

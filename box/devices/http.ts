@@ -2,9 +2,9 @@
 // and enforces limits; the agent decides what is served, and which clients may ask.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/devices.ts";
+import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
-import type { PortRules } from "../../core/http_rules.ts";
+import type { PortRules } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import type { Backlog } from "../../transport/backlog.ts";

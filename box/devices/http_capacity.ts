@@ -1,9 +1,9 @@
 // What the HTTP ports of a box may hold at once. Requests and streams are counted apart, so that neither can crowd out
 // the other, and all connections together leave the box the files that it needs for its journal and its links.
 
-import type { HttpLimits } from "../../core/devices.ts";
+import type { HttpLimits } from "../../core/contract/devices.ts";
 import { assert } from "../../core/error.ts";
-import { type HttpProblem, httpProblems } from "../../core/http_rules.ts";
+import { type HttpProblem, httpProblems } from "../../core/contract/http_rules.ts";
 
 /** The most open files that are kept for the rest of the box. */
 const filesKept = 512;

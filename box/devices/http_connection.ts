@@ -2,7 +2,7 @@
 // received has a limit and a deadline, which bound what an untrusted client can cost.
 
 import { Buffer, isUtf8 } from "node:buffer";
-import type { HttpAnswer, HttpLimits, HttpRequest } from "../../core/devices.ts";
+import type { HttpAnswer, HttpLimits, HttpRequest } from "../../core/contract/devices.ts";
 import {
   asksForStream,
   finalStatus,
@@ -11,7 +11,7 @@ import {
   httpProblems,
   type PortRules,
   refusalOf,
-} from "../../core/http_rules.ts";
+} from "../../core/contract/http_rules.ts";
 import type { Backlog } from "../../transport/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Deadline } from "../../transport/deadline.ts";

@@ -2,8 +2,8 @@
 
 import { Buffer } from "node:buffer";
 import { STATUS_CODES } from "node:http";
-import type { HttpAnswer } from "../../core/devices.ts";
-import { finalStatus, isAnswerHeader, isHeaderValue } from "../../core/http_rules.ts";
+import type { HttpAnswer } from "../../core/contract/devices.ts";
+import { finalStatus, isAnswerHeader, isHeaderValue } from "../../core/contract/http_rules.ts";
 
 /**
  * The status line and the headers, but for those that say where the answer ends.

@@ -3,13 +3,13 @@
 
 import { Buffer } from "node:buffer";
 import { getBuiltinModule } from "node:process";
-import type { HttpLimits } from "../../core/devices.ts";
+import type { HttpLimits } from "../../core/contract/devices.ts";
 import {
   type HttpHeaders,
   type HttpProblem,
   httpProblems,
   joinHeaders,
-} from "../../core/http_rules.ts";
+} from "../../core/contract/http_rules.ts";
 
 /** What comes before the body of a request. */
 export interface RequestHead {

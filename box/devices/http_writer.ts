@@ -1,7 +1,7 @@
 // Writes to one client of the device `http`, and never waits for it: a client that is too slow is cut off.
 
 import { Buffer } from "node:buffer";
-import type { HttpLimits } from "../../core/devices.ts";
+import type { HttpLimits } from "../../core/contract/devices.ts";
 import type { Backlog, Share } from "../../transport/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Deadline } from "../../transport/deadline.ts";

@@ -1,6 +1,6 @@
 // The device `process`: lets agents start other boxes of the same grid, each as a process of its own.
 
-import type { ProcessEvent, ProcessOutput } from "../../core/devices.ts";
+import type { ProcessEvent, ProcessOutput } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import type { ProcessEvent } from "../../core/devices.ts";
+import type { ProcessEvent } from "../../core/contract/devices.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { Processes, type StartedBox } from "./processes.ts";

@@ -1,7 +1,7 @@
 // What a box needs of a journal, on a disk or in memory.
 
-import type { Append, DurableImage } from "../../core/envelope.ts";
-import type { Snapshot, SnapshotParts } from "../../core/host/journal_format.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
+import type { Snapshot, SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Change, Store, Stores } from "../../core/store.ts";
 

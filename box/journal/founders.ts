@@ -6,7 +6,7 @@
 import { join } from "@std/path";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { type Content, readCheckedJson, writeCheckedJson } from "./checked_file.ts";
 import { afterLossAdvice, readHeard } from "./heard.ts";

@@ -2,8 +2,8 @@
 // may have been edited, renamed or replaced since.
 
 import { join } from "@std/path";
-import type { GridVersion } from "../../core/change.ts";
-import type { GridId } from "../../core/grid_id.ts";
+import type { GridVersion } from "../../core/grid/change.ts";
+import type { GridId } from "../../core/grid/grid_id.ts";
 import { readChecked, writeChecked } from "./checked_file.ts";
 
 /** Its name, beside the journal. */

@@ -2,8 +2,8 @@
 // promised. So if one of the others comes back with an empty disk, it has lost its disk, even if it is started as new.
 
 import { join } from "@std/path";
-import type { Envelope } from "../../core/envelope.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { checkedBody, type Content, readContent, writeChecked } from "./checked_file.ts";
 import { isLastRunByRelease } from "./manifest_file.ts";

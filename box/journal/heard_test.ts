@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { forgetHeard, HeardReplicas, readHeard } from "./heard.ts";
 

@@ -1,8 +1,8 @@
 // Puts together what a snapshot and the journals after it have of each agent. Long texts stay in their files.
 
-import type { Append, DurableImage } from "../../core/envelope.ts";
-import { discardRecord } from "../../core/host/discard.ts";
-import { streamedImage, withStores } from "../../core/host/image.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
+import { discardRecord } from "../../core/host/records/discard.ts";
+import { streamedImage, withStores } from "../../core/host/records/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 

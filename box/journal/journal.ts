@@ -3,9 +3,9 @@
 // state at its start. Until the snapshot has that name, recovery reads both journals in order.
 
 import { join } from "@std/path";
-import type { Append, DurableImage } from "../../core/envelope.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { isLedgerRecord } from "../../core/host/ledger.ts";
+import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   encodeGroupLines,
@@ -14,7 +14,7 @@ import {
   type Snapshot,
   type SnapshotParts,
   writeSnapshot,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import type { DataLock } from "./data_lock.ts";
 import { StoreFolder, storeOfFile } from "../store/folder.ts";
 import { attempt, isDiskFull, type JournalFile, type JournalFiles, realFiles } from "./files.ts";

@@ -12,7 +12,7 @@ import {
   encodeJournalHeader,
   encodeSnapshot,
   encodeSynced,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import { seededRandom } from "../../core/random.ts";
 import { openJournal } from "./journal.ts";
 import { journalContract } from "../../tests/rigs/journal_contract.ts";

@@ -5,7 +5,7 @@
 //
 // An earlier release keeps such a line, too. The high version stops it from taking the line for a state.
 
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import {
   checkpointOf,
   countRecords,
@@ -13,8 +13,8 @@ import {
   piecesOf,
   recordsOf,
   storesOf,
-} from "../../core/host/image.ts";
-import type { SnapshotParts } from "../../core/host/journal_format.ts";
+} from "../../core/host/records/image.ts";
+import type { SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 
 const keptVersion = 999_999_999_999_999;

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
-import type { DurableImage } from "../../core/envelope.ts";
-import { discarding } from "../../core/host/discard.ts";
-import { checkpointOfData, countRecords } from "../../core/host/image.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { discarding } from "../../core/host/records/discard.ts";
+import { checkpointOfData, countRecords } from "../../core/host/records/image.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { LossyFiles } from "../../tests/rigs/lossy_files.ts";

@@ -3,13 +3,13 @@
 // silently start with no data.
 
 import { basename, dirname, join } from "@std/path";
-import { isConfigAgent } from "../../core/change.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import { isConfigAgent } from "../../core/grid/change.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { OvidError } from "../../core/error.ts";
-import { agentsOf, byPresentNames, diskNameOf, type Grid } from "../../core/grid.ts";
+import { agentsOf, byPresentNames, diskNameOf, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { keepsData } from "../../core/keeps_data.ts";
+import { keepsData } from "../../core/contract/keeps_data.ts";
 import {
   agentOfGroup,
   entryOfData,
@@ -18,8 +18,8 @@ import {
   replicaPartOf,
   roleOf,
   wholeType,
-} from "../../core/parts.ts";
-import { wayBack } from "../../core/upgrade_errors.ts";
+} from "../../core/grid/parts.ts";
+import { wayBack } from "../../core/updates/upgrade_errors.ts";
 import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
 import {
@@ -34,7 +34,7 @@ import {
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
 import { addChecksums, verifySmallFiles } from "./small_files.ts";
-import { formatNeededBy, newestFormat } from "../../core/stored_format.ts";
+import { formatNeededBy, newestFormat } from "../../core/contract/stored_format.ts";
 import { newerAdvice } from "./markers.ts";
 
 export { fileName, type Manifest };

@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { boxA, boxB, makeGrid } from "../../tests/rigs/hosts.ts";
 import { openJournal } from "./journal.ts";

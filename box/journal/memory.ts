@@ -1,10 +1,10 @@
 // An in-memory journal, for boxes inside a program that need no disk. Its store outlives the journal, as a folder
 // outlives a process, so such a box can restart with the data that it had committed.
 
-import type { Append, DurableImage } from "../../core/envelope.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
 import { assert } from "../../core/error.ts";
-import { sinceDiscard } from "../../core/host/discard.ts";
+import { sinceDiscard } from "../../core/host/records/discard.ts";
 import {
   decodeSnapshot,
   encodeRecords,
@@ -13,8 +13,8 @@ import {
   type Snapshot,
   type SnapshotContent,
   type SnapshotParts,
-} from "../../core/host/journal_format.ts";
-import { checkpointOf, storesOf, withStores } from "../../core/host/image.ts";
+} from "../../core/host/journal/journal_format.ts";
+import { checkpointOf, storesOf, withStores } from "../../core/host/records/image.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
 import type {
   Checkpoints,

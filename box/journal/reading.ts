@@ -1,9 +1,9 @@
 // Reads the snapshot and the journals of a folder, and refuses damage that no crash can cause. It changes no file.
 
 import { join } from "@std/path";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { OvidError } from "../../core/error.ts";
-import { firstOf, parseCheckpoint, storesOf } from "../../core/host/image.ts";
+import { firstOf, parseCheckpoint, storesOf } from "../../core/host/records/image.ts";
 import {
   concat,
   type Damage,
@@ -13,8 +13,8 @@ import {
   encodeJournalHeader,
   type JournalContent,
   type JournalHeader,
-} from "../../core/host/journal_format.ts";
-import { claimedVersion, firstLineBytesMax } from "../../core/host/journal_version.ts";
+} from "../../core/host/journal/journal_format.ts";
+import { claimedVersion, firstLineBytesMax } from "../../core/host/journal/journal_version.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import { inTurns } from "../turns.ts";

@@ -3,15 +3,15 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { messageOf } from "../../core/error.ts";
-import { discardRecord } from "../../core/host/discard.ts";
-import { recordsOf } from "../../core/host/image.ts";
+import { discardRecord } from "../../core/host/records/discard.ts";
+import { recordsOf } from "../../core/host/records/image.ts";
 import {
   concat,
   encodeGroup,
   encodeJournalHeader,
   encodeSnapshot,
   encodeSynced,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import { agentId } from "../../core/id.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { Workspace } from "../../tests/e2e/support.ts";

@@ -2,9 +2,9 @@
 // operations that a running journal shares with recovery.
 
 import { join } from "@std/path";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { OvidError } from "../../core/error.ts";
-import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal_format.ts";
+import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import { storeOfFile, viewStore } from "../store/folder.ts";

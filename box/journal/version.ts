@@ -3,7 +3,7 @@
 // starts them all.
 
 import { join } from "@std/path";
-import type { Progress } from "../../core/change.ts";
+import type { Progress } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";

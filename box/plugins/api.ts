@@ -1,15 +1,15 @@
 // What a sandboxed plugin may import from Ovid: everything needed to define agents. Scenarios, boxes and clients are for
 // programs, which are not sandboxed.
 
-import { NonRetryableError } from "../../core/activity.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
 import { defineService } from "../../core/config/composite.ts";
 import { copyData, copyJson, decodeData, encodeData } from "../../core/data/data.ts";
-import { defineAgent, isAgentDefinition } from "../../core/define.ts";
+import { defineAgent, isAgentDefinition } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
 import { agentId, compareBytes, isToken, virtualId } from "../../core/id.ts";
 import { deriveSeed, parseSeed, randomInteger, seededRandom, seedMax } from "../../core/random.ts";
-import { describeIssues, toJsonSchema, validate } from "../../core/schema.ts";
-import { oneLine, portMax, text } from "../../core/text.ts";
+import { describeIssues, toJsonSchema, validate } from "../../core/schemas/schema.ts";
+import { oneLine, portMax, text } from "../../core/contract/text.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { CancelledError, StepFailedError } from "../../core/workflow/flow.ts";
 import { historyOf } from "../../core/workflow/views.ts";

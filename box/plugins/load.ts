@@ -2,7 +2,11 @@
 
 import { stripAnsiCode } from "@std/fmt/colors";
 import { basename } from "@std/path";
-import { type AgentDefinition, isAgentDefinition, validateDefinition } from "../../core/define.ts";
+import {
+  type AgentDefinition,
+  isAgentDefinition,
+  validateDefinition,
+} from "../../core/definitions/define.ts";
 import { exists } from "../if_there.ts";
 import type { PluginBundle } from "./bundle.ts";
 import { importFromProject } from "./import.ts";

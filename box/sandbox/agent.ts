@@ -3,9 +3,9 @@
 // restarts in a new sandbox from its data on disk.
 
 import type { Carried } from "../../core/host/commit.ts";
-import type { DurableImage, Fault, Input, Note } from "../../core/envelope.ts";
+import type { DurableImage, Fault, Input, Note } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
 import { withoutStore } from "../../core/host/store/export.ts";
 import type { BoxId } from "../../core/id.ts";

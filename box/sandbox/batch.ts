@@ -1,10 +1,10 @@
 // Turns a sandbox's answer into a batch as the box's own host would make it. The sender is always the agent itself, and
 // outputs go only to devices that the agent declared.
 
-import type { AnyMessage } from "../../core/agent.ts";
-import { boxItself, isConfigAgent } from "../../core/change.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Envelope, Output } from "../../core/envelope.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { boxItself, isConfigAgent } from "../../core/grid/change.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Envelope, Output } from "../../core/messages/envelope.ts";
 import { type AgentId, isToken } from "../../core/id.ts";
 import type { SandboxBatch, SandboxOutput } from "./protocol.ts";
 

@@ -1,8 +1,8 @@
 // A stand-in definition for a type of agent that runs elsewhere: it describes the type but has no code.
 
 import type { Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Schema } from "../../core/schema.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Schema } from "../../core/schemas/schema.ts";
 import type { SandboxShape } from "./protocol.ts";
 
 /** Replaces the URL of the plugin's code in stacks that come from a sandbox. */

@@ -4,10 +4,10 @@
 import { z } from "zod";
 import type { ServiceAgents, ServiceEntry } from "../../core/config/composite.ts";
 import { type Json, parseJson } from "../../core/data/data.ts";
-import { type DeviceName, deviceNames } from "../../core/devices.ts";
-import type { DurableImage, Input } from "../../core/envelope.ts";
+import { type DeviceName, deviceNames } from "../../core/contract/devices.ts";
+import type { DurableImage, Input } from "../../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { oneLine, portMax } from "../../core/text.ts";
+import { oneLine, portMax } from "../../core/contract/text.ts";
 
 /** The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. */
 export const answerBytesMax = 16 * 1024 * 1024;

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import * as ovid from "../../mod.ts";
 import * as grid from "../mod.ts";
@@ -107,7 +107,7 @@ Deno.test("a sandbox's ovid has what agents are made of, and it is ovid's own", 
     "id",
     "random",
     "schema",
-    "text",
+    "contract/text",
     "config/composite",
     "workflow/define",
     "workflow/flow",

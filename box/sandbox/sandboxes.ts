@@ -2,12 +2,12 @@
 // released like any other: once the records that it follows from are on disk.
 
 import { digestOf } from "../../core/data/digest.ts";
-import type { DurableImage, Input } from "../../core/envelope.ts";
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { DurableImage, Input } from "../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import type { Snapshot } from "../../core/host/journal_format.ts";
-import { needsControl } from "../../core/inspection.ts";
+import type { Snapshot } from "../../core/host/journal/journal_format.ts";
+import { needsControl } from "../../core/messages/inspection.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Elsewhere } from "../driver.ts";
 import { type Held, SandboxAgent, type SandboxAgentOptions } from "./agent.ts";

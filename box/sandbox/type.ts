@@ -3,7 +3,7 @@
 
 import type { ServiceEntry } from "../../core/config/composite.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { bundlePlugin, type PluginBundle } from "../plugins/bundle.ts";
 import { pluginApi } from "../plugins/api.ts";
 import { whole } from "../plugins/shortcut.ts";

@@ -3,17 +3,21 @@
 
 import * as zod from "zod";
 import { isComposite } from "../../core/config/composite.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { defineAgent, isAgentDefinition, validateDefinition } from "../../core/define.ts";
-import type { Batch, Input } from "../../core/envelope.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import {
+  defineAgent,
+  isAgentDefinition,
+  validateDefinition,
+} from "../../core/definitions/define.ts";
+import type { Batch, Input } from "../../core/messages/envelope.ts";
 import { stackOf } from "../../core/error.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, type BoxId, virtualId } from "../../core/id.ts";
-import { indexNamesOf } from "../../core/index_fields.ts";
+import { indexNamesOf } from "../../core/contract/index_fields.ts";
 import { readJson } from "../../core/data/json.ts";
-import { type Schema, stepsOf, toJsonSchema, validate } from "../../core/schema.ts";
-import { servedBy } from "../../core/served.ts";
+import { type Schema, stepsOf, toJsonSchema, validate } from "../../core/schemas/schema.ts";
+import { servedBy } from "../../core/messages/served.ts";
 import { hostModules, pluginApi } from "../plugins/api.ts";
 import { ping, pong } from "./watchdog.ts";
 import { codeUrl } from "./definition.ts";

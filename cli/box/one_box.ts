@@ -12,7 +12,7 @@ import { standardOutput } from "../../box/devices/devices.ts";
 import { onActivityCode } from "../../box/devices/strays.ts";
 import { masterPortMin } from "../../box/master_port.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf } from "../../core/grid.ts";
+import { agentsOf } from "../../core/grid/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import { readOpenReach, readReach } from "../grid/addresses.ts";

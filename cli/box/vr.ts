@@ -5,7 +5,7 @@ import { GroupClient } from "../../client/group_client.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import { isLoopback, parseBox } from "../../core/config/address.ts";
 import { crc32c } from "../../core/data/crc.ts";
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { messageOf } from "../../core/error.ts";
 import { builtIns } from "../../agents/registry.ts";

@@ -1,7 +1,7 @@
 // Writes a grid as a compose file: a service for each box, reachable by its name, with a volume for its data.
 
 import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { ownDataVariable } from "../box/own_data.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parse } from "@std/yaml";
 import { parseGrid } from "../../core/config/parse.ts";
-import type { Grid, GridSecurity } from "../../core/grid.ts";
+import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
 import { composeFile } from "./compose.ts";
 import type { Deployment } from "./deployment.ts";
 import { assignVolumes } from "./volumes.ts";

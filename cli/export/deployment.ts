@@ -2,8 +2,8 @@
 // what runs.
 
 import { basename, dirname, join, relative } from "@std/path";
-import { isGatewayEntry } from "../../core/gateway.ts";
-import type { Grid } from "../../core/grid.ts";
+import { isGatewayEntry } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { containerPaths, type GridFiles } from "./files.ts";
 

@@ -6,11 +6,11 @@ import { activityModules, requireModules } from "../../box/admin/activities.ts";
 import { type ImportGraph, importGraph } from "../../box/plugins/graph.ts";
 import { fileNameOf } from "../../box/admin/folders.ts";
 import { securityFiles } from "../../box/admin/security.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { messageOf } from "../../core/error.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { isHere } from "../../core/config/address.ts";
-import { natsServers } from "../../core/nats_servers.ts";
+import { natsServers } from "../../core/grid/nats_servers.ts";
 import {
   BadGridError,
   type Call,

@@ -3,8 +3,8 @@
 
 import type { Deployment } from "kubernetes-types/apps";
 import type { Service } from "kubernetes-types/core";
-import { healthPath } from "../../core/gateway.ts";
-import type { Grid } from "../../core/grid.ts";
+import { healthPath } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { type GatewayPort, gatewayPorts, isEveryAddress } from "./deployment.ts";
 import { imageUser } from "./dockerfile.ts";

@@ -18,7 +18,7 @@ import type {
 } from "kubernetes-types/core";
 import type { PodDisruptionBudget } from "kubernetes-types/policy";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Grid, GridSecurity } from "../../core/grid.ts";
+import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { ownDataVariable } from "../box/own_data.ts";
 import { BadGridError } from "../shell/command.ts";

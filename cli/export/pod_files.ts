@@ -4,7 +4,7 @@
 import { basename } from "@std/path";
 import type { ImportGraph } from "../../box/plugins/graph.ts";
 import { BadGridError } from "../shell/command.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { printError } from "../shell/output.ts";
 import { commonFolder, type GridFiles } from "./files.ts";
 import { CarriedPackages } from "./packages.ts";

@@ -1,6 +1,6 @@
 // Finds out which volumes the boxes of a grid have had, and records them for the next export.
 
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { type Call, UsageError } from "../shell/command.ts";
 import { describeFileError, readText, updateFile } from "../shell/files.ts";

@@ -4,7 +4,7 @@ import { GobbyClient } from "../../client/gobby.ts";
 import { unlessAborted } from "../../client/gobby_lock.ts";
 import { OperationError } from "../../client/operation_error.ts";
 import { messageOf } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import {

@@ -12,7 +12,7 @@ import { type Clock, systemClock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { UsageError } from "../shell/command.ts";
-import { isMajority } from "../../core/majority.ts";
+import { isMajority } from "../../core/grid/majority.ts";
 
 /** The group, one line for each replica. */
 export function showMembers({ epoch, primary, replicas }: GroupMembers): string {

@@ -4,7 +4,7 @@ import { availableMemory } from "node:process";
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { Jail, keepLoopbackOnly } from "../../master/jail.ts";
 import { runBuild } from "../../master/foreign.ts";
 import { gradeFolder, type GradeOptions, reportFailedBuild } from "../../master/grader.ts";

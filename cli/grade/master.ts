@@ -3,8 +3,8 @@
 import { Buffer } from "node:buffer";
 import { cyan } from "@std/fmt/colors";
 import { readBox } from "../../core/config/address.ts";
-import { printableEntry, printableLines } from "../../core/escape.ts";
-import type { Grid } from "../../core/grid.ts";
+import { printableEntry, printableLines } from "../../core/text/escape.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { LabMaster, type LabMasterOptions } from "../../master/lab_master.ts";
 import { Master, type Outcome } from "../../master/master.ts";

@@ -7,7 +7,7 @@ import { importGraph } from "../../box/plugins/graph.ts";
 import { needsOf } from "../../box/plugins/import.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
 import { quote } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { readTests } from "../../master/grader.ts";
 import { formatSkipped } from "../../master/report.ts";
 import { configFile, isBuilt, selfCommand } from "../shell/self.ts";

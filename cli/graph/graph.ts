@@ -2,9 +2,9 @@
 
 import { basename } from "@std/path";
 import type { Draft } from "../../core/config/draft.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { isPartOf } from "../../core/parts.ts";
+import { isPartOf } from "../../core/grid/parts.ts";
 import { type Call, type Command, exitCodes, UsageError, warnIgnored } from "../shell/command.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { graphMermaid } from "./mermaid.ts";

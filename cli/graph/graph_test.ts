@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { boldStretch, graphSvg, layOutGraph, textWidth, tooLargeToDraw } from "./svg.ts";
 import { graphMermaid } from "./mermaid.ts";

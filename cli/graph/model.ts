@@ -2,9 +2,9 @@
 // positions or styles.
 
 import type { Json } from "../../core/data/data.ts";
-import type { AgentEntry, Grid, Target } from "../../core/grid.ts";
+import type { AgentEntry, Grid, Target } from "../../core/grid/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
-import type { Sharding } from "../../core/shard.ts";
+import type { Sharding } from "../../core/grid/shard.ts";
 import { plural } from "../../core/config/wording.ts";
 
 /** The origin of a link: a route, or the attrs of one agent that name the other. */

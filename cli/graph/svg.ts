@@ -1,6 +1,6 @@
 // Draws a grid as an SVG document in black and white, for the screen, for print, or for a paper.
 
-import { escapeXml } from "../../core/xml.ts";
+import { escapeXml } from "../../core/text/xml.ts";
 import { detailsOf, type GraphAgent, type GraphLink, type GridGraph } from "./model.ts";
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from "elkjs";
 import { shorten } from "../../sim/diagram/mermaid.ts";

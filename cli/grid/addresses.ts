@@ -2,7 +2,7 @@
 
 import { findBox, type ReachOptions, validateAddress } from "../../box/admin/addresses.ts";
 import { readBox } from "../../core/config/address.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { type Call, type Flags, UsageError } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";

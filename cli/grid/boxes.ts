@@ -2,7 +2,7 @@
 
 import { findBox } from "../../box/admin/addresses.ts";
 import type { RunnableGrid } from "../../box/admin/load.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { unknownWord, UsageError } from "../shell/command.ts";
 

@@ -3,7 +3,7 @@
 import { type GridFile, inspectGrid, type LoadGridOptions } from "../../box/admin/grid_file.ts";
 import { type LoadedGrid, loadGridWith } from "../../box/admin/load.ts";
 import type { LoaderOptions } from "../../box/loader.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import type { Call, Flags } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { printError } from "../shell/output.ts";

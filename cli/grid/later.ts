@@ -6,8 +6,13 @@ import { gridFolder } from "../../box/admin/folders.ts";
 import { type GridFile, inspectGrid } from "../../box/admin/grid_file.ts";
 import { testimoniesIn } from "../../box/admin/change/starting_point.ts";
 import { recordsIn } from "../../box/admin/journals.ts";
-import { fingerprintOf, type GridVersion, isFinished, type Progress } from "../../core/change.ts";
-import type { Grid } from "../../core/grid.ts";
+import {
+  fingerprintOf,
+  type GridVersion,
+  isFinished,
+  type Progress,
+} from "../../core/grid/change.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { Call } from "../shell/command.ts";
 import { readGridFile, readGridOptions } from "./file.ts";
 

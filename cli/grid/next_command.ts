@@ -1,7 +1,7 @@
 // The commands that an output suggests. They can be pasted into a shell, whatever a key or an id contains.
 
 import { shellLiteral } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import type { Call } from "../shell/command.ts";
 
 /** A text as one word of a shell. What a terminal would obey or hide is written as bytes, within `$'...'`. */

@@ -3,7 +3,7 @@
 import type { LoaderOptions } from "../../box/loader.ts";
 import { type SandboxLimits, sandboxLimits } from "../../box/sandbox/limits.ts";
 import type { SandboxOptions } from "../../box/sandbox/type.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Call, exitCodes, type Flags, UsageError } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
 

@@ -1,7 +1,7 @@
 // Whether a command uses the shared secret of a grid's boxes.
 
 import { withGridSecret } from "../../box/admin/secret.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { Call } from "../shell/command.ts";
 

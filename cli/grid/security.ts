@@ -10,7 +10,7 @@ import {
 import { exists } from "../../box/if_there.ts";
 import { collectProblems, type Problem, type Source } from "../../core/config/problem.ts";
 import { shellWord } from "../../core/config/wording.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { Call } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";

@@ -3,7 +3,7 @@
 import { resolve } from "@std/path";
 import type { AppliedGrid, ApplyGridOptions, ApplyStep } from "../../box/admin/apply/options.ts";
 import type { GridPlan } from "../../box/admin/apply/plan.ts";
-import { nameVersion } from "../../core/change.ts";
+import { nameVersion } from "../../core/grid/change.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { applyGrid } from "../../sim/simulate/apply.ts";

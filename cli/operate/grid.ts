@@ -4,7 +4,7 @@ import { findRunningGrid } from "../../box/admin/apply/running_grid.ts";
 import { storedGridIn } from "../../box/admin/change/stored_version.ts";
 import { checkGridFile } from "../../box/admin/load.ts";
 import { isFolder } from "../../box/if_there.ts";
-import { nameVersion } from "../../core/change.ts";
+import { nameVersion } from "../../core/grid/change.ts";
 import { clientFlags, readOpenReach } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Call, type Command, exitCodes } from "../shell/command.ts";

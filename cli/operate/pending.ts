@@ -2,7 +2,7 @@
 
 import { format as formatDuration } from "@std/fmt/duration";
 import { z } from "zod";
-import type { AgentStatus } from "../../core/agent.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
 import { inColumns, plural } from "../../core/config/wording.ts";
 import { pendingField } from "../../core/host/status.ts";
 

@@ -3,10 +3,10 @@
 import { askStatus, type StatusAnswer } from "../../box/admin/ask_status.ts";
 import { namesIn } from "../../box/admin/change/testimony.ts";
 import type { GridStatus } from "../../box/grid_status.ts";
-import { fingerprintOf, nameVersion } from "../../core/change.ts";
+import { fingerprintOf, nameVersion } from "../../core/grid/change.ts";
 import { shellWord } from "../../core/config/wording.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
-import { isSameGrid, readGridId } from "../../core/grid_id.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
+import { isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { runningVersionOf } from "../grid/later.ts";

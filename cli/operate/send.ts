@@ -2,19 +2,19 @@
 
 import { ClientLink } from "../../client/link.ts";
 import { kindOf } from "../../client/question.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { show } from "../../core/config/wording.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { printable } from "../../core/escape.ts";
-import { failureSender, readFailure } from "../../core/failure.ts";
+import { printable } from "../../core/text/escape.ts";
+import { failureSender, readFailure } from "../../core/messages/failure.ts";
 import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
 import { readJsonInput, validateWrittenKey } from "../../core/json_input.ts";
-import { readMoves } from "../../core/moves.ts";
-import { proxyOn } from "../../core/parts.ts";
-import { describeMismatch } from "../../core/schema.ts";
-import { readServed } from "../../core/served.ts";
-import { validateIdempotencyKey } from "../../core/tags.ts";
+import { readMoves } from "../../core/messages/moves.ts";
+import { proxyOn } from "../../core/grid/parts.ts";
+import { describeMismatch } from "../../core/schemas/schema.ts";
+import { readServed } from "../../core/messages/served.ts";
+import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";

@@ -3,14 +3,19 @@
 
 import { type BoxLink, BoxLinks } from "../../client/box_links.ts";
 import { errorOfFailure, kindOf } from "../../client/question.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { shellWord } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
-import { failureSender } from "../../core/failure.ts";
+import { printable } from "../../core/text/escape.ts";
+import { failureSender } from "../../core/messages/failure.ts";
 import type { AgentId } from "../../core/id.ts";
-import { backoffMs, clientRetryMs, requestTag } from "../../core/retry.ts";
-import { readServed } from "../../core/served.ts";
-import { answeredNumberOf, receiptType, requestField, withoutTags } from "../../core/tags.ts";
+import { backoffMs, clientRetryMs, requestTag } from "../../core/messages/retry.ts";
+import { readServed } from "../../core/messages/served.ts";
+import {
+  answeredNumberOf,
+  receiptType,
+  requestField,
+  withoutTags,
+} from "../../core/contract/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
 
 const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };

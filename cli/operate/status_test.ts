@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import type { AgentStatus } from "../../core/agent.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { BoxStatus } from "../../box/status.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { BoxId } from "../../core/id.ts";

@@ -3,9 +3,9 @@
 import { cyan, dim } from "@std/fmt/colors";
 import { type TraceFilter, type TraceMessage, traceQueueMax } from "../../box/tracing.ts";
 import { ClientLink, type ClientLinkOptions } from "../../client/link.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { printable } from "../../core/escape.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { printable } from "../../core/text/escape.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { isInternalType, WholeAgents } from "../../core/host/whole_agents.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";

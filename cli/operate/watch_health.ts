@@ -1,15 +1,15 @@
 // The health of a grid, from the statuses of its boxes. A shard counts once, and one that cannot be reached is named.
 
-import { isConfigAgent } from "../../core/change.ts";
+import { isConfigAgent } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import { pendingField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
-import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/parts.ts";
+import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentHealth, Health } from "../../sim/viewer/watch/protocol.ts";
 import type { Look } from "./running_grid.ts";
 import { asText } from "./status.ts";
-import type { AgentStatus } from "../../core/agent.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { BoxStatus } from "../../box/status.ts";
 
 type Statuses = ReadonlyMap<string, BoxStatus>;

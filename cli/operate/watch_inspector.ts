@@ -6,7 +6,7 @@ import { OperationError } from "../../client/operation_error.ts";
 import { fillPage } from "../../client/pages.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
-import { workActions } from "../../core/inspection.ts";
+import { workActions } from "../../core/messages/inspection.ts";
 import {
   type Answers,
   batchSize,

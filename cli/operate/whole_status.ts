@@ -3,9 +3,9 @@
 
 import type { StatusAnswer } from "../../box/admin/ask_status.ts";
 import type { BoxStatus } from "../../box/status.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
-import { describeGroup, groupOf, roleOf } from "../../core/parts.ts";
+import { describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 
 /** What a box says of one of its agents. */
 export type Reported = BoxStatus["statuses"][number] & { readonly box: string };

@@ -1,9 +1,9 @@
 // `ovid agents`: lists the agent types, or describes one of them in full, from their definitions.
 
 import { builtIns } from "../../agents/registry.ts";
-import { type ActivityDeclaration, activityDefaults } from "../../core/activity.ts";
+import { type ActivityDeclaration, activityDefaults } from "../../core/contract/activity.ts";
 import { inColumns } from "../../core/config/wording.ts";
-import { type Schema, toJsonSchema } from "../../core/schema.ts";
+import { type Schema, toJsonSchema } from "../../core/schemas/schema.ts";
 import {
   BadGridError,
   type Call,
@@ -18,9 +18,9 @@ import { join, resolve } from "@std/path";
 import { listPlugins, loadTypes, type TypeNames } from "../../box/loader.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { decodeSavedJson } from "../../core/config/saved_json.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { indexNamesOf } from "../../core/index_fields.ts";
+import { indexNamesOf } from "../../core/contract/index_fields.ts";
 import { print, printError } from "../shell/output.ts";
 import { asFlag } from "../shell/flag_name.ts";
 

@@ -5,24 +5,29 @@ import { FieldCheck, type StoredData } from "../../agents/field_check.ts";
 import { ledgerIn, replayLog, requireRunnable } from "../../agents/replay_log.ts";
 import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts";
 import { describeVersion } from "../../box/admin/change/stored_version.ts";
-import { configAgentOn, fingerprintOf, type Progress, standingBy } from "../../core/change.ts";
+import { configAgentOn, fingerprintOf, type Progress, standingBy } from "../../core/grid/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
 import { finish } from "../../core/data/capture.ts";
 import { AgentInstance, attrsOf } from "../../core/host/instance.ts";
-import { isLedgerRecord, type Ledger, ledgerField, workIn } from "../../core/host/ledger.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import {
+  isLedgerRecord,
+  type Ledger,
+  ledgerField,
+  workIn,
+} from "../../core/host/records/ledger.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { roleOf, wholeType } from "../../core/parts.ts";
-import { misread } from "../../core/host/stored_state.ts";
+import { roleOf, wholeType } from "../../core/grid/parts.ts";
+import { misread } from "../../core/host/records/stored_state.ts";
 import { requireWhole } from "../../box/admin/checksums.ts";
 import { readOwner } from "../../box/admin/data_owner.ts";
 import { readSecret } from "../../box/admin/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
-import { countRecords, piecesOf, recordsOf } from "../../core/host/image.ts";
+import { countRecords, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { checkRows, storageToCheck } from "./check_store.ts";
@@ -30,7 +35,7 @@ import { UsageError } from "../shell/command.ts";
 import { describeFileError } from "../shell/files.ts";
 import type { RunnableGrid } from "../../box/admin/load.ts";
 import { folderNames } from "../../box/admin/folders.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { EntityCheck, type EntityProblem } from "./check_entities.ts";
 import { checkWork } from "./check_work.ts";
 

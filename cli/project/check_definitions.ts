@@ -6,9 +6,9 @@ import { withOwners } from "../../core/config/check.ts";
 import { collectProblems, type Finding, type Problem } from "../../core/config/problem.ts";
 import type { AgentShape } from "../../core/config/shape.ts";
 import { perhaps, quote } from "../../core/config/wording.ts";
-import { exposedBy, isGateway } from "../../core/gateway.ts";
+import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 
 /** Warns of misspelt options, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {

@@ -1,7 +1,7 @@
 // `ovid check --data` for an agent with `verify`: the stored entities that its code can read, but cannot go on with.
 
 import { show } from "../../core/config/wording.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 
 /** How many entities of one agent or replica are named, and how long a problem may be. The others are counted. */

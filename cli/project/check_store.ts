@@ -2,17 +2,17 @@
 
 import { readOnlyLimits } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/image.ts";
+import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/records/image.ts";
 import type { AgentInstance } from "../../core/host/instance.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { readMeta } from "../../core/host/store/keyed_data.ts";
 import { MapStore } from "../../core/host/store/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
-import { findNaN, misread } from "../../core/host/stored_state.ts";
-import { indexFieldsOf } from "../../core/index_fields.ts";
+import { findNaN, misread } from "../../core/host/records/stored_state.ts";
+import { indexFieldsOf } from "../../core/contract/index_fields.ts";
 import { keysIn, storeError, type StoreView, tables } from "../../core/store.ts";
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";

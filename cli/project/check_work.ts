@@ -1,9 +1,9 @@
 // `ovid check --data` for pending work: whether the present code can end what an older version has begun.
 
 import { count } from "../../core/config/wording.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Work } from "../../core/host/ledger.ts";
-import { nameOf, validateWork } from "../../core/host/stored_work.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Work } from "../../core/host/records/ledger.ts";
+import { nameOf, validateWork } from "../../core/host/work/stored_work.ts";
 
 /** Names each kind of work which it cannot end, with the first of that kind; undefined if it can end all. */
 export function checkWork(

@@ -5,7 +5,7 @@ import { shellWord } from "../../core/config/wording.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { builtIns } from "../../agents/registry.ts";
-import { isReserved } from "../../core/gateway.ts";
+import { isReserved } from "../../core/grid/gateway.ts";
 import { exists } from "../../box/if_there.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { drawSecret } from "../../transport/secret.ts";

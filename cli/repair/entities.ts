@@ -2,7 +2,7 @@
 
 import { fillPage } from "../../client/pages.ts";
 import { inColumns, quote } from "../../core/config/wording.ts";
-import type { EntitySummary } from "../../core/inspection.ts";
+import type { EntitySummary } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { shortError } from "../operate/pending.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";

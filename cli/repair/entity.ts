@@ -1,8 +1,8 @@
 // `ovid entity`: shows the state and the pending work of one entity of a running agent.
 
 import { quote } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
-import type { EntityView } from "../../core/inspection.ts";
+import { printable } from "../../core/text/escape.ts";
+import type { EntityView } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { print } from "../shell/output.ts";

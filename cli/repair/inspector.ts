@@ -9,10 +9,10 @@ import {
   type Paging,
   parseCursor,
   type Results,
-} from "../../core/inspection.ts";
+} from "../../core/messages/inspection.ts";
 import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { gridFlags, refused } from "../grid/file.ts";

@@ -1,9 +1,9 @@
 // The timeline of an entity, as the terminal shows it.
 
 import { inColumns } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
-import type { NumberedEntry, TimelineView } from "../../core/inspection.ts";
-import { formatSpan } from "../../core/span.ts";
+import { printable } from "../../core/text/escape.ts";
+import type { NumberedEntry, TimelineView } from "../../core/messages/inspection.ts";
+import { formatSpan } from "../../core/text/span.ts";
 import { timeOf } from "./work_text.ts";
 
 /** How many of the waiting steps are repeated below the table. */

@@ -5,13 +5,13 @@ import { fillPage } from "../../client/pages.ts";
 import { quote } from "../../core/config/wording.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import {
   type Inspections,
   type WorkAction,
   workActions,
   type WorkView,
-} from "../../core/inspection.ts";
+} from "../../core/messages/inspection.ts";
 import { readJsonInput } from "../../core/json_input.ts";
 import { pastable } from "../grid/next_command.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";

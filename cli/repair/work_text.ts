@@ -1,7 +1,7 @@
 // Pending work, as the terminal shows it.
 
 import { inColumns } from "../../core/config/wording.ts";
-import type { WorkView } from "../../core/inspection.ts";
+import type { WorkView } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { shortError } from "../operate/pending.ts";
 

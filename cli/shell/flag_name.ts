@@ -1,6 +1,6 @@
 // Lets the messages of the library name flags in place of its options.
 
-import type { OptionName, OptionNamer } from "../../core/option_name.ts";
+import type { OptionName, OptionNamer } from "../../core/text/option_name.ts";
 
 const flags: Readonly<Record<OptionName, string>> = {
   agents: "--agents",

@@ -6,7 +6,7 @@ import { BaseHandler, getLogger, type LevelName, type LogRecord, setup } from "@
 import { dirname } from "@std/path";
 import type { BoxLog } from "../../box/box_options.ts";
 import { messageOf } from "../../core/error.ts";
-import { printable, printableEntry } from "../../core/escape.ts";
+import { printable, printableEntry } from "../../core/text/escape.ts";
 import { type Call, type Flags, UsageError } from "./command.ts";
 import { withoutSystemCalls } from "./files.ts";
 import { printRaw } from "./output.ts";

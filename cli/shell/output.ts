@@ -1,7 +1,7 @@
 // All that commands print goes through here, so that no text of a message, a file or a name reaches a terminal as an
 // escape. A text that must also stay on its line is the caller's job: see `printable`.
 
-import { printableLines } from "../../core/escape.ts";
+import { printableLines } from "../../core/text/escape.ts";
 
 /** What `console.log` is while agents are not muted. */
 let unmuted: typeof console.log | undefined;

@@ -1,7 +1,7 @@
 // Serves pages to browsers on this machine.
 
 import { messageOf } from "../../core/error.ts";
-import { escapeXml } from "../../core/xml.ts";
+import { escapeXml } from "../../core/text/xml.ts";
 import { addressError } from "../../transport/address.ts";
 import type { Call, Flags } from "./command.ts";
 import { onStopSignals } from "./signals.ts";

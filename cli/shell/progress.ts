@@ -1,6 +1,6 @@
 // The progress line of a command that takes a while.
 
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 
 /** A line that is overwritten in place on a terminal. */
 export class Progress {

@@ -1,6 +1,6 @@
 // Reads lines from standard input, and the control lines that a parent sends to its boxes.
 
-import { printableLines } from "../../core/escape.ts";
+import { printableLines } from "../../core/text/escape.ts";
 import { LineDecoder } from "../../transport/lines.ts";
 
 /** The longest line of standard input, in bytes. */

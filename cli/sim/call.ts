@@ -3,7 +3,7 @@
 import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
-import { type AgentDefinition, isAgentDefinition } from "../../core/define.ts";
+import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
 import { type Changes, makePlan, requireScript } from "../../sim/runs/plan.ts";
 import { type Scenario, validateScenario } from "../../sim/runs/scenario.ts";
 import { parseScript, scriptActs } from "../../sim/faults/script.ts";

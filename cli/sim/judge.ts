@@ -3,7 +3,7 @@
 import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { count } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { clashSvg } from "../../sim/checker/clash_svg.ts";
 import { parseHistoryFile } from "../../sim/checker/history_file.ts";
 import type { FileHistory } from "../../sim/checker/jepsen.ts";

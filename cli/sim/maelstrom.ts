@@ -1,7 +1,7 @@
 // `ovid maelstrom`: runs programs written for Maelstrom's challenges, and checks what they answer.
 
 import { count, inColumns } from "../../core/config/wording.ts";
-import { printable, printableLines } from "../../core/escape.ts";
+import { printable, printableLines } from "../../core/text/escape.ts";
 import { NodeError } from "../../master/maelstrom/cluster.ts";
 import type { NetworkEvent } from "../../master/maelstrom/network.ts";
 import { findingSvg, Recording } from "../../master/maelstrom/picture.ts";

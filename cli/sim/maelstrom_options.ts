@@ -2,7 +2,7 @@
 
 import { resolve } from "@std/path";
 import { quote } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { numberedIds } from "../../master/maelstrom/cluster.ts";
 import type { Message } from "../../master/maelstrom/message.ts";
 import { latencyDistributions } from "../../master/maelstrom/network.ts";

@@ -1,6 +1,6 @@
 // `ovid sim NEW_GRID --from OLD_GRID`: reads both grid files, and makes the rehearsal of the upgrade.
 
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
 import type { Upgraded } from "../../sim/runs/repeat_command.ts";

@@ -3,8 +3,8 @@
 import { relative } from "@std/path";
 import type { Loaded } from "../../box/loader.ts";
 import type { Problem } from "../../core/config/problem.ts";
-import { printable } from "../../core/escape.ts";
-import { isWorkflow } from "../../core/is_workflow.ts";
+import { printable } from "../../core/text/escape.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 
 /** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
 export async function checkTasks({ types }: Loaded): Promise<Problem[]> {

@@ -1,7 +1,7 @@
 // The mistakes with tasks that the source of workflows shows. A run cannot notice a generator that never begins.
 
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { findRepeat } from "./begun_twice.ts";
 import { adviceIfNeverBegun } from "./never_begun.ts";
 import { isCall, isMember, type Modules, nameOf, type Node, Syntax } from "./syntax.ts";

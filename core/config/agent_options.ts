@@ -1,7 +1,7 @@
 // The options of `defineAgent`. It ignores any other, and a plugin is not type-checked when it is loaded.
 
-import type { Agent } from "../agent.ts";
-import { isWorkflow } from "../is_workflow.ts";
+import type { Agent } from "../contract/agent.ts";
+import { isWorkflow } from "../contract/is_workflow.ts";
 import { isComposite } from "./composite.ts";
 import type { AgentShape } from "./shape.ts";
 

@@ -1,8 +1,8 @@
 // Checks a grid against the available agent types: types, attrs, destinations, devices, addresses.
 
-import { exposedBy, isGateway, isReserved } from "../gateway.ts";
+import { exposedBy, isGateway, isReserved } from "../grid/gateway.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { natsServers } from "../nats_servers.ts";
+import { natsServers } from "../grid/nats_servers.ts";
 import { isHere, isLoopback } from "./address.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { expandAgents } from "./expand.ts";
@@ -12,8 +12,8 @@ import { collectProblems, type Problem, type Report, type Source } from "./probl
 import { builtInComposites } from "./composite.ts";
 import { type AgentShape, type LookUp, mayHoldMembers, mayLack } from "./shape.ts";
 import { oneOf, type Path, perhaps, quote, showPath } from "./wording.ts";
-import { roleOf, wholeType } from "../parts.ts";
-import { asInCode, type OptionNamer } from "../option_name.ts";
+import { roleOf, wholeType } from "../grid/parts.ts";
+import { asInCode, type OptionNamer } from "../text/option_name.ts";
 import { keyChangeOf } from "./key_change.ts";
 
 /** The options of {@linkcode checkGrid}. */

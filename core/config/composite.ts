@@ -3,11 +3,11 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { isPlainObject, type Json } from "../data/data.ts";
-import { type AgentDefinition, defineAgent } from "../define.ts";
+import { type AgentDefinition, defineAgent } from "../definitions/define.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { noFields, plainSchema, type Schema, validate } from "../schema.ts";
-import type { Sharding } from "../shard.ts";
-import type { Consensus } from "../parts.ts";
+import { noFields, plainSchema, type Schema, validate } from "../schemas/schema.ts";
+import type { Sharding } from "../grid/shard.ts";
+import type { Consensus } from "../grid/parts.ts";
 
 /** The entry of a composite in a grid file. */
 export interface ServiceEntry<A> {

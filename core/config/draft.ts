@@ -1,10 +1,10 @@
 // A grid that may still have errors. It keeps what could be read, so that later checks can add their errors.
 
 import type { Json } from "../data/data.ts";
-import type { GridLinks, GridSecurity, Target } from "../grid.ts";
-import type { Sharding } from "../shard.ts";
+import type { GridLinks, GridSecurity, Target } from "../grid/grid.ts";
+import type { Sharding } from "../grid/shard.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
-import type { Consensus } from "../parts.ts";
+import type { Consensus } from "../grid/parts.ts";
 import type { Services } from "./composite.ts";
 
 /** An agent as far as it could be read; fields with errors are undefined. */

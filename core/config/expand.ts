@@ -1,11 +1,18 @@
 // Expands the entries of a grid file that stand for several agents: composites, and agents on several boxes. What `locks`
 // becomes is called `locks/...`, and no other agent can have such a name.
 
-import { proxiesOf } from "../proxies.ts";
+import { proxiesOf } from "../grid/proxies.ts";
 import { messageOf } from "../error.ts";
-import type { AgentEntry, Grid } from "../grid.ts";
+import type { AgentEntry, Grid } from "../grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../id.ts";
-import { clientName, executorName, formerOf, partType, replicaName, shardName } from "../parts.ts";
+import {
+  clientName,
+  executorName,
+  formerOf,
+  partType,
+  replicaName,
+  shardName,
+} from "../grid/parts.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { gridLimits } from "./form.ts";
 import { readJson } from "./json.ts";

@@ -1,6 +1,6 @@
 // The text that says what a deploy will do to the stored fields of an agent.
 
-import { printable } from "../escape.ts";
+import { printable } from "../text/escape.ts";
 import type { FieldChange, FieldReport } from "../field_check/tally.ts";
 import { quote, shellWord } from "./wording.ts";
 

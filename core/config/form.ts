@@ -1,7 +1,7 @@
 // The form of a grid file: the names and limits that the parser enforces and the JSON Schema states.
 
-import type { Consensus } from "../parts.ts";
-import { shardsMax } from "../shard.ts";
+import type { Consensus } from "../grid/parts.ts";
+import { shardsMax } from "../grid/shard.ts";
 
 /**
  * The keys of an agent. `type` and either `box` or `boxes` are required. `founders`, `consensus` and `shard` go with

@@ -1,7 +1,13 @@
 // Turns the issues of a schema into our errors: where, what was found, what is expected, and what was probably meant.
 
 import { fieldsOf } from "../data/record.ts";
-import { type Schema, type SchemaIssue, stepsOf, toJsonSchema, validate } from "../schema.ts";
+import {
+  type Schema,
+  type SchemaIssue,
+  stepsOf,
+  toJsonSchema,
+  validate,
+} from "../schemas/schema.ts";
 import type { Finding, Report } from "./problem.ts";
 import { oneOf, type Path, perhaps, show } from "./wording.ts";
 

@@ -2,9 +2,9 @@
 // the key that was sent, so "Ann" and "ann" stay two entities, against the author's wish.
 
 import { fieldsOf } from "../data/record.ts";
-import { entityKeyOf } from "../entities.ts";
-import { isRewritten, shapeOf, structureOf } from "../parse.ts";
-import { type Schema, validate } from "../schema.ts";
+import { entityKeyOf } from "../definitions/entities.ts";
+import { isRewritten, shapeOf, structureOf } from "../schemas/parse.ts";
+import { type Schema, validate } from "../schemas/schema.ts";
 import type { AgentShape } from "./shape.ts";
 
 const samples = [

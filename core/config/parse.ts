@@ -2,9 +2,9 @@
 // need the definitions of agents are in check.ts.
 
 import type { Json } from "../data/data.ts";
-import type { Grid, GridLinks, GridSecurity } from "../grid.ts";
+import type { Grid, GridLinks, GridSecurity } from "../grid/grid.ts";
 import type { AgentId } from "../id.ts";
-import { natsServers } from "../nats_servers.ts";
+import { natsServers } from "../grid/nats_servers.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { addComposites, gridOf, ownerOf } from "./expand.ts";
 import { gridKeys, gridLimits, natsPattern, securityKeys } from "./form.ts";

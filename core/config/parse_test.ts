@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import type { Grid } from "../grid.ts";
+import type { Grid } from "../grid/grid.ts";
 import { agentId, virtualId } from "../id.ts";
 import { gridLimits } from "./form.ts";
-import { natsServers } from "../nats_servers.ts";
+import { natsServers } from "../grid/nats_servers.ts";
 import { parseGrid } from "./parse.ts";
 import { describeProblem } from "./problem.ts";
 import { slow } from "../../tests/rigs/slow.ts";

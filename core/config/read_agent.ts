@@ -2,7 +2,7 @@
 
 import { fieldsOf } from "../data/record.ts";
 import type { Json } from "../data/data.ts";
-import type { Target } from "../grid.ts";
+import type { Target } from "../grid/grid.ts";
 import {
   type AgentId,
   agentId,
@@ -12,7 +12,7 @@ import {
   type VirtualId,
   virtualId,
 } from "../id.ts";
-import { portMax } from "../text.ts";
+import { portMax } from "../contract/text.ts";
 import { readBox } from "./address.ts";
 import type { DraftEntry } from "./draft.ts";
 import { agentKeys, consensusNames, gridLimits, severalKeys } from "./form.ts";

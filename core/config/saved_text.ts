@@ -1,7 +1,7 @@
 // Turns the bytes of a file that somebody saved into text, whatever their editor or shell made of it. A plain decoder
 // turns every invalid byte into the same character, so that two different values would compare as equal.
 
-import { decodeUtf8 } from "../text.ts";
+import { decodeUtf8 } from "../contract/text.ts";
 
 /** A file that is not text, or whose encoding is unclear. */
 export class SavedTextError extends SyntaxError {

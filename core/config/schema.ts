@@ -1,10 +1,10 @@
 // The JSON Schema of grid files, for completion and checks in editors. It is made from the names and limits that the
 // parser uses, and from the definitions of agents.
 
-import { type Schema, toJsonSchema, validate } from "../schema.ts";
+import { type Schema, toJsonSchema, validate } from "../schemas/schema.ts";
 import type { Json } from "../data/data.ts";
 import { idLengthMax } from "../id.ts";
-import { portMax } from "../text.ts";
+import { portMax } from "../contract/text.ts";
 import {
   type agentKeys,
   consensusNames,

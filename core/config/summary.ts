@@ -1,6 +1,6 @@
 // Summarises what a grid would run: its boxes, their agents, and the targets of each agent.
 
-import { type AgentEntry, agentsOf, type Grid, type Target } from "../grid.ts";
+import { type AgentEntry, agentsOf, type Grid, type Target } from "../grid/grid.ts";
 import type { LookUp } from "./shape.ts";
 import { count, inColumns } from "./wording.ts";
 

@@ -2,8 +2,8 @@
 // schema refuses whatever arrives.
 
 import { fieldsOf } from "../data/record.ts";
-import { isSchema } from "../define.ts";
-import { declaredSchemaOf } from "../schema.ts";
+import { isSchema } from "../definitions/define.ts";
+import { declaredSchemaOf } from "../schemas/schema.ts";
 import { inputOutlineOf } from "./input_outline.ts";
 import type { AgentShape, Unsendable } from "./shape.ts";
 

@@ -1,7 +1,7 @@
 // Formats values, paths and choices for errors.
 
 import { closestString, levenshteinDistance } from "@std/text";
-import { printable } from "../escape.ts";
+import { printable } from "../text/escape.ts";
 
 /** A place in a JSON text: the keys and indices that lead to it. */
 export type Path = readonly (string | number)[];

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../define.ts";
+import { defineAgent } from "../definitions/define.ts";
 import { compareState } from "./compare.ts";
 import { countsMax, FieldTally } from "./tally.ts";
 

@@ -2,10 +2,10 @@
 // readers then give the old states, whether those are in a store, a snapshot, a journal or a replicated log.
 
 import { copyData, type Data } from "../data/data.ts";
-import type { AgentDefinition } from "../definition.ts";
-import type { Entities, EntityRecord } from "../entities.ts";
-import { type Fields, filterFields, isFields } from "../state_schema.ts";
-import { isUpdateRecord } from "../updates.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import type { Entities, EntityRecord } from "../definitions/entities.ts";
+import { type Fields, filterFields, isFields } from "../updates/state_schema.ts";
+import { isUpdateRecord } from "../updates/updates.ts";
 import type { StoredState } from "./compare.ts";
 
 /** The version that has written a state. It is a field, since readers encode and copy states. */

@@ -2,9 +2,9 @@
 // count as unknown, and a strict schema is not shown them.
 
 import { fieldsOf } from "../data/record.ts";
-import type { AnyMessage } from "../message.ts";
-import { type Schema, stepsOf, validate } from "../schema.ts";
-import { answerField, requestField, shardField, withoutTags } from "../tags.ts";
+import type { AnyMessage } from "../contract/message.ts";
+import { type Schema, stepsOf, validate } from "../schemas/schema.ts";
+import { answerField, requestField, shardField, withoutTags } from "../contract/tags.ts";
 import { outlineOf } from "./outline.ts";
 import { dropFromObject, dropUnknown } from "./unknown.ts";
 

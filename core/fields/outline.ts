@@ -2,10 +2,10 @@
 // arktype keeps unknown fields, and an answer must leave without being transformed.
 
 import { fieldsOf } from "../data/record.ts";
-import { anything, type Schema, validate } from "../schema.ts";
+import { anything, type Schema, validate } from "../schemas/schema.ts";
 import type { ObjectNode, UnionNode } from "../schemas/node.ts";
 import { nodeOf, resolved } from "../schemas/node_of.ts";
-import { dropping } from "../trim_result.ts";
+import { dropping } from "../schemas/trim_result.ts";
 
 /** One level of a schema. Its parts are schemas, which are read only when a value reaches them, so they may recur. */
 export type Outline =

@@ -2,11 +2,11 @@
 // lead to such a field are copied.
 
 import { fieldsOf } from "../data/record.ts";
-import { parseKeeping } from "../parse.ts";
-import type { QuickChecks } from "../quick_check.ts";
-import { type Schema, validate, type Validation } from "../schema.ts";
+import { parseKeeping } from "../schemas/parse.ts";
+import type { QuickChecks } from "../schemas/quick_check.ts";
+import { type Schema, validate, type Validation } from "../schemas/schema.ts";
 import { type ObjectOutline, outlineOf, type UnionOutline } from "./outline.ts";
-import { isEqual } from "../trim_result.ts";
+import { isEqual } from "../schemas/trim_result.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

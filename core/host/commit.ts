@@ -6,10 +6,10 @@
 //
 //   step -> append -> [ sync ] -> send, show        written >= syncing >= synced
 
-import type { Append, Batch, Fault, Note, Outgoing, Output } from "../envelope.ts";
+import type { Append, Batch, Fault, Note, Outgoing, Output } from "../messages/envelope.ts";
 import type { AgentId } from "../id.ts";
 import { flushDefaults, type FlushDuties, Flushes, type FlushOptions } from "./store/flushes.ts";
-import { convertedEvent, upgradedEvents } from "./upgrade_end.ts";
+import { convertedEvent, upgradedEvents } from "./records/upgrade_end.ts";
 import { WakeUp, type WakeUpClock } from "./wake_up.ts";
 
 /** The effects of an agent that another host runs. That host keeps the agent's timers. */

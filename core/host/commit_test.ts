@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { type CommitDuties, type CommitOptions, CommitPath, heldMax } from "./commit.ts";
-import type { Batch } from "../envelope.ts";
+import type { Batch } from "../messages/envelope.ts";
 import { agentId, type BoxId } from "../id.ts";
 
 const agent = agentId("a");

@@ -1,20 +1,20 @@
 // The context that handlers get. It records what they ask for in the batch of the current step.
 
-import type { ActivityOutput } from "../activity.ts";
-import { type AnyMessage, type AskOptions, timerMsMax } from "../agent.ts";
-import { ask, forgetQuestions, withId } from "../ask.ts";
+import type { ActivityOutput } from "../contract/activity.ts";
+import { type AnyMessage, type AskOptions, timerMsMax } from "../contract/agent.ts";
+import { ask, forgetQuestions, withId } from "../definitions/ask.ts";
 import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { checkingBudget } from "../data/storable.ts";
-import type { AgentDefinition } from "../definition.ts";
-import { type DeviceName, requireOutput } from "../devices.ts";
-import type { Fault, Note } from "../envelope.ts";
-import type { Failure } from "../failure.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import { type DeviceName, requireOutput } from "../contract/devices.ts";
+import type { Fault, Note } from "../messages/envelope.ts";
+import type { Failure } from "../messages/failure.ts";
 import type { AgentId } from "../id.ts";
-import { resultType } from "../inspection.ts";
-import { cancelActivity, runActivity } from "./activities.ts";
-import { clearAlarm, setAlarm } from "./alarms.ts";
+import { resultType } from "../messages/inspection.ts";
+import { cancelActivity, runActivity } from "./work/activities.ts";
+import { clearAlarm, setAlarm } from "./work/alarms.ts";
 import {
   type Published,
   publishedOf,
@@ -26,7 +26,7 @@ import {
   takeDurableAnswer,
   takeDurableFailure,
   takeDurableReceipt,
-} from "./durable_questions.ts";
+} from "./work/durable_questions.ts";
 import {
   dropVolatile,
   enterEntity,
@@ -34,15 +34,15 @@ import {
   parseTimerKey,
   timerKeyOf,
   trackTimer,
-} from "./entities.ts";
-import type { LedgerRecord } from "./ledger.ts";
-import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./requests.ts";
+} from "./work/entities.ts";
+import type { LedgerRecord } from "./records/ledger.ts";
+import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./requests/requests.ts";
 import type { Attempts, Scope, Step } from "./step.ts";
-import { deleteEntity, failOrphans } from "./deletion.ts";
-import { indexFieldsOf } from "../index_fields.ts";
-import type { Monitor } from "../monitor.ts";
+import { deleteEntity, failOrphans } from "./work/deletion.ts";
+import { indexFieldsOf } from "../contract/index_fields.ts";
+import type { Monitor } from "../definitions/monitor.ts";
 import { fieldsOf } from "../data/record.ts";
-import { isUpdateRecord } from "../updates.ts";
+import { isUpdateRecord } from "../updates/updates.ts";
 import { outgoing, outgoingMail } from "./unknown_fields.ts";
 
 /** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
@@ -68,7 +68,7 @@ export interface HostingContext {
   neighbour(agent: AgentId): AgentInstance | undefined;
   /** Whether this host keeps the data of agents with `keyedBy` in stores. */
   readonly hasStores: boolean;
-  /** For an importer: stores a record of row_records.ts. The first one of an arrival replaces all that it had. */
+  /** For an importer: stores a record of records/row_records.ts. The first one of an arrival replaces all that it had. */
   appendArrived(record: string): void;
   /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
   relay(from: AgentId, to: AgentId, message: AnyMessage): void;
@@ -435,7 +435,7 @@ export class RecordingContext implements HostingContext, Step {
     throw new AgentFailure(reason);
   }
 
-  /** From here on: what the host's own parts use. See {@linkcode Step}, ../ask.ts and ../entities.ts. */
+  /** From here on: what the host's own parts use. See {@linkcode Step}, ../definitions/ask.ts and ../definitions/entities.ts. */
   get shard(): number | undefined {
     return this.#effects.shard;
   }

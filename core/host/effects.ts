@@ -1,13 +1,13 @@
 // Collects what the contexts of a host's agents ask for. It records mail, appends, outputs and notes for
 // the batch of the current step, and takes them back when a handler throws.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { listedLength, validateMessageBytes } from "../data/lengths.ts";
-import type { AgentDefinition } from "../define.ts";
-import type { DeviceOutput } from "../devices.ts";
+import type { AgentDefinition } from "../definitions/define.ts";
+import type { DeviceOutput } from "../contract/devices.ts";
 import type {
   Append,
   Batch,
@@ -17,27 +17,27 @@ import type {
   Outgoing,
   Output,
   Release,
-} from "../envelope.ts";
-import type { Target } from "../grid.ts";
+} from "../messages/envelope.ts";
+import type { Target } from "../grid/grid.ts";
 import { messageOf } from "../error.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
-import { oneLine } from "../text.ts";
+import { oneLine } from "../contract/text.ts";
 import {
   asReplayed,
   formatLedgerRecord,
   isLedgerRecord,
   ledgerField,
   type LedgerRecord,
-} from "./ledger.ts";
-import { formatAttrsRecord } from "./recorded_attrs.ts";
-import { discardRecord } from "./discard.ts";
-import { isArriving } from "./row_records.ts";
+} from "./records/ledger.ts";
+import { formatAttrsRecord } from "./records/recorded_attrs.ts";
+import { discardRecord } from "./records/discard.ts";
+import { isArriving } from "./records/row_records.ts";
 import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
 import type { HostOptions } from "./options.ts";
 import type { Attempts } from "./step.ts";
-import { newestFormat } from "../stored_format.ts";
+import { newestFormat } from "../contract/stored_format.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {

@@ -1,15 +1,15 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
-import type { Fault } from "../envelope.ts";
+import type { Fault } from "../messages/envelope.ts";
 import { isStoreError } from "../store.ts";
-import { roleOf } from "../parts.ts";
+import { roleOf } from "../grid/parts.ts";
 import type { RecordingContext } from "./context.ts";
-import { ownFailure } from "./durable_questions.ts";
+import { ownFailure } from "./work/durable_questions.ts";
 import type { Effects } from "./effects.ts";
 import { AgentFailure } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
-import { failureTo } from "./requests.ts";
-import { postponement } from "./work.ts";
+import { failureTo } from "./requests/requests.ts";
+import { postponement } from "./work/work.ts";
 import { messageOf } from "../error.ts";
 
 /** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. What it throws for others does not count. */

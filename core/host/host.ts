@@ -1,26 +1,26 @@
 // The host runs all agents of a box, without any I/O. It turns inputs and the passing of time into batches of what to
 // make durable, send and show. A driver (a real box, a test, the simulator) carries them out.
 
-import type { AgentStatus } from "../agent.ts";
+import type { AgentStatus } from "../contract/agent.ts";
 import { type Capture, finish, type Slicing } from "../data/capture.ts";
 import { AgentInstance } from "./instance.ts";
 import { RecordingContext, refusePromise } from "./context.ts";
-import type { AgentDefinition } from "../define.ts";
+import type { AgentDefinition } from "../definitions/define.ts";
 import { Effects, type HostCounters, settingsOf } from "./effects.ts";
 import { takeFault } from "./faults.ts";
-import { takeAttemptEvent } from "./attempt_calls.ts";
-import { resumeWork, workTimers } from "./pending.ts";
+import { takeAttemptEvent } from "./work/attempt_calls.ts";
+import { resumeWork, workTimers } from "./work/pending.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, succession } from "./regrid.ts";
 import { Refusals } from "./refusals.ts";
 import { Router } from "./router.ts";
 import { statusOf } from "./status.ts";
-import type { Batch, DurableImage, Envelope, Input, MailInput } from "../envelope.ts";
+import type { Batch, DurableImage, Envelope, Input, MailInput } from "../messages/envelope.ts";
 import { assert } from "../error.ts";
-import { agentsOf, type Grid, typeOf } from "../grid.ts";
+import { agentsOf, type Grid, typeOf } from "../grid/grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { proxyOn, wholeType } from "../parts.ts";
-import type { SnapshotContent } from "./journal_format.ts";
+import { proxyOn, wholeType } from "../grid/parts.ts";
+import type { SnapshotContent } from "./journal/journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { Acting, HostOptions } from "./options.ts";

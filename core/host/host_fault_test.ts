@@ -2,7 +2,7 @@
 // state, and every other agent goes on.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import type { Batch, DurableImage } from "../envelope.ts";
+import type { Batch, DurableImage } from "../messages/envelope.ts";
 import { faultsMax, faultWindowMs, type Host } from "./host.ts";
 import { agentId } from "../id.ts";
 import {

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
-import type { AgentStatus } from "../agent.ts";
-import { defineAgent } from "../define.ts";
+import type { AgentStatus } from "../contract/agent.ts";
+import { defineAgent } from "../definitions/define.ts";
 import { agentId } from "../id.ts";
 import {
   type AgentLines,

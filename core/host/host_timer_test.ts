@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { timerMsMax } from "../agent.ts";
+import { timerMsMax } from "../contract/agent.ts";
 import type { Host } from "./host.ts";
 import {
   mail,

@@ -1,17 +1,17 @@
 // One agent inside its host: its definition, its state, and what is needed to run its handlers.
 
-import type { AnyMessage, StartReason } from "../agent.ts";
+import type { AnyMessage, StartReason } from "../contract/agent.ts";
 import { Capture, finish, type Slicing } from "../data/capture.ts";
 import { copyData, copyJson, type Data, encodeData, type Json } from "../data/data.ts";
-import type { AgentDefinition } from "../define.ts";
-import type { DurableImage } from "../envelope.ts";
+import type { AgentDefinition } from "../definitions/define.ts";
+import type { DurableImage } from "../messages/envelope.ts";
 import { fieldsOf } from "../data/record.ts";
 import { assert, messageOf } from "../error.ts";
-import { type AgentEntry, diskNameOf } from "../grid.ts";
+import { type AgentEntry, diskNameOf } from "../grid/grid.ts";
 import type { AgentId } from "../id.ts";
-import { QuickChecks } from "../quick_check.ts";
+import { QuickChecks } from "../schemas/quick_check.ts";
 import type { Random } from "../random.ts";
-import { afterArrival } from "./arrival.ts";
+import { afterArrival } from "./transfer/arrival.ts";
 import {
   applyToLedger,
   type Ledger,
@@ -21,24 +21,24 @@ import {
   newLedger,
   ownOf,
   storedOf,
-} from "./ledger.ts";
-import { deepFreeze, RecordedAttrs } from "./recorded_attrs.ts";
-import { withoutTags } from "../tags.ts";
-import { requireType } from "../updates.ts";
-import { describeRename, renameEvent, renameSampleSize } from "../upgrade_errors.ts";
-import { replay } from "./replay.ts";
-import { Agenda } from "./agenda.ts";
-import { discardRecord } from "./discard.ts";
-import { releaseVolatile } from "./entities.ts";
-import type { EntityRecord } from "../entities.ts";
+} from "./records/ledger.ts";
+import { deepFreeze, RecordedAttrs } from "./records/recorded_attrs.ts";
+import { withoutTags } from "../contract/tags.ts";
+import { requireType } from "../updates/updates.ts";
+import { describeRename, renameEvent, renameSampleSize } from "../updates/upgrade_errors.ts";
+import { replay } from "./records/replay.ts";
+import { Agenda } from "./work/agenda.ts";
+import { discardRecord } from "./records/discard.ts";
+import { releaseVolatile } from "./work/entities.ts";
+import type { EntityRecord } from "../definitions/entities.ts";
 import {
   checkpointOf,
   checkpointOfData,
   checkpointOfReplica,
   countRecords,
   isEmpty,
-} from "./image.ts";
-import { isArriving, partlyArrived } from "./row_records.ts";
+} from "./records/image.ts";
+import { isArriving, partlyArrived } from "./records/row_records.ts";
 import { withoutStore } from "./store/export.ts";
 import { KeyedData } from "./store/keyed_data.ts";
 import { openData, replayInto, requireFit } from "./store/open.ts";
@@ -55,14 +55,14 @@ import {
 import { type AgentData, Overlay } from "./store/overlay.ts";
 import { ReplicaStore } from "./store/replica_store.ts";
 import { wholeOf, WholeView } from "./store/view.ts";
-import { findNaN, readRecord } from "./stored_state.ts";
-import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schema.ts";
-import { convertedEvent, mayBeOlder } from "./upgrade_end.ts";
-import { Tap } from "./tap.ts";
+import { findNaN, readRecord } from "./records/stored_state.ts";
+import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schemas/schema.ts";
+import { convertedEvent, mayBeOlder } from "./records/upgrade_end.ts";
+import { Tap } from "./transfer/tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
 import { Intakes } from "./intake.ts";
-import type { ActivityEvent } from "../activity.ts";
-import { resultType } from "../inspection.ts";
+import type { ActivityEvent } from "../contract/activity.ts";
+import { resultType } from "../messages/inspection.ts";
 import { answerBodyFor, bodyFor } from "../fields/message.ts";
 
 /**
@@ -162,7 +162,7 @@ export class AgentInstance {
     this.intakes = new Intakes(definition, this.#quick);
   }
 
-  /** See ledger.ts. Its state has it too, for tools that copy or compare states. */
+  /** See records/ledger.ts. Its state has it too, for tools that copy or compare states. */
   get ledger(): Ledger | undefined {
     return this.data === undefined ? this.#ledger : this.data.ledger.ledger;
   }

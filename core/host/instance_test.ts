@@ -3,8 +3,8 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { AgentInstance } from "./instance.ts";
-import { defineAgent } from "../define.ts";
-import type { DurableImage } from "../envelope.ts";
+import { defineAgent } from "../definitions/define.ts";
+import type { DurableImage } from "../messages/envelope.ts";
 import { agentId } from "../id.ts";
 import {
   type AgentLine,

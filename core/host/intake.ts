@@ -1,19 +1,25 @@
 // How an agent takes each type of message: by which handler, and what its schema makes of the message first.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import { fieldsOf } from "../data/record.ts";
-import type { AgentDefinition } from "../definition.ts";
-import { entityKeyOf, validateEntityKey } from "../entities.ts";
-import { eventProtocol, subscribeType } from "../events.ts";
-import { failureSchema, failureType } from "../failure.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import { entityKeyOf, validateEntityKey } from "../definitions/entities.ts";
+import { eventProtocol, subscribeType } from "../messages/events.ts";
+import { failureSchema, failureType } from "../messages/failure.ts";
 import type { Step } from "./step.ts";
-import { roleOf } from "../parts.ts";
-import type { QuickCheck, QuickChecks } from "../quick_check.ts";
-import { anything, describeIssues, type Schema } from "../schema.ts";
-import { optionsOf, receiptType, requestField, requestTagOf, withoutTags } from "../tags.ts";
+import { roleOf } from "../grid/parts.ts";
+import type { QuickCheck, QuickChecks } from "../schemas/quick_check.ts";
+import { anything, describeIssues, type Schema } from "../schemas/schema.ts";
+import {
+  optionsOf,
+  receiptType,
+  requestField,
+  requestTagOf,
+  withoutTags,
+} from "../contract/tags.ts";
 import { takeSubscription } from "./subscriber_table.ts";
-import { guarded, type Handler } from "./requests.ts";
-import { isInspection, validateInspection } from "../inspection.ts";
+import { guarded, type Handler } from "./requests/requests.ts";
+import { isInspection, validateInspection } from "../messages/inspection.ts";
 import { takeInspection } from "./inspect/handler.ts";
 import { answerBodyFor, bodyFor, dropFromMessage, ownFields } from "../fields/message.ts";
 import { parseBy } from "../fields/unknown.ts";

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { rig } from "../../sim/stories/rig.ts";
 import { Stepper } from "../../tests/rigs/stepper.ts";
 import { messageBytesMax } from "../data/lengths.ts";
-import { defineAgent } from "../define.ts";
+import { defineAgent } from "../definitions/define.ts";
 
 const doubled = z.coerce.number().transform((n) => 2 * n);
 

@@ -1,14 +1,14 @@
 // What a host is made of.
 
-import type { AnyMessage } from "../agent.ts";
-import type { AgentDefinition } from "../define.ts";
-import type { Grid } from "../grid.ts";
+import type { AnyMessage } from "../contract/agent.ts";
+import type { AgentDefinition } from "../definitions/define.ts";
+import type { Grid } from "../grid/grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import type { Random } from "../random.ts";
 import type { Published, SubscriberTable } from "./subscriber_table.ts";
 import type { Storage } from "./store/storage.ts";
 import type { Attempts } from "./step.ts";
-import type { Monitor } from "../monitor.ts";
+import type { Monitor } from "../definitions/monitor.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -50,7 +50,7 @@ export interface HostOptions {
    */
   readonly format?: () => number;
   /**
-   * Whether the attrs of its agents are stored among their records; default true. See recorded_attrs.ts.
+   * Whether the attrs of its agents are stored among their records; default true. See records/recorded_attrs.ts.
    *
    * @internal
    */

@@ -4,7 +4,7 @@ import { Host } from "./host.ts";
 import type { AgentInstance } from "./instance.ts";
 import { sampleOf } from "./store/view.ts";
 import { agentIn, ownState } from "./whole_agents.ts";
-import { type Ledger, ledgerField, type Work } from "./ledger.ts";
+import { type Ledger, ledgerField, type Work } from "./records/ledger.ts";
 
 /** An agent as its author knows it. */
 export interface OwnView {

@@ -1,13 +1,13 @@
 // Mail that reaches no handler. It is counted and noted, and the sender of a request is told.
 
 import type { Json } from "../data/data.ts";
-import type { Envelope } from "../envelope.ts";
-import { failureType } from "../failure.ts";
+import type { Envelope } from "../messages/envelope.ts";
+import { failureType } from "../messages/failure.ts";
 import type { AgentId } from "../id.ts";
-import { optionsOf, receiptType, requestTagOf } from "../tags.ts";
+import { optionsOf, receiptType, requestTagOf } from "../contract/tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
-import { answerRepetition, failureTo, type Handler } from "./requests.ts";
+import { answerRepetition, failureTo, type Handler } from "./requests/requests.ts";
 import type { Intake } from "./intake.ts";
 import type { Step } from "./step.ts";
 

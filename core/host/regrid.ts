@@ -8,12 +8,12 @@
 
 import { finish } from "../data/capture.ts";
 import { digestOf } from "../data/digest.ts";
-import type { AgentDefinition } from "../define.ts";
-import type { DurableImage } from "../envelope.ts";
+import type { AgentDefinition } from "../definitions/define.ts";
+import type { DurableImage } from "../messages/envelope.ts";
 import { assert } from "../error.ts";
-import { type AgentEntry, agentsOf, byPresentNames } from "../grid.ts";
+import { type AgentEntry, agentsOf, byPresentNames } from "../grid/grid.ts";
 import type { AgentId } from "../id.ts";
-import { importerOf } from "../parts.ts";
+import { importerOf } from "../grid/parts.ts";
 import type { Random } from "../random.ts";
 import { AgentInstance, attrsOf, type Binding } from "./instance.ts";
 import type { HostOptions } from "./options.ts";

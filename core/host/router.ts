@@ -1,9 +1,9 @@
 // Routes map destinations to agents. An agent names virtual destinations, and only the router knows the agents behind
 // each: none, one or many.
 
-import type { Grid, Target } from "../grid.ts";
+import type { Grid, Target } from "../grid/grid.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
-import { nameOfProxy } from "../parts.ts";
+import { nameOfProxy } from "../grid/parts.ts";
 
 const noTargets: readonly Target[] = [];
 

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
-import { agentsOf } from "../grid.ts";
+import { agentsOf } from "../grid/grid.ts";
 import { agentId, virtualId } from "../id.ts";
-import { proxyOn } from "../parts.ts";
+import { proxyOn } from "../grid/parts.ts";
 import { Router } from "./router.ts";
 import { boxA, boxB, makeGrid } from "../../tests/rigs/hosts.ts";
 

@@ -1,13 +1,13 @@
 // What a running agent says of itself, and what its host adds.
 
-import type { AgentStatus } from "../agent.ts";
+import type { AgentStatus } from "../contract/agent.ts";
 import { copyJson } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import type { Entities } from "../entities.ts";
+import type { Entities } from "../definitions/entities.ts";
 import { messageOf } from "../error.ts";
 import { countSubscribers, type EventStep } from "./subscriber_table.ts";
-import { heldBackAgents } from "./confirmation.ts";
-import { pendingStatusOf } from "./pending_status.ts";
+import { heldBackAgents } from "./requests/confirmation.ts";
+import { pendingStatusOf } from "./work/pending_status.ts";
 import { baseOf } from "./store/overlay.ts";
 
 /** The field of a status with what the agent has pending: see `PendingStatus`. */

@@ -1,11 +1,11 @@
 // What requests, entities and pending work need of the context in which a handler runs.
 
-import type { AnyMessage } from "../agent.ts";
-import type { ActivityOutput } from "../activity.ts";
+import type { AnyMessage } from "../contract/agent.ts";
+import type { ActivityOutput } from "../contract/activity.ts";
 import type { Json } from "../data/data.ts";
-import type { AgentDefinition } from "../definition.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
-import type { Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./ledger.ts";
+import type { Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./records/ledger.ts";
 import type { AgentData } from "./store/overlay.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
@@ -34,7 +34,7 @@ export interface Scope {
 /** The attempts that a driver runs for an agent: the `run` of each by its id. They outlast a rebuild of the agent. */
 export type Attempts = Map<string, number>;
 
-/** What takes up the pending work in a store: see agenda.ts. */
+/** What takes up the pending work in a store: see work/agenda.ts. */
 export interface WorkAgenda {
   /** By their numbers, the open questions that have timers, each with its tries since the agent has started. */
   readonly tries: Map<number, number>;

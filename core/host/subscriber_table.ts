@@ -1,11 +1,11 @@
-// The subscribers of an agent: see ../events.ts. They are soft state of the host, outside the agent's own, so that a
+// The subscribers of an agent: see ../messages/events.ts. They are soft state of the host, outside the agent's own, so that a
 // handler which throws ends no subscription. They need no timer: those that have expired go when the next event
 // or subscriber comes.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import { copyJson } from "../data/data.ts";
 import { lengths, validateSize } from "../data/lengths.ts";
-import { eventLimits, eventType, type Subscribe, subscribedType } from "../events.ts";
+import { eventLimits, eventType, type Subscribe, subscribedType } from "../messages/events.ts";
 import type { AgentId } from "../id.ts";
 import type { Step } from "./step.ts";
 

@@ -1,10 +1,10 @@
 import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { rig } from "../../sim/stories/rig.ts";
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import { lengths } from "../data/lengths.ts";
-import { defineAgent } from "../define.ts";
-import { eventLimits } from "../events.ts";
+import { defineAgent } from "../definitions/define.ts";
+import { eventLimits } from "../messages/events.ts";
 
 const keyed = z.object({ key: z.string() });
 

@@ -1,13 +1,13 @@
 // What a host does about `unknownFields` beside reading messages: it drops such fields from what an agent sends, or notes
 // the first one that passes between a client and a service without the option.
 
-import type { AnyMessage } from "../agent.ts";
-import type { AgentDefinition } from "../definition.ts";
+import type { AnyMessage } from "../contract/agent.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
 import { dropFromMessage, ownFields, ownFieldsWithId } from "../fields/message.ts";
 import { firstDropped } from "../fields/unknown.ts";
-import { gatewayType } from "../gateway.ts";
+import { gatewayType } from "../grid/gateway.ts";
 import type { AgentId } from "../id.ts";
-import { issuePath } from "../schema.ts";
+import { issuePath } from "../schemas/schema.ts";
 import type { Step } from "./step.ts";
 
 /** The note of the first unknown field, with the `type` of its message and its path as `field`. */

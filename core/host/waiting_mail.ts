@@ -1,6 +1,6 @@
 // Mail for agents whose stores are behind. It waits, in order, so that their changes cannot pile up in memory.
 
-import type { Envelope } from "../envelope.ts";
+import type { Envelope } from "../messages/envelope.ts";
 import type { AgentInstance } from "./instance.ts";
 import { Queue } from "./queue.ts";
 

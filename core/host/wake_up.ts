@@ -1,6 +1,6 @@
 // The one wake-up of a box, for the next timer of its agents. Real boxes and simulated boxes run this code.
 
-import type { Batch } from "../envelope.ts";
+import type { Batch } from "../messages/envelope.ts";
 
 /** The time in which a driver sets wake-ups: the box's own milliseconds, or the microseconds of a simulated world. */
 export interface WakeUpClock {

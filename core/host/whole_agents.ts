@@ -1,14 +1,14 @@
-// A grid as its user wrote it. An agent with `boxes` runs as many parts (see ../parts.ts), and its mail travels inside
+// A grid as its user wrote it. An agent with `boxes` runs as many parts (see ../grid/parts.ts), and its mail travels inside
 // theirs. Whatever shows a grid to people asks this file for the agent's own name, mail and state.
 
-import type { AnyMessage } from "../agent.ts";
-import type { Envelope } from "../envelope.ts";
-import { eventProtocol, eventType } from "../events.ts";
-import { failureType } from "../failure.ts";
+import type { AnyMessage } from "../contract/agent.ts";
+import type { Envelope } from "../messages/envelope.ts";
+import { eventProtocol, eventType } from "../messages/events.ts";
+import { failureType } from "../messages/failure.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { nameOfProxy } from "../parts.ts";
-import { validate } from "../schema.ts";
-import { withoutTags } from "../tags.ts";
+import { nameOfProxy } from "../grid/parts.ts";
+import { validate } from "../schemas/schema.ts";
+import { withoutTags } from "../contract/tags.ts";
 import type { Host } from "./host.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { ledgerField, newLedger } from "./ledger.ts";
+import { ledgerField, newLedger } from "./records/ledger.ts";
 import { agentIn, ownState, type Vantage, WholeAgents } from "./whole_agents.ts";
 
 const whole = new WholeAgents([

@@ -1,6 +1,6 @@
 // The rules of pending work that depend only on their arguments, and the limits that simulations shrink.
 
-import type { AgentDefinition } from "../definition.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
 import { fieldsOf } from "../data/record.ts";
 
 /** The note by which a host with checks tells the simulator that a handler takes the result of an activity. */
@@ -13,7 +13,7 @@ export const workRules = {
   keepsResult: (isPossible: boolean): boolean => isPossible,
   /** The latest time of day for which a wait can have been set. One that ends later was set by a clock that was ahead. */
   latestEnd: (now: number, waitMsMax: number): number => Math.ceil(now + waitMsMax) + 1,
-  /** With this many answers in a session, its sender is asked which requests are still open: see confirmation.ts. */
+  /** With this many answers in a session, its sender is asked which requests are still open: see requests/confirmation.ts. */
   unconfirmedMax: 1000,
   /** How many open requests one report lists. */
   reportedMax: 1000,

@@ -2,7 +2,7 @@
 // each library has a reader, which node_of.ts chooses. The parts of a node are schemas that are not read yet, so they may
 // recur.
 
-import { anything, type Schema, validate, type Validation } from "../schema.ts";
+import { anything, type Schema, validate, type Validation } from "./schema.ts";
 
 export type Parser = (value: unknown) => Validation<unknown>;
 

@@ -2,7 +2,7 @@
 // may change. So a schema that a reader fails on is opaque, like one of an unknown library, and still validates.
 
 import { fieldsOf } from "../data/record.ts";
-import { anything } from "../schema.ts";
+import { anything } from "./schema.ts";
 import type { SchemaNode } from "./node.ts";
 import { readArktype } from "./read_arktype.ts";
 import { readValibot } from "./read_valibot.ts";

@@ -6,10 +6,10 @@ import { z } from "zod";
 import { z as z3 } from "zod/v3";
 import { unsendableIn } from "../config/unsendable.ts";
 import { dropUnknown } from "../fields/unknown.ts";
-import { noFields, type Schema } from "../schema.ts";
+import { noFields, type Schema } from "./schema.ts";
 import { differencesOf } from "../state/differences.ts";
 import { typeOf } from "../state/type_of.ts";
-import { StateSchema } from "../state_schema.ts";
+import { StateSchema } from "../updates/state_schema.ts";
 
 const counter = z.object({ n: z.int().default(0) });
 

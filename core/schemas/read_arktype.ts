@@ -1,6 +1,6 @@
 // Reads a schema of arktype, which is a tree of nodes.
 
-import { anything } from "../schema.ts";
+import { anything } from "./schema.ts";
 import {
   type ArrayNode,
   instanceOf,

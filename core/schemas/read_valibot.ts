@@ -1,7 +1,7 @@
 // Reads a schema of valibot.
 
 import { fieldsOf } from "../data/record.ts";
-import { anything, plainSchema, type Schema, type SchemaIssue } from "../schema.ts";
+import { anything, plainSchema, type Schema, type SchemaIssue } from "./schema.ts";
 import {
   instanceOf,
   lazyOf,

@@ -1,6 +1,6 @@
 // Reads a schema of zod 4, from the definition in its `_zod`.
 
-import { anything } from "../schema.ts";
+import { anything } from "./schema.ts";
 import {
   instanceOf,
   lazyOf,

@@ -1,6 +1,6 @@
 // Reads a schema of zod 3, from its `_def`.
 
-import { anything } from "../schema.ts";
+import { anything } from "./schema.ts";
 import {
   lazyOf,
   leafOf,

@@ -3,7 +3,7 @@
 // of a changed collection itself, such as its greatest length, still run.
 
 import { copyData } from "../data/data.ts";
-import type { SchemaIssue, Validation } from "../schema.ts";
+import type { SchemaIssue, Validation } from "../schemas/schema.ts";
 import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
 import { isSame, StoredParts } from "./stored_parts.ts";
 import {

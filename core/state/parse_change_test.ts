@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
-import type { Schema } from "../schema.ts";
+import type { Schema } from "../schemas/schema.ts";
 import { differencesOf } from "./differences.ts";
 import { parseChange } from "./parse_change.ts";
 import { typeOf } from "./type_of.ts";

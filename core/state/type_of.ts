@@ -1,6 +1,6 @@
 // Builds the type of a schema from its nodes. A schema that no reader understands may give any value.
 
-import { anything, type Schema } from "../schema.ts";
+import { anything, type Schema } from "../schemas/schema.ts";
 import {
   type Member,
   type ObjectNode,

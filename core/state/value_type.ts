@@ -1,7 +1,7 @@
 // The type of the values that a schema gives, apart from its rules: `z.int().max(9)` is a number.
 
 import { copyData, encodeData, isPlainObject } from "../data/data.ts";
-import type { Validation } from "../schema.ts";
+import type { Validation } from "../schemas/schema.ts";
 import type { Parser } from "../schemas/node.ts";
 
 export type Fields = Record<string, unknown>;

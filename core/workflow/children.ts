@@ -1,6 +1,6 @@
 // How a parent stops a child: it asks the child to cancel, and hears how the child has ended.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import { digestOf } from "../data/digest.ts";
 import type { Cause } from "../error.ts";
 import { isFormat4, type RunContext } from "./context.ts";

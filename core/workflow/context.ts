@@ -1,7 +1,7 @@
 // The context in which the handlers of a workflow run, and its alarms.
 
-import type { ActivityDeclarations } from "../activity.ts";
-import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../agent.ts";
+import type { ActivityDeclarations } from "../contract/activity.ts";
+import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../contract/agent.ts";
 import type { RunRecord } from "./run.ts";
 
 /** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */

@@ -1,11 +1,11 @@
 // Turns a workflow into an agent with one entity for each run. It uses only the public contract, so hosts know nothing
 // of workflows.
 
-import type { ActivityDeclarations } from "../activity.ts";
-import type { Asks, Nothing, Protocol } from "../agent.ts";
+import type { ActivityDeclarations } from "../contract/activity.ts";
+import type { Asks, Nothing, Protocol } from "../contract/agent.ts";
 import { mapValues } from "../data/record.ts";
-import { defineAgent, type Defined } from "../define.ts";
-import { describeMismatch, type Schema } from "../schema.ts";
+import { defineAgent, type Defined } from "../definitions/define.ts";
+import { describeMismatch, type Schema } from "../schemas/schema.ts";
 import type { Children, Returned, RunResult, Workflow } from "./flow.ts";
 import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } from "./handlers.ts";
 import {

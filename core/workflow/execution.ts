@@ -1,11 +1,11 @@
 // A run's code, brought to where its history says that it is. This has no effects: it finds what the code wants next, or
 // that the code no longer fits the steps that are recorded. A box keeps it, so that a step need not replay the earlier ones.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { assert } from "../error.ts";
-import { describeIssues } from "../schema.ts";
+import { describeIssues } from "../schemas/schema.ts";
 import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
 import { type GeneratorObserver, GeneratorWatch } from "./generators.ts";

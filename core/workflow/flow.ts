@@ -1,10 +1,17 @@
 // The contract of a workflow: a generator that waits only through its `flow`, so that a replay of what it has waited for
 // brings it back to the same line.
 
-import type { ActivityDeclarations } from "../activity.ts";
-import type { Asks, DirectMessage, Nothing, Protocol, Question, Received } from "../agent.ts";
+import type { ActivityDeclarations } from "../contract/activity.ts";
+import type {
+  Asks,
+  DirectMessage,
+  Nothing,
+  Protocol,
+  Question,
+  Received,
+} from "../contract/agent.ts";
 import type { DeepReadonly } from "../data/data.ts";
-import type { Infer, InferInput, Schema } from "../schema.ts";
+import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
 
 /**
  * What a task yields. Only a flow makes one.

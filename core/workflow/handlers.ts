@@ -1,11 +1,11 @@
 // The handlers of the agent that a workflow is. Each turns a message, a result or an alarm into an event of the run.
 
-import type { ActivityResult } from "../activity.ts";
-import type { AnyMessage } from "../agent.ts";
+import type { ActivityResult } from "../contract/activity.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import type { Json } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
 import type { Cause } from "../error.ts";
-import { describeMismatch } from "../schema.ts";
+import { describeMismatch } from "../schemas/schema.ts";
 import { cancelChildren, noticesOfEnd } from "./children.ts";
 import { isFormat4, nowOf, type RunContext } from "./context.ts";
 import { failureOf } from "./ending.ts";

@@ -1,7 +1,7 @@
 // The messages of a workflow. Their schemas are made of the definition's own, whichever library those are from, and pass
 // values on as they were sent: a run stores them so, and reads them at each replay.
 
-import type { Answering, AnyMessage, Nothing, Protocol } from "../agent.ts";
+import type { Answering, AnyMessage, Nothing, Protocol } from "../contract/agent.ts";
 import type { DeepReadonly } from "../data/data.ts";
 import { readJson } from "../data/json.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
@@ -13,12 +13,12 @@ import {
   toJsonSchema,
   validate,
   wrapping,
-} from "../schema.ts";
+} from "../schemas/schema.ts";
 import type { WrappingSchema } from "../fields/outline.ts";
-import { withoutTags } from "../tags.ts";
+import { withoutTags } from "../contract/tags.ts";
 import type { Returned, Workflow } from "./flow.ts";
 import type { Run, RunStatus, Waiter } from "./run.ts";
-import { isAbsentSignal, nullAsAbsent } from "../absent.ts";
+import { isAbsentSignal, nullAsAbsent } from "../schemas/absent.ts";
 import { answerBodyFor, dropFromMessage } from "../fields/message.ts";
 import { dropByAll, dropFromObject, dropUnknown } from "../fields/unknown.ts";
 

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
-import { NonRetryableError } from "../activity.ts";
+import { NonRetryableError } from "../contract/activity.ts";
 
 const done = (output) => ({ status: "done", output });
 const cancelled = { status: "cancelled", error: "it was cancelled" };

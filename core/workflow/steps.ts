@@ -1,6 +1,6 @@
 // Begins and ends the steps that an execution wants, and records them.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { messageOf } from "../error.ts";
 import { startOfChild } from "./children.ts";

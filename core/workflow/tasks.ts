@@ -2,20 +2,20 @@
 //
 // A wrong call does not throw, since the `catch` of a saga would take that for a failed step, and undo a good run.
 
-import type { AnyMessage } from "../agent.ts";
+import type { AnyMessage } from "../contract/agent.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { digestOf } from "../data/digest.ts";
 import { lengths, validateSize } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { type Random, seededRandom } from "../random.ts";
-import { describeMismatch } from "../schema.ts";
+import { describeMismatch } from "../schemas/schema.ts";
 import { runChild } from "./children.ts";
 import type { Instruction, Task, Workflow } from "./flow.ts";
 import { childTypes } from "./protocol.ts";
 import type { Beginning, Notice, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
-import { activityInputFor } from "../absent.ts";
+import { activityInputFor } from "../schemas/absent.ts";
 import { bodyFor } from "../fields/message.ts";
 
 /** A step that the code asks for. */

@@ -1,8 +1,8 @@
 // Checks the parts of a workflow's definition that `defineAgent` does not see. Plugins in JavaScript are not type-checked.
 
 import { fieldsOf } from "../data/record.ts";
-import { isSchema } from "../define.ts";
-import { toJsonSchema } from "../schema.ts";
+import { isSchema } from "../definitions/define.ts";
+import { toJsonSchema } from "../schemas/schema.ts";
 import type { Workflow } from "./flow.ts";
 import { ownProtocolOf } from "./protocol.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import type { TimelineEntry } from "../timeline.ts";
+import type { TimelineEntry } from "../contract/timeline.ts";
 import { Execution, nameOfStep } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { isAtRefusedChild } from "./rewind.ts";

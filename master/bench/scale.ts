@@ -4,7 +4,7 @@
 import { type BenchAgent, Boxes } from "./boxes.ts";
 import { median, rest } from "./contest.ts";
 import type { Self } from "./process.ts";
-import { type Attributes, element, escapeXml, svgPicture } from "../../core/xml.ts";
+import { type Attributes, element, escapeXml, svgPicture } from "../../core/text/xml.ts";
 
 export interface ScaleSeries {
   readonly name: string;

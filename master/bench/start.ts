@@ -1,7 +1,7 @@
 // Measures sixteen boxes that only see each other: how long they take until then, how much memory they have, and how much
 // processor time they take with nothing to do. They are compared with as many programs of bare sockets.
 
-import { heartbeatMs } from "../../core/membership.ts";
+import { heartbeatMs } from "../../core/messages/membership.ts";
 import { bareCommand } from "./bare_command.ts";
 import { Boxes } from "./boxes.ts";
 import { type Contender, contender, type Contest, rest } from "./contest.ts";

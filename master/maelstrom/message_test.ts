@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { identityOf, parseMessage, readableBody } from "./message.ts";
 

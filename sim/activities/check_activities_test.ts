@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStrictEquals } from "@std/assert";
-import { type ActivityContext, NonRetryableError } from "../../core/activity.ts";
+import { type ActivityContext, NonRetryableError } from "../../core/contract/activity.ts";
 import { checkActivities } from "./check_activities.ts";
 import { choices } from "./faults.ts";
 import type { CheckActivitiesOptions } from "./options.ts";

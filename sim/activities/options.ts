@@ -1,7 +1,7 @@
 // What `checkActivities` takes and returns.
 
-import type { ActivityContext } from "../../core/activity.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { ActivityContext } from "../../core/contract/activity.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 
 /** The default export of any module of activities. */
 export type ActivityFunctions = {

@@ -1,18 +1,22 @@
 // One `ctx.run` of a real activity: its attempts, repeated as a box repeats them. Each call waits here until it is its turn,
 // so the plan alone decides the order of calls, and their faults.
 
-import { activityDefaults, declarationOf } from "../../core/activity.ts";
-import { type Outcome, outcomeOfThrow, outcomeWith } from "../../core/attempt_outcome.ts";
-import type { ActivityContextOf } from "../../core/activity_types.ts";
-import { type Emitter, readEmitted } from "../../core/emitted.ts";
+import { activityDefaults, declarationOf } from "../../core/contract/activity.ts";
+import {
+  type Outcome,
+  outcomeOfThrow,
+  outcomeWith,
+} from "../../core/activities/attempt_outcome.ts";
+import type { ActivityContextOf } from "../../core/contract/activity_types.ts";
+import { type Emitter, readEmitted } from "../../core/activities/emitted.ts";
 import { messageOf } from "../../core/error.ts";
 import { copyInput } from "../world/stand_in.ts";
 import { type Choose, cutOff, errorResponse, type Fault } from "./faults.ts";
 import type { ActivityFunctions } from "./options.ts";
 import { type Exchange, type Server, targetOf, textOf } from "./server.ts";
 import { silenceMsMax, type Surroundings } from "./surroundings.ts";
-import { nullAsAbsent } from "../../core/absent.ts";
-import { describeMismatch } from "../../core/schema.ts";
+import { nullAsAbsent } from "../../core/schemas/absent.ts";
+import { describeMismatch } from "../../core/schemas/schema.ts";
 
 export interface Run {
   readonly surroundings: Surroundings;

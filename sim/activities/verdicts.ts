@@ -1,12 +1,12 @@
 // Judges trials by those without faults, and names the likely cause of a difference.
 
-import type { Outcome } from "../../core/attempt_outcome.ts";
-import { printable } from "../../core/escape.ts";
+import type { Outcome } from "../../core/activities/attempt_outcome.ts";
+import { printable } from "../../core/text/escape.ts";
 import { type Options, textOf } from "./server.ts";
 import { describeOutcome, type Run, type Trial } from "./trial.ts";
-import { declarationOf } from "../../core/activity.ts";
+import { declarationOf } from "../../core/contract/activity.ts";
 import { copyJson } from "../../core/data/data.ts";
-import { trimResult } from "../../core/trim_result.ts";
+import { trimResult } from "../../core/schemas/trim_result.ts";
 
 /** What a run does when nothing fails. */
 export interface Expected {

@@ -1,9 +1,9 @@
 // What `ovid apply` says to the config agents, in a simulated world. Once its change is agreed it has nothing more to do.
 
 import type { Report } from "../../agents/config_agent/protocol.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { type Change, fingerprintOf, type GridVersion } from "../../core/change.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { type Change, fingerprintOf, type GridVersion } from "../../core/grid/change.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { pick } from "../faults/schedule.ts";

@@ -8,14 +8,19 @@ import { onDisk, readConfigAgent, withConfigAgents } from "../../agents/config_a
 import type { displacedAtStart, missedChange } from "../../agents/config_agent/starting.ts";
 import { configAgent } from "../../agents/config_agent/config_agent.ts";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
-import { configAgentOn, configAgentType, fingerprintOf, type Progress } from "../../core/change.ts";
+import {
+  configAgentOn,
+  configAgentType,
+  fingerprintOf,
+  type Progress,
+} from "../../core/grid/change.ts";
 import type { WrittenGrid } from "../../core/config/change/difference.ts";
 import { discardedIn, type Plan, planChange } from "../../core/config/change/plan.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { assert } from "../../core/error.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
-import { groupOf, nameOfProxy, proxyOn, roleOf } from "../../core/parts.ts";
+import { groupOf, nameOfProxy, proxyOn, roleOf } from "../../core/grid/parts.ts";
 import type { Course, Images, Setting } from "../world/staging.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;

@@ -2,7 +2,7 @@
 // when a task is done.
 
 import type { ConfigAgentRecord } from "../../agents/config_agent/protocol.ts";
-import { entering, isConfigAgent } from "../../core/change.ts";
+import { entering, isConfigAgent } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Aim } from "../faults/aimed.ts";
 import type { WorldEvent } from "../world/event.ts";

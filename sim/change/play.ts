@@ -2,9 +2,9 @@
 // checks that all boxes go the same way, and only forward.
 
 import type { Report } from "../../agents/config_agent/protocol.ts";
-import { isConfigAgent, isFinished, type Progress } from "../../core/change.ts";
+import { isConfigAgent, isFinished, type Progress } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
-import { byPresentNames, type Grid } from "../../core/grid.ts";
+import { byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
 import type { ChangePlay, Stage } from "../runs/scenario.ts";

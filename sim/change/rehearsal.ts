@@ -2,10 +2,10 @@
 // one turns into it. Where it cannot, the change is made without clients, and the new grid is simulated by itself.
 
 import type { WrittenGrid } from "../../core/config/change/difference.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { type AgentEntry, type Grid, ownNameOf, typeOf } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { type AgentEntry, type Grid, ownNameOf, typeOf } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
 import { exposureOf, gridScenario, type GridSimulation } from "../grid/scenario.ts";
 import type { Workload } from "../grid/workload.ts";

@@ -1,9 +1,9 @@
 // The scenario of a change: that of a grid, in whose runs other grids are applied.
 
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { keepsData } from "../../core/keeps_data.ts";
-import { roleOf } from "../../core/parts.ts";
+import { keepsData } from "../../core/contract/keeps_data.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { InvariantWatch } from "../grid/invariant.ts";
 import { generatedWorkload } from "../grid/generated.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";

@@ -10,11 +10,11 @@ import {
   runsCompared,
   runsRegardless,
 } from "../../agents/config_agent/starting.ts";
-import { fingerprintOf, isConfigAgent, type Progress, standingBy } from "../../core/change.ts";
+import { fingerprintOf, isConfigAgent, type Progress, standingBy } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { formerOf } from "../../core/parts.ts";
+import { formerOf } from "../../core/grid/parts.ts";
 import { describeAct, isWithoutDisk, pick, type WrongFile } from "../faults/schedule.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { Staging } from "../world/staging.ts";

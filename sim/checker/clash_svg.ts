@@ -4,7 +4,7 @@
 import type { Call } from "./history.ts";
 import { type Verdict, verdictLines } from "./linearizable.ts";
 import { formatMs } from "../world/event.ts";
-import { element, escapeXml, svgPicture } from "../../core/xml.ts";
+import { element, escapeXml, svgPicture } from "../../core/text/xml.ts";
 
 /** How many calls are drawn that do not help to explain the others. */
 const othersMax = 10;

@@ -1,7 +1,7 @@
 // Reads a history in any of the formats that `ovid judge` takes. The content tells the format, never the file's name.
 
 import type { Json } from "../../core/data/data.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { type Call, isObject, readCall } from "./history.ts";
 import { type FileHistory, hasLostDigits, pairEvents, readColumns } from "./jepsen.ts";
 import { type Entry, readMaps, type Refuse } from "./maps.ts";

@@ -4,10 +4,10 @@
 import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { counterOperation, counterResult } from "../../agents/machine/counter.ts";
 import { kvOperation, kvResult } from "../../agents/machine/kv.ts";
-import { asInCode, type OptionNamer } from "../../core/option_name.ts";
+import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { type Call, isObject, type JsonObject } from "./history.ts";
 import type { Verdict } from "./linearizable.ts";
 import { counterModel, equalJson, kvModel, type Model } from "./model.ts";

@@ -1,7 +1,7 @@
 // A space-time diagram of a simulated run, as SVG: boxes are vertical lines, time runs downwards, messages are arrows
 // from the row they were sent in to the row they arrived in. Time is not to scale: each event gets a row.
 
-import { type Attributes, element, escapeXml, svgPicture } from "../../core/xml.ts";
+import { type Attributes, element, escapeXml, svgPicture } from "../../core/text/xml.ts";
 import {
   copiesIn,
   type DiagramOptions,

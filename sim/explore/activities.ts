@@ -1,12 +1,12 @@
 // Activities in an exploration. The attempts that run and the states of the stand-ins are part of what the judge
 // remembers, and each way in which an attempt can end is a move.
 
-import type { ActivityStart } from "../../core/activity.ts";
+import type { ActivityStart } from "../../core/contract/activity.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
 import { copyData } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
-import { encodeState } from "../../core/host/attempt_calls.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { encodeState } from "../../core/host/work/attempt_calls.ts";
 import { attrsOf } from "../../core/host/instance.ts";
 import { agentId } from "../../core/id.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";

@@ -3,9 +3,9 @@
 
 import type { Mismatch } from "../checker/expected.ts";
 import { encodeData } from "../../core/data/data.ts";
-import type { DeviceEvent } from "../../core/devices.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
 import { RowSet } from "./row_set.ts";

@@ -9,7 +9,7 @@ import { z } from "zod";
 import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
 import type { VrRules } from "../../agents/vr/rules.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { explore, type Subject } from "./explore.ts";
 import type { BoxStep } from "./state.ts";
 import { kvsSubjectOf } from "../scenarios/kvs/explore.ts";

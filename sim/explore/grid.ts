@@ -6,7 +6,7 @@ import { asNew } from "../../agents/new_group.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
 import { copyData, type Json } from "../../core/data/data.ts";
 import { agentId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import type { Act, Subject } from "./explore.ts";
 import type { BoxState, BoxStep } from "./state.ts";
 import {

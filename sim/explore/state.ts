@@ -5,7 +5,7 @@
 // chance decides otherwise for one step.
 
 import { copyData, encodeData } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type {
   Append,
   Batch,
@@ -15,12 +15,12 @@ import type {
   Note,
   Outgoing,
   Output,
-} from "../../core/envelope.ts";
+} from "../../core/messages/envelope.ts";
 import { assert } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import { resultNote } from "../../core/host/work_rules.ts";
-import { dueTimer, workTimer } from "../../core/host/work.ts";
+import { dueTimer, workTimer } from "../../core/host/work/work.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
 

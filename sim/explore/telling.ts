@@ -1,7 +1,7 @@
 // The counterexample that an exploration has found, as lines and as events for a picture. Only the replay of that one
 // path is told, since a line takes longer to build than a step.
 
-import { withoutTags } from "../../core/tags.ts";
+import { withoutTags } from "../../core/contract/tags.ts";
 import { type BoxEvent, formatEvent, type Mail, type WorldEvent } from "../world/event.ts";
 import type { BoxStep, Luck } from "./state.ts";
 

@@ -2,7 +2,7 @@
 // judge exists once, and has a number. So rows are equal for equal states and for no others, and a step changes a few
 // numbers in place.
 
-import type { Envelope } from "../../core/envelope.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import { at, type BoxState, type ExploredBox } from "./state.ts";
 
 /** A message between boxes. Equal messages are the same object. */

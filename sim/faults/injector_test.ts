@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { makeWorld, say } from "../../tests/sim/keeper_grid.ts";
 import type { FaultAct } from "./schedule.ts";
 import { Injector } from "./injector.ts";

@@ -13,7 +13,7 @@ import {
   workFaults,
 } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { formatOffset } from "../../core/span.ts";
+import { formatOffset } from "../../core/text/span.ts";
 import type { ActivityFaults } from "../world/activities.ts";
 import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
 import { formatMs } from "../world/event.ts";

@@ -2,8 +2,8 @@
 // with each heartbeat. That takes no messages, so that it changes nothing else in a run.
 
 import type { BoxId } from "../../core/id.ts";
-import { heartbeatMs } from "../../core/membership.ts";
-import { formatOffset } from "../../core/span.ts";
+import { heartbeatMs } from "../../core/messages/membership.ts";
+import { formatOffset } from "../../core/text/span.ts";
 import { remarkNote } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 

@@ -1,11 +1,11 @@
 // The agent by which a simulated client sends its messages. It gives a request its identity, as AgentClient does.
 
 import { z } from "zod";
-import type { AnyMessage, Context, Done, Protocol } from "../../core/agent.ts";
+import type { AnyMessage, Context, Done, Protocol } from "../../core/contract/agent.ts";
 import { readJson } from "../../core/data/json.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
-import { answerField, requestField, withoutTags } from "../../core/tags.ts";
+import { answerField, requestField, withoutTags } from "../../core/contract/tags.ts";
 
 /** The number of a request, at the end of a line. */
 const numberPattern = / #(\d+)$/;

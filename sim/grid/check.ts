@@ -1,7 +1,7 @@
 // Checks the "simulation" of a grid file with its schema, and against the agents of the grid. It does not check the
 // modules named there; that happens when they are loaded.
 
-import { failureType } from "../../core/failure.ts";
+import { failureType } from "../../core/messages/failure.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import type { Draft } from "../../core/config/draft.ts";

@@ -1,13 +1,13 @@
 // What the runs of a generated workload have not tested, and what the user can write to change that.
 
 import { withParts } from "../../agents/replicated/definitions.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { typeOfOpenQuestion } from "../../core/ask.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { typeOfOpenQuestion } from "../../core/definitions/ask.ts";
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
-import { roleOf, wholeType } from "../../core/parts.ts";
-import { answeredNumberOf } from "../../core/tags.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { roleOf, wholeType } from "../../core/grid/parts.ts";
+import { answeredNumberOf } from "../../core/contract/tags.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { offersIn } from "./generated.ts";
 import { waitingMark } from "./open_requests.ts";

@@ -1,12 +1,12 @@
 // The workload of a grid that describes none: clients send the requests and queries that its agents declare.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { GeneratedSettings } from "../../core/config/simulation.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { failureType } from "../../core/failure.ts";
-import { type Grid, typeOf } from "../../core/grid.ts";
+import { failureType } from "../../core/messages/failure.ts";
+import { type Grid, typeOf } from "../../core/grid/grid.ts";
 import { anyResult } from "../checker/history.ts";
 import type { Stage } from "../runs/scenario.ts";
 import { ownAgentsOf } from "../world/activities.ts";

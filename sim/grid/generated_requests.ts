@@ -1,11 +1,11 @@
 // Chooses the requests of a generated workload. Uniform draws seldom get an entity past its first states, so clients
 // tend to stay with one, to send requests in the order of their declaration, and to use what they were told.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { entityKeyOf } from "../../core/entities.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { entityKeyOf } from "../../core/definitions/entities.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { type Drawer, drawerOf } from "../values/drawer.ts";
 import { pick } from "../values/pattern.ts";

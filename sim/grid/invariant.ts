@@ -2,13 +2,13 @@
 // every handler and every event. They only read.
 
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
-import type { Done } from "../../core/agent.ts";
+import type { Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
-import { groupOf, roleOf } from "../../core/parts.ts";
+import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";

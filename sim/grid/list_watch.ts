@@ -4,12 +4,12 @@
 // A crash may take back a write that no client was told of. So the state with which the agent starts again counts too.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Entities } from "../../core/entities.ts";
-import { type IndexFields, indexFieldsOf } from "../../core/index_fields.ts";
-import { type EntityList, type Results, resultType } from "../../core/inspection.ts";
-import { shardIn } from "../../core/parts.ts";
+import type { Entities } from "../../core/definitions/entities.ts";
+import { type IndexFields, indexFieldsOf } from "../../core/contract/index_fields.ts";
+import { type EntityList, type Results, resultType } from "../../core/messages/inspection.ts";
+import { shardIn } from "../../core/grid/parts.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { shardOf } from "../../core/shard.ts";
+import { shardOf } from "../../core/grid/shard.ts";
 import { rowKeyOf } from "../../core/store.ts";
 import { pick } from "../faults/schedule.ts";
 import { hostBroke } from "../runs/run.ts";

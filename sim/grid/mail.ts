@@ -2,7 +2,7 @@
 // a client waits only so long; a request that it gave up may still happen, concurrently with all later ones.
 
 import { holesIn, idFieldOf, type MailSettings } from "../../core/config/simulation.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { randomInteger } from "../../core/random.ts";
@@ -24,9 +24,9 @@ import {
   type Holes,
   spreadOverShards,
 } from "./template.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { failureType } from "../../core/failure.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { failureType } from "../../core/messages/failure.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
 import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_requests.ts";

@@ -1,13 +1,13 @@
 // The declared requests that clients have stopped waiting for. Once the faults are over they are repeated, and each must
 // be answered, unless an agent still keeps its caller: it may rightly wait for an alarm, or for a request that never comes.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { ledgerOf, workIn } from "../../core/host/ledger.ts";
-import { readCaller } from "../../core/host/requests.ts";
+import { ledgerOf, workIn } from "../../core/host/records/ledger.ts";
+import { readCaller } from "../../core/host/requests/requests.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { agentId } from "../../core/id.ts";
-import { proxyOn, roleOf } from "../../core/parts.ts";
+import { proxyOn, roleOf } from "../../core/grid/parts.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";

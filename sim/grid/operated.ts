@@ -3,7 +3,7 @@
 
 import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
 import type { StandIns } from "../world/stand_in.ts";

@@ -1,7 +1,7 @@
 // Checks that the built-in model knows the operations and results that a simulation declares, and that agents accept its
 // messages. A mistake there would otherwise look like a mistake of the agents.
 
-import { failureType } from "../../core/failure.ts";
+import { failureType } from "../../core/messages/failure.ts";
 import { counter } from "../../agents/machine/counter.ts";
 import { kv } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
@@ -15,7 +15,7 @@ import {
   type Schema,
   stepsOf,
   validate,
-} from "../../core/schema.ts";
+} from "../../core/schemas/schema.ts";
 import { fill, type Holes } from "./template.ts";
 import { bodyFor } from "../../core/fields/message.ts";
 

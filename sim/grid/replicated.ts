@@ -4,21 +4,27 @@
 import type { Entry } from "../../agents/group/protocol.ts";
 import type { PaxosState } from "../../agents/paxos/state.ts";
 import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { consensusOfType, groupOf, isPartOf, replicaPartOf, roleOf } from "../../core/parts.ts";
+import {
+  consensusOfType,
+  groupOf,
+  isPartOf,
+  replicaPartOf,
+  roleOf,
+} from "../../core/grid/parts.ts";
 import type { Random } from "../../core/random.ts";
 import { drawCore, type Quorum } from "../faults/injector.ts";
 import type { Groups } from "../faults/schedule.ts";
 import { differenceOf } from "../world/difference.ts";
 import type { World } from "../world/world.ts";
 import { digestOf } from "../../core/data/digest.ts";
-import { isMajority, majorityOf } from "../../core/majority.ts";
+import { isMajority, majorityOf } from "../../core/grid/majority.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../core/host/store/view.ts";
-import { ledgerOf, ownOf, storedOf } from "../../core/host/ledger.ts";
-import { recordedWhole } from "../../core/updates.ts";
+import { ledgerOf, ownOf, storedOf } from "../../core/host/records/ledger.ts";
+import { recordedWhole } from "../../core/updates/updates.ts";
 
 // What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
 // survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.

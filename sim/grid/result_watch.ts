@@ -2,11 +2,11 @@
 // may run again only if a crash has taken back its step.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Note } from "../../core/envelope.ts";
-import { ownNameOf } from "../../core/grid.ts";
+import type { Note } from "../../core/messages/envelope.ts";
+import { ownNameOf } from "../../core/grid/grid.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
-import { groupOf, roleOf, shardIn } from "../../core/parts.ts";
+import { groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
 import { hostBroke } from "../runs/run.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";

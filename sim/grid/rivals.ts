@@ -1,6 +1,6 @@
 // Aims a second request at an entity while it waits. Such a wait takes a few milliseconds, so chance seldom hits it.
 
-import { ownNameOf } from "../../core/grid.ts";
+import { ownNameOf } from "../../core/grid/grid.ts";
 import type { Stage } from "../runs/scenario.ts";
 
 /** An entity, or an agent that has none. */

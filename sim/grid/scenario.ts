@@ -4,12 +4,12 @@
 import { asNew } from "../../agents/new_group.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { proxiesOf } from "../../core/proxies.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import { proxiesOf } from "../../core/grid/proxies.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
-import { isPartOf, roleOf } from "../../core/parts.ts";
-import { validate } from "../../core/schema.ts";
+import { isPartOf, roleOf } from "../../core/grid/parts.ts";
+import { validate } from "../../core/schemas/schema.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
 import { withReads } from "./invariant_reads.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";

@@ -3,7 +3,7 @@
 import type { TerminalSettings } from "../../core/config/simulation.ts";
 import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { randomInteger } from "../../core/random.ts";
 import type { World } from "../world/world.ts";

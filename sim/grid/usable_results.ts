@@ -1,7 +1,7 @@
 // Fails a run in which the result of an activity waits for repair. No simulated operator could repair it.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import { unusableNote } from "../../core/host/unusable_result.ts";
+import { unusableNote } from "../../core/host/work/unusable_result.ts";
 import type { Stage } from "../runs/scenario.ts";
 
 export function requireUsableResults(stage: Stage<string>): void {

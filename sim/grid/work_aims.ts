@@ -1,10 +1,10 @@
 // Faults that are aimed at the work of a service. Most work is over within milliseconds, so a fault at a random time
 // would seldom meet it. Each of these waits for some work to begin. work_delays.ts has what most of them do then.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AimedFault } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { answeredNumberOf, requestTagOf } from "../../core/tags.ts";
+import { answeredNumberOf, requestTagOf } from "../../core/contract/tags.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Aiming, Crashes } from "../faults/injector.ts";
 import type { AimedAct } from "../faults/schedule.ts";

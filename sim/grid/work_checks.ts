@@ -1,15 +1,15 @@
 // Two promises of the host about activities, which no invariant of a user could state: a retry waits no longer than its
 // limit, and an activity that has a result does not run again.
 
-import { activityDefaults } from "../../core/activity.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import { activityDefaults } from "../../core/contract/activity.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
-import { attemptTimer } from "../../core/host/activities.ts";
-import { type Activity, isPostponed, ledgerOf, type Work } from "../../core/host/ledger.ts";
+import { attemptTimer } from "../../core/host/work/activities.ts";
+import { type Activity, isPostponed, ledgerOf, type Work } from "../../core/host/records/ledger.ts";
 import type { Timer } from "../../core/host/timers.ts";
-import { waitAfterThrowMs } from "../../core/host/work.ts";
-import { describeGroup } from "../../core/parts.ts";
-import { formatSpan } from "../../core/span.ts";
+import { waitAfterThrowMs } from "../../core/host/work/work.ts";
+import { describeGroup } from "../../core/grid/parts.ts";
+import { formatSpan } from "../../core/text/span.ts";
 import { hostBroke } from "../runs/run.ts";
 import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";

@@ -1,10 +1,10 @@
 // Faults that hold up some work for minutes or hours. That time is skipped, from one thing that is due to the next, so
 // that alarms still fire on time and in order.
 
-import { optionOf } from "../../core/activity.ts";
-import { attemptTimer } from "../../core/host/activities.ts";
+import { optionOf } from "../../core/contract/activity.ts";
+import { attemptTimer } from "../../core/host/work/activities.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
-import { formatSpan } from "../../core/span.ts";
+import { formatSpan } from "../../core/text/span.ts";
 import type { Attempt, Trouble } from "../world/activities.ts";
 import type { World } from "../world/world.ts";
 import { describeWait, keyOf, type Wait } from "./work_waits.ts";

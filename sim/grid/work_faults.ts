@@ -1,11 +1,11 @@
 // An operator's actions on pending work, as faults of a run. The operator finds the work in the states of the agents,
 // and then sends a request as `ovid work` does, which meets all other faults on its way.
 
-import { type ActivityStart, optionOf } from "../../core/activity.ts";
+import { type ActivityStart, optionOf } from "../../core/contract/activity.ts";
 import type { WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { Work } from "../../core/host/ledger.ts";
-import type { WorkAction } from "../../core/inspection.ts";
+import type { Work } from "../../core/host/records/ledger.ts";
+import type { WorkAction } from "../../core/messages/inspection.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { pick } from "../faults/schedule.ts";
 import type { Stage } from "../runs/scenario.ts";

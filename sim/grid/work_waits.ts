@@ -1,9 +1,9 @@
 // All that an agent waits for, in one form: the work in its ledger, and the timers and questions in its memory.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { parseTimerKey } from "../../core/host/entities.ts";
-import { ledgerOf } from "../../core/host/ledger.ts";
+import { parseTimerKey } from "../../core/host/work/entities.ts";
+import { ledgerOf } from "../../core/host/records/ledger.ts";
 import type { World } from "../world/world.ts";
 import { isRetention } from "../world/workflow_runs.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
@@ -22,7 +22,7 @@ export interface Wait {
   readonly inMs: number;
 }
 
-/** What this file reads of a question of core/ask.ts. */
+/** What this file reads of a question of core/definitions/ask.ts. */
 interface PlainQuestion {
   readonly id: number;
   readonly message: AnyMessage;

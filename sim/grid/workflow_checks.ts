@@ -1,8 +1,8 @@
 // What holds for every workflow: no run gets stuck. And what need not: a run may wait, or go on, for ever.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Work } from "../../core/host/ledger.ts";
-import { readCaller } from "../../core/host/requests.ts";
+import type { Work } from "../../core/host/records/ledger.ts";
+import { readCaller } from "../../core/host/requests/requests.ts";
 import { stuckNote } from "../../core/workflow/runner.ts";
 import type { Stage } from "../runs/scenario.ts";
 import { inHandlers, muted } from "../world/ambient.ts";

@@ -1,6 +1,6 @@
 // Which steps of a workflow the runs have reached. Its handlers are Ovid's, and would tell its author nothing.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { nameOfStep } from "../../core/workflow/execution.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
 import type { Run, RunRecord } from "../../core/workflow/run.ts";

@@ -2,7 +2,7 @@
 // and which faults happen.
 
 import type { Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { PlainAgent } from "../world/plain_grid.ts";
 import {
   type Play,

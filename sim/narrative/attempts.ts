@@ -1,8 +1,8 @@
 // The attempts of activities, and what they did to the other system.
 
-import type { ActivityEvent, ActivityOutput } from "../../core/activity.ts";
+import type { ActivityEvent, ActivityOutput } from "../../core/contract/activity.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Note } from "../../core/envelope.ts";
+import type { Note } from "../../core/messages/envelope.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { describeAttemptNote, shortId } from "../world/service_words.ts";
 import type { StandIns } from "../world/stand_in.ts";

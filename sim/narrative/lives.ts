@@ -5,7 +5,7 @@ import { digestOf } from "../../core/data/digest.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { RecordingContext } from "../../core/host/context.ts";
 import { Host } from "../../core/host/host.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import type { Entry, Loss } from "./entry.ts";
 import type { Log } from "./log.ts";
 

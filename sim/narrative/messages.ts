@@ -1,8 +1,8 @@
 // Follows the messages and questions between agents: which step has sent what another one takes, and what held it up.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { digestOf } from "../../core/data/digest.ts";
-import { answerField, requestTagOf } from "../../core/tags.ts";
+import { answerField, requestTagOf } from "../../core/contract/tags.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Fate, Mail } from "../world/event.ts";
 import type { Entity, Entry } from "./entry.ts";

@@ -1,8 +1,8 @@
 // The entries for what hosts, operators and the simulator note beside the steps of agents.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import { entityKeyOf } from "../../core/entities.ts";
-import type { Note } from "../../core/envelope.ts";
+import { entityKeyOf } from "../../core/definitions/entities.ts";
+import type { Note } from "../../core/messages/envelope.ts";
 import { describeAction, remarkNote } from "../world/service_words.ts";
 import { formatValue } from "./entry.ts";
 import type { Log } from "./log.ts";

@@ -1,18 +1,18 @@
 // Follows the repetition of a failed run, and makes an entry of each step of the user's agents.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { entityKeyOf } from "../../core/entities.ts";
-import type { Fault } from "../../core/envelope.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { entityKeyOf } from "../../core/definitions/entities.ts";
+import type { Fault } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { RecordingContext } from "../../core/host/context.ts";
-import type { Caller } from "../../core/host/ledger.ts";
-import { parseCaller } from "../../core/host/requests.ts";
+import type { Caller } from "../../core/host/records/ledger.ts";
+import { parseCaller } from "../../core/host/requests/requests.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
-import { formatSpan } from "../../core/span.ts";
-import { answeredNumberOf, withoutTags } from "../../core/tags.ts";
+import { formatSpan } from "../../core/text/span.ts";
+import { answeredNumberOf, withoutTags } from "../../core/contract/tags.ts";
 import { describeEvent, type WorldEvent } from "../world/event.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import type { World } from "../world/world.ts";

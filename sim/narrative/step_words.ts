@@ -3,8 +3,8 @@
 import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { RecordingContext } from "../../core/host/context.ts";
-import { parseTimerKey } from "../../core/host/entities.ts";
-import { formatSpan } from "../../core/span.ts";
+import { parseTimerKey } from "../../core/host/work/entities.ts";
+import { formatSpan } from "../../core/text/span.ts";
 import { shortId } from "../world/service_words.ts";
 import { formatMessage, formatValue } from "./entry.ts";
 import type { ContextCall, HandlerCall } from "./traced.ts";

@@ -1,8 +1,8 @@
 // Chooses the entries of a story, and writes its lines. Each entry gets a rank, and the lowest ranks go first.
 
 import { plural } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
-import { formatSpan } from "../../core/span.ts";
+import { printable } from "../../core/text/escape.ts";
+import { formatSpan } from "../../core/text/span.ts";
 import { shorten } from "../diagram/mermaid.ts";
 import { formatMs } from "../world/event.ts";
 import { type Entity, type Entry, nameOf } from "./entry.ts";

@@ -1,9 +1,9 @@
 // Copies of definitions whose handlers report to a tracer. Only the repetition of a failed run has them, so other runs
 // pay nothing. The events of a world would not do: they have neither timers nor the mail within a box.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { RecordingContext } from "../../core/host/context.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { isInfrastructure } from "../world/service_words.ts";
 
 /** The parts of a definition that have handlers by name. */

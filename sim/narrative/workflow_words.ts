@@ -1,6 +1,6 @@
 // Tells the handlers of a workflow as its steps. Its records and alarms are Ovid's, and its author has never seen them.
 
-import { formatSpan } from "../../core/span.ts";
+import { formatSpan } from "../../core/text/span.ts";
 import { nameOfStep } from "../../core/workflow/execution.ts";
 import type { Run, RunRecord } from "../../core/workflow/run.ts";
 import { type Entry, formatValue } from "./entry.ts";

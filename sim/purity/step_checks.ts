@@ -14,7 +14,7 @@ import { Sharing } from "../../core/data/sharing.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Step } from "../../core/host/step.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
-import type { HandlerCall, Monitor } from "../../core/monitor.ts";
+import type { HandlerCall, Monitor } from "../../core/definitions/monitor.ts";
 import { AmbientError, inHandlers, muted, StepError, takeRefusal } from "../world/ambient.ts";
 import { differenceOf } from "../world/difference.ts";
 import { noOwner, SharedObjects } from "./shared_objects.ts";

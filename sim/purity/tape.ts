@@ -2,10 +2,10 @@
 
 import { decodeData, encodeData } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
-import type { AgentDefinition } from "../../core/definition.ts";
-import { applyToEntity } from "../../core/host/entity_row.ts";
-import { readRecord } from "../../core/host/stored_state.ts";
-import { QuickChecks } from "../../core/quick_check.ts";
+import type { AgentDefinition } from "../../core/contract/definition.ts";
+import { applyToEntity } from "../../core/host/records/entity_row.ts";
+import { readRecord } from "../../core/host/records/stored_state.ts";
+import { QuickChecks } from "../../core/schemas/quick_check.ts";
 
 /** One call of the context. */
 export interface Use {

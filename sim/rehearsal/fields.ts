@@ -2,7 +2,7 @@
 
 import { FieldCheck, readOnlyLimits } from "../../agents/field_check.ts";
 import type { FieldReport } from "../../core/field_check/tally.ts";
-import { agentsOf, byPresentNames } from "../../core/grid.ts";
+import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { MapStore } from "../../core/host/store/map_store.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";

@@ -1,7 +1,7 @@
 // The groups of replicas in a rehearsed grid: those of agents with `boxes`, of services, and of the user's own machines.
 
-import type { AgentEntry } from "../../core/grid.ts";
-import { roleOf } from "../../core/parts.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { consensusOf } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
 import type { Program } from "./mismatch.ts";

@@ -2,8 +2,8 @@
 // routes. It does not explain agents that come, go or move.
 
 import { quote } from "../../core/config/wording.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
 import {
   consensusOfType,
@@ -12,7 +12,7 @@ import {
   isPartOf,
   roleOf,
   wholeType,
-} from "../../core/parts.ts";
+} from "../../core/grid/parts.ts";
 
 /** A grid, and the definitions by the names that it has for them. */
 export interface Program {

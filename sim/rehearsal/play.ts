@@ -4,9 +4,9 @@
 
 import { describeFields } from "../../core/config/field_report.ts";
 import { isRefused } from "../../core/field_check/tally.ts";
-import type { AgentEntry } from "../../core/grid.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { wholeType } from "../../core/parts.ts";
+import { wholeType } from "../../core/grid/parts.ts";
 import { randomInteger } from "../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../grid/replicated.ts";
 import { acceptLossFlag } from "../runs/repeat_command.ts";

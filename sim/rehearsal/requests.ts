@@ -2,16 +2,16 @@
 // fields that the old code does not know. Old code would refuse the one, and answer the other as if the field were not
 // there. No upgrade can prevent that, so a rehearsal keeps such requests from the old code.
 
-import type { AnyMessage, Context, Protocol } from "../../core/agent.ts";
+import type { AnyMessage, Context, Protocol } from "../../core/contract/agent.ts";
 import { fieldNamesOf } from "../../core/config/shape.ts";
 import type { MailSettings, Simulation, TerminalSettings } from "../../core/config/simulation.ts";
 import { type Path, quote, showPath } from "../../core/config/wording.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { typeOf } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { typeOf } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { type Schema, validate } from "../../core/schema.ts";
+import { type Schema, validate } from "../../core/schemas/schema.ts";
 import { equalJson } from "../checker/model.ts";
 import { sample } from "../grid/operations.ts";
 import { answersOf, fill } from "../grid/template.ts";

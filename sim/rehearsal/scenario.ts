@@ -3,11 +3,11 @@
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { copyData, type Data } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { partType, proxyOn, roleOf, wholeType } from "../../core/parts.ts";
-import { type Schema, validate } from "../../core/schema.ts";
+import { partType, proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
+import { type Schema, validate } from "../../core/schemas/schema.ts";
 import { generatedWorkload } from "../grid/generated.ts";
 import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
@@ -29,7 +29,7 @@ import { groupsIn, upgradeTest } from "./groups.ts";
 import { findMismatches, type Program } from "./mismatch.ts";
 import { rehearsed, upgradeCallsRange } from "./play.ts";
 import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
-import { completeWhole } from "../../core/updates.ts";
+import { completeWhole } from "../../core/updates/updates.ts";
 import { answerBodyFor } from "../../core/fields/message.ts";
 
 /** The grid that an upgrade begins with. */

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { findInevitable } from "./inevitable.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { runScenario } from "./run.ts";

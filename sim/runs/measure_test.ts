@@ -2,7 +2,7 @@ import { assert, assertEquals, assertGreater } from "@std/assert";
 import { z } from "zod";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { gridScenario } from "../grid/scenario.ts";
 import { measure, timesWithoutService } from "./measure.ts";
 import { plainGrid } from "../world/plain_grid.ts";

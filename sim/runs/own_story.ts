@@ -2,15 +2,15 @@
 // work of its replicas, and the agent's own messages and records travel inside theirs, some without leaving a box. So
 // the run is repeated, with an eye on the deliveries within the boxes too.
 
-import { isConfigAgent } from "../../core/change.ts";
+import { isConfigAgent } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Envelope } from "../../core/envelope.ts";
-import { isLedgerRecord, parseLedgerRecord } from "../../core/host/ledger.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import { isLedgerRecord, parseLedgerRecord } from "../../core/host/records/ledger.ts";
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { describeGroup, groupOf, nameOfProxy, roleOf } from "../../core/parts.ts";
+import { describeGroup, groupOf, nameOfProxy, roleOf } from "../../core/grid/parts.ts";
 import { askerType } from "../world/plain_grid.ts";
-import { answerField, requestField } from "../../core/tags.ts";
+import { answerField, requestField } from "../../core/contract/tags.ts";
 import { agentOf, type BoxEvent, type Mail, type WorldEvent } from "../world/event.ts";
 import { enteredNote, remarkNote } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";

@@ -4,7 +4,7 @@ import { type Changes, makePlan } from "./plan.ts";
 import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
-import { printable } from "../../core/escape.ts";
+import { printable } from "../../core/text/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/schedule.ts";
 import { shorten } from "../diagram/mermaid.ts";

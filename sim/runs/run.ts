@@ -2,11 +2,11 @@
 
 import { standingByNotes } from "../../agents/new_group.ts";
 import { drainMsMax } from "../../core/host/drain.ts";
-import { stopMsMax } from "../../core/agent.ts";
+import { stopMsMax } from "../../core/contract/agent.ts";
 import { activityFaults } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Note } from "../../core/envelope.ts";
+import type { Note } from "../../core/messages/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
@@ -32,7 +32,7 @@ import { describeStandingBy, unansweredIn, withoutFalseTimeout } from "./livenes
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
-import { lacksUpgrade } from "../../core/upgrade_errors.ts";
+import { lacksUpgrade } from "../../core/updates/upgrade_errors.ts";
 import { sameVersionAdvice } from "../world/upgrade.ts";
 import { type RunUntilOptions, World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";

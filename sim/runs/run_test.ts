@@ -8,7 +8,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { keeper, speaker } from "../../tests/sim/keeper_grid.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { makePlan } from "./plan.ts";

@@ -3,9 +3,9 @@
 
 import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { isToken } from "../../core/id.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { Random } from "../../core/random.ts";
 import type { Mismatch } from "../checker/expected.ts";
 import type { History } from "../checker/history.ts";

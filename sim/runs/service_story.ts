@@ -1,6 +1,6 @@
 // The story of a failure in a grid with services. The run is repeated with traced handlers: see ../narrative/.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Call } from "../checker/history.ts";
 import type { Entity, Entry } from "../narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "../narrative/focus.ts";

@@ -3,7 +3,7 @@
 // smaller run that fails; then other seeds are tried, too. Most of these runs are of no use, so each ends as soon
 // as it has more events than the best one.
 
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { type Changes, drawSizes, makePlan, type Plan } from "./plan.ts";
 import { type Result, runScenario } from "./run.ts";

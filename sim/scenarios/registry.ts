@@ -1,6 +1,6 @@
 // The suites of all protocols. A new one needs its folder, and its line here.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Cast } from "../stories/cast.ts";
 import type { Subject } from "../explore/explore.ts";
 import type { Scenario } from "../runs/scenario.ts";

@@ -1,7 +1,7 @@
 // A suite is all that tests one protocol in the simulator. Each protocol beside this file has one, in its suite.ts;
 // registry.ts lists them.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Cast } from "../stories/cast.ts";
 import { checkDeterminism } from "../runs/determinism.ts";
 import type { Subject } from "../explore/explore.ts";

@@ -2,7 +2,7 @@
 // file, so that both are checked alike.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import { type AgentDefinition, validateDefinition } from "../../core/define.ts";
+import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
 import type { Model } from "../checker/model.ts";
 import type { Invariant } from "../grid/invariant.ts";
 import type { Workload } from "../grid/workload.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { rehearseChange } from "./rehearse.ts";
 
 const [a, b, c, d] = [1, 2, 3, 4].map((port) => `127.0.0.1:${port}`);

@@ -1,10 +1,10 @@
 // A cast: the agents in the stories of a protocol, and how their messages and records are put into words.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 
 /** The options that a story may set for its grid, with their defaults. */
 export type CastOptions = { readonly [name: string]: number | string };

@@ -4,10 +4,10 @@
 //
 // A message is shown when its fate is known, and a record when it is durable: what follows from either comes after it.
 
-import { isLedgerRecord } from "../../core/host/ledger.ts";
+import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import { describeRecord } from "../world/service_words.ts";
 import { plural } from "../../core/config/wording.ts";
-import type { Append, Output } from "../../core/envelope.ts";
+import type { Append, Output } from "../../core/messages/envelope.ts";
 import { count } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { type Cast, formatFields, formatKind, formatValue } from "./cast.ts";

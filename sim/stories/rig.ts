@@ -1,35 +1,40 @@
 // The rig: one agent without a world, for tests that look at every message. It runs in a real host; the test plays all
 // other agents, the devices and the clock. What the agent appends is durable at once.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { keepShared } from "../../core/data/sharing.ts";
-import type { Entities } from "../../core/entities.ts";
+import type { Entities } from "../../core/definitions/entities.ts";
 import { finish } from "../../core/data/capture.ts";
 import { encodeData, type Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DeviceEvent } from "../../core/devices.ts";
-import type { Batch, Input, Note } from "../../core/envelope.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
+import type { Batch, Input, Note } from "../../core/messages/envelope.ts";
 import type { Published } from "../../core/host/subscriber_table.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import type { EntityList, EntityView, ListOptions, WorkAction } from "../../core/inspection.ts";
-import { QuickChecks } from "../../core/quick_check.ts";
+import type {
+  EntityList,
+  EntityView,
+  ListOptions,
+  WorkAction,
+} from "../../core/messages/inspection.ts";
+import { QuickChecks } from "../../core/schemas/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
-import { replay } from "../../core/host/replay.ts";
-import { validate } from "../../core/schema.ts";
-import type { ActivityStart } from "../../core/activity.ts";
-import { outcomeOfThrow, outcomeWith } from "../../core/attempt_outcome.ts";
-import { ledgerOf, ownOf } from "../../core/host/ledger.ts";
+import { replay } from "../../core/host/records/replay.ts";
+import { validate } from "../../core/schemas/schema.ts";
+import type { ActivityStart } from "../../core/contract/activity.ts";
+import { outcomeOfThrow, outcomeWith } from "../../core/activities/attempt_outcome.ts";
+import { ledgerOf, ownOf } from "../../core/host/records/ledger.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
-import { dueTimer } from "../../core/host/work.ts";
+import { dueTimer } from "../../core/host/work/work.ts";
 import {
   answerField,
   requestField,
   requestTagOf,
   withAnswerTag,
   withoutTags,
-} from "../../core/tags.ts";
+} from "../../core/contract/tags.ts";
 import { endOf, playAttempt, type StandIn, unplayed } from "../world/stand_in.ts";
 import { inHandlers } from "../world/ambient.ts";
 import {
@@ -40,8 +45,8 @@ import {
   routingTable,
 } from "../world/plain_grid.ts";
 import { askForAction, askForEntity, askForList, operatorName } from "../world/inspections.ts";
-import { readEmitted } from "../../core/emitted.ts";
-import { encodeState } from "../../core/host/attempt_calls.ts";
+import { readEmitted } from "../../core/activities/emitted.ts";
+import { encodeState } from "../../core/host/work/attempt_calls.ts";
 import { RigAttempts, type StartOf } from "./rig_attempts.ts";
 import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
 

@@ -6,12 +6,12 @@ import type {
   ActivityEvent,
   ActivityOutput,
   ActivityStart,
-} from "../../core/activity.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { markEmitted } from "../../core/emitted.ts";
-import type { Input } from "../../core/envelope.ts";
+} from "../../core/contract/activity.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { markEmitted } from "../../core/activities/emitted.ts";
+import type { Input } from "../../core/messages/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Infer } from "../../core/schema.ts";
+import type { Infer } from "../../core/schemas/schema.ts";
 
 /**
  * An attempt of one of an agent's activities, whose name tells the type of its input.

@@ -1,12 +1,12 @@
 // What the agent in a rig has done, as its test sees it.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
-import type { HttpOutput, ProcessOutput } from "../../core/devices.ts";
-import type { Batch, Note } from "../../core/envelope.ts";
+import type { HttpOutput, ProcessOutput } from "../../core/contract/devices.ts";
+import type { Batch, Note } from "../../core/messages/envelope.ts";
 import type { Published } from "../../core/host/subscriber_table.ts";
-import { isLedgerRecord } from "../../core/host/ledger.ts";
+import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import { resultNote } from "../../core/host/work_rules.ts";
 
 /** A message that left the agent. */

@@ -6,9 +6,9 @@ import {
   assertThrows,
 } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
-import { text } from "../../core/text.ts";
+import { text } from "../../core/contract/text.ts";
 import { rig } from "./rig.ts";
 
 const counter = defineAgent({

@@ -10,7 +10,7 @@ import {
   stepsOf,
   toJsonSchema,
   validate,
-} from "../../core/schema.ts";
+} from "../../core/schemas/schema.ts";
 import { pick } from "./pattern.ts";
 import { drawNumber, drawText, type ScalarRule, type Supply } from "./scalars.ts";
 import { bodyFor } from "../../core/fields/message.ts";

@@ -9,13 +9,13 @@ import { readRun, replicaLinks, type Run, stepMin } from "./run.ts";
 import type { Homes, StateChanges, TraceEvent, TraceHead } from "./trace.ts";
 import { ownHead } from "./own.ts";
 import { readBody } from "./words.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
-import { fieldIn, groupOf } from "../../core/parts.ts";
-import { shardOf } from "../../core/shard.ts";
-import { askingShardOf } from "../../core/tags.ts";
+import { fieldIn, groupOf } from "../../core/grid/parts.ts";
+import { shardOf } from "../../core/grid/shard.ts";
+import { askingShardOf } from "../../core/contract/tags.ts";
 
 /** What `ovid watch` tells its page of a box. Times are milliseconds since 1970. */
 export type Told =

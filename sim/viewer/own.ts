@@ -4,7 +4,7 @@
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Pending } from "../../core/host/own_view.ts";
-import { groupOf, isPartOf } from "../../core/parts.ts";
+import { groupOf, isPartOf } from "../../core/grid/parts.ts";
 import { peopleOf, personOf, type Run } from "./run.ts";
 import type { StateChanges, Trace, TraceCall, TraceEvent, TraceHead } from "./trace.ts";
 

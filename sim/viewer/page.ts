@@ -1,7 +1,7 @@
 // Writes pages: one HTML file each, which needs no server and no network.
 
 import { gzipSync } from "node:zlib";
-import { escapeXml } from "../../core/xml.ts";
+import { escapeXml } from "../../core/text/xml.ts";
 import css from "./page.css" with { type: "text" };
 import { type Trace, traceLines } from "./trace.ts";
 import { dirname, fromFileUrl, toFileUrl } from "@std/path";

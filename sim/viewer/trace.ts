@@ -4,11 +4,11 @@
 import type { Odds } from "../runs/inevitable.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { type Grid, ownNameOf } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import { ownViewOf } from "../../core/host/own_view.ts";
 import type { AgentId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { OwnEvents } from "../runs/own_story.ts";
 import { Causes, causesOf } from "../runs/causes.ts";

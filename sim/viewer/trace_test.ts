@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { builtInScenarios } from "../scenarios/registry.ts";
 import { plainGrid } from "../world/plain_grid.ts";

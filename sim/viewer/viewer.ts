@@ -4,7 +4,7 @@
 /// <reference lib="dom.iterable" />
 
 import { type ComponentChild, h, render } from "preact";
-import { isPartOf } from "../../core/parts.ts";
+import { isPartOf } from "../../core/grid/parts.ts";
 import { runningAt } from "./own.ts";
 import { legend } from "./legend.ts";
 import { actsFor, eventList, homeOf, statePanel } from "./panels.ts";

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { guardHandlers } from "./ambient.ts";
 import { plainGrid } from "./plain_grid.ts";

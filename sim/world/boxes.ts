@@ -1,6 +1,6 @@
 // The boxes of a simulated world, and lookup of boxes and agents by the names that tests use.
 
-import type { AgentEntry, Grid } from "../../core/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { SimulatedBox } from "./simulated_box.ts";
 

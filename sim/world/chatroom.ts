@@ -2,7 +2,7 @@
 // lose nothing and no box is paused, so a link ends only when one of its boxes does.
 
 import type { BoxId } from "../../core/id.ts";
-import { heartbeatMs, Membership } from "../../core/membership.ts";
+import { heartbeatMs, Membership } from "../../core/messages/membership.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { Timeline, toUs } from "./timeline.ts";
 

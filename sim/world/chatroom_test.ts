@@ -1,7 +1,7 @@
 // Simulated chatrooms: who sees whom when, in which order messages arrive, and what survives.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { silenceMs } from "../../core/membership.ts";
+import { silenceMs } from "../../core/messages/membership.ts";
 import { SimulatedChatroom } from "./chatroom.ts";
 
 function roomOf(boxes: readonly string[], seed = 0n): SimulatedChatroom {

@@ -1,8 +1,8 @@
 // The definitions of a simulated grid's agents.
 
 import { perhaps } from "../../core/config/wording.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 
 /** The types of the agents of a grid, as their definitions call them. One that lives on several boxes has its own. */
 export function typesIn(

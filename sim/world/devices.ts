@@ -1,11 +1,11 @@
 // The simulated devices of all boxes: the lines that agents have printed, and the files they have written. Devices are
 // outside the boxes, like a person at a terminal: printed lines survive a crash.
 
-import type { Output } from "../../core/envelope.ts";
+import type { Output } from "../../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { formatMs } from "./event.ts";
-import type { ProcessEvent } from "../../core/devices.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { ProcessEvent } from "../../core/contract/devices.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { HttpWorld } from "./http.ts";
 
 /** Collects what agents output to their devices. */

@@ -1,7 +1,7 @@
 // The simulated disk of a box: the journal and snapshot that a real box would have, byte for byte, in memory. A crash
 // may lose unsynced bytes, and reads go through the decoder of real boxes.
 
-import type { Append, DurableImage } from "../../core/envelope.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -14,7 +14,7 @@ import {
   type JournalContent,
   type Snapshot,
   writeSnapshot,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
 import type { StoreRules } from "../../core/host/store/rules.ts";
 import type { Change, Store } from "../../core/store.ts";

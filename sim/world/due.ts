@@ -1,6 +1,6 @@
 // The events that a simulated world has scheduled.
 
-import type { DeviceEvent } from "../../core/devices.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Packet } from "./network.ts";
 import type { BoxWakeUp, SimulatedBox } from "./simulated_box.ts";

@@ -2,11 +2,11 @@
 
 import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { DeviceEvent, DeviceOutput } from "../../core/devices.ts";
-import type { Append, Envelope, Fault, Note, Output } from "../../core/envelope.ts";
+import type { DeviceEvent, DeviceOutput } from "../../core/contract/devices.ts";
+import type { Append, Envelope, Fault, Note, Output } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { withoutTags } from "../../core/tags.ts";
+import { withoutTags } from "../../core/contract/tags.ts";
 import {
   describeAttempt,
   describeRecord,

@@ -1,7 +1,7 @@
 // Agents that threw in a simulated world. That ends a run, unless a client is there to judge it.
 
-import type { Fault } from "../../core/envelope.ts";
-import { type Grid, typeOf } from "../../core/grid.ts";
+import type { Fault } from "../../core/messages/envelope.ts";
+import { type Grid, typeOf } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { StepError } from "./ambient.ts";
 import { describeThrown, type StackOf } from "./thrown.ts";

@@ -8,7 +8,7 @@ import {
   httpLimits,
   type HttpOutput,
   type HttpRequest,
-} from "../../core/devices.ts";
+} from "../../core/contract/devices.ts";
 import { readJson } from "../../core/data/json.ts";
 import {
   asksForStream,
@@ -22,7 +22,7 @@ import {
   joinHeaders,
   type PortRules,
   refusalOf,
-} from "../../core/http_rules.ts";
+} from "../../core/contract/http_rules.ts";
 import type { Observer } from "./transcript.ts";
 
 /** What the device needs from its world. */

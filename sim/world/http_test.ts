@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
-import { httpLimits } from "../../core/devices.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { httpLimits } from "../../core/contract/devices.ts";
 import { SimulatedHttp } from "./http.ts";
 import { plainGrid } from "./plain_grid.ts";
 import { World } from "./world.ts";

@@ -1,6 +1,6 @@
 // What waits for a simulated box while it is slow or paused.
 
-import type { Append } from "../../core/envelope.ts";
+import type { Append } from "../../core/messages/envelope.ts";
 import { OvidError } from "../../core/error.ts";
 
 /** How many events may wait for a box. */

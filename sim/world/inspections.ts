@@ -1,6 +1,6 @@
-// What a rig and a world share when they ask the questions of core/inspection.ts.
+// What a rig and a world share when they ask the questions of core/messages/inspection.ts.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -13,8 +13,8 @@ import {
   resultType,
   validateInspection,
   type WorkAction,
-} from "../../core/inspection.ts";
-import { withoutTags } from "../../core/tags.ts";
+} from "../../core/messages/inspection.ts";
+import { withoutTags } from "../../core/contract/tags.ts";
 
 /** The name of the client that asks them. */
 export const operatorName = "ovid.operator" as AgentId;

@@ -1,7 +1,7 @@
 // What makes the steps and messages of a world take time in proportion to their work. Without it they take none.
 
-import type { Batch, Envelope } from "../../core/envelope.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Batch, Envelope } from "../../core/messages/envelope.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 
 /** The costs of work, in virtual microseconds. The few data of a run may stand for many. */

@@ -2,7 +2,7 @@
 // cuts. Each link has its own random stream, so traffic elsewhere does not change what happens on it.
 
 import { copyJson } from "../../core/data/data.ts";
-import type { Envelope } from "../../core/envelope.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import type { BoxId } from "../../core/id.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { type Delay, drawDelay, requireDelay, requireProbability } from "./chance.ts";

@@ -1,14 +1,19 @@
 // The operator of a simulated world: a client that lists entities and acts on pending work. It is connected to every
 // box, and is no agent of the grid, so a run in which it asks nothing is the same as one without it.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { Envelope, Note } from "../../core/envelope.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Envelope, Note } from "../../core/messages/envelope.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import type { EntityList, EntityView, ListOptions, WorkAction } from "../../core/inspection.ts";
-import { proxyOn } from "../../core/parts.ts";
-import { answerField, requestField } from "../../core/tags.ts";
+import type {
+  EntityList,
+  EntityView,
+  ListOptions,
+  WorkAction,
+} from "../../core/messages/inspection.ts";
+import { proxyOn } from "../../core/grid/parts.ts";
+import { answerField, requestField } from "../../core/contract/tags.ts";
 import {
   askForAction,
   askForEntity,

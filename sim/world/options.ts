@@ -1,7 +1,7 @@
 // What a simulated world is made of.
 
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { seedMax } from "../../core/random.ts";
 import { requireProbability } from "./chance.ts";
@@ -11,7 +11,7 @@ import type { Course } from "./staging.ts";
 import type { StandIns } from "./stand_in.ts";
 import type { StackOf } from "./thrown.ts";
 import type { OldCode } from "./upgrade.ts";
-import type { Monitor } from "../../core/monitor.ts";
+import type { Monitor } from "../../core/definitions/monitor.ts";
 
 /** The options of a simulated world. */
 export interface WorldOptions {

@@ -9,9 +9,9 @@ import { isPlainObject } from "../../core/data/data.ts";
 import { readPieces } from "../../core/data/reader.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import type { Host } from "../../core/host/host.ts";
-import { storedIn } from "../../core/host/ledger.ts";
+import { storedIn } from "../../core/host/records/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { Overlay } from "../../core/host/store/overlay.ts";
 

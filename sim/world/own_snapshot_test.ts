@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { keepShared } from "../../core/data/sharing.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { graft, replaceBySnapshot } from "./own_snapshot.ts";
 import { plainGrid } from "./plain_grid.ts";

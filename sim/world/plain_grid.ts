@@ -1,7 +1,7 @@
 // A grid made by a program rather than read from a file, for tests and for the rig.
 
 import type { Json } from "../../core/data/data.ts";
-import type { AgentEntry, Grid, Target } from "../../core/grid.ts";
+import type { AgentEntry, Grid, Target } from "../../core/grid/grid.ts";
 import {
   type AgentId,
   agentId,

@@ -1,23 +1,23 @@
 // How stories tell what a host does for a service: the records of its ledger, and the attempts of activities.
 
-import type { ActivityEvent, ActivityOutput } from "../../core/activity.ts";
+import type { ActivityEvent, ActivityOutput } from "../../core/contract/activity.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Note } from "../../core/envelope.ts";
-import { discardRecord } from "../../core/host/discard.ts";
+import type { Note } from "../../core/messages/envelope.ts";
+import { discardRecord } from "../../core/host/records/discard.ts";
 import {
   arrivedRecord,
   isArriving,
   isEntityRow,
   parseEntityRow,
-} from "../../core/host/row_records.ts";
-import { isAttrsRecord } from "../../core/host/recorded_attrs.ts";
+} from "../../core/host/records/row_records.ts";
+import { isAttrsRecord } from "../../core/host/records/recorded_attrs.ts";
 import {
   type Amendment,
   isLedgerRecord,
   parseLedgerRecord,
   type Work,
-} from "../../core/host/ledger.ts";
-import { formatSpan } from "../../core/span.ts";
+} from "../../core/host/records/ledger.ts";
+import { formatSpan } from "../../core/text/span.ts";
 
 /** The note of time that passes for all boxes at once. */
 export const skipNote = "time.skipped";

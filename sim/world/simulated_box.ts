@@ -1,13 +1,20 @@
 // A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
 
 import { drain } from "../../core/host/drain.ts";
-import { type AgentStatus, stopMsMax } from "../../core/agent.ts";
+import { type AgentStatus, stopMsMax } from "../../core/contract/agent.ts";
 import type { CommitPath } from "../../core/host/commit.ts";
-import type { DeviceEvent } from "../../core/devices.ts";
-import type { Batch, Envelope, Fault, Input, MailInput, Output } from "../../core/envelope.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../core/grid.ts";
-import { needsOwnClock } from "../../core/grid_clock.ts";
-import { discarding } from "../../core/host/discard.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
+import type {
+  Batch,
+  Envelope,
+  Fault,
+  Input,
+  MailInput,
+  Output,
+} from "../../core/messages/envelope.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import { needsOwnClock } from "../../core/grid/grid_clock.ts";
+import { discarding } from "../../core/host/records/discard.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
 import { type StoreLimits, type StoreRules, storeRules } from "../../core/host/store/rules.ts";
 import { resultNote } from "../../core/host/work_rules.ts";
@@ -29,7 +36,7 @@ import { TimeOfDay } from "./time_of_day.ts";
 import type { Timeline } from "./timeline.ts";
 import type { BoxEvent, WorldEvent } from "./event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "./upgrade.ts";
-import type { Monitor } from "../../core/monitor.ts";
+import type { Monitor } from "../../core/definitions/monitor.ts";
 
 /** An event that a box has scheduled for itself. */
 export interface BoxWakeUp {

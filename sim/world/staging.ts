@@ -1,4 +1,4 @@
-// What the boxes of a world do for their config agents, if their grid changes in a run (see core/change.ts). Other worlds
+// What the boxes of a world do for their config agents, if their grid changes in a run (see core/grid/change.ts). Other worlds
 // have no config agents.
 
 import { LateMail } from "../../agents/config_agent/late_mail.ts";
@@ -9,11 +9,11 @@ import {
   isConfigAgent,
   type Progress,
   standingBy,
-} from "../../core/change.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DurableImage, Envelope } from "../../core/envelope.ts";
-import { type AgentEntry, agentsOf, type Grid } from "../../core/grid.ts";
+} from "../../core/grid/change.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DurableImage, Envelope } from "../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Disk } from "./disk.ts";

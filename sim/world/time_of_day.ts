@@ -1,7 +1,7 @@
-// The time of day of a simulated box, whose clock may be set wrong. As on a real box, core/grid_clock.ts decides which
+// The time of day of a simulated box, whose clock may be set wrong. As on a real box, core/grid/grid_clock.ts decides which
 // time its agents get.
 
-import { GridClock } from "../../core/grid_clock.ts";
+import { GridClock } from "../../core/grid/grid_clock.ts";
 import type { HostOptions } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 

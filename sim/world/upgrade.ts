@@ -3,17 +3,17 @@
 import { NewerDataError } from "../../agents/group/versions.ts";
 import { finish } from "../../core/data/capture.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
-import { agentsOf, type Grid } from "../../core/grid.ts";
+import { agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { roleOf } from "../../core/parts.ts";
-import { findNaN, misread } from "../../core/host/stored_state.ts";
+import { roleOf } from "../../core/grid/parts.ts";
+import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { differenceOf } from "./difference.ts";
 import type { StackOf } from "./thrown.ts";
-import { recordedWhole } from "../../core/updates.ts";
+import { recordedWhole } from "../../core/updates/updates.ts";
 
 /** What a box runs. */
 export interface Code {

@@ -1,11 +1,11 @@
 // Finds the runs of workflows in a simulated grid.
 
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { ownNameOf } from "../../core/grid.ts";
-import type { Work } from "../../core/host/ledger.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { ownNameOf } from "../../core/grid/grid.ts";
+import type { Work } from "../../core/host/records/ledger.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { childTypes, rewindType } from "../../core/workflow/protocol.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
 import type { World } from "./world.ts";

@@ -1,11 +1,11 @@
 // A simulated world: every box of a grid, the network between them and their disks, in virtual time, from one seed. The
 // agents have the same definitions as on real boxes, and run in the same host.
 
-import type { AgentStatus } from "../../core/agent.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { DeviceEvent } from "../../core/devices.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
 import { OvidError } from "../../core/error.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";

@@ -7,9 +7,9 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
-import { text } from "../../core/text.ts";
+import { text } from "../../core/contract/text.ts";
 import { plainGrid } from "./plain_grid.ts";
 import { World, type WorldOptions } from "./world.ts";
 import type { WorldEvent } from "./event.ts";

@@ -3,7 +3,7 @@
 
 import { join } from "@std/path";
 import { agentId } from "../../core/id.ts";
-import { encodeGroup } from "../../core/host/journal_format.ts";
+import { encodeGroup } from "../../core/host/journal/journal_format.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 
 const records = Array.from({ length: 64 }, (_, slot) => ({

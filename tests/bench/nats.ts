@@ -4,8 +4,8 @@
 
 import { Box } from "../../box/box.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import { defineAgent } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { pause } from "../../transport/pause.ts";
 import { NatsTransport } from "../../transport/nats.ts";
 import { NatsServer } from "../rigs/nats_server.ts";

@@ -4,7 +4,7 @@
 // ratios within a round count. Compare ratios, not figures of different machines. With TMPDIR=/dev/shm the disk does not
 // count.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { GroupClient } from "../../client/group_client.ts";
 import { ClientLink } from "../../client/link.ts";
 import { type AgentId, agentId } from "../../core/id.ts";

@@ -1,7 +1,7 @@
 // How many messages of 64 bytes one box can send another, all within one process: `deno bench -A transport/`.
 // The time is that of both ends together, on one thread; two processes share it.
 
-import type { Envelope } from "../../core/envelope.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";

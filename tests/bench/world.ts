@@ -3,7 +3,7 @@
 // count. `deno run -A tests/bench/world.ts`
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { seededRandom } from "../../core/random.ts";
 import { drawDelay } from "../../sim/world/chance.ts";

@@ -2,8 +2,8 @@
 // of what has taken effect for it.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../core/agent.ts";
-import { defineAgent } from "../../core/define.ts";
+import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 
 const keyed = z.object({ key: z.string() });
 

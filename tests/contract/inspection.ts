@@ -1,8 +1,8 @@
 // The contract's promises about indexes, lists, and actions on pending work. The rows are made as in services.ts.
 
 import { assert, assertEquals, assertMatch, assertObjectMatch } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
-import { shardOf } from "../../core/shard.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { shardOf } from "../../core/grid/shard.ts";
 import type { Office } from "./offices.ts";
 import { begin, type Row, untilLine, wake, write } from "./services.ts";
 

@@ -8,18 +8,18 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { Box } from "../../box/box.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 import { ClientLink } from "../../client/link.ts";
-import { type ActivityContext, NonRetryableError } from "../../core/activity.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import { type ActivityContext, NonRetryableError } from "../../core/contract/activity.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Emitted } from "../../core/emitted.ts";
-import { eventType, subscribedType, subscribeType } from "../../core/events.ts";
-import { failureType } from "../../core/failure.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Emitted } from "../../core/activities/emitted.ts";
+import { eventType, subscribedType, subscribeType } from "../../core/messages/events.ts";
+import { failureType } from "../../core/messages/failure.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
-import { inspections, resultType } from "../../core/inspection.ts";
-import { roleOf } from "../../core/parts.ts";
+import { inspections, resultType } from "../../core/messages/inspection.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { seededRandom } from "../../core/random.ts";
-import { shardOf } from "../../core/shard.ts";
+import { shardOf } from "../../core/grid/shard.ts";
 import {
   hearAgent,
   newSubscriber,
@@ -28,8 +28,13 @@ import {
   tickMs,
   tickSubscriber,
   type Topic,
-} from "../../core/subscriber.ts";
-import { answerField, requestField, requestTagOf, type TagOptions } from "../../core/tags.ts";
+} from "../../core/messages/subscriber.ts";
+import {
+  answerField,
+  requestField,
+  requestTagOf,
+  type TagOptions,
+} from "../../core/contract/tags.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "../../sim/grid/asker.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { World } from "../../sim/world/world.ts";

@@ -1,7 +1,7 @@
 // An agent that does on request whatever the contract lets an agent do. Every message has a `key` to shard by.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { AgentId } from "../../core/id.ts";
 
 const keyed = z.object({ id: z.int(), key: z.string() });

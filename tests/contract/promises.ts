@@ -2,7 +2,7 @@
 // is done when it has its row here. contract_test.ts runs the rows in the simulator, and e2e/ on real boxes.
 
 import { assertEquals, assertMatch } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { faultsMax } from "../../core/host/host.ts";
 import type { Deployed } from "./deployments.ts";
 

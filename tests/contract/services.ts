@@ -2,8 +2,8 @@
 // agent. Each row begins something, yields while the boxes are upset, and then checks what has become of it.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { AnyMessage } from "../../core/agent.ts";
-import { shardOf } from "../../core/shard.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { shardOf } from "../../core/grid/shard.ts";
 import type { Office } from "./offices.ts";
 import { messageBytesMax } from "../../core/data/lengths.ts";
 

@@ -12,7 +12,7 @@ import { command as restoreCommand } from "../../cli/operate/restore.ts";
 import { asText } from "../../cli/operate/status.ts";
 import { type Call, parseCall } from "../../cli/shell/command.ts";
 import { OvidError } from "../../core/error.ts";
-import { byPresentNames } from "../../core/grid.ts";
+import { byPresentNames } from "../../core/grid/grid.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { eventually } from "../eventually.ts";

@@ -14,7 +14,7 @@ import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 import { bundleConfined, describeConfined, type SandboxOptions } from "../../box/sandbox/type.ts";
 import { sandboxLimits } from "../../box/sandbox/limits.ts";
 import { startSandbox } from "../../cli/grid/sandbox.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { faultsMax } from "../../core/host/host.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";

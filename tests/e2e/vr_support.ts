@@ -12,7 +12,7 @@ import { builtInMachines } from "../../agents/machines.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { GroupClient } from "../../client/group_client.ts";
 import { ClientLink } from "../../client/link.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";

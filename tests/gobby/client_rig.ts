@@ -1,6 +1,6 @@
 // A gobby_client on a rig, and the messages of its servers.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";
 import { gobbyClient } from "../../agents/gobby/client/client.ts";

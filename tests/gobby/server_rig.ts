@@ -1,6 +1,6 @@
 // A gobby_server on a rig, and the group that it uses.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { type Rig, rig } from "../../sim/stories/rig.ts";

@@ -10,7 +10,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { parseScript } from "../../sim/faults/script.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";

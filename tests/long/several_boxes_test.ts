@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { dirname, toFileUrl } from "@std/path";
 import { type Consensus, consensusNames } from "../../core/config/form.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { ovid, projectPath, Workspace } from "../e2e/support.ts";
 
 /** How many seeds each grid must pass with each protocol. */

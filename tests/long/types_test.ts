@@ -12,7 +12,7 @@ Deno.test("the public types accept the samples, and refuse each marked line", as
     /^(?!tests\/).*_test\.ts$/.test(path) &&
     /^ *\/\/ @ts-expect-error/m.test(Deno.readTextFileSync(join(ROOT, path)))
   );
-  assert(samples.includes("core/agent_types_test.ts"), samples.join());
+  assert(samples.includes("core/contract/agent_types_test.ts"), samples.join());
   await check(samples);
 });
 

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
 import { ownLabs } from "../../cli/grade/lab_servers.ts";
 import { simulated, SimulatedLab } from "../../cli/grade/simulated_platform.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { selfCommand } from "../../cli/shell/self.ts";
 import { foreignLauncher } from "../../master/foreign.ts";
 import { gradeFolder } from "../../master/grader.ts";

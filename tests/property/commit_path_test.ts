@@ -6,8 +6,8 @@ import { fc } from "../rigs/fast_check.ts";
 import { z } from "zod";
 import { finish } from "../../core/data/capture.ts";
 import { CommitPath } from "../../core/host/commit.ts";
-import { defineAgent } from "../../core/define.ts";
-import type { Append, Batch } from "../../core/envelope.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import type { Append, Batch } from "../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { boxB, mail, makeHost } from "../rigs/hosts.ts";
 

@@ -11,7 +11,7 @@ import {
   encodeGroup,
   encodeJournalHeader,
   encodeSnapshot,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import { historyLines, parseHistory } from "../../sim/checker/history.ts";
 import { bytesOf, fuzz, type Reading, refusing, type Subject, textOf } from "./fuzz.ts";
 

@@ -11,7 +11,7 @@ import {
   encodeGroup,
   encodeJournalHeader,
   encodeSnapshot,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import { seededRandom } from "../../core/random.ts";
 import { bytesOf, cases, inputsOf, textOf } from "./fuzz.ts";
 

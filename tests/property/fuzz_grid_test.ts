@@ -9,7 +9,7 @@ import { checkSimulation } from "../../sim/grid/check.ts";
 import { readJson, toJson } from "../../core/config/json.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem, type Problem } from "../../core/config/problem.ts";
-import type { Grid } from "../../core/grid.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import { bytesOf, fuzz, type Reading, refusing, type Subject } from "./fuzz.ts";
 

@@ -3,9 +3,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { fc } from "../rigs/fast_check.ts";
 import { wantedOf } from "../../agents/gobby/gateway/routes.ts";
-import type { HttpRequest } from "../../core/devices.ts";
+import type { HttpRequest } from "../../core/contract/devices.ts";
 import type { BoxId } from "../../core/id.ts";
-import { Membership } from "../../core/membership.ts";
+import { Membership } from "../../core/messages/membership.ts";
 import { RawLines } from "../../master/answers.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import { LineDecoder } from "../../transport/lines.ts";

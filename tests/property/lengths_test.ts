@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { clientNameMax } from "../../agents/gobby/service_operation.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentId, idLengthMax } from "../../core/id.ts";
 import { jsonLength, lengths, lineBytesMax } from "../../core/data/lengths.ts";

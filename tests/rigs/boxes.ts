@@ -1,7 +1,7 @@
 // Shared by the tests of boxes: boxes in this process, on an in-memory network, with their output and logs.
 
 import { dirname, join } from "@std/path";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type AgentLines, makeGrid } from "./hosts.ts";
 import type { BoxId } from "../../core/id.ts";
 import { type Clock, systemClock } from "../../transport/clock.ts";

@@ -11,7 +11,7 @@ import { z } from "zod";
 import { builtIns } from "../../agents/registry.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { changeScenario, type ChangeSimulation } from "../../sim/change/scenario.ts";
 import type { Model } from "../../sim/checker/model.ts";
 import type { Changes } from "../../sim/runs/plan.ts";

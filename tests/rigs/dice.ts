@@ -2,9 +2,9 @@
 // and no gap without word of it.
 
 import { z } from "zod";
-import type { AnyMessage, ContextOf, StateOf } from "../../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { eventProtocol } from "../../core/events.ts";
+import type { AnyMessage, ContextOf, StateOf } from "../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import { eventProtocol } from "../../core/messages/events.ts";
 import { agentId } from "../../core/id.ts";
 import {
   hearAgent,
@@ -14,7 +14,7 @@ import {
   type SubscriberPorts,
   tickMs,
   tickSubscriber,
-} from "../../core/subscriber.ts";
+} from "../../core/messages/subscriber.ts";
 import type { Workload } from "../../sim/grid/workload.ts";
 
 const keys = ["a", "b", "c", "d"];

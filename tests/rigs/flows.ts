@@ -1,7 +1,7 @@
 // A workflow in a rig, whose code a test can replace.
 
 import { z } from "zod";
-import { NonRetryableError } from "../../core/activity.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { rig } from "../../sim/stories/rig.ts";
 

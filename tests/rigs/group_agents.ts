@@ -1,7 +1,7 @@
 // The agents that send operations to a simulated group: one by itself, and one when the test types a line.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import type { Json } from "../../core/data/data.ts";
 import { agentIdAttr } from "../../agents/ids.ts";
 import { type Call, groupProtocol } from "../../agents/group/protocol.ts";

@@ -1,7 +1,7 @@
 // A vr_client by itself, for tests that play its replicas and its askers.
 
 import { vrClient } from "../../agents/group/client.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
 

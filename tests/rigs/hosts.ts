@@ -2,13 +2,13 @@
 // tells it.
 
 import { z } from "zod";
-import type { AnyMessage, Context, Done, StartReason } from "../../core/agent.ts";
+import type { AnyMessage, Context, Done, StartReason } from "../../core/contract/agent.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { Data, DeepReadonly, Json } from "../../core/data/data.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import type { DeviceEvent } from "../../core/devices.ts";
-import type { Batch, DurableImage, Input, MailInput } from "../../core/envelope.ts";
-import type { AgentEntry, Grid, Target } from "../../core/grid.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
+import type { Batch, DurableImage, Input, MailInput } from "../../core/messages/envelope.ts";
+import type { AgentEntry, Grid, Target } from "../../core/grid/grid.ts";
 import { Host, type HostOptions } from "../../core/host/host.ts";
 import {
   type AgentId,
@@ -18,7 +18,7 @@ import {
   type VirtualId,
   virtualId,
 } from "../../core/id.ts";
-import { text } from "../../core/text.ts";
+import { text } from "../../core/contract/text.ts";
 
 /** An agent as in a grid file. Missing parts are empty, and the box is {@linkcode boxA}. */
 export interface AgentLine {

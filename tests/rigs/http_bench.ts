@@ -2,7 +2,7 @@
 // moves it.
 
 import { HttpServers } from "../../box/devices/http.ts";
-import { type HttpEvent, type HttpLimits, httpLimits } from "../../core/devices.ts";
+import { type HttpEvent, type HttpLimits, httpLimits } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
 import { Backlog } from "../../transport/backlog.ts";
 import { tcp } from "../../transport/tcp.ts";

@@ -2,7 +2,7 @@
 // with the real one. Crashes are tested separately, for journals that can lose data.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
-import type { Append, DurableImage } from "../../core/envelope.ts";
+import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import type { Journal, OpenedJournal } from "../../box/journal/journal.ts";
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { type Journal, openJournal } from "../../box/journal/journal.ts";
-import type { DurableImage } from "../../core/envelope.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { type CrashKind, LossyFiles, type Misbehaviour } from "./lossy_files.ts";

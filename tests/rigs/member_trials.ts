@@ -3,9 +3,9 @@
 import { assertEquals } from "@std/assert";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Grid } from "../../core/grid.ts";
-import { groupOf, roleOf } from "../../core/parts.ts";
-import { plainSchema, validate } from "../../core/schema.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { groupOf, roleOf } from "../../core/grid/parts.ts";
+import { plainSchema, validate } from "../../core/schemas/schema.ts";
 import { GroupJudge, paxosGroup, vrGroup } from "../../sim/grid/replicated.ts";
 import type { World } from "../../sim/world/world.ts";
 import { a, b, c, counterOn, d, e, f, type Trial, written } from "./change.ts";

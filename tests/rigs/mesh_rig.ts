@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { Json } from "../../core/data/data.ts";
-import type { Envelope } from "../../core/envelope.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { LineDecoder } from "../../transport/lines.ts";

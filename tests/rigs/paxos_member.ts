@@ -1,6 +1,6 @@
 // One member of a group that runs Multi-Paxos, for tests that play the others.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { paxosMember } from "../../agents/built_in_replicas.ts";

@@ -9,8 +9,8 @@ import { withGridSecret } from "../../box/admin/secret.ts";
 import { openTransport } from "../../box/admin/security.ts";
 import { versionOf, writtenOf } from "../../box/admin/versions.ts";
 import { ClientLink } from "../../client/link.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import { type Change, configAgentOn, isFinished } from "../../core/change.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { type Change, configAgentOn, isFinished } from "../../core/grid/change.ts";
 import { agentId } from "../../core/id.ts";
 import { eventually } from "../eventually.ts";
 

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import { ownOf } from "../../core/host/ledger.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import { ownOf } from "../../core/host/records/ledger.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../core/host/store/view.ts";
 import { storeError } from "../../core/store.ts";

@@ -1,20 +1,26 @@
 // Agents with `keyedBy` as bare hosts, one for each shard. The test is the network, the proxies and the handover
 // between them.
 
-import type { ActivityEvent, ActivityStart } from "../../core/activity.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { ActivityEvent, ActivityStart } from "../../core/contract/activity.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { finish } from "../../core/data/capture.ts";
 import { decodeData, encodeData } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Batch, Envelope, Input } from "../../core/envelope.ts";
-import { concerns, joinShares, keysOf, shareOf, sourcesOf } from "../../core/host/division.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Batch, Envelope, Input } from "../../core/messages/envelope.ts";
+import {
+  concerns,
+  joinShares,
+  keysOf,
+  shareOf,
+  sourcesOf,
+} from "../../core/host/transfer/division.ts";
 import { Host } from "../../core/host/host.ts";
-import { ledgerOf, storedIn } from "../../core/host/ledger.ts";
-import { applyStored } from "../../core/host/replay.ts";
+import { ledgerOf, storedIn } from "../../core/host/records/ledger.ts";
+import { applyStored } from "../../core/host/records/replay.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import { QuickChecks } from "../../core/quick_check.ts";
-import { shardOf } from "../../core/shard.ts";
-import { askingShardOf } from "../../core/tags.ts";
+import { QuickChecks } from "../../core/schemas/quick_check.ts";
+import { shardOf } from "../../core/grid/shard.ts";
+import { askingShardOf } from "../../core/contract/tags.ts";
 import { boxId, plainGrid } from "../../sim/world/plain_grid.ts";
 
 /** What all agents of a test have in common. */

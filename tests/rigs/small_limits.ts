@@ -1,6 +1,6 @@
 // Shrinks the limits on requests, so that a simulation with a few dozen of them reaches those limits.
 
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { withWorkRules, workRules, workRulesOf } from "../../core/host/work_rules.ts";
 
 export const smallLimits = { unconfirmedMax: 2, reportedMax: 2, questionsMax: 12 } as const;

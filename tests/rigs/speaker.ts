@@ -1,8 +1,8 @@
 // An agent for the tests of activities that emit events and read the state.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
-import type { Subscribe } from "../../core/events.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import type { Subscribe } from "../../core/messages/events.ts";
 
 const text = z.object({ text: z.string() });
 

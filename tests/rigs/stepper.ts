@@ -1,9 +1,9 @@
 // A host whose driver is the test: it has a journal, a time of day, and clients, and shows all that leaves.
 
-import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/activity.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Batch, DurableImage, Input } from "../../core/envelope.ts";
+import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/contract/activity.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Batch, DurableImage, Input } from "../../core/messages/envelope.ts";
 import { Host } from "../../core/host/host.ts";
 import type { KeyedData } from "../../core/host/store/keyed_data.ts";
 import type { Storage } from "../../core/host/store/storage.ts";

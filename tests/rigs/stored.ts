@@ -1,7 +1,7 @@
 // An agent with `keyedBy` that does whatever a message tells it, and a driver for it with a store.
 
 import { z } from "zod";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { MapStores } from "../../core/host/store/map_store.ts";
 import { type StoreLimits, storeLimits } from "../../core/host/store/rules.ts";
 import { Stepper } from "./stepper.ts";
@@ -107,7 +107,7 @@ export class Accounts extends Stepper {
     );
   }
 
-  /** The result or the failure of a question of core/inspection.ts. */
+  /** The result or the failure of a question of core/messages/inspection.ts. */
   inspect(type: string, fields = {}) {
     return this.request("olga", ++this.#number, { type: `ovid.${type}`, ...fields }).find((
       { to },

@@ -2,7 +2,7 @@
 // finds out a box that breaks a rule of the commit path. Real and simulated boxes run it.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 
 const count = z.object({ count: z.int() });
 const protocol = { had: count, has: count };

@@ -2,7 +2,7 @@
 // every step.
 
 import { assert, assertEquals } from "@std/assert";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { encodeData, type Json } from "../../core/data/data.ts";
 import { vrClient } from "../../agents/group/client.ts";
 import type { CallOutcome } from "../../agents/group/protocol.ts";

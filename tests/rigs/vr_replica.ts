@@ -1,6 +1,6 @@
 // One replica of a group; the test plays all others, and looks at every message.
 
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";

@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
-import type { AskOptions } from "../../core/agent.ts";
+import type { AskOptions } from "../../core/contract/agent.ts";
 import type { AimedFault } from "../../core/config/fault_kinds.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";

@@ -8,7 +8,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { vrClient } from "../../agents/group/client.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import counted from "../../examples/own_agent/counted_once.ts";
 import exampleCounter from "../../examples/own_agent/my_counter.ts";
 import exampleTill from "../../examples/own_agent/till.ts";

@@ -8,7 +8,7 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { World } from "../../sim/world/world.ts";
-import { resultLengthMax } from "../../core/attempt_outcome.ts";
+import { resultLengthMax } from "../../core/activities/attempt_outcome.ts";
 import { messageDepthMax } from "../../core/data/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";

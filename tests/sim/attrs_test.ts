@@ -3,10 +3,10 @@
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { a, b, c, passChange } from "../rigs/change.ts";
 import { ChangingCode } from "../rigs/changing_code.ts";
-import { ownOf } from "../../core/host/ledger.ts";
+import { ownOf } from "../../core/host/records/ledger.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../core/host/store/view.ts";
 

@@ -2,7 +2,7 @@
 
 import { assert } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { a, b, c, counterOn, d, e, sums, type Trial } from "../rigs/change.ts";
 

@@ -1,9 +1,9 @@
 // A durable counter and its clients, small enough to see the simulator's effects on them.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 
 const protocol = {

@@ -1,7 +1,7 @@
 // A scenario with a bug that takes four crashes in a row, each within 2 ms of a run of seconds.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { defineScenario } from "../../sim/runs/scenario.ts";
 

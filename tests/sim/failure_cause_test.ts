@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { NonRetryableError } from "../../core/activity.ts";
-import { defineAgent } from "../../core/define.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { causeOf } from "../../core/error.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
 import { rig } from "../../sim/stories/rig.ts";

@@ -12,8 +12,12 @@ import { type ExecutorRules, executorRules } from "../../agents/replicated/rules
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { AgentDefinition } from "../../core/define.ts";
-import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../../core/host/ledger.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import {
+  isLedgerRecord,
+  type LedgerRecord,
+  parseLedgerRecord,
+} from "../../core/host/records/ledger.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";

@@ -7,7 +7,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
-import { roleOf } from "../../core/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { World } from "../../sim/world/world.ts";

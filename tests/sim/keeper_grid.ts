@@ -1,8 +1,8 @@
 // An agent that stores words durably, and one that sends them: most tests of the simulator use them.
 
 import { z } from "zod";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
-import type { Grid } from "../../core/grid.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { World, type WorldOptions } from "../../sim/world/world.ts";
 

@@ -7,7 +7,7 @@ import { vrClient } from "../../agents/group/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { stepRecordsLengthMax } from "../../core/host/effects.ts";
 import { makeAsker } from "../../sim/grid/asker.ts";
 import { World } from "../../sim/world/world.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { withWorkRules } from "../../core/host/work_rules.ts";
 import { agentId } from "../../core/id.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";

@@ -1,4 +1,4 @@
-// An agent moves with its data while clients ask it, in the simulator: see core/handover.ts.
+// An agent moves with its data while clients ask it, in the simulator: see core/grid/handover.ts.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
@@ -6,7 +6,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { proxyRules } from "../../agents/replicated/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import type { Plan } from "../../core/config/change/plan.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import order from "../../examples/shop/order.ts";
 import books from "../../examples/shop/books.ts";
 import bank from "../../examples/shop/stand_in.ts";

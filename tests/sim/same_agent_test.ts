@@ -8,7 +8,7 @@ import { proxyRules } from "../../agents/replicated/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { type AgentDefinition, defineAgent } from "../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/runs/run.ts";

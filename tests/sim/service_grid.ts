@@ -6,7 +6,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Invariant } from "../../sim/grid/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { makePlan } from "../../sim/runs/plan.ts";

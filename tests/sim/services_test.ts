@@ -2,10 +2,10 @@
 
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { NonRetryableError } from "../../core/activity.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
 import { activityFaults, faultNames } from "../../core/config/fault_kinds.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { explore } from "../../sim/explore/explore.ts";
 import { gridSubject } from "../../sim/explore/grid.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";

@@ -1,7 +1,7 @@
 // Changes of the number of shards, for the simulator. Faults meet mostly the first change of a run, so each has its own runs.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import books from "../../examples/shop/books.ts";
 import shopGrid from "../../examples/shop/grid.json" with { type: "json" };
 import order from "../../examples/shop/order.ts";

@@ -2,7 +2,7 @@
 // larger than the checker's memory. Of size 2 it is fine, and of size 3 it is wrong.
 
 import { plainGrid } from "../../sim/world/plain_grid.ts";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { defineScenario } from "../../sim/runs/scenario.ts";
 
 export default defineScenario({

@@ -2,7 +2,7 @@
 // keepers, whose answers say what is on disk.
 
 import { z } from "zod";
-import { defineAgent } from "../../core/define.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 
 const number = z.int().min(1);
 

@@ -1,8 +1,8 @@
 // A program outside the grid, also behind the proxy: it has numbers stored, and collects the results at the end.
 
 import { ClientLink } from "../../client/link.ts";
-import type { AnyMessage } from "../../core/agent.ts";
-import type { Envelope } from "../../core/envelope.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import { agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";

@@ -6,7 +6,7 @@ import { openJournal } from "../../box/journal/journal.ts";
 import { memoryJournal } from "../../box/journal/memory.ts";
 import { makeCollector } from "../../cli/box/collector.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import type { AgentDefinition } from "../../core/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { BoxId } from "../../core/id.ts";
 import { keeper, talker } from "./agents.ts";
 

@@ -11,7 +11,7 @@ import { assert, assertEquals } from "@std/assert";
 import { journalResult } from "../../agents/replicated/protocol.ts";
 import { dataFolder } from "../../box/admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
-import type { AnyMessage } from "../../core/agent.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";

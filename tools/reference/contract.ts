@@ -7,10 +7,10 @@ import { table } from "./markdown.ts";
 
 export function contractBlocks(): Record<string, string> {
   return {
-    definition: membersOf("core/agent.ts", "Agent"),
-    context: membersOf("core/agent.ts", "Context"),
-    ask: membersOf("core/agent.ts", "AskOptions"),
-    devices: membersOf("core/devices.ts", "DeviceOutputs"),
+    definition: membersOf("core/contract/agent.ts", "Agent"),
+    context: membersOf("core/contract/agent.ts", "Context"),
+    ask: membersOf("core/contract/agent.ts", "AskOptions"),
+    devices: membersOf("core/contract/devices.ts", "DeviceOutputs"),
   };
 }
 

@@ -11,7 +11,7 @@ import {
   encodeJournalHeader,
   encodeSnapshot,
   encodeSynced,
-} from "../../core/host/journal_format.ts";
+} from "../../core/host/journal/journal_format.ts";
 import { storeVersion } from "../../core/host/store/keyed_data.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import { traceVersion } from "../../sim/viewer/trace.ts";

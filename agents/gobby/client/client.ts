@@ -2,7 +2,7 @@
 // once when the session is in doubt or lost.
 
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
+import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { queueAsk } from "./asks.ts";
 import { cancel, failOf, onDeadline, onReply, proceed, retry, transmit } from "./requests.ts";

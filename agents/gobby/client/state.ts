@@ -1,7 +1,7 @@
 // A client's state, all of it in memory: a client that restarts is a new one, with a new name.
 
 import { z } from "zod";
-import type { Context } from "../../../core/agent.ts";
+import type { Context } from "../../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { Lengths } from "../../../core/data/lengths.ts";

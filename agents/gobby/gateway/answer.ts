@@ -1,6 +1,6 @@
 // Turns the outcome of a request into an HTTP answer. Every error says whether the operation certainly did not happen.
 
-import { retryLine } from "../../../core/http_rules.ts";
+import { retryLine } from "../../../core/contract/http_rules.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { errorAnswer, type GatewayAnswer } from "../../http/answer.ts";
 import type { GobbyEvent } from "../machine/event.ts";

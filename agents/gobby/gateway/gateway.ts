@@ -4,11 +4,11 @@
 
 import { z } from "zod";
 import { assert } from "../../../core/error.ts";
-import type { ContextOf } from "../../../core/agent.ts";
+import type { ContextOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/define.ts";
-import type { HttpRequest } from "../../../core/devices.ts";
-import { asksForStream } from "../../../core/http_rules.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import type { HttpRequest } from "../../../core/contract/devices.ts";
+import { asksForStream } from "../../../core/contract/http_rules.ts";
 import {
   answerMs,
   askToRetry,

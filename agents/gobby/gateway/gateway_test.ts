@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import type { HttpOutput, HttpRequest } from "../../../core/devices.ts";
+import type { HttpOutput, HttpRequest } from "../../../core/contract/devices.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Rig, rig } from "../../../sim/stories/rig.ts";
 import { gatewayAsksMax, gobbyGateway } from "./gateway.ts";

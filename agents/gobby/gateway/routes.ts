@@ -1,8 +1,8 @@
 // Turns the path, query and body of an HTTP request into an operation or a watch. These functions have no side effects.
 
-import type { HttpRequest } from "../../../core/devices.ts";
+import type { HttpRequest } from "../../../core/contract/devices.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
-import { describeIssues, validate } from "../../../core/schema.ts";
+import { describeIssues, validate } from "../../../core/schemas/schema.ts";
 import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../../http/answer.ts";
 import { readBody } from "../../http/body.ts";
 import { refuseEncoding } from "../../http/encoding.ts";

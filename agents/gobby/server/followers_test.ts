@@ -1,7 +1,7 @@
 // Who hears of a new master, whose messages a server passes on, and which watches get past events.
 
 import { assert, assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
 import {
   type Fields,

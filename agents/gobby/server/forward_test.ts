@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/define.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 import { type PlainAgent, plainGrid } from "../../../sim/world/plain_grid.ts";
 import { World } from "../../../sim/world/world.ts";
 import { z } from "zod";

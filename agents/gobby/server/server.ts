@@ -7,8 +7,8 @@
 // the group refuses it once another master has begun, regardless of clocks.
 
 import { assert } from "../../../core/error.ts";
-import { awaitsField } from "../../../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
+import { awaitsField } from "../../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { checkLease } from "../../lease/invariants.ts";
 import {

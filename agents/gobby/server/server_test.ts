@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import {

@@ -2,7 +2,7 @@
 // the other servers, and the group.
 
 import { assert, assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import {
   type Fields,
   grantLease,

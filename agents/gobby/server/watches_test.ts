@@ -2,7 +2,7 @@
 // machine.
 
 import { assertEquals } from "@std/assert";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { rig } from "../../../sim/stories/rig.ts";
 import { gobbyServer } from "./server.ts";

@@ -2,8 +2,8 @@
 // answers. Several replicas may be behind its route; the first answer wins.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../../core/agent.ts";
-import { defineAgent } from "../../../core/define.ts";
+import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { virtualIdAttr } from "../../ids.ts";
 import { call, type Callee, finishRequest, newCaller, takeText, tryAgain } from "./call.ts";

@@ -1,7 +1,7 @@
 // The commands and outcomes of the key-value store, and how both are written as text.
 
 import { idLengthMax, isToken } from "../../../core/id.ts";
-import { oneLine } from "../../../core/text.ts";
+import { oneLine } from "../../../core/contract/text.ts";
 import { splitWord } from "../../words.ts";
 
 /** A command. Its key is a word and its value a line of text, so that GoOvid's texts can carry both. */

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { fc } from "../../../tests/rigs/fast_check.ts";
 import { idLengthMax } from "../../../core/id.ts";
-import { oneLine } from "../../../core/text.ts";
+import { oneLine } from "../../../core/contract/text.ts";
 import {
   commandText,
   type Outcome,

@@ -2,7 +2,7 @@
 // and every request is answered in the end.
 
 import { assert, assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { plainGrid } from "../../../sim/world/plain_grid.ts";
 import { World, type WorldOptions } from "../../../sim/world/world.ts";
 import { searchSize } from "../../../tests/rigs/search_size.ts";

@@ -2,9 +2,9 @@
 // every replica. So it is executed at most once, no matter how often it is sent again, or by which agent.
 
 import { z } from "zod";
-import type { Received } from "../../../core/agent.ts";
+import type { Received } from "../../../core/contract/agent.ts";
 import { idLengthMax } from "../../../core/id.ts";
-import { text } from "../../../core/text.ts";
+import { text } from "../../../core/contract/text.ts";
 
 const mark = {
   /** The agent that asked first. Those in between only pass the request on. */

@@ -2,9 +2,9 @@
 // carry no number, so they are executed as often as they come.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../../core/agent.ts";
+import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/define.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 import { isToken, virtualId } from "../../../core/id.ts";
 import { pathAttr } from "../paths.ts";
 import { splitWord } from "../../words.ts";

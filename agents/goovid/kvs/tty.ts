@@ -1,9 +1,9 @@
 // The key-value store's terminal: a person, or a pipe, types commands and gets an answer to each, in order.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../../core/agent.ts";
-import { defineAgent } from "../../../core/define.ts";
-import { printableLines } from "../../../core/escape.ts";
+import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { printableLines } from "../../../core/text/escape.ts";
 import { call, type Callee, finishRequest, newCaller, takeText, tryAgain } from "./call.ts";
 import {
   type Command,

@@ -2,9 +2,9 @@
 // was committed.
 
 import { z } from "zod";
-import type { ContextOf, StateOf } from "../../../core/agent.ts";
-import { defineAgent } from "../../../core/define.ts";
-import { text } from "../../../core/text.ts";
+import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { text } from "../../../core/contract/text.ts";
 import { virtualIdAttr } from "../../ids.ts";
 import { replicasMax } from "../../group/protocol.ts";
 import { splitWord } from "../../words.ts";

@@ -2,11 +2,11 @@
 // their decisions to files.
 
 import { z } from "zod";
-import type { ContextOf } from "../../../core/agent.ts";
-import { defineAgent } from "../../../core/define.ts";
-import { printableLines } from "../../../core/escape.ts";
+import type { ContextOf } from "../../../core/contract/agent.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { printableLines } from "../../../core/text/escape.ts";
 import { type VirtualId, virtualId } from "../../../core/id.ts";
-import { text } from "../../../core/text.ts";
+import { text } from "../../../core/contract/text.ts";
 import { virtualIdAttr } from "../../ids.ts";
 import { replicasMax } from "../../group/protocol.ts";
 import { splitWord } from "../../words.ts";

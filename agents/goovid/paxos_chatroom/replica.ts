@@ -6,12 +6,12 @@
 
 import { z } from "zod";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { Context, Done, Received } from "../../../core/agent.ts";
+import type { Context, Done, Received } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/define.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import { virtualId } from "../../../core/id.ts";
-import { text } from "../../../core/text.ts";
+import { text } from "../../../core/contract/text.ts";
 import { virtualIdAttr } from "../../ids.ts";
 import { enqueue } from "../../group/requests.ts";
 import { applicationOf } from "../../group/step.ts";

@@ -1,16 +1,16 @@
 // The side of a target in a handover: it pulls the texts of its sources. It asks for the next part of a text when the
 // last one is stored, and so never has more than one part of each in memory alone.
 
-import { type Handover, placeOf } from "../../../core/handover.ts";
-import type { Piece } from "../../../core/host/arrival.ts";
+import { type Handover, placeOf } from "../../../core/grid/handover.ts";
+import type { Piece } from "../../../core/host/transfer/arrival.ts";
 import { internalsOf } from "../../../core/host/context.ts";
-import { sourcesOf } from "../../../core/host/division.ts";
+import { sourcesOf } from "../../../core/host/transfer/division.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { HandoverContext, Part } from "./protocol.ts";
 import type { HandoverRules } from "./rules.ts";
 import { RowIntake } from "./rows.ts";
-import { newestFormat } from "../../../core/stored_format.ts";
+import { newestFormat } from "../../../core/contract/stored_format.ts";
 
 /** How soon a source that had nothing more is asked again: while it serves, and when it is about to close. */
 const pollMs = { copying: 20, closing: 2 };

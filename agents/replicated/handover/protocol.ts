@@ -1,14 +1,14 @@
-// The messages of a handover (see core/handover.ts). A target pulls the text of each source, part by part.
+// The messages of a handover (see core/grid/handover.ts). A target pulls the text of each source, part by part.
 
 import { z } from "zod";
-import type { ContextOf } from "../../../core/agent.ts";
-import { configAgentOn, taskDone } from "../../../core/change.ts";
+import type { ContextOf } from "../../../core/contract/agent.ts";
+import { configAgentOn, taskDone } from "../../../core/grid/change.ts";
 import { lengths } from "../../../core/data/lengths.ts";
-import type { Grid } from "../../../core/grid.ts";
-import { placeOf, taskOfTarget } from "../../../core/handover.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import { placeOf, taskOfTarget } from "../../../core/grid/handover.ts";
 import { internalsOf } from "../../../core/host/context.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { Infer } from "../../../core/schema.ts";
+import type { Infer } from "../../../core/schemas/schema.ts";
 
 const count = z.int().nonnegative();
 
@@ -45,7 +45,7 @@ export const handoverProtocol = {
 export type Pull = Infer<typeof handoverProtocol["ovid.pull"]>;
 export type Part = Infer<typeof handoverProtocol["ovid.part"]>;
 
-/** See `Piece` in core/host/arrival.ts. */
+/** See `Piece` in core/host/transfer/arrival.ts. */
 export const pieceSchema = z.object({
   source: count,
   sources: count,

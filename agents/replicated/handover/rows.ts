@@ -3,15 +3,20 @@
 // target loses no progress. The sessions come with the last chunks, and are joined then.
 
 import type { Json } from "../../../core/data/data.ts";
-import { dividedRecord, type Division, joinShares, keysOf } from "../../../core/host/division.ts";
-import { type Ledger, ledgerOf, storedOf } from "../../../core/host/ledger.ts";
-import { formatAttrsRecord, isAttrsRecord } from "../../../core/host/recorded_attrs.ts";
+import {
+  dividedRecord,
+  type Division,
+  joinShares,
+  keysOf,
+} from "../../../core/host/transfer/division.ts";
+import { type Ledger, ledgerOf, storedOf } from "../../../core/host/records/ledger.ts";
+import { formatAttrsRecord, isAttrsRecord } from "../../../core/host/records/recorded_attrs.ts";
 import {
   arrivedRecord,
   formatArriving,
   formatRowRecord,
   parseRowRecord,
-} from "../../../core/host/row_records.ts";
+} from "../../../core/host/records/row_records.ts";
 import { chunkLength, ChunkReceiver, ChunkSender } from "../../../core/host/store/chunk_parts.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import {

@@ -5,22 +5,22 @@
 //   as a target   An importer stores the pieces under the agent's name. The agent begins with them in the next stage.
 
 import { z } from "zod";
-import { awaitsField, type ContextOf } from "../../../core/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/define.ts";
+import { awaitsField, type ContextOf } from "../../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
-import type { Grid } from "../../../core/grid.ts";
-import type { Handover } from "../../../core/handover.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import type { Handover } from "../../../core/grid/handover.ts";
 import {
   type Arrival,
   arrivalField,
   hasArrived,
   type Piece,
   takePiece,
-} from "../../../core/host/arrival.ts";
+} from "../../../core/host/transfer/arrival.ts";
 import { internalsOf } from "../../../core/host/context.ts";
-import { discardRecord } from "../../../core/host/discard.ts";
-import { formerOf, partType } from "../../../core/parts.ts";
-import { QuickChecks } from "../../../core/quick_check.ts";
+import { discardRecord } from "../../../core/host/records/discard.ts";
+import { formerOf, partType } from "../../../core/grid/parts.ts";
+import { QuickChecks } from "../../../core/schemas/quick_check.ts";
 import {
   beginIntake,
   hasCaughtUp,
@@ -36,7 +36,7 @@ import { handoverProtocol, type Part, pieceSchema, reportTask } from "./protocol
 import type { RowSupplies } from "./rows.ts";
 import { type HandoverRules, handoverRules } from "./rules.ts";
 import { answerPull, prepareMore, type Supply } from "./supply.ts";
-import { newestFormat } from "../../../core/stored_format.ts";
+import { newestFormat } from "../../../core/contract/stored_format.ts";
 
 /** How often an importer repeats that its task is done. */
 const reportMs = 1000;

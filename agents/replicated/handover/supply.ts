@@ -1,18 +1,24 @@
-// The side of a source in a handover: one text for each target, as core/host/arrival.ts reads it. The texts are only in
+// The side of a source in a handover: one text for each target, as core/host/transfer/arrival.ts reads it. The texts are only in
 // memory, and belong to one life of the agent. If that ends, the targets get new texts from their beginnings.
 
 import { readPieces } from "../../../core/data/reader.ts";
 import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
-import { type Handover, placeOf } from "../../../core/handover.ts";
-import { headOf } from "../../../core/host/arrival.ts";
-import { concerns, type IsMine, keysOf, shareOf, sourcesOf } from "../../../core/host/division.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { type Handover, placeOf } from "../../../core/grid/handover.ts";
+import { headOf } from "../../../core/host/transfer/arrival.ts";
+import {
+  concerns,
+  type IsMine,
+  keysOf,
+  shareOf,
+  sourcesOf,
+} from "../../../core/host/transfer/division.ts";
 import type { AgentInstance } from "../../../core/host/instance.ts";
-import type { Tap } from "../../../core/host/tap.ts";
+import type { Tap } from "../../../core/host/transfer/tap.ts";
 import { baseOf } from "../../../core/host/store/overlay.ts";
 import { type HandoverContext, type Part, partLength, type Pull } from "./protocol.ts";
 import { type RowSupplies, supplyRows } from "./rows.ts";
-import { formatNeededBy, newestFormat } from "../../../core/stored_format.ts";
+import { formatNeededBy, newestFormat } from "../../../core/contract/stored_format.ts";
 
 type SupplyContext = HandoverContext<"prepare">;
 

@@ -1,4 +1,4 @@
-// Changes a running grid from outside. All that matters is stored by the boxes (core/change.ts), so this program may be
+// Changes a running grid from outside. All that matters is stored by the boxes (core/grid/change.ts), so this program may be
 // killed at any moment:
 //
 //   plan, survey, check the code, rehearse, confirm      nothing has changed
@@ -7,7 +7,7 @@
 //   follow                                               only watches
 
 import { dirname, resolve } from "@std/path";
-import { nameVersion, shortHash } from "../../../core/change.ts";
+import { nameVersion, shortHash } from "../../../core/grid/change.ts";
 import { plural } from "../../../core/config/wording.ts";
 import { messageOf } from "../../../core/error.ts";
 import type { BoxId } from "../../../core/id.ts";

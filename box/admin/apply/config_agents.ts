@@ -2,11 +2,11 @@
 
 import { configAgentProtocol, type Report } from "../../../agents/config_agent/protocol.ts";
 import { ClientLink } from "../../../client/link.ts";
-import type { AnyMessage } from "../../../core/agent.ts";
-import { configAgentOn } from "../../../core/change.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { configAgentOn } from "../../../core/grid/change.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { type AgentId, agentId, type BoxId } from "../../../core/id.ts";
-import { validate } from "../../../core/schema.ts";
+import { validate } from "../../../core/schemas/schema.ts";
 import type { Transport } from "../../../transport/transport.ts";
 import { agreedAt } from "./survey.ts";
 

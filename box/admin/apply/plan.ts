@@ -7,14 +7,14 @@ import {
   gridTextLengthMax,
   type GridVersion,
   isEntering,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import { differenceOf, type WrittenGrid } from "../../../core/config/change/difference.ts";
 import type { Placed, Refusal } from "../../../core/config/change/migration.ts";
 import { groupsIn, type Plan, planChange } from "../../../core/config/change/plan.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { BoxId } from "../../../core/id.ts";
-import { majorityOf } from "../../../core/majority.ts";
-import { describeGroup } from "../../../core/parts.ts";
+import { majorityOf } from "../../../core/grid/majority.ts";
+import { describeGroup } from "../../../core/grid/parts.ts";
 
 /** What a change does. It is plain data. */
 export interface GridPlan {

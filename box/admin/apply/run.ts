@@ -9,7 +9,7 @@ import {
   type Progress,
   standingBy,
   waitedFor,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import type { OvidError } from "../../../core/error.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { pause } from "../../../transport/pause.ts";

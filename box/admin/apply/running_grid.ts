@@ -1,8 +1,8 @@
 // Finds the grid that runs, given only a file of it, which may have been edited since or be a copy in another folder.
 
-import { fingerprintOf, type GridVersion, nameVersion } from "../../../core/change.ts";
+import { fingerprintOf, type GridVersion, nameVersion } from "../../../core/grid/change.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { isSameGrid, readGridId } from "../../../core/grid_id.ts";
+import { isSameGrid, readGridId } from "../../../core/grid/grid_id.ts";
 import type { BoxId } from "../../../core/id.ts";
 import type { Transport } from "../../../transport/transport.ts";
 import type { GridStatus } from "../../grid_status.ts";

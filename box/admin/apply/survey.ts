@@ -1,8 +1,13 @@
 // Where a running grid stands with respect to one change, by what its boxes report. Each box may be behind the others.
 
 import type { Report } from "../../../agents/config_agent/protocol.ts";
-import { type GridVersion, isFinished, type Progress, standingBy } from "../../../core/change.ts";
-import { isMajority } from "../../../core/majority.ts";
+import {
+  type GridVersion,
+  isFinished,
+  type Progress,
+  standingBy,
+} from "../../../core/grid/change.ts";
+import { isMajority } from "../../../core/grid/majority.ts";
 
 export type Survey =
   /** Too few boxes have reported. */

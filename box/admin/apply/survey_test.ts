@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { standingBy } from "../../../core/change.ts";
+import { standingBy } from "../../../core/grid/change.ts";
 import { fingerprintAfter, surveyOf } from "./survey.ts";
 
 const version = (name: string, ...boxes: string[]) => (

@@ -9,11 +9,11 @@ import {
   withData,
 } from "../../../agents/config_agent/displaced.ts";
 import { displacedAtStart, evidenceOf } from "../../../agents/config_agent/starting.ts";
-import { fingerprintOf, type GridVersion } from "../../../core/change.ts";
+import { fingerprintOf, type GridVersion } from "../../../core/grid/change.ts";
 import { parseGrid } from "../../../core/config/parse.ts";
-import type { Grid } from "../../../core/grid.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { entryOfData } from "../../../core/parts.ts";
+import { entryOfData } from "../../../core/grid/parts.ts";
 import { isFolder } from "../../if_there.ts";
 import { realFiles } from "../../journal/files.ts";
 import { readData } from "../../journal/recovery.ts";

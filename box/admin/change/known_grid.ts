@@ -1,7 +1,7 @@
 // Keeps the record of a box's grid (../../journal/grid_record.ts) up to date, as the box meets others and changes.
 
-import type { GridVersion } from "../../../core/change.ts";
-import { type GridId, isSameGrid, joinIds } from "../../../core/grid_id.ts";
+import type { GridVersion } from "../../../core/grid/change.ts";
+import { type GridId, isSameGrid, joinIds } from "../../../core/grid/grid_id.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { type GridRecord, writeGridRecord } from "../../journal/grid_record.ts";
 import type { Claim } from "./testimony.ts";

@@ -7,12 +7,12 @@ import {
   type GridVersion,
   nameVersion,
   type Progress,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import { readBox } from "../../../core/config/address.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { messageOf } from "../../../core/error.ts";
-import { agentsOf } from "../../../core/grid.ts";
+import { agentsOf } from "../../../core/grid/grid.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { dials } from "../../../transport/peer.ts";
 import type { BoxLog, Deployment } from "../../box_options.ts";

@@ -2,15 +2,15 @@
 // a stage would hold up all others.
 
 import { dirname, join } from "@std/path";
-import { addedBy, type Change, fingerprintOf } from "../../../core/change.ts";
+import { addedBy, type Change, fingerprintOf } from "../../../core/grid/change.ts";
 import { messageOf } from "../../../core/error.ts";
-import { type AgentEntry, agentsOf } from "../../../core/grid.ts";
+import { type AgentEntry, agentsOf } from "../../../core/grid/grid.ts";
 import { attrsOf } from "../../../core/host/instance.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { ActivitiesByAgent } from "../../devices/activities.ts";
 import type { Journal } from "../../journal/journal.ts";
 import { readManifest } from "../../journal/manifest.ts";
-import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../../core/parts.ts";
+import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../../core/grid/parts.ts";
 import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, requireShareable } from "../shared_folder.ts";

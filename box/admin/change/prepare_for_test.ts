@@ -1,5 +1,5 @@
 import { assertRejects } from "@std/assert";
-import { fingerprintOf } from "../../../core/change.ts";
+import { fingerprintOf } from "../../../core/grid/change.ts";
 import { makeGrid } from "../../../tests/rigs/hosts.ts";
 import { prepareFor } from "./prepare_for.ts";
 

@@ -2,7 +2,12 @@
 
 import { join } from "@std/path";
 import { latestOf } from "../../../agents/config_agent/starting.ts";
-import { boxesOfChange, type GridVersion, isFinished, standingBy } from "../../../core/change.ts";
+import {
+  boxesOfChange,
+  type GridVersion,
+  isFinished,
+  standingBy,
+} from "../../../core/grid/change.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { readGridRecord } from "../../journal/grid_record.ts";
 import { readEntered } from "../../journal/version.ts";

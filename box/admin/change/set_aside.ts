@@ -2,10 +2,10 @@
 // while it could reach no other box. They go to a folder like that of a backup, and only an operator deletes them.
 
 import { dirname, join } from "@std/path";
-import type { DurableImage } from "../../../core/envelope.ts";
-import { isEmpty } from "../../../core/host/image.ts";
+import type { DurableImage } from "../../../core/messages/envelope.ts";
+import { isEmpty } from "../../../core/host/records/image.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { entryOfData } from "../../../core/parts.ts";
+import { entryOfData } from "../../../core/grid/parts.ts";
 import type { BoxLog } from "../../box_options.ts";
 import { ifThere } from "../../if_there.ts";
 import { realFiles, syncNames } from "../../journal/files.ts";

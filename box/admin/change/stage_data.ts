@@ -3,12 +3,12 @@
 import { type Founding, onDisk } from "../../../agents/config_agent/on_box.ts";
 import { hasTakenPart } from "../../../agents/stored_replica.ts";
 import { descendsFrom } from "../../../agents/config_agent/starting.ts";
-import { type GridVersion, type Progress, standingBy } from "../../../core/change.ts";
-import type { DurableImage } from "../../../core/envelope.ts";
-import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../../core/grid.ts";
+import { type GridVersion, type Progress, standingBy } from "../../../core/grid/change.ts";
+import type { DurableImage } from "../../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { keepsData } from "../../../core/keeps_data.ts";
-import { formerOf } from "../../../core/parts.ts";
+import { keepsData } from "../../../core/contract/keeps_data.ts";
+import { formerOf } from "../../../core/grid/parts.ts";
 import { forgetFounders, foundersOf, markFounders } from "../../journal/founders.ts";
 import { forgetHeard, readHeard } from "../../journal/heard.ts";
 import type { Journal } from "../../journal/journal.ts";

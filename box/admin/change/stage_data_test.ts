@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { standingBy } from "../../../core/change.ts";
+import { standingBy } from "../../../core/grid/change.ts";
 import { leadsOn } from "./stage_data.ts";
 
 /** A stage of the change between two fingerprints. */

@@ -7,7 +7,7 @@ import type {
   ConfigAgentAttrs,
   Stored,
 } from "../../../agents/config_agent/protocol.ts";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import {
   addedBy,
   boxesOfChange,
@@ -19,12 +19,12 @@ import {
   nameVersion,
   type Progress,
   standingBy,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import { readBox } from "../../../core/config/address.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { messageOf } from "../../../core/error.ts";
-import { agentsOf, diskNameOf } from "../../../core/grid.ts";
+import { agentsOf, diskNameOf } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type {
   BoxLog,

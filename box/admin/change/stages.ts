@@ -9,12 +9,12 @@ import {
   isFinished,
   type Progress,
   standingBy,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import type { Plan } from "../../../core/config/change/plan.ts";
 import { messageOf } from "../../../core/error.ts";
-import type { Grid } from "../../../core/grid.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { roleOf } from "../../../core/parts.ts";
+import { roleOf } from "../../../core/grid/parts.ts";
 import type { Replacement } from "../../box_options.ts";
 import type { Entered } from "../../journal/version.ts";
 import { definitionsOf, type LoadedType } from "../../loader.ts";

@@ -18,13 +18,13 @@ import {
   isFinished,
   type Progress,
   standingBy,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import type { Json } from "../../../core/data/data.ts";
-import type { DurableImage } from "../../../core/envelope.ts";
+import type { DurableImage } from "../../../core/messages/envelope.ts";
 import { OvidError } from "../../../core/error.ts";
-import { type AgentEntry, byPresentNames, type Grid } from "../../../core/grid.ts";
+import { type AgentEntry, byPresentNames, type Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { entryOfData } from "../../../core/parts.ts";
+import { entryOfData } from "../../../core/grid/parts.ts";
 import { isFolder } from "../../if_there.ts";
 import type { GridRecord } from "../../journal/grid_record.ts";
 import { Origin, readRestored } from "../../journal/origin.ts";

@@ -9,11 +9,11 @@ import {
   isFinished,
   nameVersion,
   type Progress,
-} from "../../../core/change.ts";
-import type { DurableImage } from "../../../core/envelope.ts";
-import type { Grid } from "../../../core/grid.ts";
+} from "../../../core/grid/change.ts";
+import type { DurableImage } from "../../../core/messages/envelope.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { entryOfData, formerOf, groupOf } from "../../../core/parts.ts";
+import { entryOfData, formerOf, groupOf } from "../../../core/grid/parts.ts";
 import { isFolder } from "../../if_there.ts";
 import { realFiles } from "../../journal/files.ts";
 import type { GridRecord } from "../../journal/grid_record.ts";

@@ -1,10 +1,10 @@
 // What one box says of its grid to another, and whether that counts for the box that hears it.
 
 import { descendsFrom } from "../../../agents/config_agent/starting.ts";
-import type { GridVersion, Progress } from "../../../core/change.ts";
+import type { GridVersion, Progress } from "../../../core/grid/change.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { Grid } from "../../../core/grid.ts";
-import { type GridId, isSameGrid, readGridId } from "../../../core/grid_id.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import { type GridId, isSameGrid, readGridId } from "../../../core/grid/grid_id.ts";
 import type { BoxId } from "../../../core/id.ts";
 import type { GridRecord } from "../../journal/grid_record.ts";
 

@@ -8,7 +8,7 @@ import {
   nameVersion,
   type Progress,
   standingBy,
-} from "../../../core/change.ts";
+} from "../../../core/grid/change.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { fileName as recordName } from "../../journal/grid_record.ts";
 import type { Kept } from "./kept_version.ts";

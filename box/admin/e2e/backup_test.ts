@@ -4,7 +4,7 @@ import { z } from "zod";
 import { realFiles } from "../../journal/files.ts";
 import { openJournal } from "../../journal/journal.ts";
 import { readData } from "../../journal/recovery.ts";
-import { defineAgent } from "../../../core/define.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 import { agentId, type BoxId } from "../../../core/id.ts";
 import { Grounds } from "../../../tests/rigs/boxes.ts";
 import { boxA, boxB } from "../../../tests/rigs/hosts.ts";

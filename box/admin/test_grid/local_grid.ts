@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { applyEdits, modify } from "jsonc-parser";
-import { isGatewayEntry } from "../../../core/gateway.ts";
-import type { AgentEntry, Grid } from "../../../core/grid.ts";
+import { isGatewayEntry } from "../../../core/grid/gateway.ts";
+import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
 import { findBox } from "../addresses.ts";
 import { inspectGrid, refused } from "../grid_file.ts";
 

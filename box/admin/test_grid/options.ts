@@ -1,7 +1,7 @@
 // What `startGrid` takes and returns.
 
 import type { AgentClient, AgentClientOptions } from "../../../client/agent_client.ts";
-import type { Protocol } from "../../../core/agent.ts";
+import type { Protocol } from "../../../core/contract/agent.ts";
 
 /** How to start a grid for a test. */
 export interface StartGridOptions {

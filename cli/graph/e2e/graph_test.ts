@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { parseGrid } from "../../../core/config/parse.ts";
-import type { Grid } from "../../../core/grid.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
 import { graphOf } from "../model.ts";
 import { layOutGraph, nodeName } from "../svg.ts";
 

@@ -1,10 +1,10 @@
 // What differs between two grid files, entry by entry: in words, and as what a running grid can or cannot do about it.
 
 import { digestOf } from "../../data/digest.ts";
-import type { AgentDefinition } from "../../define.ts";
-import type { Grid } from "../../grid.ts";
+import type { AgentDefinition } from "../../definitions/define.ts";
+import type { Grid } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
-import { isPartOf, proxyOn, roleOf } from "../../parts.ts";
+import { isPartOf, proxyOn, roleOf } from "../../grid/parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInComposites } from "../composite.ts";
 import { planMove, withoutFormer } from "./handover.ts";

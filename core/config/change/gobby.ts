@@ -8,9 +8,9 @@
 // helps none that is in an earlier stage (see `era` in agents/lease/step.ts), and a phase ends only when a majority of
 // the old servers has been in it for longer than a lease.
 
-import type { AgentEntry } from "../../grid.ts";
+import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
-import { groupOf } from "../../parts.ts";
+import { groupOf } from "../../grid/parts.ts";
 import type { Phase, Placed, Planner } from "./migration.ts";
 import {
   describeNodes,

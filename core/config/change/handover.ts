@@ -1,16 +1,16 @@
-// Plans how an entry gets to another place with its data: see ../../handover.ts. The old and the new place run side by
+// Plans how an entry gets to another place with its data: see ../../grid/handover.ts. The old and the new place run side by
 // side for two phases, so their agents must have different names:
 //
 //            single box as source   group as source   single box as target   group as target   proxies lead to
 //   copy     NAME and NAME/out      acts              NAME/new               is founded        the source
 //   close    NAME/old and NAME/out  closes            NAME/new               opens             the target
 
-import { entering } from "../../change.ts";
-import type { AgentDefinition } from "../../define.ts";
-import type { AgentEntry } from "../../grid.ts";
-import { type Handover, taskOfTarget } from "../../handover.ts";
+import { entering } from "../../grid/change.ts";
+import type { AgentDefinition } from "../../definitions/define.ts";
+import type { AgentEntry } from "../../grid/grid.ts";
+import { type Handover, taskOfTarget } from "../../grid/handover.ts";
 import type { AgentId } from "../../id.ts";
-import { exporterOf, formerOf, groupOf, importerOf, partType, roleOf } from "../../parts.ts";
+import { exporterOf, formerOf, groupOf, importerOf, partType, roleOf } from "../../grid/parts.ts";
 import type { DraftEntry } from "../draft.ts";
 import { plural } from "../wording.ts";
 import type {

@@ -6,9 +6,9 @@
 // keeps its place in the list, it does not move at all.
 
 import { digestOf } from "../../data/digest.ts";
-import { proxiesOf } from "../../proxies.ts";
+import { proxiesOf } from "../../grid/proxies.ts";
 import { assert } from "../../error.ts";
-import type { AgentEntry } from "../../grid.ts";
+import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
 import {
   clientName,
@@ -18,7 +18,7 @@ import {
   replicaName,
   replicaPartOf,
   roleOf,
-} from "../../parts.ts";
+} from "../../grid/parts.ts";
 import type { Phase, Placed, Planner } from "./migration.ts";
 import {
   describeNodes,

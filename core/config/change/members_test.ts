@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { defineAgent } from "../../define.ts";
+import { defineAgent } from "../../definitions/define.ts";
 import { parseGrid } from "../parse.ts";
 import { planChange } from "./plan.ts";
 

@@ -1,7 +1,7 @@
 // The terms in which changes are planned. Each entry of the grid file that differs gets a migration of its own.
 
-import type { AgentDefinition } from "../../define.ts";
-import type { AgentEntry } from "../../grid.ts";
+import type { AgentDefinition } from "../../definitions/define.ts";
+import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
 import type { DraftEntry } from "../draft.ts";
 

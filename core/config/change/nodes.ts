@@ -11,12 +11,12 @@
 //   between  1   2       6
 //   after    1   2       3
 
-import { configAgentOn } from "../../change.ts";
+import { configAgentOn } from "../../grid/change.ts";
 import { digestOf } from "../../data/digest.ts";
 import { assert } from "../../error.ts";
-import type { AgentEntry } from "../../grid.ts";
+import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId, BoxId } from "../../id.ts";
-import { reconfigurerName, reconfigurerType } from "../../parts.ts";
+import { reconfigurerName, reconfigurerType } from "../../grid/parts.ts";
 
 /** What a group has on one box. */
 export interface Node {

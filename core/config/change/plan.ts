@@ -1,16 +1,16 @@
-// Plans the change from one grid to another (see ../../change.ts). Every box plans it for itself, from the same texts.
+// Plans the change from one grid to another (see ../../grid/change.ts). Every box plans it for itself, from the same texts.
 //
 //   add      new agents start, before anything leads to them
 //   phases     agents go to other boxes, all at the same time; but those that pause meanwhile go afterwards, one by one
 //   switch   routes and attrs change; only if agents are removed, so that nothing leads to them when they stop
 //   last     the new grid
 
-import { entering } from "../../change.ts";
-import type { AgentDefinition } from "../../define.ts";
+import { entering } from "../../grid/change.ts";
+import type { AgentDefinition } from "../../definitions/define.ts";
 import { assert } from "../../error.ts";
-import type { AgentEntry, Grid } from "../../grid.ts";
+import type { AgentEntry, Grid } from "../../grid/grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
-import { formerOf, groupOf, importerOf, proxyOn } from "../../parts.ts";
+import { formerOf, groupOf, importerOf, proxyOn } from "../../grid/parts.ts";
 import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
 import { withPresentServers } from "./gobby.ts";
 import type { Migration, Placement, Refusal } from "./migration.ts";

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { z } from "zod";
-import { fingerprintOf } from "../../change.ts";
-import { defineAgent } from "../../define.ts";
+import { fingerprintOf } from "../../grid/change.ts";
+import { defineAgent } from "../../definitions/define.ts";
 import { parseGrid } from "../parse.ts";
 import { discardedIn, planChange } from "./plan.ts";
 

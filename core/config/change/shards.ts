@@ -1,6 +1,6 @@
 // Plans a change of the number of shards. It is a handover from all old shards to all new ones, whose groups have other
 // names. So mail that goes by the old map can reach only an old shard, which returns it once it has closed.
-// ../../host/division.ts says what each new shard gets.
+// ../../host/transfer/division.ts says what each new shard gets.
 
 import type { DraftEntry } from "../draft.ts";
 import { plural, quote } from "../wording.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../define.ts";
+import { defineAgent } from "../../definitions/define.ts";
 import { parseGrid } from "../parse.ts";
 import { planChange } from "./plan.ts";
 

@@ -1,19 +1,19 @@
 // An operator's actions on pending work. Each only changes the ledger. A result then reaches its handler as any other does,
 // so it takes effect once, whatever an attempt reports meanwhile.
 
-import { cancelledResult } from "../../activity.ts";
+import { cancelledResult } from "../../contract/activity.ts";
 import { isPlainObject, type Json } from "../../data/data.ts";
-import type { Inspections, Results } from "../../inspection.ts";
-import { type Alarm, clearAlarm } from "../alarms.ts";
-import { askAnew } from "../durable_questions.ts";
-import type { Activity, DurableQuestion, KeptResult, Work } from "../ledger.ts";
+import type { Inspections, Results } from "../../messages/inspection.ts";
+import { type Alarm, clearAlarm } from "../work/alarms.ts";
+import { askAnew } from "../work/durable_questions.ts";
+import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
-import { readAnswer, readInput, readResult, validateWork } from "../stored_work.ts";
-import { endWork, findWork, oldFormatProblem, releaseWork } from "../work.ts";
+import { readAnswer, readInput, readResult, validateWork } from "../work/stored_work.ts";
+import { endWork, findWork, oldFormatProblem, releaseWork } from "../work/work.ts";
 import { workRulesOf } from "../work_rules.ts";
 import { Refusal } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
-import { hasOutcome } from "../unusable_result.ts";
+import { hasOutcome } from "../work/unusable_result.ts";
 
 export function actOnWork(
   step: Step,

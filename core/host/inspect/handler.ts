@@ -1,6 +1,6 @@
-// The handler of the questions of ../../inspection.ts. An action is a request like any other, so it takes effect once.
+// The handler of the questions of ../../messages/inspection.ts. An action is a request like any other, so it takes effect once.
 
-import type { AnyMessage } from "../../agent.ts";
+import type { AnyMessage } from "../../contract/agent.ts";
 import type { Json } from "../../data/data.ts";
 import {
   type Inspections,
@@ -10,15 +10,21 @@ import {
   type Relay,
   relayField,
   resultType,
-} from "../../inspection.ts";
-import { answerCaller, answerRepetition, failCaller, guarded, type Handler } from "../requests.ts";
+} from "../../messages/inspection.ts";
+import {
+  answerCaller,
+  answerRepetition,
+  failCaller,
+  guarded,
+  type Handler,
+} from "../requests/requests.ts";
 import type { Step } from "../step.ts";
 import { actOnWork } from "./actions.ts";
 import { listEntities } from "./lists.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity } from "./views.ts";
-import { findWork } from "../work.ts";
+import { findWork } from "../work/work.ts";
 
 type Question = { [T in InspectionType]: { readonly type: T } & Inspections[T] }[InspectionType];
 

@@ -2,9 +2,9 @@
 
 import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../entities.ts";
-import { type IndexFields, indexFieldsOf } from "../../index_fields.ts";
-import type { EntitySummary, Inspections } from "../../inspection.ts";
+import type { Entities } from "../../definitions/entities.ts";
+import { type IndexFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import type { EntitySummary, Inspections } from "../../messages/inspection.ts";
 import { isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { Step } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";

@@ -1,7 +1,13 @@
 // Pages of items in the order of rows. A cursor is a place in that order, so it means the same with any number of shards.
 
 import { jsonLength, lengths } from "../../data/lengths.ts";
-import { formatCursor, type Page, pageLimits, type Paging, parseCursor } from "../../inspection.ts";
+import {
+  formatCursor,
+  type Page,
+  pageLimits,
+  type Paging,
+  parseCursor,
+} from "../../messages/inspection.ts";
 import { keyAfter } from "../../store.ts";
 import type { KeySource } from "../store/rows.ts";
 import { Refusal } from "./refusal.ts";

@@ -2,10 +2,10 @@
 
 import { jsonLength } from "../../data/lengths.ts";
 import { fieldsOf } from "../../data/record.ts";
-import type { AgentDefinition } from "../../definition.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf } from "../../error.ts";
-import type { NumberedEntry, TimelineView } from "../../inspection.ts";
-import type { TimelineEntry } from "../../timeline.ts";
+import type { NumberedEntry, TimelineView } from "../../messages/inspection.ts";
+import type { TimelineEntry } from "../../contract/timeline.ts";
 
 /** How many entries a view has, and how many characters: of all, of a name or a status, and of a detail. */
 const most = { entries: 200, length: 60_000, name: 200, detail: 2000 };

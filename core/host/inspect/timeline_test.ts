@@ -2,7 +2,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { rig } from "../../../sim/stories/rig.ts";
 import { validateMessageBytes } from "../../data/lengths.ts";
-import { defineAgent } from "../../define.ts";
+import { defineAgent } from "../../definitions/define.ts";
 
 function viewWith(timeline, length = 1) {
   const agent = rig(defineAgent({

@@ -2,7 +2,7 @@
 // on the code. So the first list of failing entities tries all of them, a few in each step, and later lists use its findings.
 
 import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../entities.ts";
+import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
 import { keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { type Step, volatilePart } from "../step.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { Accounts } from "../../../tests/rigs/stored.ts";
-import { defineAgent } from "../../define.ts";
+import { defineAgent } from "../../definitions/define.ts";
 
 const cellOf = (value: z.ZodType, more = {}) =>
   defineAgent({

@@ -2,7 +2,7 @@
 // after a handler has thrown, or to make room. It is encoded when a flush needs it, and not with each change.
 
 import { digestOf } from "../../data/digest.ts";
-import type { Entities } from "../../entities.ts";
+import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
 import {
@@ -14,13 +14,13 @@ import {
   loadEntity,
   versionOfRow,
   withRecords,
-} from "../entity_row.ts";
+} from "../records/entity_row.ts";
 import { Digests } from "./digests.ts";
 import { mergeKeys, type Rows } from "./rows.ts";
 import type { StoreRules } from "./rules.ts";
 import { SortedMap } from "./sorted_map.ts";
 import { type EntityIndex, noFields } from "./entity_index.ts";
-import { indexFieldsOf } from "../../index_fields.ts";
+import { indexFieldsOf } from "../../contract/index_fields.ts";
 
 /** What an entity takes in memory beside its text, in characters. */
 const overhead = 200;

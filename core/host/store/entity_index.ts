@@ -9,8 +9,8 @@
 
 import { digestOf } from "../../data/digest.ts";
 import { readJson } from "../../data/json.ts";
-import type { AgentDefinition } from "../../definition.ts";
-import type { IndexFields, IndexValue } from "../../index_fields.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import type { IndexFields, IndexValue } from "../../contract/index_fields.ts";
 import { rowKeyOf } from "../../store.ts";
 import type { KeySource, Rows } from "./rows.ts";
 

@@ -2,20 +2,20 @@
 
 import { encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
-import type { DurableImage } from "../../envelope.ts";
+import type { DurableImage } from "../../messages/envelope.ts";
 import { assert } from "../../error.ts";
 import { keysIn, type StoreReader, textOfRowKey } from "../../store.ts";
-import type { KeyedAnswer } from "../answer_table.ts";
-import { type Checkpoint, checkpointOf, firstOf, recordsOf } from "../image.ts";
-import { formatLedgerRecord, storedOf, type Work } from "../ledger.ts";
+import type { KeyedAnswer } from "../records/answer_table.ts";
+import { type Checkpoint, checkpointOf, firstOf, recordsOf } from "../records/image.ts";
+import { formatLedgerRecord, storedOf, type Work } from "../records/ledger.ts";
 import {
   arrivedRecord,
   formatEntityRow,
   isArriving,
   partlyArrived,
   textOfArriving,
-} from "../row_records.ts";
-import { anyVersion } from "../stored_state.ts";
+} from "../records/row_records.ts";
+import { anyVersion } from "../records/stored_state.ts";
 import { readMeta } from "./keyed_data.ts";
 import { Rows } from "./rows.ts";
 import { StoredLedger } from "./stored_ledger.ts";

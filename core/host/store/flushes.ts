@@ -8,7 +8,7 @@
 //   2. Other agents of the box start without what they did between 8 and 10, though the store has what followed from it.
 //   3. The agent appends two other records as 9 and 10. The next start skips them, since the store seems to have them.
 
-import type { Note } from "../../envelope.ts";
+import type { Note } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
 import { type Change, isStoreError, type Store } from "../../store.ts";
 import type { KeyedData } from "./keyed_data.ts";

@@ -6,7 +6,7 @@
 
 import { decodeData, encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
-import type { EntityRecord } from "../../entities.ts";
+import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import {
   type Change,
@@ -17,13 +17,18 @@ import {
   type StoreReader,
   textOfRowKey,
 } from "../../store.ts";
-import { deletionOf, type EntityCode, versionOfRow } from "../entity_row.ts";
-import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../ledger.ts";
-import { attrsInRecord, isAttrsRecord } from "../recorded_attrs.ts";
-import { isEntityRow, parseEntityRow, parseRowRecord, type RowRecord } from "../row_records.ts";
-import { readRecord } from "../stored_state.ts";
-import { hasOwnUpgrade } from "../upgrade_end.ts";
-import { unfinishedUpgrade } from "../../upgrade_errors.ts";
+import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
+import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
+import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
+import {
+  isEntityRow,
+  parseEntityRow,
+  parseRowRecord,
+  type RowRecord,
+} from "../records/row_records.ts";
+import { readRecord } from "../records/stored_state.ts";
+import { hasOwnUpgrade } from "../records/upgrade_end.ts";
+import { unfinishedUpgrade } from "../../updates/upgrade_errors.ts";
 import { EntityCache } from "./entity_cache.ts";
 import { type GroupSummary, GroupVersion } from "./group_version.ts";
 import { RecordLog } from "./record_log.ts";

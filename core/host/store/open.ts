@@ -12,18 +12,30 @@ import type { Data } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
 import { readPieces } from "../../data/reader.ts";
 import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../entities.ts";
-import type { DurableImage } from "../../envelope.ts";
+import type { Entities } from "../../definitions/entities.ts";
+import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
-import type { KeyedAnswer } from "../answer_table.ts";
-import { type EntityCode, formatRow, loadEntity, parseRow, versionOfRow } from "../entity_row.ts";
-import { type Checkpoint, checkpointOf, countRecords, piecesOf, recordsOf } from "../image.ts";
-import { ledgerField, ledgerOf, ownField, ownOf, type Work } from "../ledger.ts";
-import { attrsInRecord, firstAttrsRecord } from "../recorded_attrs.ts";
-import { isArriving, parseArriving } from "../row_records.ts";
-import { recordError, requireUpgradable, upgraded } from "../stored_state.ts";
-import { mayBeOlder } from "../upgrade_end.ts";
+import type { KeyedAnswer } from "../records/answer_table.ts";
+import {
+  type EntityCode,
+  formatRow,
+  loadEntity,
+  parseRow,
+  versionOfRow,
+} from "../records/entity_row.ts";
+import {
+  type Checkpoint,
+  checkpointOf,
+  countRecords,
+  piecesOf,
+  recordsOf,
+} from "../records/image.ts";
+import { ledgerField, ledgerOf, ownField, ownOf, type Work } from "../records/ledger.ts";
+import { attrsInRecord, firstAttrsRecord } from "../records/recorded_attrs.ts";
+import { isArriving, parseArriving } from "../records/row_records.ts";
+import { recordError, requireUpgradable, upgraded } from "../records/stored_state.ts";
+import { mayBeOlder } from "../records/upgrade_end.ts";
 import { entityKeysIn } from "./entity_cache.ts";
 import { KeyedData, type KeyedDataOptions, readMeta } from "./keyed_data.ts";
 

@@ -6,10 +6,10 @@ import { decodeData, encodeData } from "../../data/data.ts";
 import { keepShared } from "../../data/sharing.ts";
 import { agentId } from "../../id.ts";
 import { keysIn } from "../../store.ts";
-import { versionOfRow } from "../entity_row.ts";
-import { checkpointOf } from "../image.ts";
-import { storedIn } from "../ledger.ts";
-import { arrivedRecord, formatArriving, formatRowRecord } from "../row_records.ts";
+import { versionOfRow } from "../records/entity_row.ts";
+import { checkpointOf } from "../records/image.ts";
+import { storedIn } from "../records/ledger.ts";
+import { arrivedRecord, formatArriving, formatRowRecord } from "../records/row_records.ts";
 import { withoutStore } from "./export.ts";
 import { type Chunk, firstBookmark, readChunk } from "./stream.ts";
 

@@ -2,11 +2,11 @@
 // that the group has not committed yet. An overlay lasts for one term. Beginning one copies only the sessions, which have a
 // limit, and ending one forgets what was not committed.
 
-import type { EntityRecord } from "../../entities.ts";
+import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert } from "../../error.ts";
-import { isLedgerRecord, type LedgerRecord } from "../ledger.ts";
+import { isLedgerRecord, type LedgerRecord } from "../records/ledger.ts";
 import { Queue } from "../queue.ts";
-import { isEntityRow, settledRecord } from "../row_records.ts";
+import { isEntityRow, settledRecord } from "../records/row_records.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { OverlayEntities } from "./overlay_entities.ts";
 import { Rows } from "./rows.ts";

@@ -9,11 +9,11 @@
 // meanwhile, or the term ends.
 
 import { firstStringOf } from "../../data/json.ts";
-import type { Entities, EntityRecord } from "../../entities.ts";
+import type { Entities, EntityRecord } from "../../definitions/entities.ts";
 import { assert } from "../../error.ts";
 import { isStoreError } from "../../store.ts";
-import { applyToEntity, deletionOf, formatRow, loadEntity } from "../entity_row.ts";
-import { formatEntityRow, isEntityRow, parseEntityRow } from "../row_records.ts";
+import { applyToEntity, deletionOf, formatRow, loadEntity } from "../records/entity_row.ts";
+import { formatEntityRow, isEntityRow, parseEntityRow } from "../records/row_records.ts";
 import type { CacheObserver, EntityCache } from "./entity_cache.ts";
 import type { KeyedData } from "./keyed_data.ts";
 

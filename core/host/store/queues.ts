@@ -13,7 +13,7 @@
 // is also found by its entity, and under `failing ENTITY ID` if it has an error.
 
 import { rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
-import { isPostponed, type Work } from "../ledger.ts";
+import { isPostponed, type Work } from "../records/ledger.ts";
 
 export const alarmQueues = ["alarm set", "alarm failed"] as const;
 

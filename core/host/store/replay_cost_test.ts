@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { Accounts } from "../../../tests/rigs/stored.ts";
-import { defineAgent } from "../../define.ts";
+import { defineAgent } from "../../definitions/define.ts";
 
 Deno.test("a replay does not compare the whole entity with its schema for each record", () => {
   const count = 200;

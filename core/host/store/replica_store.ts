@@ -8,12 +8,12 @@
 import { type Data, decodeData, encodeData } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
 import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../entities.ts";
+import type { Entities } from "../../definitions/entities.ts";
 import { isStoreError, storeError } from "../../store.ts";
-import { formatRow } from "../entity_row.ts";
-import type { Checkpoint } from "../image.ts";
-import { ledgerOf, ownOf } from "../ledger.ts";
-import { attrsInRecord } from "../recorded_attrs.ts";
+import { formatRow } from "../records/entity_row.ts";
+import type { Checkpoint } from "../records/image.ts";
+import { ledgerOf, ownOf } from "../records/ledger.ts";
+import { attrsInRecord } from "../records/recorded_attrs.ts";
 import type { ReceivedChunk } from "./chunk_parts.ts";
 import { blankMeta, KeyedData, type Meta, readMeta } from "./keyed_data.ts";
 import { MapStore } from "./map_store.ts";

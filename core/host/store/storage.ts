@@ -2,17 +2,24 @@
 
 import type { Data } from "../../data/data.ts";
 import { readPieces } from "../../data/reader.ts";
-import type { AgentDefinition } from "../../definition.ts";
-import type { DurableImage } from "../../envelope.ts";
-import type { AgentEntry } from "../../grid.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import type { DurableImage } from "../../messages/envelope.ts";
+import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
-import { agentOfGroup, groupOf, roleOf, shardIn } from "../../parts.ts";
-import { QuickChecks } from "../../quick_check.ts";
-import { validate } from "../../schema.ts";
+import { agentOfGroup, groupOf, roleOf, shardIn } from "../../grid/parts.ts";
+import { QuickChecks } from "../../schemas/quick_check.ts";
+import { validate } from "../../schemas/schema.ts";
 import type { Stores } from "../../store.ts";
-import type { EntityCode } from "../entity_row.ts";
-import { checkpointOf, countRecords, firstOf, piecesOf, recordsOf, replicaIn } from "../image.ts";
-import { isArriving } from "../row_records.ts";
+import type { EntityCode } from "../records/entity_row.ts";
+import {
+  checkpointOf,
+  countRecords,
+  firstOf,
+  piecesOf,
+  recordsOf,
+  replicaIn,
+} from "../records/image.ts";
+import { isArriving } from "../records/row_records.ts";
 import type { OpenOptions } from "./open.ts";
 import {
   cacheMbDefault,

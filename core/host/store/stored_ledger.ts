@@ -4,7 +4,7 @@
 import { copyData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
-import { applyToAnswers, findSession, type KeyedAnswer } from "../answer_table.ts";
+import { applyToAnswers, findSession, type KeyedAnswer } from "../records/answer_table.ts";
 import {
   applyToLedger,
   changedWork,
@@ -12,7 +12,7 @@ import {
   type LedgerRecord,
   newLedger,
   type Work,
-} from "../ledger.ts";
+} from "../records/ledger.ts";
 import {
   countersOf,
   entityOrderOf,

@@ -6,7 +6,12 @@
 
 import { readJson } from "../../data/json.ts";
 import { keysIn, rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
-import { type AnswerTable, findSession, type KeptAnswer, type Session } from "../answer_table.ts";
+import {
+  type AnswerTable,
+  findSession,
+  type KeptAnswer,
+  type Session,
+} from "../records/answer_table.ts";
 import type { Rows } from "./rows.ts";
 
 type Kind = "sessions" | "peers";

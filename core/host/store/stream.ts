@@ -9,9 +9,9 @@
 
 import { firstStringOf, readJson } from "../../data/json.ts";
 import { isStoreError, keyAfter, rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
-import { isLedgerRecord } from "../ledger.ts";
-import { isAttrsRecord } from "../recorded_attrs.ts";
-import { formatRowRecord, isEntityRow, parseEntityRow } from "../row_records.ts";
+import { isLedgerRecord } from "../records/ledger.ts";
+import { isAttrsRecord } from "../records/recorded_attrs.ts";
+import { formatRowRecord, isEntityRow, parseEntityRow } from "../records/row_records.ts";
 import { type CopiedTable, copiedTables, recordOf } from "./export.ts";
 import type { KeyedData } from "./keyed_data.ts";
 

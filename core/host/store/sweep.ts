@@ -4,9 +4,15 @@
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keyAfter, sortable, textOfRowKey } from "../../store.ts";
-import { describeRename, renameEvent, renameSampleSize } from "../../upgrade_errors.ts";
-import { digestOfRow, formatRow, loadEntity, parseRow, versionOfRow } from "../entity_row.ts";
-import { hasOwnUpgrade, upgradedEvents } from "../upgrade_end.ts";
+import { describeRename, renameEvent, renameSampleSize } from "../../updates/upgrade_errors.ts";
+import {
+  digestOfRow,
+  formatRow,
+  loadEntity,
+  parseRow,
+  versionOfRow,
+} from "../records/entity_row.ts";
+import { hasOwnUpgrade, upgradedEvents } from "../records/upgrade_end.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { sweptAtOnce } from "./rules.ts";
 

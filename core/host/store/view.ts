@@ -3,10 +3,10 @@
 
 import { readJson } from "../../data/json.ts";
 import { keepShared } from "../../data/sharing.ts";
-import type { Entities } from "../../entities.ts";
+import type { Entities } from "../../definitions/entities.ts";
 import { keysIn } from "../../store.ts";
-import type { KeyedAnswer } from "../answer_table.ts";
-import { type Ledger, storedOf, type Work } from "../ledger.ts";
+import type { KeyedAnswer } from "../records/answer_table.ts";
+import { type Ledger, storedOf, type Work } from "../records/ledger.ts";
 import { entityKeysIn } from "./entity_cache.ts";
 import type { AgentData } from "./overlay.ts";
 

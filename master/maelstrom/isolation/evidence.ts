@@ -1,7 +1,7 @@
 // What the answers to transactions prove: anomalies, and which transaction must come before which.
 
 import type { Json } from "../../../core/data/data.ts";
-import { printable } from "../../../core/escape.ts";
+import { printable } from "../../../core/text/escape.ts";
 import type { Call } from "../../../sim/checker/history.ts";
 import type { Flaw, Order } from "./models.ts";
 

@@ -11,7 +11,7 @@ import { type PaxosRules, paxosRules } from "../../../agents/paxos/rules.ts";
 import { makeVrClient, type VrClientRules, vrClientRules } from "../../../agents/group/client.ts";
 import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
 import type { Json } from "../../../core/data/data.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { gobbyAsker } from "./script_runner.ts";

@@ -7,7 +7,7 @@ import type { GobbyOperation } from "../../../agents/gobby/machine/operation.ts"
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";
 import { serviceLimits } from "../../../agents/gobby/service.ts";
 import type { GobbyRules } from "../../../agents/gobby/rules.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../../core/random.ts";
 import { checkLinearizable, verdictLines } from "../../checker/linearizable.ts";
 import { kvModel } from "../../checker/model.ts";

@@ -4,10 +4,10 @@
 import { z } from "zod";
 import type { GobbyResult } from "../../../agents/gobby/machine/result.ts";
 import { type AskOutcome, gobbyClientProtocol } from "../../../agents/gobby/protocol.ts";
-import type { DirectMessage } from "../../../core/agent.ts";
+import type { DirectMessage } from "../../../core/contract/agent.ts";
 import { agentIdAttr } from "../../../agents/ids.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/define.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 import type { World } from "../../world/world.ts";
 import type { WorldEvent } from "../../world/event.ts";
 

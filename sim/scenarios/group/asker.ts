@@ -4,7 +4,7 @@ import { z } from "zod";
 import { agentIdAttr } from "../../../agents/ids.ts";
 import { callSchema, groupProtocol } from "../../../agents/group/protocol.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/define.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 
 const lineSchema = z.union([
   callSchema,

@@ -1,6 +1,6 @@
 // Compares protocols: the same grid except for one word, the same clients and the same faults.
 
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { vrClient } from "../../../agents/group/client.ts";
 import { counterModel, kvModel } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";

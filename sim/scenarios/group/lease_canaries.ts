@@ -3,7 +3,7 @@
 
 import type { GroupContext, GroupState } from "../../../agents/group/step.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import type { Canary } from "../suite.ts";
 

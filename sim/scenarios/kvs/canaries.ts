@@ -1,7 +1,7 @@
 // The key-value store, broken on purpose: one canary for each kind of mistake that the simulator claims to catch.
 
 import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Verdict } from "../../runs/run.ts";
 import type { Canary } from "../suite.ts";
 import { kvsScenario, kvsScenarioOf } from "./scenario.ts";

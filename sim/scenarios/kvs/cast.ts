@@ -4,7 +4,7 @@
 import { kvsClient } from "../../../agents/goovid/kvs/client.ts";
 import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
 import { kvsTty } from "../../../agents/goovid/kvs/tty.ts";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { type Cast, defineCast, formatFields, formatKind } from "../../stories/cast.ts";

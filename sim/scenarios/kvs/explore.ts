@@ -3,7 +3,7 @@
 import { kvsClient } from "../../../agents/goovid/kvs/client.ts";
 import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
 import { kvsTty } from "../../../agents/goovid/kvs/tty.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import { kvsGrid } from "./scenario.ts";
 

@@ -4,7 +4,7 @@
 
 import { leaseNode } from "../../../agents/lease/node.ts";
 import { leaseRules } from "../../../agents/lease/rules.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { runSteps, type Steps } from "../steps.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";

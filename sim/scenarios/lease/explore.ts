@@ -3,7 +3,7 @@
 
 import { leaseNode } from "../../../agents/lease/node.ts";
 import type { LeaseState } from "../../../agents/lease/state.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import { Clock } from "../../world/clock.ts";
 import type { BoxStep } from "../../explore/state.ts";

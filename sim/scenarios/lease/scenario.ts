@@ -4,7 +4,7 @@
 import { boxOf, commonFaults, namesOf } from "../suite.ts";
 import { leaseNode } from "../../../agents/lease/node.ts";
 import { leaseRules } from "../../../agents/lease/rules.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import {

@@ -4,7 +4,7 @@ import { ballotSchema, compareBallots } from "../../../agents/paxos/ballot.ts";
 import { makePaxosMember } from "../../../agents/built_in_replicas.ts";
 import { type PaxosRules, paxosRules } from "../../../agents/paxos/rules.ts";
 import { type PaxosState, recordSchema } from "../../../agents/paxos/state.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import type { BoxStep } from "../../explore/state.ts";
 import { groupSubject, replicas as members } from "../group/explore.ts";

@@ -3,7 +3,7 @@
 
 import { makePaxosMember, paxosMember } from "../../../agents/built_in_replicas.ts";
 import { vrClient } from "../../../agents/group/client.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { drawSome } from "../../world/chance.ts";
 import type { Judge } from "../../grid/replicated.ts";

@@ -6,7 +6,7 @@ import { paxosClient } from "../../../agents/goovid/paxos_chatroom/client.ts";
 import { paxosController } from "../../../agents/goovid/paxos_chatroom/controller.ts";
 import { paxosReplica } from "../../../agents/goovid/paxos_chatroom/replica.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { runSteps, type Steps } from "../steps.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";

@@ -8,8 +8,8 @@ import { controllerId, generateGrid } from "../../../agents/goovid/paxos_chatroo
 import { paxosReplica } from "../../../agents/goovid/paxos_chatroom/replica.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
-import { agentsOf, type Grid } from "../../../core/grid.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import type { Judge } from "../../grid/replicated.ts";

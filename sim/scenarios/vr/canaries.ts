@@ -8,7 +8,7 @@ import { makeVrReplica, vrReplica } from "../../../agents/built_in_replicas.ts";
 import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
 import { opNumber, type ReplicaState } from "../../../agents/vr/state.ts";
 import type { ReplicaContext } from "../../../agents/vr/status.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import { leaseCanaries, mishearing } from "../group/lease_canaries.ts";
 import { longLines } from "../group/line_watch.ts";

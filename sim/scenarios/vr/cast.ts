@@ -15,10 +15,10 @@ import {
 import { type Entry, entrySchema } from "../../../agents/vr/protocol.ts";
 import { vrReplica } from "../../../agents/built_in_replicas.ts";
 import { opNumber, type ReplicaState } from "../../../agents/vr/state.ts";
-import type { AnyMessage } from "../../../core/agent.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type Cast, defineCast, formatFields, formatKind, type Typed } from "../../stories/cast.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { vrAsker } from "../group/asker.ts";

@@ -3,7 +3,7 @@
 import { makeVrReplica } from "../../../agents/built_in_replicas.ts";
 import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
 import type { ReplicaState } from "../../../agents/vr/state.ts";
-import type { AgentDefinition } from "../../../core/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import type { BoxStep } from "../../explore/state.ts";
 import { groupSubject } from "../group/explore.ts";

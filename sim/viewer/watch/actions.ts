@@ -4,7 +4,7 @@
 import { count } from "../../../core/config/wording.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { messageOf } from "../../../core/error.ts";
-import { pageLimits, type WorkAction, type WorkView } from "../../../core/inspection.ts";
+import { pageLimits, type WorkAction, type WorkView } from "../../../core/messages/inspection.ts";
 import { ask } from "./ask.ts";
 import { batchSize, type Outcome, type WorkItem } from "./protocol.ts";
 

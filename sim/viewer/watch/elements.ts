@@ -4,7 +4,7 @@
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
-import { printable, printableLines } from "../../../core/escape.ts";
+import { printable, printableLines } from "../../../core/text/escape.ts";
 import { button } from "../view.ts";
 import type { Followed } from "./ask.ts";
 import { formatPlace, type Place } from "./place.ts";

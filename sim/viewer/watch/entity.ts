@@ -1,8 +1,8 @@
 // The view of one entity: its work, its alarms, its steps and its state.
 
 import { type ComponentChild, h } from "preact";
-import { printableLines } from "../../../core/escape.ts";
-import type { EntityView } from "../../../core/inspection.ts";
+import { printableLines } from "../../../core/text/escape.ts";
+import type { EntityView } from "../../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
 import { stepTable, waitNote } from "./steps.ts";

@@ -2,7 +2,7 @@
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
-import type { WorkView } from "../../../core/inspection.ts";
+import type { WorkView } from "../../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
 import {
   answered,

@@ -6,7 +6,7 @@
 import { type ComponentChild, h } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { count } from "../../../core/config/wording.ts";
-import { isPartOf } from "../../../core/parts.ts";
+import { isPartOf } from "../../../core/grid/parts.ts";
 import { LiveTrace } from "../live.ts";
 import type { Run } from "../run.ts";
 import { type ActKind, button, formatInternals, type Hands, readInternals } from "../view.ts";

@@ -1,7 +1,7 @@
 // What the page of `ovid watch` asks its server, and the answers.
 
 import type { Json } from "../../../core/data/data.ts";
-import type { Paging, Results, WorkAction } from "../../../core/inspection.ts";
+import type { Paging, Results, WorkAction } from "../../../core/messages/inspection.ts";
 import type { Homes } from "../trace.ts";
 
 /** What the server puts in front of the program. */

@@ -1,8 +1,8 @@
 // Pending work as a table, with the actions that each item allows.
 
 import { type ComponentChild, h } from "preact";
-import { printableLines } from "../../../core/escape.ts";
-import { workActions, type WorkView } from "../../../core/inspection.ts";
+import { printableLines } from "../../../core/text/escape.ts";
+import { workActions, type WorkView } from "../../../core/messages/inspection.ts";
 import { button } from "../view.ts";
 import { asksFirst, type Intent, verbOf } from "./actions.ts";
 import {

@@ -1,0 +1,379 @@
+// An executor while it runs the agent. It holds back what the agent sends until the group has committed what it appended.
+// A step that appends nothing asks the group whether this executor still runs the agent. So whatever leaves follows from
+// committed records alone, and another executor can go on from them at any time, as after a `kill -9`.
+//
+// Why even a step without records must ask:
+//
+// 1. Executor A runs the agent, and is cut off from the group.
+// 2. B takes over, commits a write, and tells its client.
+// 3. That client reads through a proxy that still knows A. If A answered at once, the write would seem undone.
+
+import { assert } from "../../../core/error.ts";
+import type { ActivityEvent } from "../../../core/contract/activity.ts";
+import { internalsOf, passTo } from "../../../core/host/context.ts";
+import type { Batch, Fault } from "../../../core/messages/envelope.ts";
+import { isOn } from "../../../core/grid/grid.ts";
+import { faultsMax, faultWindowMs } from "../../../core/host/host.ts";
+import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { proxyOn } from "../../../core/grid/parts.ts";
+import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";
+import type { GroupMessage } from "../../group/protocol.ts";
+import {
+  type Executor,
+  type ExecutorContext,
+  type ExecutorStep,
+  type Held,
+  type Mail,
+  nothingCopied,
+  replicaOf,
+  storeOf,
+  submitToGroup,
+  tellReplicas,
+  versionField,
+} from "./executor_state.ts";
+import { stepLengthMax } from "../protocol.ts";
+import { cancelAttempts, commandAttempt, keepAttemptEnd, keepCall } from "./attempts.ts";
+import { bundle } from "../log/bundle.ts";
+
+/** How long an executor that gave up waits before it may run the agent again. */
+export const lookMs = 40;
+
+/** How soon it looks again whether the store has caught up. */
+export const behindMs = 5;
+
+const resumedAtOnce = 128;
+
+/** How many proxies are remembered. */
+const proxiesMax = 10_000;
+
+/** A message for the agent has come through a proxy. */
+export function takeMail(step: ExecutorStep, mail: Mail): void {
+  const { state, ctx } = step;
+  if (state.status !== "acting") return sendBack(mail, ctx);
+  const { door: proxy, from } = mail;
+  if (state.way?.agent !== from || state.way.proxy !== proxy) learnWay(step, from, proxy);
+  if (state.waiting === undefined && !state.overlay?.isBehind) return stepAgent(step, mail);
+  if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
+  if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
+}
+
+/** Lets the agent take some of the mail that has waited for the store. */
+export function resumeMail(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  for (
+    let count = 0;
+    count < resumedAtOnce && state.status === "acting" && !state.overlay?.isBehind;
+    count++
+  ) {
+    const mail = state.waiting?.shift();
+    if (mail === undefined) return state.waiting = undefined;
+    stepAgent(step, mail);
+  }
+  if (state.status === "acting") ctx.setTimer("resume", state.overlay?.isBehind ? behindMs : 0);
+}
+
+/** Returns that mail, after all that the agent has taken. */
+export function returnWaiting({ state, ctx }: ExecutorStep): void {
+  for (const mail of state.waiting ?? []) sendBack(mail, ctx);
+  if (state.waiting !== undefined) state.waiting = undefined;
+}
+
+/** A client gets its mail through the proxy that it has used last. */
+function learnWay(step: ExecutorStep, from: AgentId, proxy: AgentId): void {
+  const { state } = step;
+  if (boxTowards(step, from) !== undefined) return;
+  state.way = { agent: from, proxy };
+  state.proxies.delete(from);
+  state.proxies.set(from, proxy);
+  if (state.proxies.size <= proxiesMax) return;
+  const [oldest] = state.proxies.keys();
+  if (oldest !== undefined) state.proxies.delete(oldest);
+}
+
+/** Lets the agent take a message, and fires its timers. */
+export function stepAgent(step: ExecutorStep, mail?: Mail): void {
+  const { state, ctx } = step;
+  if (state.status !== "acting" || state.host === undefined) return;
+  if (!hasData(step, mail)) return;
+  const damage = state.overlay?.base.damage;
+  const to = ctx.attrs.name;
+  const envelope = mail && { from: mail.from, to, message: mail.message };
+  state.wallNow = ctx.wallNow;
+  const batch = envelope === undefined
+    ? state.host.step(ctx.now, [])
+    : state.host.deliver(ctx.now, { kind: "mail", envelope });
+  // Another box has a whole store. If none can lead, this one goes on, and only the damaged entities fail.
+  if (damage === undefined && state.overlay?.base.damage !== undefined) giveUp(step, mail);
+  else holdUntilCommitted(step, batch, mail);
+}
+
+/** Whether the agent still has its data. If the store of its replica has gone another way, the executor resigns. */
+export function hasData(step: ExecutorStep, mail?: Mail): boolean {
+  const { overlay } = step.state;
+  if (overlay === undefined) return true;
+  if (!overlay.isOver && !overlay.base.isStopped && storeOf(step)?.data === overlay.base) {
+    return true;
+  }
+  giveUp(step, mail);
+  return false;
+}
+
+/** Resigns, and returns some mail after all earlier mail. */
+function giveUp(step: ExecutorStep, mail: Mail | undefined): void {
+  step.state.held.push({ records: [], sends: [], length: 0, mail });
+  resign(step);
+}
+
+/** A replica needs some entities after an upgrade: see core/host/store/group_version.ts. */
+export function onUnsettled(
+  step: ExecutorStep,
+  { keys, position }: GroupMessage<"unsettled">,
+): void {
+  const { status, overlay } = step.state;
+  if (status !== "acting" || overlay === undefined || !hasData(step) || overlay.isBehind) return;
+  storeOf(step)?.reading(() => overlay.settle(keys, position));
+  stepAgent(step);
+}
+
+/** An attempt of an activity calls, or has ended. */
+export function onAttemptEvent(step: ExecutorStep, event: ActivityEvent): void {
+  const { state, ctx } = step;
+  if (event.type === "call") keepCall(step, event);
+  if (state.status !== "acting" || state.host === undefined || !hasData(step)) {
+    return keepAttemptEnd(step, event);
+  }
+  state.wallNow = ctx.wallNow;
+  const input = {
+    kind: "device",
+    agent: ctx.attrs.name,
+    event: { device: "activity", event },
+  } as const;
+  holdUntilCommitted(step, state.host.step(ctx.now, [input]));
+  // Another handler of that step may have thrown first.
+  if (state.host === undefined) keepAttemptEnd(step, event);
+}
+
+/** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
+export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail): void {
+  const { state, ctx, rules } = step;
+  assert(state.status === "acting", "only the executor that runs the agent has steps of it");
+  const { appends, sends, outputs, notes, wakeAt, busy } = batch;
+  let [fault] = batch.faults;
+  if (state.overlay?.settling.length) holdBundle(state, state.overlay.settling.splice(0));
+  let records = appends.map(({ record }) => record);
+  let length = listedLength(records);
+  const isWhole = length <= stepLengthMax;
+  if (!isWhole) {
+    if (state.format < 4) records = holdApart(step, batch, mail);
+    else holdBundle(state, records.splice(0), mail);
+    length = listedLength(records);
+  }
+  assert(length <= stepLengthMax, "the host refuses a handler whose records fit in no operation");
+  for (const note of notes) {
+    // With a store, the agent goes on without the step of one entity.
+    if (note.fault === undefined) internalsOf(ctx).passOn(note);
+    else if (note.fault.then === "stopped") fault = note.fault;
+    else internalsOf(ctx).passOnFault(note.fault);
+  }
+  if (appends.length > 0 || sends.length > 0 || outputs.length > 0) {
+    const early = rules.mayLeave(false, appends.length);
+    const held = { records, sends, outputs, length, mail: isWhole ? mail : undefined };
+    if (early) releaseStep(step, state.term, held);
+    state.held.push(early ? { ...held, sends: [], outputs: [] } : held);
+  }
+  if (fault !== undefined) return takeFault(step, fault);
+  if (busy) ctx.setTimer("wake", 0);
+  else if (state.overlay !== undefined && state.host?.queued) ctx.setTimer("wake", behindMs);
+  else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
+  if (mail === undefined || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
+  // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a proxy.
+  if (!state.gathers) ctx.setTimer("commit", 0);
+  state.gathers = true;
+}
+
+/** The mail that the held steps have waited for has not come. */
+export function onGatheringEnd(step: ExecutorStep): void {
+  step.state.gathers = false;
+  if (step.state.status === "acting") commitHeld(step);
+}
+
+/**
+ * Without bundles: holds the records of a batch that no operation could hold, each handler's on their own. Its mail goes with the first,
+ * since it must not be returned once any of them is committed. Returns the records of the last.
+ */
+function holdApart({ state }: ExecutorStep, { appends }: Batch, mail: Mail | undefined): string[] {
+  let records: string[] = [];
+  for (const { record, begins } of appends) {
+    if (begins) {
+      state.held.push({ records, sends: [], length: listedLength(records), mail });
+      [records, mail] = [[], undefined];
+    }
+    records.push(record);
+  }
+  return records;
+}
+
+/** Holds records that take effect together with the last of their pieces. Until then their mail can be returned. */
+function holdBundle({ held }: Executor, records: readonly string[], mail?: Mail): void {
+  const pieces = bundle(records);
+  for (const [index, piece] of pieces.entries()) {
+    const isLast = index === pieces.length - 1;
+    held.push({
+      records: [piece],
+      sends: [],
+      length: jsonLength(piece) + 1,
+      mail: isLast ? mail : undefined,
+    });
+  }
+}
+
+/**
+ * The agent threw. As on a single box, the steps before take effect, and it then starts again from its records, unless
+ * that happens too often.
+ */
+function takeFault(step: ExecutorStep, fault: Fault): void {
+  const { state, ctx } = step;
+  if (!fault.isOfSender) {
+    state.faultsAt = [...state.faultsAt.filter((at) => at > ctx.now - faultWindowMs), ctx.now];
+  }
+  const isFinal = fault.then === "stopped" || state.faultsAt.length >= faultsMax;
+  internalsOf(ctx).passOnFault({ ...fault, then: isFinal ? "stopped" : "rebuild" });
+  state.status = isFinal ? "failing" : "faulted";
+  state.host = undefined;
+  commitHeld(step);
+}
+
+/** Asks the group to commit all steps that wait, as far as one operation can hold them. */
+export function commitHeld(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  if (state.gathers) ctx.clearTimer("commit");
+  state.gathers = false;
+  if (state.committing !== undefined) return;
+  if (state.held.length === 0 && state.status === "closing") {
+    return submitToGroup(step, { kind: "close", term: state.term });
+  }
+  if (state.held.length === 0) return state.status === "acting" ? undefined : resign(step);
+  assert(hasOpenTerm(state), "an executor that has resigned commits nothing more");
+  let length = 0;
+  const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
+  const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
+  const { term } = state;
+  const records: string[] = [];
+  for (const held of steps) for (const record of held.records) records.push(record);
+  const append = { kind: "append", term, records, ...versionField(step) };
+  if (records.length === 0) confirmByLease(step);
+  else submitToGroup(step, append);
+  state.committing = { request: state.request, term, steps };
+}
+
+/** Asks the replica on this box for the term. It most likely leads, and has a lease. */
+function confirmByLease(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  passTo(ctx, replicaOf(step), {
+    type: "leaseRead",
+    id: ++state.request,
+    operation: { kind: "confirm" },
+  });
+  // The replica may restart meanwhile.
+  ctx.setTimer("confirm", lookMs, `${state.request}`);
+}
+
+/** That replica has not answered this request with the term. */
+export function confirmByClient(step: ExecutorStep, id: number): void {
+  if (id === step.state.committing?.request) submitToGroup(step, { kind: "confirm" }, id);
+}
+
+/** Whether the agent runs here, or has thrown or closes, and may have left steps that are still to be committed. */
+function hasOpenTerm({ status }: Executor): boolean {
+  return status === "acting" || status === "faulted" || status === "failing" ||
+    status === "closing";
+}
+
+/**
+ * The group has answered whether it has committed the steps that it was asked to; `latest` is its term, if known. With
+ * a later term they are not committed, and their mail goes back. Without a term it must not:
+ *
+ * 1. The group commits the step in which the agent took m, but the executor does not learn the result.
+ * 2. The executor resigns, and returns m to the proxy.
+ * 3. The next executor goes on from the records of that step, and takes m a second time.
+ */
+export function onCommitResult(step: ExecutorStep, latest: number | undefined): void {
+  const { state, rules } = step;
+  assert(state.committing !== undefined, "a commit is answered once");
+  const { term, steps } = state.committing;
+  state.committing = undefined;
+  const isCommitted = rules.isLatest(term, latest);
+  if (isCommitted) steps.forEach((held) => releaseStep(step, term, held));
+  else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
+  if (!hasOpenTerm(state)) giveBack(step);
+  else if (isCommitted) commitHeld(step);
+  else resign(step);
+}
+
+/** Sends what followed from committed records, through the proxies of its receivers' boxes, and starts its activities. */
+function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held): void {
+  const { state, ctx } = step;
+  if (outputs !== undefined) {
+    const isOpen = hasOpenTerm(state) && state.term === term;
+    for (const { output: { device, output } } of outputs) {
+      // A reply goes with its events, or the next host would send them again.
+      if (device === "activity" && (isOpen || output.type === "reply")) {
+        commandAttempt(step, output);
+      }
+    }
+  }
+  for (const { to, message } of sends) {
+    const proxy = state.way?.agent === to ? state.way.proxy : proxyTowards(step, to);
+    if (proxy !== undefined) passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
+  }
+}
+
+/**
+ * The box with the proxy that leads to an agent of the grid; undefined for clients. An agent on several boxes has a proxy
+ * on this one too, which finds it wherever it runs; the box that its own mail came through may be gone for good.
+ */
+function boxTowards({ ctx, grid }: ExecutorStep, id: AgentId): BoxId | undefined {
+  const own = grid.agents.get(ctx.self)?.box;
+  return own !== undefined && isOn(own, id, grid) ? own : grid.agents.get(id)?.box;
+}
+
+function proxyTowards(step: ExecutorStep, to: AgentId): AgentId | undefined {
+  const { state, ctx, grid } = step;
+  const box = boxTowards(step, to);
+  if (box !== undefined) return proxyOn(box, ctx.attrs.name);
+  const own = grid.agents.get(ctx.self)?.box;
+  return state.proxies.get(to) ?? (own && proxyOn(own, ctx.attrs.name));
+}
+
+/** Another executor goes on, or this one later, from what is committed. */
+export function resign(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  const isFinal = state.status === "failing";
+  // After a fault this executor most likely goes on, and takes over the attempts that still run.
+  if (state.status !== "faulted") cancelAttempts(step);
+  state.status = isFinal ? "failed" : "idle";
+  state.host = state.building = state.text = undefined;
+  if (state.supply ?? state.arriving) state.supply = state.arriving = undefined;
+  state.overlay?.close();
+  if (state.overlay !== undefined) state.overlay = state.rows = undefined;
+  state.copied = nothingCopied();
+  // What the group is committing comes first.
+  if (state.committing === undefined) giveBack(step);
+  state.request++;
+  // Another box may do better. This executor fails in its next step, since nothing that it sends now would leave then.
+  if (isFinal) tellReplicas(ctx, "stepDown");
+  ctx.setTimer("look", isFinal ? 0 : lookMs);
+}
+
+/** Returns the mail of steps that the group was not asked to commit, so that another executor gets it. */
+export function giveBack(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
+  for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
+  returnWaiting(step);
+}
+
+function sendBack({ door: proxy, from, message, number, term }: Mail, ctx: ExecutorContext): void {
+  ctx.sendTo(proxy, { type: "ovid.back", from, message, number, term });
+}

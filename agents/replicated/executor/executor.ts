@@ -1,0 +1,195 @@
+// An executor of an agent that lives on several boxes. There is one on each of them, and the one beside the group's leader
+// runs the agent. This file is the wiring: takeover.ts says how an executor begins, and execution.ts how it runs the agent.
+
+import type { ActivityEvent } from "../../../core/contract/activity.ts";
+import { type AgentStatus, awaitsField } from "../../../core/contract/agent.ts";
+import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import type { AgentId } from "../../../core/id.ts";
+import { isPartOf, partType, proxyOn } from "../../../core/grid/parts.ts";
+import type { GroupMessage } from "../../group/protocol.ts";
+import {
+  confirmByClient,
+  onAttemptEvent,
+  onCommitResult,
+  onGatheringEnd,
+  onUnsettled,
+  resign,
+  resumeMail,
+  stepAgent,
+  takeMail,
+} from "./execution.ts";
+import {
+  type Executor,
+  type ExecutorContext,
+  type ExecutorStep,
+  newExecutor,
+  parts,
+  storeOf,
+  submitToGroup,
+  tellReplicas,
+} from "./executor_state.ts";
+import { commitPieces, followHandover, onPart, onPull, onPullTimer } from "./handing_over.ts";
+import { prepareMore } from "../handover/supply.ts";
+import { rerouteAgent } from "./inner_host.ts";
+import { parseResult } from "../protocol.ts";
+import { type ExecutorRules, executorRules } from "../rules.ts";
+import {
+  continueTakeover,
+  followMs,
+  followReplica,
+  hearRival,
+  onLeading,
+  onOldPart,
+  onOldRows,
+  onSlice,
+  onTakeoverResult,
+  sayBusy,
+  takeOver,
+} from "./takeover.ts";
+
+/** The executor for agents of a type, in a grid that has these definitions. */
+export function executorOf(
+  inner: AgentDefinition,
+  grid: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+  rules: ExecutorRules = executorRules,
+): AgentDefinition {
+  const stepOf = (state: Executor, ctx: ExecutorContext): ExecutorStep => (
+    { state, ctx, inner, grid, definitions, rules }
+  );
+  return defineAgent({
+    ...parts,
+    type: partType(inner.type, "executor"),
+    doc: `Runs a ${inner.type} that lives on several boxes, while its box leads.`,
+    init: newExecutor,
+    start(state: Executor, ctx) {
+      state.ledAt = ctx.now;
+      followReplica(stepOf(state, ctx));
+      // The client opens its session now, and not when this executor has to take over.
+      submitToGroup(stepOf(state, ctx), { kind: "confirm" });
+    },
+    on: {
+      leading: (state, message, ctx) => onLeading(stepOf(state, ctx), message),
+      result: (state, message, ctx) => onResult(stepOf(state, ctx), message),
+      leaseResult: (state, message, ctx) => onLeaseResult(stepOf(state, ctx), message),
+      looked: (state, message, ctx) => onSlice(stepOf(state, ctx), message),
+      "ovid.oldPart": (state, part, ctx) => onOldPart(stepOf(state, ctx), part),
+      "ovid.oldRows": (state, _, ctx) => onOldRows(stepOf(state, ctx)),
+      unsettled: (state, message, ctx) => onUnsettled(stepOf(state, ctx), message),
+      "ovid.pull": (state, pull, ctx) => onPull(stepOf(state, ctx), pull),
+      "ovid.part"(state, part, ctx) {
+        if (onPart(stepOf(state, ctx), part)) sayBusy(stepOf(state, ctx));
+      },
+      "ovid.busy": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, followMs),
+      "ovid.acting": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, 0),
+      "ovid.who": (state, { door: proxy, term }, ctx) => onWho(stepOf(state, ctx), proxy, term),
+      "ovid.lead": (state, { door: proxy }, ctx) => onLead(stepOf(state, ctx), proxy),
+      "ovid.mail"(state, mail, ctx) {
+        const { name } = ctx.attrs;
+        if (ctx.from === name || isPartOf(ctx.from, name)) {
+          takeMail(stepOf(state, ctx), mail);
+        }
+      },
+    },
+    onTimer: {
+      look(state: Executor, ctx) {
+        if (state.status === "failed") ctx.fail(`${ctx.attrs.name} has failed`);
+        if (continueTakeover(stepOf(state, ctx))) return;
+        followReplica(stepOf(state, ctx));
+        followHandover(stepOf(state, ctx));
+      },
+      wake: (state: Executor, ctx) => stepAgent(stepOf(state, ctx)),
+      resume: (state: Executor, ctx) =>
+        (state.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
+      commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),
+      confirm: (state: Executor, ctx, id) => confirmByClient(stepOf(state, ctx), Number(id)),
+      prepare: (state: Executor, ctx) => prepareMore(state, ctx),
+      pull: (state: Executor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
+    },
+    ...inner.activities && {
+      "~activity": (state: Executor, event: ActivityEvent, ctx: ExecutorContext) =>
+        onAttemptEvent(stepOf(state, ctx), event),
+    },
+    ...{
+      "~liveAttrs": ["former", "replica", "formerReplica", "preferred"],
+      "~withInner": (change: (inner: AgentDefinition) => AgentDefinition) =>
+        executorOf(change(inner), grid, definitions, rules),
+      "~regrid"(state: Executor, ctx: ExecutorContext) {
+        tellReplicas(ctx, "follow");
+        rerouteAgent(stepOf(state, ctx));
+        followHandover(stepOf(state, ctx));
+      },
+    } as object,
+    status(state: Executor, ctx) {
+      const store = state.arriving && storeOf(stepOf(state, ctx as ExecutorContext));
+      return {
+        ...statusOfAgent(state, ctx.now),
+        ...store && { entities: store.data.entities.size },
+      };
+    },
+  });
+}
+
+function onResult(step: ExecutorStep, { id, outcome }: GroupMessage<"result">): void {
+  const { state, rules } = step;
+  const result = outcome.kind === "applied" ? parseResult(outcome.result) : undefined;
+  const term = result?.term;
+  // A closed journal has committed nothing, as if a later term had begun.
+  const isRefused = !rules.mayWrite(result?.closed ?? false);
+  if (id === state.committing?.request) onCommitResult(step, isRefused ? Infinity : term);
+  else if (id === state.request) onTakeoverResult(step, term);
+}
+
+function onLeaseResult(step: ExecutorStep, { id, result }: GroupMessage<"leaseResult">): void {
+  step.ctx.clearTimer("confirm", `${id}`);
+  if (result === undefined) confirmByClient(step, id);
+  else if (id === step.state.committing?.request) {
+    onResult(step, { type: "result", id, outcome: { kind: "applied", result } });
+  }
+}
+
+/** A proxy has messages for the agent, and asks who runs it. */
+function onWho(step: ExecutorStep, proxy: AgentId, term: number): void {
+  const { state, ctx } = step;
+  const isFree = state.status === "idle" && ctx.now >= state.waitsUntil;
+  if (isFree && state.hesitatesSince !== undefined) return takeOver(step);
+  // A proxy that has waited for the election, or waits for a handover, must not ask for another one now.
+  if (state.status === "taking") return ctx.sendTo(proxy, { type: "ovid.busy", term });
+  if (state.status === "arriving") {
+    return ctx.sendTo(proxy, { type: "ovid.busy", term: state.term });
+  }
+  if (state.status !== "acting") return;
+  // An executor whose agent is idle does not ask the group, and would never notice that another one has taken over.
+  if (term > state.term) return resign(step);
+  ctx.sendTo(proxy, { type: "ovid.acting", term: state.term });
+}
+
+/** A proxy reaches no executor that runs the agent, and asks this one to. */
+function onLead({ state, ctx, grid }: ExecutorStep, proxy: AgentId): void {
+  // On the same box it would reach no more than the proxy does.
+  const box = grid.agents.get(ctx.self)?.box;
+  if (state.status !== "idle" || (box && proxyOn(box, ctx.attrs.name)) === proxy) return;
+  tellReplicas(ctx, "lead");
+}
+
+/** What an executor needs while it is on its way to running the agent. */
+const awaitedIn: { readonly [status in Executor["status"]]?: string } = {
+  taking: "to begin its term",
+  reading: "to copy its state",
+  adopting: "the data from its former box",
+  arriving: "the data from its old place",
+  building: "to build its state",
+  upgrading: "to store its upgraded state",
+  faulted: "to start again",
+  failing: "to start again on another box",
+};
+
+/** What the agent says of itself, if this executor runs it; or why no executor runs it yet. */
+function statusOfAgent({ status, host, waitsUntil }: Executor, now: number): AgentStatus {
+  const isWaiting = status === "idle" && now < waitsUntil;
+  const awaits = isWaiting ? "another box to finish taking over" : awaitedIn[status];
+  if (awaits !== undefined) return { [awaitsField]: awaits };
+  const [own] = status === "acting" ? host?.statuses(now) ?? [] : [];
+  return own?.life === "stopped" ? { stopped: true } : own?.says ?? {};
+}

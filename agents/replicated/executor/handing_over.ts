@@ -1,0 +1,208 @@
+// What an executor does in a handover.
+//
+//   as a source   It supplies the state and the records of its term. To close, it takes no more mail, commits what it has
+//                 held, and then an entry after which the journal takes no record. An executor that takes over a closed
+//                 journal builds the state only to supply it.
+//   as a target   It commits the pieces to the journal, from where rows go to the stores. It reads a text itself too. So
+//                 when the last piece is committed, it has the state at hand, and need not copy it from its replica.
+//
+// An executor that is cut off may supply records that are never committed. But it never closes, so its text never ends.
+
+import { jsonLength, lengths } from "../../../core/data/lengths.ts";
+import { assert } from "../../../core/error.ts";
+import { type Handover, placeOf } from "../../../core/grid/handover.ts";
+import { type Arrival, takePiece } from "../../../core/host/transfer/arrival.ts";
+import { readJson } from "../../../core/data/json.ts";
+import { isLedgerRecord } from "../../../core/host/records/ledger.ts";
+import { readRecord } from "../../../core/host/records/stored_state.ts";
+import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./execution.ts";
+import {
+  type Arrived,
+  type ExecutorStep,
+  storeOf,
+  submitToGroup,
+  versionField,
+} from "./executor_state.ts";
+import {
+  beginIntake,
+  hasCaughtUp,
+  intakeAfter,
+  type IntakeStep,
+  onStored,
+  pull,
+  pullNow,
+  silenceMs,
+  takePart,
+} from "../handover/intake.ts";
+import { type Part, type Pull, reportTask } from "../handover/protocol.ts";
+import { answerPull } from "../handover/supply.ts";
+import { bundle } from "../log/bundle.ts";
+import { stepLengthMax } from "../protocol.ts";
+
+/** After so long without an answer from a source, a target lets another of its boxes try. The link may be broken. */
+const silenceMsMax = 5000;
+
+/** The handover in which this executor is on that side, if any. */
+function handoverAs(
+  side: "sources" | "targets",
+  { grid, ctx }: ExecutorStep,
+): Handover | undefined {
+  const handover = grid.agents.get(ctx.self)?.handover;
+  return handover && placeOf(handover[side], ctx.self) !== undefined ? handover : undefined;
+}
+
+/** Does what the present stage asks of this executor. It is called again and again, since mail may be lost. */
+export function followHandover(step: ExecutorStep): void {
+  const { state, ctx, grid } = step;
+  if (state.status === "acting") {
+    const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
+    if (!closes) return reportTask(ctx, grid);
+    state.status = "closing";
+    returnWaiting(step);
+    return commitHeld(step);
+  }
+  const intakeStep = intakeStepOf(step);
+  if (intakeStep === undefined) return;
+  pullNow(intakeStep);
+  if (hasCaughtUp(intakeStep)) reportTask(ctx, grid);
+}
+
+export function onPull(step: ExecutorStep, message: Pull): void {
+  const { state, ctx, inner: definition } = step;
+  const { status, host, isClosed = false } = state;
+  const handover = handoverAs("sources", step);
+  const instance = host?.instanceOf(ctx.attrs.name);
+  const hasState = status === "acting" || status === "closing" || status === "closed";
+  if (!hasState || handover === undefined || instance === undefined) return;
+  if (!hasData(step)) return;
+  // The replica on this box may not have executed the last entries yet.
+  if (isClosed && state.overlay?.isCommitted === false) return;
+  answerPull(
+    state,
+    { instance, definition, handover, isClosed, format: state.format },
+    message,
+    ctx,
+  );
+}
+
+/** The handover that brings data to this executor's group, if any. */
+export function incoming(step: ExecutorStep): Handover | undefined {
+  const handover = handoverAs("targets", step);
+  return handover?.sources.length === 0 ? undefined : handover;
+}
+
+/**
+ * The journal awaits its data, and this executor has the latest term. It may know of no handover:
+ *
+ * 1. Its box loses its disk during the change, and starts again from the new grid file.
+ * 2. Its replica joins the group and leads it, before the box hears of the change.
+ * 3. If the executor took the journal for empty, the agent would open without its data.
+ *
+ * @param adoption Stands for a handover if the data come from the agent's former box.
+ */
+export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
+  const { state, ctx } = step;
+  const handover = adoption ?? incoming(step);
+  if (handover === undefined) return giveWay(step);
+  state.status = "arriving";
+  const intake = beginIntake(
+    handover,
+    ctx,
+    state.stores === "used" ? { data: storeOf(step)?.data } : undefined,
+    state.format,
+  );
+  state.arriving = {
+    intake,
+    adoption,
+    arrival: [],
+    waiting: [],
+    committing: [],
+    quick: new QuickChecks(),
+  };
+}
+
+function intakeStepOf(step: ExecutorStep): IntakeStep | undefined {
+  const { state: { arriving }, ctx } = step;
+  const handover = arriving?.adoption ?? handoverAs("targets", step);
+  return arriving && handover && { intake: arriving.intake, ctx, handover };
+}
+
+export function onPullTimer(step: ExecutorStep, source: number): void {
+  const intakeStep = intakeStepOf(step);
+  if (intakeStep === undefined) return;
+  if (silenceMs(intakeStep) < silenceMsMax) pull(intakeStep, source);
+  else giveWay(step);
+}
+
+function giveWay(step: ExecutorStep): void {
+  resign(step);
+  step.ctx.sendTo(step.ctx.attrs.replica, { type: "stepDown" });
+}
+
+/** A source has answered. Returns whether this executor has asked. */
+export function onPart(step: ExecutorStep, part: Part): boolean {
+  const { state: { arriving }, ctx, grid, inner, rules } = step;
+  const intakeStep = intakeStepOf(step);
+  if (arriving === undefined || intakeStep === undefined) return false;
+  arriving.intake = intakeAfter(intakeStep, part);
+  if (arriving.intake !== intakeStep.intake) return true;
+  const hadCaughtUp = hasCaughtUp(intakeStep);
+  const piece = takePart(intakeStep, part, inner.version, rules);
+  if (piece !== undefined) {
+    const { intake, arrival, quick, waiting } = arriving;
+    const records = intake.rows?.take(part, piece);
+    // First, so that what the agent's code refuses never reaches the replicas.
+    if (records === undefined) takePiece(arrival, piece, inner, quick);
+    for (const record of records ?? []) {
+      if (!isLedgerRecord(record)) readRecord(inner, quick, readJson(record));
+    }
+    const contents = records === undefined ? [piece] : bundle(records);
+    for (const [index, content] of contents.entries()) {
+      waiting.push({
+        content,
+        completes: index === contents.length - 1 ? { piece, intake } : undefined,
+      });
+    }
+    if (contents.length === 0) onStored(intakeStep, piece);
+    commitPieces(step);
+  }
+  if (!hadCaughtUp && hasCaughtUp(intakeStep)) reportTask(ctx, grid);
+  return true;
+}
+
+/** The group has committed the pieces that it was asked to. Returns the arrival if they were the last. */
+export function onPiecesCommitted(step: ExecutorStep): Arrival | undefined {
+  const { arriving } = step.state;
+  assert(arriving !== undefined, "pieces are committed while the data arrive");
+  const { intake, arrival, committing } = arriving;
+  const intakeStep = intakeStepOf(step);
+  for (const { completes } of committing.splice(0)) {
+    if (intakeStep && completes?.intake === intake) onStored(intakeStep, completes.piece);
+  }
+  if (intake.inflows.every(({ status }) => status === "ended")) return arrival;
+  commitPieces(step);
+  return undefined;
+}
+
+/** Asks the group to commit as many of the waiting pieces as one operation holds. */
+export function commitPieces(step: ExecutorStep): void {
+  const { arriving, term } = step.state;
+  if (arriving === undefined || arriving.committing.length > 0) return;
+  const { waiting, committing } = arriving;
+  if (waiting.length === 0) return;
+  const isRows = typeof waiting[0]?.content === "string";
+  if (isRows && storeOf(step)?.data.isBehind) return step.ctx.setTimer("resume", behindMs);
+  let room = isRows ? stepLengthMax : lengths.operation / 2;
+  const fits = ({ content }: Arrived) =>
+    (typeof content === "string") === isRows && (room -= jsonLength(content) + 1) >= 0;
+  const end = waiting.findIndex((each) => !fits(each));
+  committing.push(...waiting.splice(0, end === -1 ? waiting.length : Math.max(1, end)));
+  const contents = committing.map(({ content }) =>
+    typeof content === "string" ? content : { ...content }
+  ) as never;
+  const operation = isRows
+    ? { kind: "rows", records: contents }
+    : { kind: "arrive", pieces: contents };
+  submitToGroup(step, { ...operation, term, ...versionField(step) });
+}

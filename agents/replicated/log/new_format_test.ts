@@ -1,0 +1,111 @@
+// When a group leaves the format of earlier releases, and the long steps that it takes from then on.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { validateShape } from "../../../core/host/records/stored_state.ts";
+import { formatRequest } from "../../../sim/grid/mail.ts";
+import { boxes, ChangingCode } from "../../../tests/rigs/changing_code.ts";
+import { journalOf } from "./journal.ts";
+
+const diaryWith = (more: object = {}) =>
+  defineAgent({
+    type: "diary",
+    protocol: {
+      write: z.object({ key: z.string(), pages: z.int(), again: z.int().optional() }),
+      has: z.object({ pages: z.int() }),
+    },
+    record: z.string(),
+    durable: () => ({ pages: 0 }),
+    apply: (durable, text) => void (durable.pages += text === page ? 1 : 1000),
+    on: {
+      write({ durable }, { key, pages, again = 0 }, ctx) {
+        for (let count = 0; count < pages; count++) ctx.append(page);
+        if (again > 0) ctx.sendTo(ctx.self, { type: "write", key, pages, again: again - 1 });
+        if (ctx.from !== ctx.self) ctx.reply({ type: "has", pages: durable.pages });
+      },
+    },
+    ...more,
+  });
+
+/** The ends of pieces fall within its escapes and its surrogate pairs. */
+const page = '"\n😀x'.repeat(15_000);
+
+for (const consensus of ["vr", "paxos"]) {
+  const replicas = [1, 2, 3].map((number) => `diary/${consensus === "vr" ? "r" : "p"}${number}of3`);
+
+  const open = (code = diaryWith()) => {
+    const agents = { diary: { type: "code", boxes, consensus } };
+    const grid = new ChangingCode(agents, code, { asks: ["write"], answers: ["has"] });
+    const message = (pages: number) => ({ type: "write", key: "a", pages });
+    return {
+      grid,
+      code,
+      write: (pages: number) => grid.ask("diary", message(pages), 5000)["pages"],
+      tell: (pages: number) => grid.world.line("ann", formatRequest("diary", message(pages))),
+      journal: (index = 0) => Object(grid.world.stateOf(replicas[index])).application.state,
+    };
+  };
+
+  Deno.test(`${consensus}: a new group takes a long step first, though a box is down`, () => {
+    const { grid, write, journal } = open();
+    grid.world.crash(boxes[2]);
+    assertEquals([write(4), journal().term], [4, 1]);
+  });
+
+  Deno.test(`${consensus}: the format is raised after the last old member, in the same term and for good`, () => {
+    const { grid, code, write, tell, journal } = open();
+    const faults: string[] = [];
+    grid.world.observe((event) =>
+      void (event.kind === "fault" && faults.push(String(event.fault.error)))
+    );
+    grid.ofEarlierRelease.add(replicas[2]).add(replicas[1]).add(replicas[0]);
+    assertEquals(write(1), 1);
+    const backup = replicas.findLast((each) => each !== grid.leader()?.["leader"]);
+    for (const each of replicas) if (each !== backup) grid.ofEarlierRelease.delete(each);
+    grid.world.runFor(2000);
+    tell(4);
+    grid.world.runFor(2000);
+    assertMatch(faults.join(), /at most 223\d+ until all boxes of the agent run this release/);
+    const { term } = journal();
+    grid.ofEarlierRelease.clear();
+    grid.world.runFor(1000);
+    assertEquals([write(4), journal().term], [5, term]);
+    // This is how an earlier release judges a checkpoint.
+    assertEquals(validateShape(journalOf(code).initial(), journal()), 'the state has no "attrs"');
+    grid.world.runFor(3000);
+    for (const box of boxes) grid.world.crash(box);
+    for (const box of boxes.slice(1)) grid.start(box, code);
+    assertEquals([write(4), grid.noted("replicas.differ")], [9, []]);
+  });
+
+  Deno.test(`${consensus}: in the old format, the handlers of one batch have an operation each`, () => {
+    const { grid, write, journal } = open();
+    for (const each of replicas) grid.ofEarlierRelease.add(each);
+    grid.ask("diary", { type: "write", key: "a", pages: 1, again: 3 });
+    assertEquals([write(0), journal().newFormat ?? journal().numbered], [4, undefined]);
+  });
+
+  for (const [kind, more] of Object.entries({ plain: {}, keyed: { keyedBy: "key" } })) {
+    Deno.test(`${consensus}: a failover within a bundle leaves nothing of the step of a ${kind} agent`, () => {
+      const { grid, code, write, tell, journal } = open(diaryWith(more));
+      assertEquals(write(1), 1);
+      const leader = replicas.indexOf(String(grid.leader()?.["leader"]));
+      const rest = () =>
+        (journal(leader).numbered.stored ?? journal(leader).numbered.newFormat).rest;
+      tell(8);
+      grid.world.runUntil(() => rest().length > 250_000, { what: "two whole records" });
+      assert(rest().length < 500_000);
+      grid.world.crash(boxes[leader]);
+      grid.world.runFor(2000);
+      assertEquals(write(4), 5);
+      grid.start(boxes[leader], code, 4000);
+      assertEquals([write(0), rest(), grid.noted("replicas.differ"), grid.world.failures], [
+        5,
+        "",
+        [],
+        [],
+      ]);
+    });
+  }
+}

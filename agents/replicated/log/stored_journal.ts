@@ -1,0 +1,177 @@
+// The journal of an agent with `keyedBy`. It begins as that of journal.ts, which earlier releases have too. From the entry
+// "store" on, its state only counts the records, and each replica applies them to its store.
+//
+// A replica executes its log on two copies of that state: the live one, and that of its checkpoint. Both give their records
+// to the store, which takes each from the first.
+
+import type { Data, Json } from "../../../core/data/data.ts";
+import { assert } from "../../../core/error.ts";
+import { formatAttrsRecord } from "../../../core/host/records/recorded_attrs.ts";
+import {
+  arrivedRecord,
+  formatRowRecord,
+  isArriving,
+} from "../../../core/host/records/row_records.ts";
+import type { Beginning, ReplicaStore } from "../../../core/host/store/replica_store.ts";
+import type { Infer } from "../../../core/schemas/schema.ts";
+import type { AnyMachine } from "../../machine/machine.ts";
+import { unbundle } from "./bundle.ts";
+import { type Journal, type JournalRules, layoutOf, termOf } from "./journal.ts";
+import type { journalOperation } from "../protocol.ts";
+import { executorRules } from "../rules.ts";
+
+type Operation = Infer<typeof journalOperation>;
+
+type Stored = NonNullable<Journal["stored"]>;
+
+/** One operation on one copy of the state. */
+interface Execution {
+  readonly state: Journal;
+  /** Undefined in a host without stores. The records are only counted then. */
+  readonly store: ReplicaStore | undefined;
+  /** Executes an operation as journal.ts does. */
+  readonly inMemory: (operation: Operation) => Json;
+}
+
+const journalIn = (state: Data) => state as unknown as Journal;
+
+/** @param machine The journal of journal.ts, for the same agent and the same rules. */
+export function storedJournalOf(
+  machine: AnyMachine,
+  rules: JournalRules = executorRules,
+  store?: ReplicaStore,
+): AnyMachine {
+  const { isLatest, mayWrite = executorRules.mayWrite } = rules;
+  const bound = new WeakMap<ReplicaStore, AnyMachine>();
+  assert(machine.journal !== undefined, "only a journal has a store");
+  return {
+    ...machine,
+    apply(data, json) {
+      const [state, operation] = [journalIn(data), json as Operation];
+      const inMemory = (operation: Operation) => machine.apply(data, operation as Json);
+      const execution = { state, store, inMemory };
+      const isWrite = operation.kind === "store" || operation.kind === "append" ||
+        operation.kind === "rows";
+      if (layoutOf(state).stored === undefined && operation.kind !== "store") {
+        return inMemory(operation);
+      }
+      if (!isWrite) return applyOther(execution, operation);
+      const result = inMemory({ kind: "confirm" });
+      if (!isLatest(operation.term, state.term) || !mayWrite(state.closed ?? false)) return result;
+      if (operation.kind === "store") beginVersion(execution, operation);
+      else if (operation.kind === "rows") takeRows(execution, operation.records);
+      else {
+        state.version = state.agreed ?? 1;
+        commit(execution, unbundle(storedIn(state), operation.records), operation.term);
+      }
+      return result;
+    },
+    journal: {
+      ...machine.journal,
+      position: (state) => layoutOf(journalIn(state)).stored?.position,
+      on: (store) => bound.getOrInsertComputed(store, () => storedJournalOf(machine, rules, store)),
+    },
+  };
+}
+
+function storedIn(state: Journal): Stored {
+  const { stored } = layoutOf(state);
+  assert(stored !== undefined, "the journal has had its entry store");
+  return stored;
+}
+
+function commit({ state, store }: Execution, records: readonly string[], term?: number): void {
+  const stored = storedIn(state);
+  store?.apply(stored.position, records, term);
+  stored.position += records.length;
+}
+
+function begin(
+  { state, store }: Execution,
+  content: Pick<Beginning, "whole" | "isArriving">,
+): void {
+  const beginning = {
+    version: state.agreed ?? 1,
+    attrs: formatAttrsRecord(state.attrs),
+    ...content,
+  };
+  const stored = storedIn(state);
+  stored.isArriving = content.isArriving ?? false;
+  store?.begin(stored.position, beginning);
+  stored.position++;
+}
+
+/** Moves the data to the stores if they are still in memory, and raises the group's version. */
+function beginVersion(
+  execution: Execution,
+  { version = 1, hasUpgrade }: Extract<Operation, { kind: "store" }>,
+): void {
+  const { state } = execution;
+  if (layoutOf(state).stored === undefined) {
+    state.attrs = termOf(state).attrs;
+    delete layoutOf(state).newFormat;
+    layoutOf(state).stored = { position: 0, rest: "", isArriving: false };
+    moveToStore(execution);
+  }
+  if (version <= (state.agreed ?? 1)) return;
+  state.agreed = version;
+  if (state.version > 0) state.version = version;
+  commit(execution, [
+    hasUpgrade ? formatRowRecord("version", version, true) : formatRowRecord("version", version),
+  ]);
+}
+
+function moveToStore(execution: Execution): void {
+  const { state } = execution;
+  const { durable: stored, version, backlog } = state;
+  const hasData = version > 0 || backlog !== undefined;
+  begin(execution, hasData ? { whole: { stored, version, later: backlog?.records ?? [] } } : {});
+  if (hasData) state.version = state.agreed ?? 1;
+  // An earlier release refuses a checkpoint that lacks the first of these.
+  for (const field of ["durable", "backlog", "next", "old"]) Reflect.deleteProperty(state, field);
+}
+
+/** Takes chunks of the rows that another place hands over, unless there are data already. */
+function takeRows(execution: Execution, pieces: readonly string[]): void {
+  const { state } = execution;
+  const stored = storedIn(state);
+  for (const piece of pieces) {
+    if (state.version > 0) return;
+    const records = unbundle(stored, [piece]);
+    const isFirst = isArriving(records[0]);
+    if (isFirst) begin(execution, { isArriving: true });
+    commit(execution, isFirst ? records.slice(1) : records);
+    if (records.at(-1) !== arrivedRecord) continue;
+    commit(execution, [formatAttrsRecord(state.attrs)]);
+    Object.assign(state, { version: state.agreed ?? 1, adopted: true });
+    stored.isArriving = false;
+    delete state.arrival;
+  }
+}
+
+function applyOther(execution: Execution, operation: Operation): Json {
+  const { state, inMemory } = execution;
+  const { term, version, agreed = 1, adopted = false, closed, arrival } = state;
+  if (operation.kind === "copy") {
+    const stored = storedIn(state).isArriving ? "arriving" : version > 0 ? "filled" : "blank";
+    return {
+      term,
+      agreed,
+      adopted,
+      stored,
+      ...state.numbered && { format: state.numbered.format },
+      ...closed && { closed },
+      ...arrival && { awaits: true },
+    };
+  }
+  // Any client may ask that, and no step could hold all entities.
+  if (operation.kind === "read") return { term };
+  const result = inMemory(operation);
+  if (operation.kind === "take") {
+    storedIn(state).rest = "";
+    commit(execution, [formatAttrsRecord(state.attrs)]);
+  }
+  // A place without a store has handed over its whole state.
+  if (Object.hasOwn(state, "durable")) moveToStore(execution);
+  return result;
+}

@@ -1,0 +1,65 @@
+// The stores of a backup, for a replica that executes the end of its log there. The files are only read, and the changes
+// stay in memory. They are few: a box writes to its store all the time, and so only the latest records are missing.
+
+import { encodeData } from "../../../core/data/data.ts";
+import { assert } from "../../../core/error.ts";
+import { metaKey, readMeta } from "../../../core/host/store/keyed_data.ts";
+import { MapStore } from "../../../core/host/store/map_store.ts";
+import { Rows } from "../../../core/host/store/rows.ts";
+import type { Change, Store, Stores, StoreView } from "../../../core/store.ts";
+
+export class DraftStores implements Stores, Disposable {
+  readonly #originals: Pick<Stores, "view"> | undefined;
+  readonly #changes = new Map<string, (readonly Change[])[]>();
+  readonly #created = new Set<string>();
+  readonly #open: StoreView[] = [];
+
+  constructor(originals: Pick<Stores, "view"> | undefined) {
+    this.#originals = originals;
+  }
+
+  create(): Store {
+    const name = `draft ${this.#created.size}`;
+    this.#created.add(name);
+    return this.open(name);
+  }
+
+  open(name: string): Store {
+    const rows = this.view(name);
+    this.#open.push(rows);
+    const commit = (changes: readonly Change[]) => {
+      this.#changes.getOrInsert(name, []).push(changes);
+      for (const change of changes) rows.set(...change);
+    };
+    return Object.assign(rows, { name, commit });
+  }
+
+  view(name: string): Rows & StoreView {
+    const original = this.#originals !== undefined && !this.#created.has(name)
+      ? this.#originals.view(name)
+      : undefined;
+    assert(
+      original !== undefined || this.#created.has(name),
+      "an image with a checkpoint has its store",
+    );
+    const rows = new Rows(original ?? new MapStore(name));
+    for (const change of this.#changes.get(name)?.flat() ?? []) rows.set(...change);
+    return Object.assign(rows, { close: () => original?.close() });
+  }
+
+  /** Copies of one store, under any names. */
+  copiesOf(source: string): Pick<Stores, "view"> {
+    return {
+      view: (name) => {
+        const rows = this.view(source);
+        rows.set("meta", metaKey, encodeData({ ...readMeta(rows, source), name }));
+        return rows;
+      },
+    };
+  }
+
+  /** Closes the stores that were opened. They can still be viewed. */
+  [Symbol.dispose](): void {
+    for (const view of this.#open.splice(0)) view.close();
+  }
+}

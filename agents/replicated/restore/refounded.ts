@@ -1,0 +1,144 @@
+// A new group for an agent with `keyedBy`, from the data of its old one: for other boxes, after the loss of a majority, or
+// without a damaged store. One old replica, the donor, executes its log, and each founder gets a copy of its store. No
+// entity passes through a log.
+
+import { finish } from "../../../core/data/capture.ts";
+import { decodeData, encodeData } from "../../../core/data/data.ts";
+import type { DurableImage } from "../../../core/messages/envelope.ts";
+import { assert } from "../../../core/error.ts";
+import type { AgentEntry } from "../../../core/grid/grid.ts";
+import { checkpointOfReplica } from "../../../core/host/records/image.ts";
+import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
+import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
+import type { AgentId } from "../../../core/id.ts";
+import { OfflineGroup, type OfflineOptions } from "../../group/offline.ts";
+import {
+  foundedOn,
+  hasTakenPart,
+  isLater,
+  latestOf,
+  type Survivor,
+  survivorOf,
+} from "../../stored_replica.ts";
+import { DraftStores } from "./draft_stores.ts";
+import { type Journal, layoutOf, termOf } from "../log/journal.ts";
+import { newestFormat } from "../../../core/contract/stored_format.ts";
+
+/** A replica whose store has all records of its log. */
+export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
+  readonly journal: Journal;
+  /** Has its store under any name. Left out if the journal has the entities, as in earlier releases. */
+  readonly stores?: NonNullable<DurableImage["stores"]>;
+  /** How many records its store has, if that is ahead of its log. They are all committed. */
+  readonly aheadAt?: number;
+}
+
+export interface DonorOptions extends OfflineOptions {
+  /** The replicas whose stores cannot be read. Their logs still count. */
+  readonly damaged: Pick<ReadonlySet<AgentId>, "has">;
+}
+
+/**
+ * A donor with all that the group has committed; undefined if no such replica has an intact store.
+ *
+ * @throws {NoMajority} if the replicas cannot agree.
+ */
+export function agreedDonor(options: DonorOptions): Donor | undefined {
+  const group = new OfflineGroup(options);
+  const positions = group.settle();
+  const [images, until] = [group.images(), Math.max(...positions.values())];
+  for (const entry of options.replicas.filter(({ id }) => positions.get(id) === until)) {
+    const donor = donorOf(entry, { ...options, images }, until);
+    if (donor !== undefined) return donor;
+  }
+}
+
+/** The donor with the latest data, committed or not; undefined if no replica has an intact store. */
+export function latestDonor(options: DonorOptions): Donor | undefined {
+  const { replicas, definitions, images } = options;
+  let [latest, ahead]: (Donor | undefined)[] = [];
+  for (const entry of replicas.filter((each) => hasTakenPart(each, definitions, images))) {
+    const next = donorOf(entry, options);
+    if (next !== undefined && isLater(next, latest)) latest = next;
+    if ((next?.aheadAt ?? 0) > (ahead?.aheadAt ?? 0)) ahead = next;
+  }
+  return (ahead?.aheadAt ?? 0) > ((latest && layoutOf(latest.journal).stored?.position) ?? 0)
+    ? ahead
+    : latest;
+}
+
+function donorOf(
+  entry: AgentEntry,
+  { definitions, images, damaged }: DonorOptions,
+  until?: number,
+): Donor | undefined {
+  if (damaged.has(entry.id)) return undefined;
+  const image = images.get(entry.id);
+  using drafts = new DraftStores(image?.stores);
+  const { durable, ...survivor } = survivorOf(entry, definitions, image, { stores: drafts, until });
+  const journal = durable.checkpoint.application.state as unknown as Journal;
+  const data = replicaStoreOf(durable)?.data;
+  assert(data !== undefined, "a replica of an agent with keyedBy has a store");
+  const logged = layoutOf(journal).stored?.position ?? 0;
+  if (data.damage !== undefined || data.position < logged) return undefined;
+  if (data.position === 0) return { ...survivor, journal };
+  data.store.commit(finish(data.beginFlush()));
+  const stores = drafts.copiesOf(data.store.name);
+  if (data.position === logged) return { ...survivor, journal, stores };
+  return { ...survivor, journal: caughtUp(journal, data), stores, aheadAt: data.position };
+}
+
+/** The journal for a store that is ahead of it. With its old count, the stores would skip the new group's first records. */
+function caughtUp(journal: Journal, data: KeyedData): Journal {
+  const { term, version } = journal;
+  const { position, isArriving, entities, ledger: { ledger } } = data;
+  const agreed = data.group?.version ?? 1;
+  const hasData = !isArriving && (version > 0 || entities.size > 0 || ledger !== undefined);
+  return {
+    // The first term would set the group's version, without a record for the stores.
+    term: Math.max(term, 1),
+    attrs: termOf(journal).attrs,
+    version: hasData ? agreed : 0,
+    ...agreed > 1 && { agreed },
+    ...hasData && { adopted: true },
+    // The lost entries may have raised the format.
+    numbered: { format: newestFormat, stored: { position, rest: "", isArriving } },
+  } as Journal;
+}
+
+export interface FoundingOptions extends Omit<OfflineOptions, "images"> {
+  /** Gives a name to the store of a replica. */
+  readonly nameStore: (replica: AgentId) => string;
+}
+
+/** The data with which `replicas` found a group that has the entities of a donor. */
+export function refounded(
+  { journal, stores }: Donor,
+  { replicas, nameStore, ...options }: FoundingOptions,
+): Map<AgentId, DurableImage> {
+  const { definitions } = options;
+  const founders = replicas.map((entry) => ({
+    ...entry,
+    attrs: { ...entry.attrs, bootstrap: true },
+  }));
+  const group = new OfflineGroup({ ...options, replicas: founders, images: new Map() });
+  const blank = latestOf(founders, definitions, group.images());
+  assert(blank !== undefined, "a group that has answered has data");
+  // No handover goes on in a restored grid.
+  const { closed: _closed, arrival: _arrival, ...state } = journal;
+  Object.assign(blank.durable.checkpoint.application, { state });
+  const images = foundedOn(blank, founders, definitions);
+  const { stored } = layoutOf(journal);
+  if (stores === undefined || stored === undefined) return images;
+  for (const [id, { snapshot }] of images) {
+    assert(snapshot !== undefined, "a founder begins with a snapshot");
+    const checkpoint = { name: nameStore(id), position: stored.position };
+    const named = checkpointOfReplica(checkpoint, decodeData(snapshot.durable.join("")));
+    images.set(id, {
+      snapshot: { ...snapshot, durable: [encodeData(named)] },
+      records: [],
+      stores,
+    });
+  }
+  return images;
+}

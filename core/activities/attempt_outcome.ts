@@ -1,0 +1,93 @@
+// How an attempt ends, by what its code has returned or thrown. Boxes, the simulator and the rig share these rules.
+
+import { declarationOf, isNonRetryable } from "../contract/activity.ts";
+import { copyJson, isWithinDepth, type Json, messageDepthMax } from "../data/data.ts";
+import { jsonLength } from "../data/lengths.ts";
+import { fieldsOf } from "../data/record.ts";
+import { withoutPasswords } from "../text/escape.ts";
+import type { Emitter } from "./emitted.ts";
+import { type Cause, causeOf, messageOf } from "../error.ts";
+import { declaredSchemaOf, describeIssues, type Schema, validate } from "../schemas/schema.ts";
+import { trimResult } from "../schemas/trim_result.ts";
+import { isWorkflow } from "../contract/is_workflow.ts";
+
+/** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
+export const resultLengthMax = 64 * 1024;
+
+export type Outcome =
+  | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
+  | {
+    readonly type: "failed";
+    readonly error: string;
+    readonly isFinal: boolean;
+    readonly cause?: Cause;
+  };
+
+/** Only a workflow gets the `cause`, since the handlers of other agents may store or compare a whole result. */
+export function outcomeOfThrow(error: unknown, agent?: Emitter): Outcome {
+  const cause = agent && isWorkflow(agent) ? causeOf(error) : undefined;
+  return {
+    type: "failed",
+    error: messageWithCause(error),
+    isFinal: isNonRetryable(error),
+    ...cause && { cause },
+  };
+}
+
+/** The activity has acted, so it is done whatever it has returned. The fields that its `output` drops need not be storable. */
+export function outcomeWith(result: unknown, agent: Emitter | undefined, name: string): Outcome {
+  if (result === undefined) return { type: "done" };
+  try {
+    return { type: "done", value: copyResult(result) };
+  } catch (error) {
+    const schema = agent && declarationOf(agent, name)?.output;
+    const trimmed = schema && trimResult(schema, result, copyResult);
+    if (trimmed !== undefined) return { type: "done", ...trimmed };
+    const what = (schema && describeKept(schema, result)) ?? messageOf(error);
+    return { type: "done", unstorable: `it returned ${what}` };
+  }
+}
+
+/** What is wrong with the fields that the schema keeps. A dropped field must not get the blame. */
+function describeKept(schema: Schema<unknown>, result: unknown): string | undefined {
+  const verdict = validate(declaredSchemaOf(schema), result);
+  if (!verdict.ok) return `what its schema refuses: ${describeIssues(verdict.issues, "output")}`;
+  try {
+    copyResult(verdict.value);
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/** @throws {Error} that describes a result which cannot be stored. */
+function copyResult(result: unknown): Json {
+  let value: Json;
+  try {
+    value = copyJson(result) as Json;
+  } catch (error) {
+    throw new TypeError(`what is not JSON: ${messageWithCause(error)}`);
+  }
+  const length = jsonLength(value);
+  if (length > resultLengthMax) {
+    throw new RangeError(`${length} characters of JSON, expected at most ${resultLengthMax}`);
+  }
+  if (isWithinDepth(value, messageDepthMax)) return value;
+  throw new RangeError(`data nested deeper than ${messageDepthMax} levels`);
+}
+
+/** The message of anything that can be thrown, fit to be logged and stored. That of `fetch` says little without its cause. */
+export function messageWithCause(error: unknown): string {
+  try {
+    const { message, cause } = fieldsOf(error);
+    if (typeof message !== "string") {
+      return withoutPasswords(
+        typeof error === "object" ? `${JSON.stringify(error)}` : String(error),
+      );
+    }
+    const text = message === "" ? String(error) : message;
+    const isNews = cause instanceof Error && !text.includes(cause.message);
+    return withoutPasswords(isNews ? `${text}: ${cause.message}` : text);
+  } catch {
+    return "it threw a value that cannot be shown";
+  }
+}

@@ -1,0 +1,36 @@
+import { assertEquals } from "@std/assert";
+import { isNonRetryable, NonRetryableError } from "../contract/activity.ts";
+import { outcomeOfThrow } from "./attempt_outcome.ts";
+
+Deno.test("an error derived from NonRetryableError is final, whatever its name and its copy of the class", async () => {
+  const copy = await import(`${import.meta.resolve("../contract/activity.ts")}?copy`);
+  // As a minifier does.
+  Object.defineProperty(copy.NonRetryableError, "name", { value: "t" });
+  const released = class NonRetryableError extends Error {
+    override readonly name = "NonRetryableError";
+  };
+  const bases: typeof NonRetryableError[] = [NonRetryableError, copy.NonRetryableError, released];
+  for (const base of bases) {
+    class Declined extends base {
+      constructor() {
+        super("no");
+        this.name = "Declined";
+      }
+    }
+    class Expired extends Declined {
+      override readonly name = "Expired";
+    }
+    for (const error of [new base("no"), new Declined(), new Expired()]) {
+      assertEquals(outcomeOfThrow(error), { type: "failed", error: "no", isFinal: true });
+    }
+  }
+  assertEquals(
+    [new TypeError(), "NonRetryableError", null, Object.create(null)].filter(isNonRetryable),
+    [],
+  );
+});
+
+Deno.test("outcomeOfThrow() lets an attempt be repeated whose fetch was aborted", () => {
+  const outcome = outcomeOfThrow(new DOMException("too late", "AbortError"));
+  assertEquals(outcome, { type: "failed", error: "too late", isFinal: false });
+});

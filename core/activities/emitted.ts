@@ -1,0 +1,91 @@
+// The events of activities. Every driver checks and marks them by these rules, so a bad one throws where it is emitted.
+
+import {
+  type ActivityDeclarations,
+  type ActivityStart,
+  NonRetryableError,
+} from "../contract/activity.ts";
+import type { AnyMessage, Protocol } from "../contract/agent.ts";
+import { copyJson } from "../data/data.ts";
+import { jsonLength, lengths, validateSize } from "../data/lengths.ts";
+import { fieldsOf } from "../data/record.ts";
+import { messageOf } from "../error.ts";
+import { describeMismatch } from "../schemas/schema.ts";
+import { bodyFor } from "../fields/message.ts";
+
+/** What an event has beside its own fields. */
+export type Emitted = {
+  /** The attempt that has emitted it; absent if a handler has published it. */
+  readonly "ovid.attempt"?: {
+    /** The name of the activity. */
+    readonly activity: string;
+    /** What `ctx.run` has returned: the same in all attempts. */
+    readonly run: string;
+    /** Differs for each attempt, also for one that is repeated under the same number. */
+    readonly id: string;
+    /** The `attempt` of its context. */
+    readonly number: number;
+    /** How many events the attempt has emitted before this one. */
+    readonly index: number;
+  };
+};
+
+/** The agent whose protocol an event must be in. */
+export interface Emitter {
+  /** The name of its type. */
+  readonly type: string;
+  /** The schemas of its messages. */
+  readonly protocol: Protocol;
+  /** The schemas of its activities. */
+  readonly activities?: ActivityDeclarations;
+}
+
+/**
+ * A copy of an event, and its length. Without an agent, any type is accepted.
+ *
+ * @throws {NonRetryableError} if the protocol does not have it, or no link could carry it.
+ */
+export function readEmitted(
+  agent: Emitter | undefined,
+  key: string | undefined,
+  given: unknown,
+): { readonly event: AnyMessage; readonly length: number } {
+  const { type } = fieldsOf(given);
+  if (typeof type !== "string") {
+    const found = given === undefined ? given : "a value without a type";
+    throw new NonRetryableError(`Cannot emit ${found}, expected a message such as { type: "..." }`);
+  }
+  let problem: string | undefined;
+  try {
+    const event = copyJson(given) as AnyMessage;
+    const sent = [{ key, event }];
+    const length = jsonLength(sent);
+    problem = validateSize(sent, lengths.part, length)?.replace("operation", "event") ??
+      (agent && validateEvent(agent, event));
+    if (problem === undefined) return { event, length };
+  } catch (error) {
+    problem = messageOf(error);
+  }
+  throw new NonRetryableError(`Cannot emit ${JSON.stringify(type)}: ${problem}`);
+}
+
+function validateEvent({ type, protocol }: Emitter, event: AnyMessage): string | undefined {
+  const schema = Object.hasOwn(protocol, event.type) ? protocol[event.type] : undefined;
+  if (!schema) return `the protocol of ${type} has ${Object.keys(protocol).join(", ")}`;
+  const problem = describeMismatch(schema, bodyFor(schema, event));
+  return problem && `the protocol of ${type} refuses it: ${problem}`;
+}
+
+/**
+ * An event as subscribers get it.
+ *
+ * @param begunAt Tells apart the lives of a box with a fixed seed, which draw the same `run`.
+ */
+export function markEmitted(
+  event: AnyMessage,
+  { name, id, run, attempt }: ActivityStart,
+  { begunAt, index }: { readonly begunAt: number; readonly index: number },
+): AnyMessage & Emitted {
+  const own = `${Math.floor(begunAt).toString(36)}-${run.toString(36)}`;
+  return { ...event, "ovid.attempt": { activity: name, run: id, id: own, number: attempt, index } };
+}

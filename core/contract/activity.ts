@@ -1,0 +1,179 @@
+// Activities: ordinary async code that an agent has run outside its handlers, such as a call to a payment API.
+
+import { decodeData, type Json } from "../data/data.ts";
+import { fieldsOf } from "../data/record.ts";
+import type { Schema } from "../schemas/schema.ts";
+
+/** How an agent declares an activity. */
+export interface ActivityDeclaration {
+  /** The schema of what `ctx.run` passes to it, which must be JSON. */
+  readonly input: Schema<unknown>;
+  /** The schema of what it returns, of which the fields that it keeps must be JSON. Any other result waits for repair. */
+  readonly output: Schema<unknown>;
+  /** After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default 30,000. */
+  readonly timeoutMs?: number;
+  /** How many attempts may fail before the activity does; default 10. `Infinity` never gives up. */
+  readonly attempts?: number;
+  /** The wait after the first failed attempt, in milliseconds; default 100. It doubles, and is up to half longer at random. */
+  readonly retryMs?: number;
+  /** The wait stops doubling here; default 60,000. */
+  readonly retryMsMax?: number;
+  /** How many attempts of this activity may run at once, in one agent or shard; default 100. */
+  readonly concurrency?: number;
+}
+
+/** The activities of an agent, by their names. */
+export type ActivityDeclarations = { readonly [name: string]: ActivityDeclaration };
+
+/** The defaults of an {@linkcode ActivityDeclaration}. */
+export const activityDefaults = {
+  timeoutMs: 30_000,
+  attempts: 10,
+  retryMs: 100,
+  retryMsMax: 60_000,
+  concurrency: 100,
+} as const;
+
+type Declaring = { readonly activities?: ActivityDeclarations };
+
+/** Undefined for an activity that only an earlier version of the agent had. */
+export function declarationOf(
+  { activities = {} }: Declaring,
+  name: string,
+): ActivityDeclaration | undefined {
+  return Object.hasOwn(activities, name) ? activities[name] : undefined;
+}
+
+export function optionOf(
+  agent: Declaring,
+  name: string,
+  option: keyof typeof activityDefaults,
+): number {
+  return declarationOf(agent, name)?.[option] ?? activityDefaults[option];
+}
+
+/** What became of an activity. After a failure it may or may not have acted. */
+export type ActivityResult<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: string; readonly cancelled?: true };
+
+/** The result after `ctx.cancel`, or after an operator has cancelled the work. */
+export const cancelledResult = { ok: false, error: "it was cancelled", cancelled: true } as const;
+
+/** What an activity is told of its attempt. `ActivityContextOf` adds `emit` and `state`. */
+export interface ActivityContext {
+  /** The same in all attempts, on all boxes, and different for each `ctx.run`. Pass it to the system that you call. */
+  readonly idempotencyKey: string;
+  /** From 1. An attempt that a crash has cut short is repeated under the same number. */
+  readonly attempt: number;
+  /** Aborted when the attempt has timed out or is cancelled, or its box no longer runs the agent. */
+  readonly signal: AbortSignal;
+  /** The key of the entity that has asked for it; undefined without `keyedBy`. */
+  readonly key: string | undefined;
+}
+
+/** Marks the class where `instanceof` cannot tell, as between two copies of this module. */
+const nonRetryable = Symbol.for("ovid.nonRetryable");
+
+/** Thrown by an activity to fail at once, since another attempt would do no better. A subclass does the same. */
+export class NonRetryableError extends Error {
+  /** A subclass may have its own. */
+  override name: string = "NonRetryableError";
+
+  static {
+    Object.defineProperty(this.prototype, nonRetryable, { value: true });
+  }
+}
+
+/** Whether what an activity threw ends it, without another attempt. */
+export function isNonRetryable(thrown: unknown): boolean {
+  if (typeof thrown !== "object" || thrown === null) return false;
+  // The class of earlier releases has only its name.
+  const isNamed = (value: unknown) => {
+    try {
+      return fieldsOf(value).name === "NonRetryableError";
+    } catch {
+      // A getter may refuse a prototype, as that of DOMException does.
+      return false;
+    }
+  };
+  return nonRetryable in thrown || isNamed(thrown) || isNamed(thrown.constructor) ||
+    isNonRetryable(Object.getPrototypeOf(thrown));
+}
+
+/**
+ * One attempt of an activity, for a driver to start. An agent that starts again after a fault asks for its attempts
+ * again, each with the `run` that it had.
+ */
+export type ActivityStart = {
+  readonly type: "start";
+  /** Names the activity; it is also its idempotency key. */
+  readonly id: string;
+  /** Tells this start from all others of the activity. */
+  readonly run: number;
+  readonly name: string;
+  /** The output of its schema, which is JSON unless that converts it. */
+  readonly input: Json;
+  readonly attempt: number;
+  /** The host cancels it after this time, unless the host is gone by then. */
+  readonly timeoutMs: number;
+  readonly key?: string;
+};
+
+/** The same for all commands to start one attempt. A driver carries out only the first. */
+export const nameOfStart = ({ id, attempt, run }: ActivityStart): string =>
+  `${id} ${attempt} ${run}`;
+
+/** What a host asks of the driver that runs activities. A cancelled attempt need not report anything. */
+export type ActivityOutput =
+  | ActivityStart
+  | ActivityReply
+  | { readonly type: "cancel"; readonly id: string }
+  | { readonly type: "cancelAll" };
+
+/** What a driver tells a host of an attempt. */
+export type ActivityEvent = ActivityEnd | ActivityCall;
+
+/** How an attempt has ended. The host checks `value`, and decides about another attempt. */
+export type ActivityEnd =
+  & { readonly id: string; readonly run: number }
+  & (
+    /** `unstorable` says why there is no value, though the code has returned one. */
+    | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
+    | {
+      readonly type: "failed";
+      readonly error: string;
+      readonly isFinal: boolean;
+      readonly cause?: { readonly name?: string; readonly code?: string | number };
+    }
+    /** Its box stops gracefully. It may still end, or may never have started. */
+    | { readonly type: "stopping" }
+  );
+
+/** A running attempt sends events to the subscribers of its entity, or asks for the state of that. */
+export type ActivityCall = {
+  readonly type: "call";
+  readonly id: string;
+  readonly run: number;
+  /** Tells it from the other calls of its driver. */
+  readonly number: number;
+  /** The driver has checked them. */
+  readonly events: readonly { readonly type: string }[];
+  readonly wantsState: boolean;
+};
+
+/** The events of a call have left, or were dropped. */
+export type ActivityReply = {
+  readonly type: "reply";
+  readonly id: string;
+  readonly number: number;
+  /** The encoded state, if it was wanted; or why the host cannot give it. */
+  readonly state?: string;
+  readonly error?: string;
+};
+
+/** @throws {Error} if the reply has no state. */
+export function stateIn({ state, error }: Pick<ActivityReply, "state" | "error">): unknown {
+  if (state === undefined) throw new Error(`Cannot read the state: ${error}`);
+  return fieldsOf(decodeData(state)).durable;
+}

@@ -1,0 +1,535 @@
+// The agent contract: a definition without state, and plain data changed by synchronous handlers through a
+// recording context. A step is a function of state, message and context, so that the same agent runs in a
+// real box, in process, and in the simulator.
+
+import type { ActivityDeclarations, ActivityResult } from "./activity.ts";
+import type { Data, DeepReadonly, Json } from "../data/data.ts";
+import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
+import type { AgentId, VirtualId } from "../id.ts";
+import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
+import type { IndexFields } from "./index_fields.ts";
+import type { TimelineEntry } from "./timeline.ts";
+import type {
+  AnswerMessage,
+  Answers,
+  AnswerTo,
+  Asks,
+  DirectMessage,
+  Message,
+  Protocol,
+  Question,
+  Received,
+  WrittenMessage,
+} from "./message.ts";
+
+export type {
+  Answering,
+  AnswerMessage,
+  Answers,
+  AnswerTo,
+  answerTypes,
+  AnyMessage,
+  Asks,
+  Complete,
+  DirectMessage,
+  Message,
+  Numbered,
+  Protocol,
+  Question,
+  Received,
+  Text,
+  Written,
+  WrittenMessage,
+} from "./message.ts";
+
+/** The result of a handler. Unlike `void` it refuses an async handler. */
+export type Done = void | undefined;
+
+/** How an agent asks; see `Context.ask`. */
+export interface AskOptions {
+  /** After how many milliseconds to give up and call `onTimeout`; default: never. */
+  readonly timeoutMs?: number;
+  /**
+   * After how many milliseconds without an answer to ask again; default 100. Later waits grow up to 16 times as long.
+   * `Infinity` asks only once.
+   */
+  readonly retryMs?: number;
+  /** How many of the agents behind the route must answer; default 1. The others are not asked again after that. */
+  readonly answers?: number;
+  /**
+   * Whether the question is recorded with this step, and asked until it is answered, also after a crash or a move;
+   * default false. It goes to one agent, and takes effect once if that declares it in `requests`.
+   */
+  readonly durable?: boolean;
+}
+
+/** An agent's state: the volatile part, to be changed in place, and the durable part, which only records change. */
+export type State<D, V> = V & { readonly durable: DeepReadonly<D> };
+
+/**
+ * The durable state: `F` if `durable` is a schema of that, else what the function returns.
+ *
+ * @internal
+ */
+export type Durable<D, F> = [F] extends [never] ? D : NoInfer<F>;
+
+/**
+ * Some fields of a state `F`. An optional one may be undefined.
+ *
+ * @internal
+ */
+type Update<F> = [F] extends [never] ? never
+  : NoInfer<
+    { readonly [K in keyof F]?: DeepReadonly<F[K]> | (undefined extends F[K] ? undefined : never) }
+  >;
+
+/** Why an agent starts: for the first time, from what its box's disk holds, or from another box. */
+export type StartReason = "new" | "recovered" | "moved";
+
+/**
+ * Everything that a handler can do to the world. The context records each request, which takes effect after the handler
+ * has returned. If the handler throws, its requests are dropped. A context is dead once its handler has returned.
+ */
+export interface Context<
+  A,
+  P extends Protocol,
+  R extends string,
+  T extends string,
+  Rec,
+  Dev extends DeviceName,
+  Q extends keyof P = never,
+  Ans = Nothing,
+  Act extends ActivityDeclarations = Nothing,
+  Key extends string = never,
+  U = never,
+> {
+  /** The agent's own name. An agent on several boxes has the same one on each. */
+  readonly self: AgentId;
+  /** Who sent the message in hand, stamped by the host and checked against the link; `self` in a timer or start. */
+  readonly from: AgentId;
+  /** The key of the entity that the handler acts for, as a string, if the agent has `keyedBy`. */
+  readonly key: [Key] extends [never] ? string | undefined : string;
+  /**
+   * Names the request or query that the handler serves. Keep it, also in a record, to `answer` in a later step.
+   *
+   * @throws {TypeError} if the handler serves none.
+   */
+  readonly request: string;
+  /** In `onResult`, what `run` has returned. In `onAnswer`, `onTimeout` and `onFailure`, what `ask` has returned. */
+  readonly completed?: string | number | undefined;
+  /** The attributes that the grid file gives this agent, with defaults filled in. They cannot be changed. */
+  readonly attrs: A;
+  /** Monotonic milliseconds, the same value for the whole step. Never store them or compare them between boxes. */
+  readonly now: number;
+  /**
+   * The time of day in milliseconds. It can be set, so do not measure durations with it. Unlike `now`, it goes on while
+   * the machine is suspended.
+   */
+  readonly wallNow: number;
+  /** Uniform in [0, 1), from this agent's seed. */
+  random(): number;
+  /** The agents behind a route, in the grid's order; none for an unknown route. */
+  targets(route: R | VirtualId): readonly AgentId[];
+  /**
+   * Whether `agent` can receive messages of type `type`. False if its type does not take them, and for typed mail to a
+   * box that takes only text, as GoOvid's boxes do.
+   */
+  accepts(agent: AgentId, type: keyof P & string): boolean;
+  /** Sends to every agent behind `route`. Mail may be lost. A route without agents is noted, not an error. */
+  send(route: R | VirtualId, message: Message<P> | WrittenMessage<P>): void;
+  /** Sends to one agent by its physical name, as learnt from `from` or `targets`. */
+  sendTo(agent: AgentId, message: DirectMessage<P> | WrittenMessage<P>): void;
+  /** Sends to `from`. */
+  reply(message: DirectMessage<P> | WrittenMessage<P>): void;
+  /**
+   * Sends a question to the agents behind `route`, and repeats it until enough of them have answered or time runs out.
+   * Then `onAnswer`, `onTimeout` or `onFailure` is called. An answer is a message of the type that `asks` declares.
+   *
+   * A question may arrive several times, and takes effect once if its receiver declares it in `requests`. Open questions
+   * do not survive a crash, unless they are `durable`.
+   *
+   * @returns the question's number, which is its `id` if it has one.
+   */
+  ask(route: R | VirtualId, question: Question<P, Q>, options?: AskOptions): number;
+  /** Asks one agent by its physical name; see {@linkcode ask}. */
+  askTo(agent: AgentId, question: Question<P, Q>, options?: AskOptions): number;
+  /**
+   * Answers the request or query that the handler serves, or the one that `request` names. The handler of an answer, a
+   * result or an alarm serves what the handler that asked for it did. Only the first answer to a request counts. Any
+   * other message is answered to `from`, with its `id`.
+   *
+   * @throws {TypeError} if the handler serves no request or query, and the message in hand has no `id`.
+   */
+  answer(message: AnswerMessage<P> | AnswerTo<P, Ans>, request?: string): void;
+  /**
+   * Sets or restarts the timer `timer`, or its timer for `key`. From a range, the host draws the delay at random. Timers
+   * do not survive a crash.
+   */
+  setTimer(timer: T, ms: number | readonly [min: number, max: number], key?: string): void;
+  /** Cancels the timer `timer`, or its timer for `key`. Does nothing if that is not set. */
+  clearTimer(timer: T, key?: string): void;
+  /**
+   * Sets or moves the alarm `timer`, or its alarm for `key`: a timer that is recorded with this step. Its handler in
+   * `onTimer` takes effect once, when `wallNow` has reached `at`, also after a crash or a move.
+   *
+   * @param error For an alarm that retries something within ten minutes: what has failed. Operators then see it as failing work.
+   */
+  setAlarm(timer: T, at: number, key?: string, error?: string): void;
+  /** Cancels the alarm `timer`, or its alarm for `key`. Does nothing if that is not set. */
+  clearAlarm(timer: T, key?: string): void;
+  /**
+   * Runs an activity once this step is durable: at least once, also after a crash or a move. Its handler in `onResult`
+   * takes effect once.
+   *
+   * @returns its idempotency key.
+   */
+  run<K extends keyof Act & string>(
+    activity: K,
+    input: DeepReadonly<InferInput<Act[K]["input"]>>,
+  ): string;
+  /**
+   * Cancels an activity by what `run` has returned. Once this step is committed, its attempt's `signal` is aborted, and
+   * `onResult` gets a failure with `cancelled`. It may have acted all the same.
+   *
+   * @returns false if it has a result already, or belongs to another entity. Nothing changes then.
+   */
+  cancel(run: string): boolean;
+  /**
+   * Deletes the entity that the handler acts for, with its timers and alarms. Its activities and questions go on.
+   * A request that waits on it, and that none of these serves, fails.
+   *
+   * @throws {TypeError} without `keyedBy`.
+   */
+  delete(): void;
+  /**
+   * Sets fields of the durable state at once, if `durable` is a schema, and records them as `append` does. `undefined`
+   * clears an optional field, and gives any other its default.
+   *
+   * @throws {TypeError} if the schema lacks a field or refuses a value. Nothing changes then.
+   */
+  update(fields: U): void;
+  /**
+   * Changes the durable state by `apply`, at once. The record is on disk before any send or output of this step leaves.
+   */
+  append(record: DeepReadonly<Rec>): void;
+  /**
+   * Sends a message of the protocol to the subscribers of this agent, and to those of the entity that the handler acts
+   * for, once this step is committed. It is not stored: a subscriber that may have missed it is told so.
+   *
+   * @throws {TypeError} if the protocol refuses it, or the handler serves a query.
+   */
+  publish(event: DirectMessage<P>): void;
+  /** Gives a command to a device, once all earlier appends are durable. */
+  output<K extends Dev>(device: K, output: DeviceOutputs[K]): void;
+  /** Notes an event, for the log, for transcripts, and for the counts of simulations. */
+  note(event: string, detail?: Json): void;
+  /** Ends this agent gracefully once the handler has returned; its box goes on. */
+  stop(): void;
+  /** Ends this agent with a fault; its box goes on. */
+  fail(reason: string): never;
+}
+
+/** The longest that a timer may be set for: a year, in milliseconds. */
+export const timerMsMax: number = 365 * 24 * 3_600_000;
+
+/** How long a box that stops waits for its agents, in milliseconds; see {@linkcode Agent.onStop}. */
+export const stopMsMax = 5000;
+
+/** The condition of an agent, for people and supervisors. */
+export interface AgentStatus {
+  /** Whether it can do its work; default true. It must not depend on boxes that are down. */
+  readonly ready?: boolean;
+  /** Anything else worth knowing. */
+  readonly [field: string]: Json | undefined;
+}
+
+/**
+ * The field of its status in which a part of a group says, in words, what it needs before it can serve. Unlike `ready`,
+ * that may depend on boxes that are down.
+ *
+ * @internal
+ */
+export const awaitsField = "ovid.awaits";
+
+/** An object without fields. */
+export type Nothing = Readonly<Record<never, never>>;
+
+/** The parts of a definition that give handlers their types. */
+export interface AgentParts {
+  /** See {@linkcode Agent.attrs}. */
+  readonly attrs?: Schema<unknown>;
+  /** See {@linkcode Agent.protocol}. */
+  readonly protocol: Protocol;
+  /** See {@linkcode Agent.routes}. */
+  readonly routes?: readonly string[];
+  /** See {@linkcode Agent.timers}. */
+  readonly timers?: readonly string[];
+  /** See {@linkcode Agent.record}. */
+  readonly record?: Schema<unknown>;
+  /** See {@linkcode Agent.devices}. */
+  readonly devices?: readonly DeviceName[];
+  /** See {@linkcode Agent.asks}. */
+  readonly asks?: Readonly<Record<string, string>>;
+  /** See {@linkcode Agent.requests}. */
+  readonly requests?: Readonly<Record<string, string>>;
+  /** See {@linkcode Agent.queries}. */
+  readonly queries?: Readonly<Record<string, string>>;
+  /** See {@linkcode Agent.activities}. */
+  readonly activities?: ActivityDeclarations;
+  /** See {@linkcode Agent.keyedBy}. */
+  readonly keyedBy?: string;
+  /** See {@linkcode Agent.durable}. */
+  readonly durable?: ((attrs: never) => unknown) | Schema<unknown>;
+  /** See {@linkcode Agent.init}. */
+  readonly init?: (attrs: never, self: AgentId) => object;
+}
+
+/**
+ * The context that handlers get, for functions that they call. It is made from the parts of the definition that come
+ * before the handlers, declared `as const`.
+ *
+ * @example
+ * ```ts
+ * import { type ContextOf, defineAgent, type StateOf, text } from "ovid";
+ *
+ * const parts = {
+ *   protocol: { text },
+ *   routes: ["friend"],
+ *   timers: ["again"],
+ *   init: () => ({ sent: 0 }),
+ * } as const;
+ *
+ * function greet(state: StateOf<typeof parts>, ctx: ContextOf<typeof parts>): void {
+ *   ctx.send("friend", { type: "text", text: `hello ${++state.sent}` });
+ *   ctx.setTimer("again", 1000);
+ * }
+ *
+ * defineAgent({ ...parts, type: "greeter", start: greet, on: {}, onTimer: { again: greet } });
+ * ```
+ */
+export type ContextOf<S extends AgentParts> = Context<
+  S extends { readonly attrs: Schema<infer A> } ? A : Nothing,
+  S["protocol"],
+  S extends { readonly routes: readonly (infer R extends string)[] } ? R : never,
+  S extends { readonly timers: readonly (infer T extends string)[] } ? T : never,
+  S extends { readonly record: Schema<infer Rec> } ? Rec : never,
+  S extends { readonly devices: readonly (infer Dev extends DeviceName)[] } ? Dev : never,
+  S extends { readonly asks: infer Q } ? keyof Q & keyof S["protocol"] : never,
+  & (S extends { readonly requests: infer Req } ? Req : Nothing)
+  & (S extends { readonly queries: infer Qry } ? Qry : Nothing),
+  S extends { readonly activities: infer Act extends ActivityDeclarations } ? Act : Nothing,
+  S extends { readonly keyedBy: infer Key extends string } ? Key : never,
+  S extends { readonly durable: Schema<infer F> } ? Update<F> : never
+>;
+
+/** The state that handlers get, for functions that they call; see {@linkcode ContextOf}. */
+export type StateOf<S extends AgentParts> = State<
+  S extends { readonly durable: Schema<infer F> } ? F
+    : S extends { readonly durable: (attrs: never) => infer D } ? D
+    : unknown,
+  S extends { readonly init: (attrs: never, self: AgentId) => infer V } ? V : Nothing
+>;
+
+/**
+ * The definition of a type of agent. Give it to {@linkcode defineAgent}, which infers every parameter.
+ *
+ * `A` attrs, `D` durable state, `V` volatile state, `P` protocol, `In` types of messages taken, `R` routes,
+ * `T` timers, `Rec` records, `Dev` devices, `Q` questions, `Req` requests and `Qry` queries with their answers,
+ * `Act` activities, `Key` the field of its keys, `Index` what its entities are found by, `F` the durable state if it has
+ * a schema.
+ */
+export interface Agent<
+  A = Nothing,
+  D = unknown,
+  V = Nothing,
+  P extends Protocol = Protocol,
+  In extends keyof P & string = keyof P & string,
+  R extends string = never,
+  T extends string = never,
+  Rec = never,
+  Dev extends DeviceName = never,
+  Q extends Asks<P> = Nothing,
+  Req extends Asks<P> = Nothing,
+  Qry extends Asks<P> = Nothing,
+  Act extends ActivityDeclarations = Nothing,
+  Key extends string = never,
+  Index extends IndexFields = IndexFields,
+  F = never,
+> {
+  /** The name that grid files use for this type. */
+  readonly type: string;
+  /** The version of its durable state, from 1, which is the default; `upgrade` converts older ones. */
+  readonly version?: number;
+  /** What this type of agent is for, in a sentence or two; default: empty. */
+  readonly doc?: string;
+  /** The schema of the attributes that a grid file can set; default: none. */
+  readonly attrs?: Schema<A>;
+  /** The messages it takes and sends. Bodies are JSON objects. A handler gets the schema's output, but the key as it was sent. */
+  readonly protocol: P;
+  /**
+   * What becomes of fields that a schema does not name, at any depth, in all that the agent takes and sends. A service
+   * should set `"drop"`. Default: they are kept, with a warning.
+   */
+  readonly unknownFields?: "drop" | "keep";
+  /** What each numbered port means, for agents that take text. */
+  readonly ports?: Readonly<Record<number, string>>;
+  /** The virtual destinations that it sends to, if they have fixed names. */
+  readonly routes?: readonly R[];
+  /** The names of its timers. Each needs a handler in `onTimer`. */
+  readonly timers?: readonly T[];
+  /** The alarms that an operator may not cancel, each with the reason that the operator is given. */
+  readonly requiredAlarms?: { readonly [K in NoInfer<T>]?: string };
+  /**
+   * Types of messages that promise nothing about what their own handler appends, so they need not wait for the disk. All
+   * earlier records that the sender may know of are on disk when these messages leave. If a message relies on an append,
+   * such as the one that makes its sender the leader, send it from a later handler, such as that of a timer.
+   */
+  readonly early?: readonly (keyof P & string)[];
+  /**
+   * The types of messages that programs outside the grid may send it; default: all. Agents that believe what their peers
+   * say need it.
+   */
+  readonly fromClients?: readonly (keyof P & string)[];
+  /**
+   * Set for a replica of a group, to the name of its protocol. `ovid box --new` then sets its attr `bootstrap`, unless
+   * other replicas have heard from it before.
+   */
+  readonly replica?: string;
+  /** The schema of its records. It must accept all records that older versions of the agent have written. */
+  readonly record?: Schema<Rec>;
+  /** The devices that it uses, such as `terminal`. It cannot use others. */
+  readonly devices?: readonly Dev[];
+  /** The questions that it asks by `ctx.ask`, each with the type of its answer: `{ add: "total" }`. */
+  readonly asks?: Q;
+  /**
+   * The messages that take effect once however often they are repeated, each with the type of its answer:
+   * `{ add: "total" }`. The host records each with its answer, and gives a repetition that answer again.
+   */
+  readonly requests?: Req;
+  /** The messages whose handlers may change nothing, each with the type of its answer. They cost no record. */
+  readonly queries?: Qry;
+  /**
+   * A field of all messages that it takes, with a string or a number. Each value is the key of an entity, which has a
+   * state, timers, alarms and activities of its own. `durable`, `apply`, `init`, `upgrade` and `check` are those of one.
+   */
+  readonly keyedBy?: Key;
+  /**
+   * The fields by which `client.list` finds an entity: `({ status }) => ({ status })`. They must depend on nothing but its
+   * durable state. Every client can see them, and the keys.
+   */
+  index?(durable: DeepReadonly<NoInfer<Durable<D, F>>>): Index;
+  /** What an entity has done and what it waits for, in order. `ovid entity` and the page show it. */
+  timeline?(durable: DeepReadonly<NoInfer<Durable<D, F>>>): readonly TimelineEntry[];
+  /** Says why this code cannot go on with a stored entity; undefined if it can. `ovid check --data` asks for each. */
+  verify?(durable: DeepReadonly<NoInfer<Durable<D, F>>>, key: string, attrs: A): string | undefined;
+  /** The activities that `ctx.run` can run. Their code is in the module that the grid names under `activities`. */
+  readonly activities?: Act;
+  /**
+   * The schema of the durable state, for `ctx.update`; its defaults are the initial state. Or a function of the attrs that
+   * makes the initial state, with `record` and `apply`. Once the agent or the entity has stored something, other defaults
+   * or attrs no longer change it.
+   */
+  durable?: { make(attrs: A): D }["make"] | ([F] extends [never] ? never : Schema<F>);
+  /** Changes the durable state by one record, both live and on replay, so it must depend on nothing else. */
+  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Done;
+  /** Makes the volatile state at every start; default: none. */
+  init?(attrs: A, self: AgentId): V;
+  /**
+   * Fills the volatile state from a large durable one before `start`, such as an index. It is a generator: whenever it
+   * yields, the box may serve its other agents.
+   */
+  prepare?(state: State<Durable<D, F>, V>): Iterable<void>;
+  /** Called once at every start, before any message; set timers here. */
+  start?(
+    state: State<Durable<D, F>, V>,
+    ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+    why: StartReason,
+  ): Done;
+  /** A handler for each type of message that it takes. Other messages are refused before it sees them. */
+  readonly on: {
+    readonly [K in In]: (
+      state: State<Durable<D, F>, V>,
+      message: Received<P, K>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+    ) => Done;
+  };
+  /**
+   * Handles the answers to a question. `ctx.from` is the sender of the message that led to the question, so `ctx.reply`
+   * and `ctx.answer` go to that sender.
+   */
+  readonly onAnswer?: {
+    readonly [K in keyof Q & keyof P]: (
+      state: State<Durable<D, F>, V>,
+      answers: Answers<P, Q[K]>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+      question: Received<P, K>,
+    ) => Done;
+  };
+  /**
+   * Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Without `onFailure`, it is
+   * also called when an operator cancels a durable question, and only then gets `why`. Default: nothing.
+   */
+  readonly onTimeout?: {
+    readonly [K in keyof Q & keyof P]?: (
+      state: State<Durable<D, F>, V>,
+      question: Received<P, K>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+      why?: string,
+    ) => Done;
+  };
+  /**
+   * Called when handlers of the asked agents have thrown for a question, so that too few are left to answer it; `why` is
+   * the last error's message, and `ctx.from` is as in `onAnswer`. Default: the question is repeated, as if it was lost.
+   */
+  readonly onFailure?: {
+    readonly [K in keyof Q & keyof P]?: (
+      state: State<Durable<D, F>, V>,
+      question: Received<P, K>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+      why: string,
+    ) => Done;
+  };
+  /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. */
+  readonly onResult?: {
+    readonly [K in keyof Act]: (
+      state: State<Durable<D, F>, V>,
+      result: ActivityResult<Infer<Act[K]["output"]>>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+      input: DeepReadonly<Infer<Act[K]["input"]>>,
+    ) => Done;
+  };
+  /** Called when a timer or an alarm is due, with the `key` with which it was set. */
+  readonly onTimer?: {
+    readonly [K in T]: (
+      state: State<Durable<D, F>, V>,
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+      key: string | undefined,
+    ) => Done;
+  };
+  /** Handles the events of its devices. */
+  readonly onDevice?: {
+    readonly [K in Dev]?: (
+      state: State<Durable<D, F>, V>,
+      event: DeviceEvents[K],
+      ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+    ) => Done;
+  };
+  /**
+   * Called when its box is about to stop, as after SIGTERM, so that it can hand over its work. It goes on until it calls
+   * `ctx.stop()`; the box waits for that, but not longer than {@linkcode stopMsMax}. An agent on several boxes moves on
+   * instead, and is not called.
+   */
+  onStop?(
+    state: State<Durable<D, F>, V>,
+    ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+  ): Done;
+  /** What `ovid status` shows of it. The context is for reading only. */
+  status?(
+    state: State<Durable<D, F>, V>,
+    ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
+  ): AgentStatus;
+  /** Throws if an invariant is broken. Runs after every step in tests and simulation. */
+  check?(state: State<Durable<D, F>, V>): Done;
+  /** Converts durable state of an older version to the current one. */
+  upgrade?(durable: Data, fromVersion: number): [F] extends [never] ? D : NoInfer<Partial<F>>;
+}

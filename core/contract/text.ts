@@ -1,0 +1,49 @@
+// The built-in message `text`: a line at a numbered port, the mail of GoOvid.
+
+import { fieldsOf } from "../data/record.ts";
+import type { Text } from "./agent.ts";
+import { plainSchema, type Schema } from "../schemas/schema.ts";
+
+/** The largest port of an agent. Numbers above 32767 cannot be sent to a GoOvid box. */
+export const portMax = 65535;
+
+/** The schema of `text`; an agent that speaks text has `protocol: { text }`. */
+export const text: Schema<Text> = plainSchema<Text>((value) => {
+  const { port, text } = fieldsOf(value);
+  if (typeof port !== "number" || !Number.isInteger(port) || port < 0 || port > portMax) {
+    return { issues: [{ message: `expected a port from 0 to ${portMax}`, path: ["port"] }] };
+  }
+  if (typeof text !== "string") {
+    return { issues: [{ message: "expected a string", path: ["text"] }] };
+  }
+  return { value: { port, text } };
+}, {
+  type: "object",
+  properties: {
+    port: { type: "integer", minimum: 0, maximum: portMax },
+    text: { type: "string" },
+  },
+  required: ["port", "text"],
+});
+
+/** Text as it is sent, also between agents of one box: one line, trimmed. */
+export function oneLine(text: string): string {
+  // Checked first, since a regular expression takes longer than everything else that is done with most texts.
+  const flat = text.includes("\n") || text.includes("\r") ? text.replace(/[\r\n]+/g, " ") : text;
+  return flat.trim();
+}
+
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** Decodes UTF-8, with a byte order mark as text; undefined if the bytes are not valid. */
+export function decodeUtf8(bytes: Uint8Array): string | undefined {
+  // The strict decoder takes four times as long, so it only sees texts with the character that stands for wrong bytes.
+  const text = utf8.decode(bytes);
+  if (!text.includes("\uFFFD")) return text;
+  try {
+    return strictUtf8.decode(bytes);
+  } catch {
+    return undefined;
+  }
+}

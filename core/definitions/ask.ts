@@ -1,0 +1,332 @@
+// Questions: messages that are sent again until they are answered.
+//
+// An open question is plain data in the agent's volatile state, and it waits by ordinary timers. So every host, sandbox
+// and simulator runs questions without knowing of them, and they end as everything volatile does: after a crash or a
+// fault of the agent, or when it is reloaded or starts on another box, no question is open. `start` asks again what still
+// matters. Late answers to forgotten questions match none, since each start draws the number of its first question.
+//
+// A question may arrive more than once, because an answer can be lost like a question. One whose schema has no `id`
+// carries an identity (../contract/tags.ts), by which a receiver that declares it in `requests` acts once. One with an `id` is known
+// by that. Questions that survive a crash are the host's: see ../host/work/durable_questions.ts.
+
+import type { AnyMessage, AskOptions, Done } from "../contract/agent.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import type { Failure } from "../messages/failure.ts";
+import type { AgentId } from "../id.ts";
+import {
+  answeredNumberOf,
+  answerField,
+  receiptType,
+  requestField,
+  withoutTags,
+} from "../contract/tags.ts";
+import {
+  acknowledge,
+  agentRetryMs,
+  backoffMs,
+  firstNumberMax,
+  jitter,
+  newSession,
+  requestTag,
+  type Session,
+} from "../messages/retry.ts";
+import { reportFor, wantedBy, withReport } from "../messages/open_report.ts";
+import { anything } from "../schemas/schema.ts";
+import { bodyFor } from "../fields/message.ts";
+import { parseBy } from "../fields/unknown.ts";
+
+/** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
+export const questionsMax = 10_000;
+
+/** A question that awaits answers. */
+interface Question {
+  readonly id: number;
+  /** As it is sent. */
+  readonly message: AnyMessage;
+  /** Without those that have failed, if the agent gives up on them. */
+  to: readonly AgentId[];
+  /** Whom the agent was serving when it asked, and the number of their question, if it was one. */
+  readonly from: AgentId;
+  readonly asked: number | undefined;
+  /** The entity and the request that it acted for, if any. */
+  readonly scope?: Served;
+  readonly enough: number;
+  readonly answers: Map<AgentId, AnyMessage>;
+  readonly retryMs: number;
+  sent: number;
+}
+
+/** The part of the scope of a handler that lasts until its question ends. */
+interface Served {
+  readonly key?: string | undefined;
+  readonly caller?: unknown;
+  readonly isQuery?: boolean | undefined;
+}
+
+interface Questions extends Session<Map<number, Question>> {
+  /** Set by the first question with an identity, where the session begins for receivers. */
+  name?: string;
+}
+
+/** The part of a context that questions need. */
+interface AskingContext {
+  readonly from: AgentId;
+  readonly wallNow: number;
+  readonly shard: number | undefined;
+  asked: number | undefined;
+  completed: string | number | undefined;
+  scope: Served | undefined;
+  /** Lets the handler that runs serve another agent. */
+  open(from: AgentId): void;
+  random(): number;
+  sendTo(agent: AgentId, message: AnyMessage): void;
+  validateLength(agent: AgentId, message: AnyMessage): string | undefined;
+  armTimer(timer: string, ms: number | readonly [number, number], key: string): void;
+  disarmTimer(timer: string, key: string): void;
+  takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined;
+  takeDurableFailure(failure: Failure): unknown;
+  takeDurableReceipt(receipt: AnyMessage): void;
+  /** Whether a message names an entity of another shard. */
+  isForOtherShard(message: AnyMessage): boolean;
+  note(event: string, detail: { readonly type: string; readonly id: number }): void;
+}
+
+const again = "ask.again";
+const timeout = "ask.timeout";
+/** Where the volatile state has its questions. */
+const field = "ovid.questions";
+
+function questionsOf(state: object): Questions {
+  return Reflect.get(state, field) as Questions;
+}
+
+/** Asks these agents. Returns the number of the question. */
+export function ask(
+  agent: {
+    readonly state: object;
+    isNumbered(question: AnyMessage): boolean;
+    hasOwnId(type: string): boolean;
+  },
+  ctx: AskingContext,
+  to: readonly AgentId[],
+  message: AnyMessage,
+  { timeoutMs, retryMs = agentRetryMs, answers: enough = 1 }: AskOptions = {},
+): number {
+  const questions = questionsOf(agent.state);
+  const { open } = questions;
+  const given = typeof message.id === "number" && !agent.hasOwnId(message.type)
+    ? message.id
+    : undefined;
+  if (given === undefined) questions.last ||= Math.floor(ctx.random() * firstNumberMax);
+  const id = given ?? ++questions.last;
+  if (open.has(id)) close(open, id, ctx);
+  const isFull = open.size >= questionsMax;
+  const hasIdentity = given === undefined &&
+    (message.id !== undefined || !agent.isNumbered(message));
+  const { scope } = ctx;
+  const question: Question = {
+    id,
+    message: hasIdentity ? withIdentity(message, questions, ctx) : withId(message, id),
+    to,
+    enough,
+    answers: new Map(),
+    from: ctx.from,
+    asked: ctx.asked,
+    ...scope && { scope: { key: scope.key, caller: scope.caller, isQuery: scope.isQuery } },
+    retryMs,
+    sent: 0,
+  };
+  open.set(id, question);
+  if (isFull) ctx.armTimer(timeout, 0, String(id));
+  else {
+    if (timeoutMs !== undefined) ctx.armTimer(timeout, timeoutMs, String(id));
+    send(question, ctx);
+  }
+  return id;
+}
+
+/** The number comes first, as readers of a trace expect it. */
+export function withId({ type, id: _, ...fields }: AnyMessage, id: number): AnyMessage {
+  return { type, id, ...fields };
+}
+
+/** Tags the latest question. */
+function withIdentity(message: AnyMessage, questions: Questions, ctx: AskingContext): AnyMessage {
+  const id = questions.last;
+  if (questions.name === undefined) [questions.name, questions.acked] = [id.toString(36), id - 1];
+  const { shard } = ctx;
+  const hasId = message.id !== undefined;
+  const tag = requestTag(id, ctx.wallNow, acknowledge(questions, id), {
+    session: questions.name,
+    ...shard !== undefined && { shard },
+    ...!hasId && { addedId: true },
+  });
+  return { ...hasId ? message : withId(message, id), [requestField]: tag };
+}
+
+/** Sends a question to all who have not answered it, and arms the timer of the next time. */
+function send(question: Question, ctx: AskingContext): void {
+  const { id, to, answers, message } = question;
+  for (const agent of to) if (!answers.has(agent)) ctx.sendTo(agent, message);
+  const waitMs = backoffMs(question, question.sent++);
+  if (waitMs !== Infinity) ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
+}
+
+function close(open: Questions["open"], id: number, ctx: AskingContext): void {
+  open.delete(id);
+  ctx.disarmTimer(again, String(id));
+  ctx.disarmTimer(timeout, String(id));
+}
+
+/** Ends the open questions of an entity, and tells no handler. */
+export function forgetQuestions(state: object, key: string, ctx: AskingContext): void {
+  const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
+  for (const { id, scope } of open?.values() ?? []) {
+    if (open && scope?.key === key) close(open, id, ctx);
+  }
+}
+
+/** The requests that the open questions of an entity serve. */
+export function callersOfQuestions(state: object, key: string): unknown[] {
+  const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
+  return [...open?.values() ?? []].flatMap(({ scope }) => scope?.key === key ? [scope.caller] : []);
+}
+
+/** A question as the handlers of its outcome get it: read by its schema, unless a newer one refuses it. */
+export function readQuestion(
+  definition: AgentDefinition,
+  sent: AnyMessage,
+): AnyMessage {
+  const question = withoutTags(sent);
+  const schema = definition.protocol[question.type] ?? anything;
+  const verdict = parseBy(definition, schema, bodyFor(schema, question));
+  return verdict.ok && verdict.value !== question
+    ? { ...verdict.value as object, type: question.type }
+    : question;
+}
+
+/** Restores the context in which the agent asked: `from` is again the sender that it served then. */
+function goOn({ id, from, asked, scope }: Question, ctx: AskingContext): void {
+  ctx.open(from);
+  ctx.asked = asked;
+  ctx.completed = id;
+  ctx.scope = scope && { ...scope };
+}
+
+/**
+ * The ordinary parts that let an agent ask: timers, their handlers, and handlers for the answers. A message that answers
+ * no open question goes to the agent's own handler, or is ignored.
+ */
+export function askingParts(definition: AgentDefinition): Partial<AgentDefinition> {
+  const { asks, init, on, onTimer, timers = [] } = definition;
+  const { onAnswer = {}, onTimeout = {} } = definition;
+  if (asks === undefined) return {};
+  const takeAnswer = (state: object, message: unknown, context: unknown) => {
+    const ctx = context as AskingContext;
+    const answer = message as AnyMessage;
+    const id = answeredNumberOf(answer) ?? NaN;
+    const { open } = questionsOf(state);
+    const question = open.get(id) ?? findByOwnId(questionsOf(state), answer);
+    const isAnswer = question !== undefined && question.to.includes(ctx.from) &&
+      asks[question.message.type] === answer.type;
+    if (!isAnswer) {
+      const durable = ctx.takeDurableAnswer(id, answer);
+      if (durable !== undefined) return durable.result as Done;
+      const own = on[answer.type];
+      const body = withoutTags(answer);
+      // It was sent to the shard that had asked, and not to the one that has its key now.
+      const isAstray = own !== undefined && body !== answer && ctx.isForOtherShard(body);
+      if (own !== undefined && !isAstray) return own(state, body, context);
+      return ctx.note("ask.late", { type: answer.type, id: id || 0 });
+    }
+    const { answers, enough, message: asked } = question;
+    answers.set(ctx.from, withoutTags(answer));
+    if (answers.size < enough) return;
+    close(open, question.id, ctx);
+    goOn(question, ctx);
+    return onAnswer[asked.type]?.(
+      state,
+      [...answers.values()],
+      ctx,
+      readQuestion(definition, asked),
+    );
+  };
+  return {
+    "~failed": (state, failure, ctx) =>
+      takeNews(definition, state, failure as AnyMessage, ctx as AskingContext),
+    init: (attrs, self) => Object.assign(init(attrs, self), { [field]: newSession(new Map()) }),
+    on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
+    timers: [...new Set([...timers, again, timeout])],
+    onTimer: {
+      ...onTimer,
+      [again](state, context, key) {
+        const question = questionsOf(state).open.get(Number(key));
+        if (question === undefined) return;
+        const ctx = context as AskingContext;
+        note(again, question, ctx);
+        send(question, ctx);
+      },
+      [timeout](state, context, key) {
+        const { open } = questionsOf(state);
+        const question = open.get(Number(key));
+        if (question === undefined) return;
+        const ctx = context as AskingContext;
+        const { message } = question;
+        close(open, question.id, ctx);
+        note(timeout, question, ctx);
+        goOn(question, ctx);
+        return onTimeout[message.type]?.(state, readQuestion(definition, message), ctx);
+      },
+    },
+  };
+}
+
+/** Undefined unless a plain question with this number is open. */
+export function typeOfOpenQuestion(state: object, number: number): string | undefined {
+  return questionsOf(state).open.get(number)?.message.type;
+}
+
+/** A receiver that declares no request answers by the `id` of the question, also if that is not its number. */
+function findByOwnId({ open, name }: Questions, answer: AnyMessage): Question | undefined {
+  if (name === undefined || answer.id === undefined || answerField in answer) return undefined;
+  return open.values().find(({ message }) => message.id === answer.id);
+}
+
+/** A plain question gets a receipt only if its receiver wants a report. */
+function takeReceipt({ open, last }: Questions, receipt: AnyMessage, ctx: AskingContext): void {
+  const [question, wanted] = [open.get(Number(receipt.asked)), wantedBy(receipt)];
+  if (wanted === undefined || !question?.to.includes(ctx.from)) {
+    return ctx.takeDurableReceipt(receipt);
+  }
+  const copy = withReport(question.message, reportFor(wanted, last, open.keys()));
+  if (ctx.validateLength(ctx.from, copy) === undefined) ctx.sendTo(ctx.from, copy);
+}
+
+/** Takes a receipt or a failure. An agent without a handler for the failure relies on an answer, and a later try may get one. */
+function takeNews(
+  definition: AgentDefinition,
+  state: object,
+  news: AnyMessage,
+  ctx: AskingContext,
+): Done {
+  if (news.type === receiptType) return takeReceipt(questionsOf(state), news, ctx);
+  const failure = news as AnyMessage & Failure;
+  const { asked, why } = failure;
+  const { open } = questionsOf(state);
+  const question = open.get(asked);
+  if (question === undefined) return ctx.takeDurableFailure(failure) as Done;
+  if (!question.to.includes(ctx.from) || question.answers.has(ctx.from)) return;
+  const { message } = question;
+  note("ask.failed", question, ctx);
+  const handler = definition.onFailure?.[message.type];
+  if (handler === undefined) return;
+  question.to = question.to.filter((agent) => agent !== ctx.from);
+  if (question.to.length >= question.enough) return;
+  close(open, asked, ctx);
+  goOn(question, ctx);
+  return handler(state, readQuestion(definition, message), ctx, why);
+}
+
+function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {
+  ctx.note(event, { type, id });
+}

@@ -1,0 +1,303 @@
+// defineAgent infers a definition's types, checks its shape, and erases its types, so that hosts can hold agents of
+// every kind.
+
+import { type ActivityDeclarations, activityDefaults } from "../contract/activity.ts";
+import {
+  type Agent,
+  type Answering,
+  type Asks,
+  type Durable,
+  type Nothing,
+  type Protocol,
+  type State,
+  timerMsMax,
+} from "../contract/agent.ts";
+import { askingParts } from "./ask.ts";
+import { fieldsOf } from "../data/record.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import { type DeviceName, deviceNames } from "../contract/devices.ts";
+import { entityParts } from "./entities.ts";
+import { isToken } from "../id.ts";
+import { QuickChecks } from "../schemas/quick_check.ts";
+import { readsAttrs } from "./reads_attrs.ts";
+import { noFields, type Schema } from "../schemas/schema.ts";
+import { portMax } from "../contract/text.ts";
+import type { IndexFields } from "../contract/index_fields.ts";
+import { monitoredParts } from "./monitor.ts";
+import { validateDefaults } from "../updates/state_schema.ts";
+import { updateParts } from "../updates/updates.ts";
+
+export type { AgentDefinition };
+
+/** What {@linkcode defineAgent} returns. The durable state of an agent with `keyedBy` is the Map of its entities. */
+export type Defined<D, V, P extends Protocol, Act, Key> = keyof Act extends never
+  ? AgentDefinition<WholeState<D, V, Key>, P>
+  : Omit<AgentDefinition<WholeState<D, V, Key>, P>, "activities"> & { readonly activities: Act };
+
+/** @internal */
+type WholeState<D, V, Key> = [Key] extends [never] ? State<D, V> : State<Map<string, D>, Nothing>;
+
+/**
+ * Carries the type of the index. No value has this field.
+ *
+ * @internal
+ */
+type Indexed<Index> = [Index] extends [never] ? unknown : { readonly "~index"?: Index };
+
+/** Defaults for the optional parts of a definition. */
+const defaults = { version: 1, doc: "", attrs: noFields, init: () => ({}) };
+
+/**
+ * Makes a type of agent from its definition. Nothing has to be annotated: the schemas of `attrs`, `protocol`,
+ * `durable` and `record`, and what `init` returns, give every handler its types.
+ *
+ * @example A counter that survives a crash.
+ * ```ts
+ * import { defineAgent } from "ovid";
+ * import { z } from "zod";
+ *
+ * export default defineAgent({
+ *   type: "counter",
+ *   doc: "Counts the requests it has seen.",
+ *   protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
+ *   durable: z.object({ value: z.int().default(0) }),
+ *   on: {
+ *     add(state, message, ctx) {
+ *       ctx.update({ value: state.durable.value + message.amount });
+ *       ctx.reply({ type: "total", value: state.durable.value });
+ *     },
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if the definition contradicts itself, as a timer without a handler does.
+ */
+export function defineAgent<
+  A = Nothing,
+  D = unknown,
+  V extends object = Nothing,
+  P extends Protocol = Protocol,
+  In extends keyof P & string = keyof P & string,
+  const R extends string = never,
+  const T extends string = never,
+  Rec = never,
+  const Dev extends DeviceName = never,
+  const Q extends Asks<P> = Nothing,
+  const Req extends Asks<P> = Nothing,
+  const Qry extends Asks<P> = Nothing,
+  Act extends ActivityDeclarations = Nothing,
+  const Key extends string = never,
+  Index extends IndexFields = never,
+  F = never,
+>(
+  definition: Agent<A, D, V, P, In, R, T, Rec, Dev, Q, Req, Qry, Act, Key, Index, F>,
+): Defined<Durable<D, F>, V, Answering<P, Req & Qry>, Act, Key> & Indexed<Index> {
+  // The only place where the types of an agent are erased. The host validates attrs, messages and records with the
+  // agent's own schemas before any handler sees them.
+  const erased = definition as unknown as AgentDefinition;
+  const hasInit = erased.init !== undefined;
+  const quick = new QuickChecks();
+  // A frozen definition was defined before and already has these.
+  if (Object.isExtensible(erased)) {
+    Object.assign(erased, { ...defaults, ...erased, "~quick": quick });
+  }
+  const problem = validateDefinition(erased);
+  if (problem !== undefined) {
+    throw new TypeError(`Cannot define agent ${JSON.stringify(erased.type)}: ${problem}`);
+  }
+  if (Object.isExtensible(erased)) {
+    if (isSchema(erased.durable)) Object.assign(erased, updateParts(erased, erased.durable, quick));
+    Object.assign(erased, monitoredParts(erased));
+    Object.assign(erased, entityParts(erased, quick, hasInit));
+    Object.assign(erased, askingParts(erased));
+    Object.assign(erased, { "~readsAttrs": readsAttrs(erased) });
+  }
+  return Object.freeze(erased) as
+    & Defined<Durable<D, F>, V, Answering<P, Req & Qry>, Act, Key>
+    & Indexed<Index>;
+}
+
+/** Whether `value` is a definition, as a plugin's default export should be. */
+export function isAgentDefinition(value: unknown): value is AgentDefinition {
+  if (typeof value !== "object" || value === null) return false;
+  return validateDefinition(value as AgentDefinition) === undefined;
+}
+
+/** Describes what is wrong with a definition; undefined if it is valid. Plugins in JavaScript are not type-checked. */
+export function validateDefinition(definition: AgentDefinition): string | undefined {
+  const { type, version, doc, attrs, protocol, on } = definition;
+  if (typeof type !== "string" || !isToken(type)) return "type is not a name without white space";
+  if (!Number.isInteger(version) || version < 1) return "version is not a whole number from 1";
+  if (typeof doc !== "string") return "doc is not a text";
+  if (!isSchema(attrs)) return "attrs is not a schema";
+  if (typeof protocol !== "object" || protocol === null) {
+    return "protocol is not an object of schemas";
+  }
+  for (const [name, schema] of Object.entries(protocol)) {
+    if (!isToken(name)) {
+      return `protocol names a message ${JSON.stringify(name)}, expected no white space`;
+    }
+    if (!isSchema(schema)) return `protocol.${name} is not a schema`;
+  }
+  if (![undefined, "drop", "keep"].includes(definition.unknownFields)) {
+    return `unknownFields is ${
+      JSON.stringify(definition.unknownFields)
+    }, expected "drop" or "keep"`;
+  }
+  if (typeof definition.init !== "function") return "init is not a function";
+  if (typeof (definition.prepare ?? definition.init) !== "function") {
+    return "prepare is not a function";
+  }
+  if (typeof on !== "object" || on === null) return "on is not an object of handlers";
+  for (const [name, handler] of Object.entries(on)) {
+    if (typeof handler !== "function") return `on.${name} is not a function`;
+  }
+  return validateTimers(definition) ?? validateDevices(definition) ??
+    validateDurable(definition) ?? validateAsks(definition) ?? validateRequests(definition) ??
+    validateActivities(definition) ?? validateEntities(definition) ?? findStray(definition);
+}
+
+function validateAsks({ asks = {}, onAnswer = {}, protocol }: AgentDefinition): string | undefined {
+  for (const [question, answer] of Object.entries(asks)) {
+    for (const type of [question, answer]) {
+      if (!Object.hasOwn(protocol, type)) return `asks names ${type}, which protocol does not have`;
+    }
+    if (typeof onAnswer[question] !== "function") {
+      return `question ${question} has no handler in onAnswer`;
+    }
+  }
+}
+
+function validateRequests(definition: AgentDefinition): string | undefined {
+  const { requests = {}, queries = {}, asks = {}, protocol, on } = definition;
+  for (const [part, declared] of Object.entries({ requests, queries })) {
+    for (const [type, answer] of Object.entries(declared)) {
+      const unknown = [type, answer].find((each) => !Object.hasOwn(protocol, each));
+      if (unknown !== undefined) return `${part} names ${unknown}, which protocol does not have`;
+      if (!Object.hasOwn(on, type)) return `${part} names ${type}, which has no handler in on`;
+      if (Object.values(asks).includes(type)) {
+        return `${part} names ${type}, which is an answer in asks`;
+      }
+    }
+  }
+  const both = Object.keys(requests).find((type) => Object.hasOwn(queries, type));
+  if (both !== undefined) return `${both} is in requests and in queries, expected one of them`;
+}
+
+function validateActivities(
+  { activities = {}, onResult = {} }: AgentDefinition,
+): string | undefined {
+  for (const [name, declared] of Object.entries(activities)) {
+    const { input, output, ...options } = fieldsOf(declared);
+    if (!isToken(name)) return `activities names ${JSON.stringify(name)}, expected no white space`;
+    if (!isSchema(input) || !isSchema(output)) {
+      return `activities.${name} needs the schemas input and output`;
+    }
+    if (typeof onResult[name] !== "function") return `activity ${name} has no handler in onResult`;
+    for (const [option, value] of Object.entries(options)) {
+      const place = `activities.${name}.${option}`;
+      if (!Object.hasOwn(activityDefaults, option)) {
+        return `${place} is unknown, expected one of ${Object.keys(activityDefaults).join(", ")}`;
+      }
+      const most = option.includes("Ms") ? timerMsMax : Infinity;
+      if (value === undefined || (typeof value === "number" && value >= 1 && value <= most)) {
+        continue;
+      }
+      return `${place} is ${value}, expected a number from 1 to ${most}`;
+    }
+  }
+}
+
+/** These parts are about an agent as a whole, which has no state of its own beside its entities. */
+const wholeParts = ["start", "prepare", "onStop", "status", "devices", "replica"] as const;
+
+function validateEntities(definition: AgentDefinition): string | undefined {
+  const { keyedBy, durable } = definition;
+  for (const part of ["index", "timeline", "verify"] as const) {
+    if (definition[part] === undefined) continue;
+    if (typeof definition[part] !== "function") return `${part} is not a function`;
+    if (keyedBy === undefined) return `${part} needs keyedBy`;
+  }
+  if (keyedBy === undefined) return undefined;
+  if (typeof keyedBy !== "string" || !isToken(keyedBy)) return "keyedBy is not the name of a field";
+  if (durable === undefined) {
+    return "keyedBy needs durable, apply and record, or a schema as durable";
+  }
+  const whole = wholeParts.find((part) => definition[part] !== undefined);
+  if (whole !== undefined) {
+    return `${whole} cannot be used with keyedBy, since it belongs to no key`;
+  }
+}
+
+function validateTimers(
+  { timers = [], onTimer = {}, requiredAlarms = {} }: AgentDefinition,
+): string | undefined {
+  for (const timer of timers) {
+    if (!isToken(timer)) return `timers names ${JSON.stringify(timer)}, expected no white space`;
+    if (typeof onTimer[timer] !== "function") return `timer ${timer} has no handler in onTimer`;
+  }
+  for (const [name, reason] of Object.entries(requiredAlarms)) {
+    if (!timers.includes(name)) {
+      return `requiredAlarms names ${name}, which timers does not declare`;
+    }
+    if (typeof reason !== "string") return `requiredAlarms.${name} is not a text`;
+  }
+}
+
+function validateDevices({ devices = [], ports = {} }: AgentDefinition): string | undefined {
+  for (const device of devices) {
+    if (!deviceNames.includes(device)) {
+      return `there is no device ${device}, expected one of ${deviceNames.join(", ")}`;
+    }
+  }
+  for (const port of Object.keys(ports)) {
+    const number = Number(port);
+    if (!Number.isInteger(number) || number < 0 || number > portMax) {
+      return `port ${port} is not a whole number from 0 to ${portMax}`;
+    }
+  }
+}
+
+/** A handler for something that the definition does not declare, or the other way round. */
+function findStray(definition: AgentDefinition): string | undefined {
+  const { protocol, on, fromClients, asks = {}, timers = [], devices = [] } = definition;
+  const { onAnswer, onTimeout, onFailure, onTimer, onDevice, onResult, activities = {} } =
+    definition;
+  const question = "a question that asks does not declare";
+  const parts: readonly [string, object | undefined, readonly string[], string][] = [
+    ["on", on, Object.keys(protocol), "a message that protocol does not have"],
+    ["onAnswer", onAnswer, Object.keys(asks), question],
+    ["onTimeout", onTimeout, Object.keys(asks), question],
+    ["onFailure", onFailure, Object.keys(asks), question],
+    ["onResult", onResult, Object.keys(activities), "an activity that activities does not declare"],
+    ["onTimer", onTimer, timers, "a timer that timers does not declare"],
+    ["onDevice", onDevice, devices, "a device that devices does not declare"],
+  ];
+  for (const [part, handlers = {}, declared, what] of parts) {
+    const stray = Object.keys(handlers).find((name) => !declared.includes(name));
+    if (stray !== undefined) return `${part}.${stray} handles ${what}`;
+  }
+  const unheard = fromClients?.find((name) => !Object.hasOwn(on, name));
+  if (unheard !== undefined) return `fromClients names ${unheard}, which has no handler`;
+}
+
+function validateDurable({ durable, apply, record }: AgentDefinition): string | undefined {
+  const given = [durable, apply, record].filter((part) => part !== undefined).length;
+  if (isSchema(durable)) {
+    if (given === 2) return "apply and record go together, expected both or none";
+    const problem = validateDefaults(durable);
+    if (problem !== undefined) return problem;
+  } else if (durable !== undefined && typeof durable !== "function") {
+    return "durable is neither a schema nor a function";
+  } else if (given !== 0 && given !== 3) {
+    return "durable, apply and record go together, expected all three or none";
+  }
+  if (record !== undefined && !isSchema(record)) return "record is not a schema";
+}
+
+export function isSchema(value: unknown): value is Schema<unknown> {
+  if (value === null || (typeof value !== "object" && typeof value !== "function")) return false;
+  const standard: unknown = Reflect.get(value, "~standard");
+  return typeof standard === "object" && standard !== null &&
+    typeof Reflect.get(standard, "validate") === "function";
+}

@@ -1,0 +1,138 @@
+// Entities: an agent with `keyedBy` has one state for each key. This file turns its definition into that of an agent
+// whose durable state is a Map from keys to states, and whose records name their keys. ../host/work/entities.ts has the part
+// that belongs to a context.
+
+import type { AnyMessage, Done } from "../contract/agent.ts";
+import { fieldsOf, mapValues } from "../data/record.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import type { QuickChecks } from "../schemas/quick_check.ts";
+import { plainSchema, type Schema, validate } from "../schemas/schema.ts";
+
+/** A record of an entity; with the key alone, its deletion. */
+export type EntityRecord = readonly [key: string, record?: unknown];
+
+/** The durable state of an agent with `keyedBy`. */
+export type Entities = Map<string, unknown>;
+
+/** The part of a context that entities need. */
+interface EntityContext {
+  /** The key of the entity that the handler goes on for, if it continues earlier work. */
+  readonly key: string | undefined;
+  readonly checks: boolean;
+  /** Lets the handler act for an entity, and returns the state of that one. */
+  enterEntity(key: string): object;
+  /** The handler of an entity has returned this. Throws if that, or the entity's state, makes it a fault. */
+  leaveEntity(result: Done): void;
+  /** Lets it act for the entity that has set a timer or an alarm. Returns its state, and its own key of the timer. */
+  enterTimer(timer: string, key: string): readonly [state: object, key: string | undefined];
+}
+
+/** The key that a field holds; undefined unless it is a string or a number. Equal keys reach the same shard. */
+export function entityKeyOf(value: unknown): string | undefined {
+  if (typeof value === "string") return value;
+  return typeof value === "number" ? String(value) : undefined;
+}
+
+type Handler = (state: object, second: never, ctx: unknown, ...rest: never[]) => Done;
+
+/** The parts that replace those of a definition with `keyedBy`. */
+export function entityParts(
+  definition: AgentDefinition,
+  quick: QuickChecks,
+  hasInit: boolean,
+): Partial<AgentDefinition> {
+  const { keyedBy, durable, apply, record, upgrade, init, "~updates": updates } = definition;
+  if (keyedBy === undefined || definition["~entity"] !== undefined) return {};
+  if (durable === undefined || apply === undefined || record === undefined) return {};
+  return {
+    "~entity": { durable, init: hasInit ? init : undefined },
+    init: () => ({}),
+    durable: (): Entities => new Map(),
+    record: entityRecordSchema(record, quick),
+    apply(state: unknown, value: unknown, attrs?: unknown) {
+      const [entities, change] = [state as Entities, value as EntityRecord];
+      const [key] = change;
+      if (change.length === 1) return void entities.delete(key);
+      let entity = entities.get(key);
+      // The defaults of a schema are in the first record.
+      if (entity === undefined) entities.set(key, entity = updates ? {} : durable(attrs));
+      apply(entity, change[1]);
+    },
+    ...upgrade && {
+      upgrade(entities, fromVersion) {
+        if (!(entities instanceof Map)) throw new Error("its data were written without keyedBy");
+        return new Map(Array.from(entities, ([key, each]) => [key, upgrade(each, fromVersion)]));
+      },
+    },
+    ...entityHandlers(definition, keyedBy),
+  };
+}
+
+function entityHandlers(definition: AgentDefinition, keyedBy: string): Partial<AgentDefinition> {
+  const { on, onAnswer, onTimeout, onFailure, onResult, onTimer = {}, check } = definition;
+  const checked = (result: Done, entity: object, ctx: EntityContext): Done => {
+    if (ctx.checks) check?.(entity);
+    ctx.leaveEntity(result);
+    return result;
+  };
+  const byKey =
+    (keyOf: (second: never, ctx: EntityContext) => string | undefined) =>
+    (handler: Handler): Handler =>
+    (_state, second, context, ...rest) => {
+      const ctx = context as EntityContext;
+      const key = keyOf(second, ctx);
+      // Only an answer that came too late may lack its key.
+      if (key === undefined) return;
+      const entity = ctx.enterEntity(key);
+      return checked(handler(entity, second, ctx, ...rest), entity, ctx);
+    };
+  const continuing = byKey((_second, ctx) => ctx.key);
+  return {
+    on: wrapped(on, byKey((message: AnyMessage) => entityKeyOf(message[keyedBy]))),
+    ...onAnswer && { onAnswer: wrapped(onAnswer, continuing) },
+    ...onTimeout && { onTimeout: wrapped(onTimeout, continuing) },
+    ...onFailure && { onFailure: wrapped(onFailure, continuing) },
+    ...onResult && { onResult: wrapped(onResult, continuing) },
+    onTimer: Object.fromEntries(
+      Object.entries(onTimer).map(([timer, handler]) => [timer, (_state, context, key = "") => {
+        const ctx = context as EntityContext;
+        const [entity, own] = ctx.enterTimer(timer, key);
+        return checked(handler(entity, ctx, own), entity, ctx);
+      }]),
+    ),
+    ...check && { check() {} },
+  };
+}
+
+function wrapped<H extends Handler>(
+  handlers: Readonly<Record<string, H>>,
+  wrap: (handler: Handler) => Handler,
+): Record<string, H> {
+  return mapValues(handlers, (each) => wrap(each) as H);
+}
+
+function entityRecordSchema(own: Schema<unknown>, quick: QuickChecks): Schema<unknown> {
+  return plainSchema<unknown>((value) => {
+    if (!Array.isArray(value) || typeof value[0] !== "string") {
+      return { issues: [{ message: "it names no key, as if it was written without keyedBy" }] };
+    }
+    if (value.length === 1 || quick.of(own)(value[1])) return { value };
+    const verdict = validate(own, value[1]);
+    return verdict.ok ? { value: [value[0], verdict.value] } : { issues: verdict.issues };
+  }, { type: "array" });
+}
+
+/** Whether a value is a number to which other whole numbers are rounded, so that they would share an entity. */
+export function isInexactKey(value: unknown): boolean {
+  return typeof value === "number" && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER);
+}
+
+export const inexactKey = "a number that JSON cannot hold exactly is no key; send it as a string";
+
+/** Why a message cannot reach an entity; undefined if it has a key. */
+export function validateEntityKey(message: unknown, keyedBy: string): string | undefined {
+  const key = fieldsOf(message)[keyedBy];
+  if (isInexactKey(key)) return `${keyedBy}: ${inexactKey}`;
+  if (entityKeyOf(key) !== undefined) return undefined;
+  return `${keyedBy}: expected a string or a number, since the agent is keyed by this field`;
+}

@@ -1,0 +1,40 @@
+// Finds out whether the durable state of an agent can depend on its attrs. Only then are they stored with its records
+// (see ../host/records/recorded_attrs.ts): they may be secrets, and all other agents keep the data that they have always had.
+
+import type { AgentDefinition } from "../contract/definition.ts";
+import { noFields } from "../schemas/schema.ts";
+
+type AnyFunction = (...args: never[]) => unknown;
+
+/** Whether `durable` or `apply` has a parameter for the attrs. The state of a replica comes from its group. */
+export function readsAttrs(definition: AgentDefinition): boolean {
+  const { attrs, replica, durable, apply, "~entity": entity } = definition;
+  if (attrs === noFields || replica !== undefined) return false;
+  if (entity !== undefined) return hasParameter(entity.durable, 0);
+  return hasParameter(durable, 0) || hasParameter(apply, 2);
+}
+
+/** `length` counts neither a rest parameter nor one with a default, so the source decides about those. */
+function hasParameter(code: AnyFunction | undefined, index: number): boolean {
+  if (typeof code !== "function") return false;
+  if (code.length > index) return true;
+  const source = Function.prototype.toString.call(code);
+  const parameters = parametersIn(source);
+  return parameters.length > index || parameters.some((each) => each.startsWith("...")) ||
+    (!source.includes("=>") && /\barguments\b/.test(source));
+}
+
+/** The parameters in the source of a function, each without what it has in brackets. */
+function parametersIn(source: string): string[] {
+  const [head = ""] = /^[^(]*/.exec(source) ?? [];
+  const [single = "", body] = head.split("=>");
+  if (body !== undefined) return [single];
+  let [list, depth] = ["", 0];
+  for (const character of source.slice(head.length + 1)) {
+    if (depth === 0 && character === ")") break;
+    if (depth === 0) list += character;
+    if ("([{".includes(character)) depth++;
+    else if (")]}".includes(character)) depth--;
+  }
+  return list.split(",").map((each) => each.trim()).filter((each) => each !== "");
+}

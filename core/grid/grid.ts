@@ -1,0 +1,140 @@
+// The grid as the rest of Ovid sees it: all boxes and agents of one config file, parsed and checked.
+
+import type { Json } from "../data/data.ts";
+import type { Handover } from "./handover.ts";
+import type { AgentId, BoxId, VirtualId } from "../id.ts";
+import { formerOf, groupOf, importerOf, nameOfProxy, proxyOn, roleOf, wholeType } from "./parts.ts";
+
+/** One agent behind a virtual destination, and the port at which text reaches it. */
+export interface Target {
+  /** The agent that the mail goes to. */
+  readonly agent: AgentId;
+  /** The port for text; typed messages do not use it. */
+  readonly port: number;
+}
+
+/** An agent of the grid. */
+export interface AgentEntry {
+  /** The key of its entry in the grid file. */
+  readonly id: AgentId;
+  /** A built-in name, an entry of `plugins`, a file of a plugin folder, or a relative path. */
+  readonly type: string;
+  /** The box that runs it. */
+  readonly box: BoxId;
+  /** As written in the file; the agent's schema converts them for its handlers. */
+  readonly attrs: { readonly [name: string]: Json };
+  /** The agents behind each destination that it sends to, in the order of the file. */
+  readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
+  /** The module with the code of its activities, as written: a path below the folder of the grid file. */
+  readonly activities?: string;
+  /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default 32. */
+  readonly cacheMb?: number;
+  /** Whether the plugin with its type runs in a sandbox; default false. */
+  readonly sandbox?: boolean;
+  /**
+   * Set for an agent that stands for a client in a simulation: if a handler throws for its message, only that fails.
+   *
+   * @internal
+   */
+  readonly isClient?: true;
+  /**
+   * Set in the stages of a change in which it helps to move an agent. Unlike its attrs, this changes without a restart.
+   *
+   * @internal
+   */
+  readonly handover?: Handover;
+}
+
+/**
+ * The files by which boxes and clients prove who they are, relative to the grid file. `{name}` in a path stands for the
+ * name of each: `10.0.0.1_5000` for a box, `client` for a client.
+ */
+export interface GridSecurity {
+  /** The certificate of the authority that signs all others. */
+  readonly ca: string;
+  /** The certificate of the box or client. */
+  readonly cert: string;
+  /** The private key of `cert`. */
+  readonly key: string;
+}
+
+/** How boxes reach each other, if not by a connection between any two. */
+export interface GridLinks {
+  /**
+   * The address of a NATS server: `nats://10.0.0.9:4222` or `tls://...`, with a user and password if it wants them.
+   * The servers of a cluster have commas between them.
+   */
+  readonly nats: string;
+}
+
+/** A whole grid. */
+export interface Grid {
+  /** Where it was read from, absolute; empty for a grid made by a program. */
+  readonly file: string;
+  /** All agents by their ids, in the order of the file. */
+  readonly agents: ReadonlyMap<AgentId, AgentEntry>;
+  /** The boxes that agents live on, ascending by bytes. */
+  readonly boxes: readonly BoxId[];
+  /** Plugin name -> path, as written. */
+  readonly plugins: ReadonlyMap<string, string>;
+  /** Present if boxes and clients talk by mutual TLS. */
+  readonly security?: GridSecurity;
+  /** Present if boxes do not connect to each other. */
+  readonly links?: GridLinks;
+}
+
+/**
+ * What a box has by the names of agents, by their names in this grid: the old data of an agent that now lives on several
+ * boxes are those of a part of it, and so are the data that arrive on `box` for an agent that moves there.
+ */
+export function byPresentNames<T>(
+  entries: Iterable<readonly [AgentId, T]>,
+  { agents }: Grid,
+  box?: BoxId,
+): Map<AgentId, T> {
+  function presentName(id: AgentId): AgentId {
+    const importer = agents.get(importerOf(id));
+    if (importer?.handover !== undefined && importer.box === box) return importer.id;
+    return roleOf(agents.get(formerOf(id))?.type ?? "") === "former" ? formerOf(id) : id;
+  }
+  return new Map(Array.from(entries, ([id, value]) => [presentName(id), value]));
+}
+
+/** The name under which an agent's records are written. */
+export function diskNameOf({ id, type }: AgentEntry): AgentId {
+  return roleOf(type) === "importer" ? groupOf(id) as AgentId : id;
+}
+
+/** The name that an agent has in its grid file. For an executor, that of the agent that it runs. */
+export function ownNameOf({ id, type, attrs }: AgentEntry): AgentId {
+  return roleOf(type) === "executor" ? attrs.name as AgentId : id;
+}
+
+/** Whether mail to `name` from `box` itself reaches an agent of that box. */
+export function isOn(box: BoxId, name: AgentId, { agents }: Grid): boolean {
+  return (agents.get(name) ?? agents.get(proxyOn(box, name)))?.box === box;
+}
+
+/** What lives on one box. An agent on several boxes has several parts there, `tickets/1` for one, and is named once. */
+export function namesOn(grid: Grid, box: BoxId): string[] {
+  const ids = agentsOf(grid, box).map(({ id }) => id).filter((id) =>
+    nameOfProxy(box, id) === undefined
+  );
+  const parts = Map.groupBy(ids, groupOf);
+  return [...parts].flatMap(([name, ids]) => name === "" || ids.length === 1 ? ids : [name]);
+}
+
+/** The agents of one box, in the grid's order. */
+export function agentsOf(grid: Grid, box: BoxId): AgentEntry[] {
+  return [...grid.agents.values()].filter((entry) => entry.box === box);
+}
+
+/** The type that the grid file gives an agent, also one on several boxes; undefined for a client. */
+export function typeOf(id: AgentId, { agents, boxes }: Grid): string | undefined {
+  const own = agents.get(id);
+  if (own !== undefined) return own.type;
+  for (const box of boxes) {
+    const proxy = agents.get(proxyOn(box, id));
+    if (proxy !== undefined) return wholeType(proxy.type);
+  }
+}

@@ -1,0 +1,135 @@
+// Reads the first line of a journal or a snapshot, with its checksum, and puts a single wrong bit right. journal_format.ts
+// has the rest of both formats.
+
+import { crc32c, findFlippedBit, flipBit } from "../../data/crc.ts";
+import { claimedVersion, firstLineBytesMax } from "./journal_version.ts";
+
+export const checksumDigits = 8;
+const journalPattern =
+  /^ovid journal 1 ([0-9a-f]{8}) generation ([1-9][0-9]{0,14}) sequence ([1-9][0-9]{0,14})\n$/;
+const snapshotPattern =
+  /^ovid snapshot 1 ([0-9a-f]{8}) generation ([1-9][0-9]{0,14}) agents ([0-9]{1,15})\n$/;
+
+/** How many bytes an error shows. */
+const quotedBytes = 42;
+
+export const hex = (checksum: number) => checksum.toString(16).padStart(checksumDigits, "0");
+
+/** Overwrites bytes with a short text in ASCII, which is faster than a call of the encoder. */
+export function putAscii(bytes: Uint8Array, at: number, text: string): void {
+  for (let index = 0; index < text.length; index++) bytes[at + index] = text.charCodeAt(index);
+}
+
+/** Up to `length` bytes as text with one character per byte, for patterns and messages. */
+export function latin1(bytes: Uint8Array, offset: number, length: number): string {
+  // A spread would iterate over the bytes, which is slower.
+  return Reflect.apply(String.fromCharCode, undefined, bytes.subarray(offset, offset + length));
+}
+
+export function quote(bytes: Uint8Array, offset: number, length = quotedBytes): string {
+  return JSON.stringify(latin1(bytes, offset, length));
+}
+
+interface FirstLine {
+  readonly generation: number;
+  readonly second: number;
+  readonly end: number;
+  readonly isMended: boolean;
+}
+
+/** How many bytes are checksummed or searched between two pauses. */
+const stretchBytes = 256 * 1024;
+
+/** Like `bytes.indexOf(byte, from)`, with pauses. */
+export function* findByte(bytes: Uint8Array, byte: number, from: number): Generator<void, number> {
+  for (let at = from; at < bytes.length; at += stretchBytes) {
+    const found = bytes.subarray(at, at + stretchBytes).indexOf(byte);
+    if (found >= 0) return at + found;
+    yield;
+  }
+  return -1;
+}
+
+/** The checksum of many bytes, with pauses. */
+function* checksumOf(bytes: Uint8Array): Generator<void, number> {
+  let checksum = 0;
+  for (let at = 0; at < bytes.length; at += stretchBytes) {
+    checksum = crc32c(bytes.subarray(at, at + stretchBytes), checksum);
+    yield;
+  }
+  return checksum;
+}
+
+/** The first line of a file, or what is wrong with it. That of a snapshot has a checksum of the whole file. */
+export function* readFirstLine(
+  bytes: Uint8Array,
+  kind: "journal" | "snapshot",
+  mayMend = true,
+): Generator<void, FirstLine | string> {
+  const pattern = kind === "journal" ? journalPattern : snapshotPattern;
+  const match = () => pattern.exec(latin1(bytes, 0, firstLineEnd(bytes)));
+  const matched = match();
+  if (matched === null) {
+    // Another version is no damage, although one bit may make the difference.
+    const version = claimedVersion(bytes);
+    if (version !== "1") return `found version ${version}, expected 1`;
+    const start = bytes.subarray(0, firstLineBytesMax);
+    for (let bit = 0; mayMend && bit < 8 * start.length; bit++) {
+      flipBit(start, bit);
+      if (match() !== null) {
+        const mended = yield* readFirstLine(bytes, kind, false);
+        if (typeof mended !== "string") return { ...mended, isMended: true };
+      }
+      flipBit(start, bit);
+    }
+    return `found ${quote(bytes, 0)}, expected "ovid ${kind} 1" and the rest of a first line`;
+  }
+  const end = firstLineEnd(bytes);
+  const checksumAt = `ovid ${kind} 1 `.length;
+  const checkedTo = kind === "journal" ? end : bytes.length;
+  const checked = bytes.subarray(checksumAt + checksumDigits + 1, checkedTo);
+  const found = yield* checksumOf(checked);
+  const [, checksum = "", generation, second] = matched;
+  const line = { generation: Number(generation), second: Number(second), end, isMended: false };
+  if (hex(found) === checksum) return line;
+  if (mayMend) {
+    if (wrongBits(hex(found), checksum) === 1) {
+      putAscii(bytes, checksumAt, hex(found));
+      return { ...line, isMended: true };
+    }
+    const bit = yield* findFlippedBit(checked, found ^ Number.parseInt(checksum, 16));
+    if (bit !== undefined) {
+      flipBit(checked, bit);
+      const mended = yield* readFirstLine(bytes, kind, false);
+      return typeof mended === "string" ? mended : { ...mended, isMended: true };
+    }
+  }
+  return `found checksum ${hex(found)}, expected ${checksum}`;
+}
+
+/** What the first line of a snapshot says, unchecked; undefined if it has another form. */
+export function snapshotLineOf(start: Uint8Array) {
+  const [, checksum, generation, agents] =
+    snapshotPattern.exec(latin1(start, 0, firstLineEnd(start))) ?? [];
+  if (checksum === undefined) return undefined;
+  const checkedFrom = "ovid snapshot 1 ".length + checksumDigits + 1;
+  return {
+    checksum: Number.parseInt(checksum, 16),
+    checkedFrom,
+    generation: Number(generation),
+    agents: Number(agents),
+  };
+}
+
+function firstLineEnd(bytes: Uint8Array): number {
+  return bytes.subarray(0, firstLineBytesMax).indexOf(0x0a) + 1;
+}
+
+/** How many bits of two texts of the same length differ. */
+function wrongBits(one: string, other: string): number {
+  let count = 0;
+  for (let at = 0; at < one.length; at++) {
+    for (let bits = one.charCodeAt(at) ^ other.charCodeAt(at); bits > 0; bits &= bits - 1) count++;
+  }
+  return count;
+}

@@ -1,0 +1,171 @@
+// One entity as a row of a store: `{"version":2,"state":{...}}`. The version is that of the code that wrote the state.
+//
+// An entity whose state cannot be written, or upgraded, keeps its last row, and its later records in `records`. So
+// nothing is lost, and it does not keep the other entities from being written.
+
+import { finish } from "../../data/capture.ts";
+import { type Data, dataDepthMax, decodeData, encodePart, isPlainObject } from "../../data/data.ts";
+import { readJson } from "../../data/json.ts";
+import { Sharing } from "../../data/sharing.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import type { Entities, EntityRecord } from "../../definitions/entities.ts";
+import { messageOf } from "../../error.ts";
+import type { QuickChecks } from "../../schemas/quick_check.ts";
+import { findNaN, misread, readRecord, requireUpgradable } from "./stored_state.ts";
+import { attrsInRecord, isAttrsRecord } from "./recorded_attrs.ts";
+
+/** What reads and changes the entities of an agent. */
+export interface EntityCode {
+  readonly definition: AgentDefinition;
+  readonly quick: QuickChecks;
+  readonly attrs: unknown;
+}
+
+export interface EntityRow {
+  readonly version: number;
+  /** Only in the store of a replica: see ../store/digests.ts. */
+  readonly digest?: number;
+  /** Missing if the entity has only records. */
+  readonly state?: unknown;
+  readonly records?: readonly string[];
+}
+
+/** @throws {TypeError} if the state is not plain data. */
+export function formatRow(row: EntityRow): string {
+  // Most states are JSON, and need no copy.
+  return isJsonTree(row, new Set(), 0) ? JSON.stringify(row) : encodePart(row, 0, new Sharing());
+}
+
+/** Whether `JSON.stringify` writes the same as `encodeData`. */
+function isJsonTree(value: unknown, seen: Set<object>, depth: number): boolean {
+  if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
+  if (typeof value !== "object") return Number.isFinite(value);
+  const { size } = seen;
+  if (seen.add(value).size === size || depth >= dataDepthMax) return false;
+  if (Array.isArray(value)) {
+    for (const part of value) if (!isJsonTree(part, seen, depth + 1)) return false;
+    return true;
+  }
+  if (!isPlainObject(value)) return false;
+  for (const key in value) {
+    if (key.startsWith("$") || !isJsonTree(value[key], seen, depth + 1)) return false;
+  }
+  return true;
+}
+
+export function parseRow(text: string): EntityRow {
+  return (text.includes('{"$') ? decodeData(text) : readJson(text)) as EntityRow;
+}
+
+const versionAt = '{"version":'.length;
+
+export const versionOfRow = (text: string): number =>
+  Number.parseInt(text.slice(versionAt, versionAt + 16));
+
+/** 0 for a row without one, and for a missing row. */
+export const digestOfRow = (text: string | null | undefined): number =>
+  Number(/^\{"version":\d+,"digest":(\d+)/.exec(text ?? "")?.[1] ?? 0);
+
+/** What `apply` gets in place of the Map of all entities. It looks only at that of its record. */
+class OneEntity {
+  state: unknown;
+
+  get(): unknown {
+    return this.state;
+  }
+
+  set(_key: string, state: unknown): void {
+    this.state = state;
+  }
+
+  delete(): void {
+    this.state = undefined;
+  }
+}
+
+/** Changes the state of an entity, which may have none. Returns what it has then, which may lack defaults. */
+export function applyToEntity(
+  { definition, attrs }: EntityCode,
+  state: unknown,
+  record: EntityRecord,
+): unknown {
+  const one = new OneEntity();
+  one.state = state;
+  definition.apply?.(one, record, attrs);
+  return one.state;
+}
+
+/** A state with the defaults of its schema, as handlers and `index` get it. */
+export const completed = (definition: AgentDefinition, state: unknown): unknown =>
+  definition["~updates"]?.complete(state) ?? state;
+
+/** The record that deletes an entity. */
+export const deletionOf = (key: string): string => JSON.stringify([key]);
+
+/** A row with later records of its entity, which are not applied; null if they end with its deletion. */
+export function withRecords(
+  key: string,
+  text: string | undefined,
+  later: readonly string[],
+  version: number,
+): string | null {
+  const deleted = later.lastIndexOf(deletionOf(key));
+  if (later.length === 0) return text ?? null;
+  if (deleted === later.length - 1) return null;
+  const { digest: _, ...row }: EntityRow = text === undefined || deleted >= 0
+    ? { version }
+    : parseRow(text);
+  return formatRow({ ...row, records: [...row.records ?? [], ...later.slice(deleted + 1)] });
+}
+
+/**
+ * The state of an entity for the present code, from its row and its later records; undefined if it has none.
+ *
+ * @throws {Error} if the code cannot upgrade the state, or refuses a record.
+ */
+export function loadEntity(
+  code: EntityCode,
+  key: string,
+  text: string | undefined,
+  later: readonly string[] = [],
+): unknown {
+  const { definition, quick } = code;
+  let { attrs } = code;
+  const deleted = later.length === 0 ? -1 : later.lastIndexOf(deletionOf(key));
+  const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
+  const isCurrent = row?.version === definition.version && row.records === undefined;
+  const updates = definition["~updates"];
+  if (isCurrent && later.length === 0) return updates?.finish(row.state, key) ?? row.state;
+  const one: Entities = new Map();
+  if (row !== undefined && "state" in row) one.set(key, upgradeEntity(code, key, row, text ?? ""));
+  for (const record of [...row?.records ?? [], ...later.slice(deleted + 1)]) {
+    if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, undefined, code.attrs);
+    else definition.apply?.(one, readRecord(definition, quick, readJson(record)), attrs);
+  }
+  return updates?.finish(one.get(key), key) ?? one.get(key);
+}
+
+function upgradeEntity(
+  { definition, attrs }: EntityCode,
+  key: string,
+  row: EntityRow,
+  text: string,
+): unknown {
+  const { version, state } = row;
+  if (version === definition.version) return state;
+  requireUpgradable(definition, version);
+  try {
+    const upgraded = (definition.upgrade?.(new Map([[key, state as Data]]), version) as Entities)
+      .get(key);
+    if (upgraded === undefined) throw new Error(`upgrade() from version ${version} gave nothing`);
+    const field = finish(findNaN(upgraded));
+    if (field === undefined) return upgraded;
+    // `upgrade` may have changed the old state.
+    const before = [parseRow(text).state, definition["~entity"]?.durable(attrs)];
+    if (finish(findNaN(before)) !== undefined) return upgraded;
+    throw misread(field, `upgrade() from version ${version}`);
+  } catch (error) {
+    const what = `Cannot upgrade entity ${JSON.stringify(key)}`;
+    throw new Error(`${what}: ${messageOf(error)}`, { cause: error });
+  }
+}

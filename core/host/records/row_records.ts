@@ -1,0 +1,68 @@
+// Rows of a store as records, so that one sequence of records can bring all of an agent's data to another place:
+//
+//   ["arriving",STATE]   what is stored of the agent, without all that has rows
+//   ["entity",KEY,ROW]   an entity, as in entity_row.ts
+//   ["bookmark",N,TEXT]  how far the copy from source N is: see ../store/stream.ts
+//   ["ledger",LEDGER]    the sessions, and all else of the ledger that has not come as rows
+//   ["arrived"]          all rows have come
+//
+// The other rows are records of a ledger: "served", "older" and "begun". A replica has three more, for
+// ../store/group_version.ts: ["version",N], ["unsettled",KEY] and ["settled"]. All stand within `{"ovid.ledger":...}`.
+
+import { type Data, decodeData, encodeData } from "../../data/data.ts";
+import { readJson, stringEnd } from "../../data/json.ts";
+import { type Ledger, ledgerField } from "./ledger.ts";
+
+const start = `{"${ledgerField}":[`;
+const arrivingStart = `${start}"arriving",`;
+const entityStart = `${start}"entity",`;
+const end = "]}";
+
+/** The records of this file, except for the first two. */
+export type RowRecord =
+  | readonly [kind: "bookmark", source: number, text: string]
+  | readonly [kind: "ledger", ledger: Ledger]
+  | readonly [kind: "version", version: number, hasUpgrade?: true]
+  | readonly [kind: "unsettled", key: string]
+  | readonly [kind: "arrived" | "settled"];
+
+const rowRecordPattern =
+  /^\{"ovid\.ledger":\["(?:bookmark|ledger|version|unsettled|arrived|settled)"/;
+
+export const formatRowRecord = (...record: RowRecord): string =>
+  `${start}${encodeData(record).slice(1)}}`;
+
+/** Undefined for any other record. */
+export function parseRowRecord(text: string): RowRecord | undefined {
+  if (!rowRecordPattern.test(text)) return undefined;
+  return decodeData(text.slice(start.length - 1, -1)) as unknown as RowRecord;
+}
+
+export const arrivedRecord = `${start}"arrived"${end}`;
+export const settledRecord = `${start}"settled"${end}`;
+
+export const isArriving = (text = ""): boolean => text.startsWith(arrivingStart);
+
+export const formatArriving = (stored: unknown): string =>
+  `${arrivingStart}${encodeData(stored ?? null)}${end}`;
+
+/** The text of the stored state in such a record. */
+export const textOfArriving = (record: string): string =>
+  record.slice(arrivingStart.length, -end.length);
+
+export const parseArriving = (record: string): Data => decodeData(textOfArriving(record));
+
+export const isEntityRow = (text: string): boolean => text.startsWith(entityStart);
+
+export const formatEntityRow = (key: string, row: string): string =>
+  `${entityStart}${JSON.stringify(key)},${row}${end}`;
+
+export function parseEntityRow(text: string): readonly [key: string, row: string] {
+  const comma = stringEnd(text, entityStart.length) + 1;
+  const key = readJson(text.slice(entityStart.length, comma)) as string;
+  return [key, text.slice(comma + 1, -end.length)];
+}
+
+/** The error for data that end before {@linkcode arrivedRecord}, or before their last piece. */
+export const partlyArrived = (): Error =>
+  new Error("only a part of its data has arrived from its old box");

@@ -1,0 +1,344 @@
+// Requests and queries. A request runs its handler once: its identity and its answer go into the ledger, with the
+// records of the same step, and a repetition gets that answer again. A query runs its handler each time, and may change
+// nothing.
+//
+// A request is recorded even if its handler appends nothing:
+//
+//   1. "Take one" finds the stock empty, and is answered with no.
+//   2. The stock is filled.
+//   3. A late copy of the request arrives. Without a record it would now take one, though its caller has heard no.
+
+import type { AnyMessage } from "../../contract/agent.ts";
+import { copyJson } from "../../data/data.ts";
+import { digestOf } from "../../data/digest.ts";
+import { readJson } from "../../data/json.ts";
+import { fieldsOf } from "../../data/record.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { entityKeyOf } from "../../definitions/entities.ts";
+import { failureOf, failureType } from "../../messages/failure.ts";
+import {
+  optionsOf,
+  receiptType,
+  type RequestTag,
+  requestTagOf,
+  withAnswerTag,
+  withoutTags,
+} from "../../contract/tags.ts";
+import { reportIn } from "../../messages/open_report.ts";
+import { askForReport, holdsBack, takeReport } from "./confirmation.ts";
+import { findSession, isFinished, type KeptAnswer, type Slot } from "../records/answer_table.ts";
+import type { Caller } from "../records/ledger.ts";
+import { type Scope, type Step, volatilePart } from "../step.ts";
+import { findKeyed, recordRequest, refusalOf, requestLimits } from "./retention.ts";
+import { noteLateAnswer, sendDurableReceipt } from "./receipts.ts";
+import { noteUnknownField, outgoing } from "../unknown_fields.ts";
+
+/** How many further callers may wait for the answer under one idempotency key. The others get it when they ask again. */
+const waitersMax = 16;
+
+export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
+
+/** The handler of a type of message, which is guarded if the definition declares it as a request or a query. */
+export function guarded(
+  definition: Pick<AgentDefinition, "requests" | "queries">,
+  type: string,
+  handler: Handler,
+): Handler {
+  const { requests = {}, queries = {} } = definition;
+  const isQuery = Object.hasOwn(queries, type);
+  const answer = isQuery
+    ? queries[type]
+    : Object.hasOwn(requests, type)
+    ? requests[type]
+    : undefined;
+  if (answer === undefined) return handler;
+  return (state, received, context) => {
+    const step = context as Step;
+    const tag = requestTagOf(received as AnyMessage);
+    const message = withoutTags(received as AnyMessage);
+    const caller = callerOf(step, answer, message, tag, isQuery);
+    const scope: Scope = step.scope = { caller, isQuery };
+    if (caller.slot === undefined) {
+      const result = handler(state, message, step);
+      if (!scope.isAnswered) sendReceipt(step, caller);
+      return result;
+    }
+    if (!isNew(step, caller, caller.slot, tag)) return;
+    scope.answer = null;
+    const result = handler(state, message, step);
+    recordRequest(step, caller.slot, tag, scope.answer);
+    if (scope.answer === null) sendReceipt(step, caller);
+    return result;
+  };
+}
+
+function callerOf(
+  step: Step,
+  answer: string,
+  message: AnyMessage,
+  tag: RequestTag | undefined,
+  isQuery: boolean,
+): Caller {
+  const caller: { -readonly [K in keyof Caller]: Caller[K] } = { agent: step.from, answer };
+  const { id } = message;
+  if (typeof id === "number") caller.id = id;
+  if (tag !== undefined) caller.number = tag[0];
+  const shard = optionsOf(tag)?.shard;
+  if (shard !== undefined) caller.shard = shard;
+  const slot = isQuery ? undefined : slotOf(step, message, tag);
+  if (slot !== undefined) caller.slot = slot;
+  return caller;
+}
+
+/** Where a request is remembered; undefined if it has no identity, as after a plain `ctx.send`. */
+function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): Slot | undefined {
+  const { from } = step;
+  const { keyedBy } = step.instance.definition;
+  if (tag === undefined) {
+    const isNumbered = Number.isSafeInteger(message.id) && keyedBy !== "id";
+    return isNumbered ? ["sessions", `${from} by id`, Number(message.id)] : undefined;
+  }
+  const [[number], more] = [tag, optionsOf(tag)];
+  if (more === undefined) return ["sessions", from, number];
+  if (more.key !== undefined) {
+    // A key belongs to its entity, so that it means the same with and without shards.
+    const entity = keyedBy === undefined ? null : entityKeyOf(message[keyedBy]);
+    const digest = digestOf(message);
+    const slotFor = (key: string): Slot => ["keys", JSON.stringify([entity, key]), digest];
+    if (!/["\\\x80-\uffff]/.test(more.key)) return slotFor(more.key);
+    // The gateway of 8cd9f530 has read the UTF-8 of a key as Latin-1, and has kept the escapes of a quoted one.
+    const misread = String.fromCharCode(...new TextEncoder().encode(more.key));
+    const earlier = [misread, misread.replace(/["\\]/g, "\\$&")].map(slotFor);
+    return earlier.find((slot) => findAnswer(step, slot) !== undefined) ?? slotFor(more.key);
+  }
+  if (more.durable) {
+    return durableSlotOf(step, `${from} ${more.session ?? more.shard ?? ""}`, number);
+  }
+  return ["sessions", `${from} ${more.shard ?? ""} ${more.session ?? ""}`, number];
+}
+
+/**
+ * A client gets no session that never ends. But while the grid changes, an agent counts as a client where it is not known
+ * yet, or no longer. So a durable question stays in the table that has had it.
+ */
+function durableSlotOf(step: Step, name: string, number: number): Slot {
+  const ofPeer: Slot = ["peers", name, number];
+  const ofClient: Slot = ["sessions", `${name} `, number];
+  const table = step.instance.ledger?.answers;
+  const session = table && findSession(table, ofClient);
+  if (session !== undefined && (session.answers.has(number) || isFinished(session, number))) {
+    return ofClient;
+  }
+  return step.isClient(step.from) && !table?.peers.has(name) ? ofClient : ofPeer;
+}
+
+/** What is remembered of a request; undefined if nothing is. */
+function findAnswer(step: Step, slot: Slot): KeptAnswer | undefined {
+  const { ledger } = step.instance;
+  if (slot[0] !== "keys") return ledger && findSession(ledger.answers, slot)?.answers.get(slot[2]);
+  const found = findKeyed(step, slot[1]);
+  return found?.[0] === slot[2] ? found[1] : undefined;
+}
+
+/** Answers a request that has taken effect before, whatever its schema says now. Returns whether it is one. */
+export function answerRepetition(step: Step, received: AnyMessage): boolean {
+  const tag = requestTagOf(received);
+  const caller = callerOf(step, "", withoutTags(received), tag, false);
+  return caller.slot !== undefined && answerAgain(step, caller, caller.slot, tag);
+}
+
+function answerAgain(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
+  const kept = findAnswer(step, slot);
+  if (kept === undefined) return false;
+  step.note("request.repeated");
+  if (kept !== null) sendAnswer(step, caller, kept, true);
+  else sendReceipt(step, caller);
+  // A session lasts while its caller waits. Otherwise it would end with its generation, and the next copy be refused.
+  const sessions = slot[0] === "sessions" ? step.instance.ledger?.answers.sessions : undefined;
+  if (kept === null && sessions?.older.has(slot[1])) {
+    step.appendToLedger(["served", ...slot, sessions.latest[1], 0, null]);
+  }
+  if (kept === null && (slot[0] === "keys" || mayHaveMoved(tag))) addWaiter(step, slot, caller);
+  return true;
+}
+
+/** Whether the handler must run. Otherwise the caller gets the earlier answer, or a refusal, or has to wait. */
+function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
+  const table = step.instance.ledger?.answers;
+  const report = tag && reportIn(tag);
+  if (report !== undefined) {
+    takeReport(step, slot, report);
+    return false;
+  }
+  if (answerAgain(step, caller, slot, tag)) return false;
+  const session = table && slot[0] !== "keys" ? findSession(table, slot) : undefined;
+  if (session !== undefined && tag !== undefined) {
+    askForReport(step, caller, slot, session);
+    if (holdsBack(step, slot, session, tag)) return false;
+  }
+  const refusal = tag && refusalOf(step, table, slot, tag);
+  if (refusal === undefined) return true;
+  const [code, why] = refusal;
+  step.note("request.refused", { from: caller.agent, code });
+  step.sendUnchecked(caller.agent, failureTo(caller, why, { code }));
+  return false;
+}
+
+/** Whether a durable question may come from another shard than its first copy did. */
+function mayHaveMoved(tag: RequestTag | undefined): boolean {
+  const more = optionsOf(tag);
+  return more?.durable === true && more.session !== undefined;
+}
+
+/**
+ * Answers a request or a query. Only the first answer to a request counts.
+ *
+ * @throws {TypeError} if the answer has another type than the definition declares.
+ */
+export function answerCaller(step: Step, caller: Caller, message: AnyMessage): void {
+  if (message.type !== caller.answer) {
+    throw new TypeError(`Cannot answer by ${message.type}, expected ${caller.answer}`);
+  }
+  noteUnknownField(step, caller.agent, message);
+  endRequest(step, caller, outgoing(step.instance.definition, message));
+}
+
+/** Whether a request has taken effect, and has no answer. */
+export function isWaiting(step: Step, { slot }: Caller): boolean {
+  return slot !== undefined &&
+    (isInHand(step, slot) ? step.scope?.answer : findAnswer(step, slot)) === null;
+}
+
+/** Gives such a request a failure for its answer. */
+export function failCaller(step: Step, caller: Caller, code: string, why: string): void {
+  endRequest(step, caller, { ...failureOf(undefined, why), code });
+}
+
+/** Whether the handler is the first one of this request. */
+function isInHand({ scope }: Step, slot: Slot): boolean {
+  return scope?.answer !== undefined && isSameSlot(scope.caller?.slot, slot);
+}
+
+function endRequest(step: Step, caller: Caller, message: AnyMessage): void {
+  const { slot } = caller;
+  const { scope } = step;
+  if (slot === undefined) {
+    if (scope?.caller === caller) scope.isAnswered = true;
+    return sendAnswer(step, caller, message);
+  }
+  const isFirst = scope !== undefined && isInHand(step, slot);
+  const kept = isFirst ? scope.answer : findAnswer(step, slot);
+  if (kept) return step.note("request.answered_before");
+  const answer = copyJson(message);
+  if (isFirst) scope.answer = answer;
+  else if (kept === null) step.appendToLedger(["answered", ...slot, answer]);
+  sendAnswer(step, caller, answer);
+  if (isFirst || slot[0] === "sessions") return;
+  if (slot[0] === "peers") noteLateAnswer(step, caller);
+  const waiters = slot[0] === "keys" ? waitersOf(step) : knownWaitersOf(step);
+  for (const waiter of waiters?.get(waitedAs(slot)) ?? []) {
+    if (slot[0] === "keys" || waiter.shard !== caller.shard) sendAnswer(step, waiter, answer);
+  }
+  waiters?.delete(waitedAs(slot));
+}
+
+export function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
+  return a === b || (a?.[0] === b?.[0] && a?.[1] === b?.[1] && a?.[2] === b?.[2]);
+}
+
+/** Tells a caller if no link can carry its answer. Returns whether that is so. */
+export function refuseLargeAnswer(
+  step: Step,
+  caller: Omit<Caller, "answer">,
+  answer: AnyMessage,
+): boolean {
+  const problem = step.validateLength(caller.agent, answer);
+  if (problem === undefined) return false;
+  const why = `the answer is ${problem}. Answer in pages`;
+  step.note("answer.too_large", { type: answer.type, why });
+  step.sendUnchecked(caller.agent, failureTo(caller, why, { code: "tooLarge" }));
+  return true;
+}
+
+/** @param isOld Whether the answer was stored, perhaps under another schema. */
+function sendAnswer(step: Step, caller: Caller, answer: AnyMessage, isOld = false): void {
+  const { agent, number, shard, id } = caller;
+  if (answer.type === failureType) {
+    return step.sendUnchecked(agent, failureTo(caller, answer.why, { code: String(answer.code) }));
+  }
+  if (refuseLargeAnswer(step, caller, answer)) return;
+  // With a tag, an `id` belongs to the protocol, and is filled in only where the answer lacks it.
+  const wantsId = id !== undefined &&
+    (number === undefined || (answer.id === undefined && step.instance.isNumbered(answer)));
+  const own = wantsId ? { ...answer, id } : answer;
+  const tagged = number === undefined ? own : withAnswerTag(own, number, shard);
+  if (isOld) step.sendUnchecked(agent, tagged);
+  else step.sendChecked(agent, tagged);
+}
+
+function sendReceipt(step: Step, caller: Caller): void {
+  const { agent, number, slot } = caller;
+  if (slot?.[0] === "peers") return sendDurableReceipt(step, caller);
+  if (number === undefined || !step.isClient(agent)) return;
+  step.sendUnchecked(agent, { type: receiptType, asked: number });
+}
+
+type Waiters = Map<string, Caller[]>;
+
+const waitersField = "ovid.waiters";
+
+/** Who has repeated a request whose answer is not there yet: by its idempotency key, or from another shard. */
+function waitersOf(step: Step): Waiters {
+  return volatilePart(step, waitersField, () => new Map());
+}
+
+function knownWaitersOf({ instance }: Step): Waiters | undefined {
+  return fieldsOf(instance.state)[waitersField] as Waiters | undefined;
+}
+
+function waitedAs([table, name, number]: Slot): string {
+  return table === "keys" ? name : `${name} ${number}`;
+}
+
+function addWaiter(step: Step, slot: Slot, caller: Caller): void {
+  const [waiters, key] = [waitersOf(step), waitedAs(slot)];
+  // They ask again, and some requests are never answered.
+  if (waiters.size >= requestLimits.answersById) waiters.clear();
+  const isOther = ({ agent, number }: Caller) => agent !== caller.agent || number !== caller.number;
+  waiters.set(key, [...(waiters.get(key) ?? []).filter(isOther).slice(1 - waitersMax), caller]);
+}
+
+/** The failure of a caller's request. */
+export function failureTo(
+  { number, shard, id }: { readonly [K in "number" | "shard" | "id"]?: number | undefined },
+  error: unknown,
+  more?: { readonly code: string },
+): AnyMessage {
+  const failure = { ...failureOf(number ?? id, error), ...more };
+  return number === undefined ? failure : withAnswerTag(failure, number, shard);
+}
+
+/** The text by which a later step can answer a caller. */
+export function formatCaller(caller: Caller): string {
+  return JSON.stringify(caller);
+}
+
+/** @throws {TypeError} unless {@linkcode formatCaller} has made the text. */
+export function parseCaller(text: string): Caller {
+  const caller = readCaller(text);
+  if (caller !== undefined) return caller;
+  throw new TypeError(`Cannot answer ${JSON.stringify(text)}, expected a value of ctx.request`);
+}
+
+/** Undefined for a value that {@linkcode formatCaller} cannot have made. */
+export function readCaller(text: unknown): Caller | undefined {
+  if (typeof text !== "string" || !text.startsWith('{"agent":"')) return undefined;
+  try {
+    const caller = readJson(text);
+    const { answer, slot } = fieldsOf(caller);
+    const isSlot = slot === undefined || (Array.isArray(slot) && typeof slot[1] === "string");
+    return typeof answer === "string" && isSlot ? caller as Caller : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,235 @@
+// Divides what is stored of an agent with `keyedBy` among another number of shards. Each new shard takes a share of each
+// old one, follows the later records that concern this share, and joins its shares when the old shards have closed.
+//
+//   entities, their pending work, their idempotency keys   go with their keys
+//   sessions of callers                                    go to all, since a session does not say which key it asked
+//
+// The replicas of a shard join its shares each for itself, and again when they read their logs. So a change to how shares
+// are joined is a change of the stored format.
+
+import { firstStringOf } from "../../data/json.ts";
+import { keepShared } from "../../data/sharing.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import type { Entities } from "../../definitions/entities.ts";
+import { assert } from "../../error.ts";
+import { shardOf } from "../../grid/shard.ts";
+import { joinAnswers } from "./joined_answers.ts";
+import {
+  formatLedgerRecord,
+  isLedgerRecord,
+  type Ledger,
+  ledgerOf,
+  ownOf,
+  parseLedgerRecord,
+  storedOf,
+  type Work,
+} from "../records/ledger.ts";
+import { isEntityRow, parseEntityRow } from "../records/row_records.ts";
+
+/** A new shard in a change of their number. An agent without `shard` has no number, and counts as shard 0. */
+export interface Division {
+  readonly from: number | undefined;
+  readonly into: number | undefined;
+  readonly shard: number;
+}
+
+/** Whether the entity with this key belongs to a new shard. */
+export type IsMine = (key: string) => boolean;
+
+type Keyed = Pick<AgentDefinition, "keyedBy">;
+
+/** How many keys are sorted between two pauses. */
+const keysAtOnce = 10_000;
+
+/** The keys of a new shard. */
+export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
+  return (key) => into === 1 || shardOf(key, into) === shard;
+}
+
+/** The old shards that can have keys of a new one. From 4 to 2, these are 0 and 2 for shard 0. */
+export function sourcesOf({ from = 1, into = 1, shard }: Division): number[] {
+  const divisor = greatestCommonDivisor(from, into);
+  return Array.from({ length: from / divisor }, (_, index) => index * divisor + shard % divisor);
+}
+
+function greatestCommonDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestCommonDivisor(b, a % b);
+}
+
+/** What a new shard gets of an old one. Pauses. It has the objects of `stored`, which must not change while it is used. */
+export function* shareOf(
+  { keyedBy }: Keyed,
+  stored: unknown,
+  isMine: IsMine,
+): Generator<void, unknown> {
+  if (keyedBy === undefined) return stored;
+  const entities = keepShared(yield* filtered(entitiesIn(stored), isMine));
+  const ledger = ledgerOf(stored);
+  if (ledger === undefined) return entities;
+  const { recent, older, since } = ledger.answers.keys;
+  const isMineByName = (name: string) => isMine(entityOfKey(name));
+  const keys = {
+    recent: yield* filtered(recent, isMineByName),
+    older: yield* filtered(older, isMineByName),
+    since,
+  };
+  const work = yield* filtered(ledger.work, (_id, each) => isMine(entityOfWork(each)));
+  return storedOf(entities, { ...ledger, answers: { ...ledger.answers, keys }, work });
+}
+
+/** Whether a later record of an old shard must be applied to a share of it. */
+export function concerns({ keyedBy }: Keyed, text: string, isMine: IsMine): boolean {
+  if (keyedBy === undefined) return true;
+  if (!isLedgerRecord(text)) return isMine(firstStringOf(text));
+  const record = parseLedgerRecord(text);
+  switch (record[0]) {
+    case "served":
+    case "answered":
+      return record[1] !== "keys" || isMine(entityOfKey(record[2]));
+    case "begun":
+      // Its number must never be drawn again, by any shard. The work of other keys is dropped when shares are joined.
+      return record[3] !== undefined || isMine(entityOfWork(record[2]));
+    default:
+      return true;
+  }
+}
+
+/**
+ * What a new shard takes of a record in the stream of an old one (../store/stream.ts); undefined if nothing. Sessions are
+ * left out, since they are joined at the end. So are the ends of generations: an idempotency key may last a day longer.
+ */
+export function dividedRecord(
+  text: string,
+  ledger: Ledger | undefined,
+  division: Division,
+): string | undefined {
+  const ifMine = (key: string, own = text) => keysOf(division)(key) ? own : undefined;
+  if (!isLedgerRecord(text)) return ifMine(firstStringOf(text));
+  if (isEntityRow(text)) return ifMine(parseEntityRow(text)[0]);
+  const record = parseLedgerRecord(text);
+  switch (record[0]) {
+    case "served":
+    case "answered":
+      return record[1] === "keys" ? ifMine(entityOfKey(record[2])) : undefined;
+    case "older":
+      return ifMine(entityOfKey(record[1]));
+    case "begun": {
+      const [, id, work] = record;
+      if (division.from === division.into) return text;
+      return ifMine(
+        entityOfWork(work),
+        formatLedgerRecord(["begun", id, dividedWork(work, ledger, division)]),
+      );
+    }
+    case "delayed":
+    case "amended":
+    case "ended":
+      return text;
+    default:
+      return undefined;
+  }
+}
+
+/**
+ * What a new shard begins with. It takes the shares over.
+ *
+ * @param shares One for each of {@linkcode sourcesOf}, in any fixed order; null or undefined for one without data.
+ */
+export function joinShares(
+  { keyedBy }: Keyed,
+  shares: readonly unknown[],
+  division: Division,
+): unknown {
+  if (division.from === division.into && shares.length === 1) return shares[0];
+  assert(keyedBy !== undefined, "only entities are divided");
+  // The largest share stays in place.
+  const [entities = new Map(), ...others] = shares.map(entitiesIn).sort((a, b) => b.size - a.size);
+  for (const other of others) other.forEach((entity, key) => entities.set(key, entity));
+  const ledgers = shares.flatMap((share) => ledgerOf(share) ?? []);
+  const ledger = ledgers.length === 0 ? undefined : joinLedgers(ledgers, division);
+  return storedOf(keepShared(entities), ledger);
+}
+
+/**
+ * A shard asks its durable questions in a session of its own, in which it acknowledges all below its oldest open one.
+ * So a new shard must not go on with the session of an old one:
+ *
+ * 1. Shard 1 of 2 has asked question 100, which is lost. Its entity goes to shard 3 of 4.
+ * 2. Shard 1 of 4 asks question 200 in the old session, and so acknowledges all below 200.
+ * 3. Shard 3 of 4 repeats question 100, and is refused for ever.
+ *
+ * A session is named after the keys that it asks for. Whenever a shard has these keys again, it also has all open questions
+ * of that session, and goes on with it. So receivers do not gather sessions with each change.
+ */
+function joinLedgers(ledgers: readonly Ledger[], division: Division): Ledger {
+  const isMine = keysOf(division);
+  const session = sessionOf(division);
+  const work: [string, Work][] = [];
+  for (const ledger of ledgers) {
+    for (const [id, each] of ledger.work) {
+      if (each.kind === "alarm" || isMine(entityOfWork(each))) {
+        work.push([id, dividedWork(each, ledger, division)]);
+      }
+    }
+  }
+  return {
+    answers: joinAnswers(ledgers.map(({ answers }) => answers)),
+    work: new Map(inOrder(work)),
+    last: Math.max(...ledgers.map(({ last }) => last)),
+    session,
+  };
+}
+
+const sessionOf = ({ into = 1, shard }: Division): string => `${shard + 1}of${into}`;
+
+/** Some work of an old shard's ledger, as the new shard has it. */
+function dividedWork(work: Work, ledger: Ledger | undefined, division: Division): Work {
+  if (work.starts !== undefined && work.waitedAfter === undefined) {
+    // This change has cut its attempt short, and no crash.
+    const { starts: _, ...rest } = work;
+    return rest;
+  }
+  if (work.kind !== "question") return work;
+  // Before the first change, a session has the name of its shard, in which the numbers of its questions end.
+  const first = division.from === undefined ? "" : String(work.number % 100);
+  const { session = ledger?.session ?? first, ...question } = work;
+  return session === sessionOf(division) ? question : { ...question, session };
+}
+
+/** Questions come by their numbers, whatever the clocks of the old shards said: the first open one is the lowest. */
+function inOrder(work: [string, Work][]): [string, Work][] {
+  const beginOf = (each: Work) => each.kind === "question" ? each.number : each.since * 1000;
+  // Alarms have no order, and may be many.
+  const { alarm = [], other = [] } = Object.groupBy(
+    work,
+    ([, { kind }]) => kind === "alarm" ? kind : "other",
+  );
+  return [...alarm, ...other.sort(([, a], [, b]) => beginOf(a) - beginOf(b))];
+}
+
+function entitiesIn(stored: unknown): Entities {
+  const own = ownOf(stored) ?? new Map();
+  assert(own instanceof Map, "an agent with keyedBy stores a Map");
+  return own;
+}
+
+function entityOfWork({ origin: { entity } }: Work): string {
+  assert(entity !== undefined, "each handler of an agent with keyedBy acts for an entity");
+  return entity;
+}
+
+/** The name of an idempotency key is `[ENTITY,KEY]`. */
+const entityOfKey = firstStringOf;
+
+function* filtered<V>(
+  map: ReadonlyMap<string, V>,
+  keeps: (key: string, value: V) => boolean,
+): Generator<void, Map<string, V>> {
+  const kept = new Map<string, V>();
+  let count = 0;
+  for (const [key, value] of map) {
+    if (++count % keysAtOnce === 0) yield;
+    if (keeps(key, value)) kept.set(key, value);
+  }
+  return kept;
+}

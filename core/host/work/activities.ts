@@ -1,0 +1,307 @@
+// Activities as pending work. The host decides when an attempt starts, times out and is repeated, so that all of this is
+// the same in a box and in the simulator. A driver only runs the code of an attempt, and reports how it has ended.
+//
+// The command to start is an output of the step, and so waits for the step's records:
+//
+//   1. A handler takes an order, and asks for its charge. The charge starts at once.
+//   2. The box crashes before the record is on disk.
+//   3. The client asks again, and the handler asks for a charge with another idempotency key. The customer pays twice.
+
+import {
+  type ActivityEnd,
+  cancelledResult,
+  declarationOf,
+  optionOf,
+} from "../../contract/activity.ts";
+import { copyJson, type Json } from "../../data/data.ts";
+import { digestOf } from "../../data/digest.ts";
+import { errorLengthMax } from "../../error.ts";
+import { describeMismatch } from "../../schemas/schema.ts";
+import { type Activity, isPostponed, type KeptResult } from "../records/ledger.ts";
+import { type Step, volatilePart } from "../step.ts";
+import {
+  beginWork,
+  completeWork,
+  findWork,
+  isDue,
+  isHeld,
+  nextWorkNumber,
+  oldFormatProblem,
+  postponement,
+  releaseWork,
+  scheduleWork,
+  waitForWork,
+} from "./work.ts";
+import { admitAttempt } from "./crash_loop.ts";
+import { readInput, readResult } from "./stored_work.ts";
+import { resultNote } from "../work_rules.ts";
+import { activityInputFor } from "../../schemas/absent.ts";
+import { awaitRepair, hasOutcome } from "./unusable_result.ts";
+
+/** The timer, with the id as its key, on which an attempt times out. */
+export const attemptTimer = "ovid.attempt";
+
+/** The attempts of one name that run, each with its `run`, and the ids of those that wait for room, in order. */
+interface Lane {
+  readonly running: Map<string, number>;
+  readonly waiting: string[];
+  /** How many of `waiting` have been started. */
+  head: number;
+}
+
+function laneOf(step: Step, name: string): Lane {
+  const lanes = volatilePart(step, "ovid.activities", () => new Map<string, Lane>());
+  return lanes.getOrInsertComputed(name, () => ({ running: new Map(), waiting: [], head: 0 }));
+}
+
+/** The highest number that the work of the agent had when it started. */
+const inheritedOf = (step: Step): number =>
+  volatilePart(step, "ovid.inherited", () => step.instance.ledger?.last ?? 0);
+
+const numberIn = (id: string): number => parseInt(id.slice(id.indexOf("-") + 1), 36);
+
+/** As `toString(36)`, which is slow beyond 31 bits. */
+function base36(number: number): string {
+  const low = number % 36 ** 5;
+  const digits = (low | 0).toString(36);
+  return low === number ? digits : base36((number - low) / 36 ** 5) + digits.padStart(5, "0");
+}
+
+/** The agent starts. The attempts that still run from before keep their room. */
+export function resumeAttempts(step: Step): void {
+  inheritedOf(step);
+  const earlier = [...step.attempts];
+  step.attempts.clear();
+  for (const [id, run] of earlier) {
+    const work = findWork(step, id);
+    // The command is given again, since a throw may have taken it back.
+    if (work?.kind === "activity" && work.result === undefined) startAttempt(step, id, work, run);
+    else if (work !== undefined) step.commandActivity({ type: "cancel", id });
+  }
+}
+
+/**
+ * Begins an activity, and returns its idempotency key.
+ *
+ * @throws {TypeError} if the definition does not declare it, or its schema refuses the input.
+ */
+export function runActivity(step: Step, name: string, given: unknown): string {
+  const declared = declarationOf(step.instance.definition, name);
+  if (declared === undefined) {
+    throw new TypeError(
+      `Cannot run ${JSON.stringify(name)}, expected one that activities declares`,
+    );
+  }
+  const input = copyJson(given ?? null) as Json;
+  const problem = describeMismatch(
+    declared.input,
+    activityInputFor(declared.input, input),
+    "input",
+  );
+  if (problem !== undefined) throw new TypeError(`Cannot run ${name}: ${problem}`);
+  const number = nextWorkNumber(step);
+  const owner = digestOf([step.self, step.shard ?? null]);
+  const id = [owner, number, Math.floor(step.random() * 2 ** 50)].map(base36).join("-");
+  const work = beginWork(step, id, { kind: "activity", name, input }, { number });
+  if (step.instance.agenda === undefined) queueAttempt(step, id, work);
+  return id;
+}
+
+/** See `Context.cancel`. The attempt is given up when the result is delivered, since this handler may still throw. */
+export function cancelActivity(step: Step, id: string): boolean {
+  if (typeof id !== "string") {
+    throw new TypeError(`Cannot cancel ${id}, expected what ctx.run has returned`);
+  }
+  const work = findWork(step, id);
+  if (work?.kind !== "activity" || hasOutcome(work) || work.origin.entity !== step.scope?.key) {
+    return false;
+  }
+  if (step.format < 4) throw new Error(`Cannot cancel ${work.name}: ${oldFormatProblem}`);
+  releaseWork(step, id, work, cancelledResult);
+  return true;
+}
+
+/** Starts an attempt as soon as its name has room. */
+export function queueAttempt(step: Step, id: string, { name }: Activity): void {
+  const lane = laneOf(step, name);
+  lane.waiting.push(id);
+  startAttempts(step, name, lane);
+}
+
+/** How many further attempts of a name could start now. Those that wait are started first. */
+export function attemptsWanted(step: Step, name: string): number {
+  const lane = laneOf(step, name);
+  startAttempts(step, name, lane);
+  return optionOf(step.instance.definition, name, "concurrency") - lane.running.size;
+}
+
+/** Like {@linkcode queueAttempt}, for several. */
+export function startQueued(step: Step, name: string, ids: readonly string[]): void {
+  const lane = laneOf(step, name);
+  lane.waiting.push(...ids);
+  startAttempts(step, name, lane);
+}
+
+/** An attempt has made room. With an agenda, the next one starts when the handler has returned. */
+function startNext(step: Step, name: string): void {
+  if (step.instance.agenda === undefined) startAttempts(step, name, laneOf(step, name));
+}
+
+function startAttempts(step: Step, name: string, lane: Lane): void {
+  const { running, waiting } = lane;
+  const concurrency = optionOf(step.instance.definition, name, "concurrency");
+  while (running.size < concurrency && lane.head < waiting.length) {
+    const id = waiting[lane.head++] ?? "";
+    const work = findWork(step, id);
+    // An attempt that was given up may have succeeded meanwhile.
+    if (work?.kind !== "activity" || running.has(id) || isHeld(step, id, work) || work.result) {
+      continue;
+    }
+    if (isDue(step, work)) startAttempt(step, id, work);
+    else waitForWork(step, id, work);
+  }
+  if (lane.head * 2 < waiting.length) return;
+  waiting.splice(0, lane.head);
+  lane.head = 0;
+}
+
+function startAttempt(step: Step, id: string, work: Activity, earlier?: number): void {
+  const { name, failures = 0, origin: { entity: key } } = work;
+  const read = readInput(step.instance.definition, work);
+  if (!read.ok) {
+    step.note("activity.unfit", { name, id, error: read.why });
+    step.appendToLedger(postponement(step, [id, work], read.why));
+    return scheduleWork(step, id);
+  }
+  const mayHaveCrashed = earlier === undefined && numberIn(id) <= inheritedOf(step);
+  if (mayHaveCrashed && step.format >= 4 && !admitAttempt(step, id, work)) return;
+  const run = earlier ?? Math.floor(step.random() * 2 ** 50);
+  laneOf(step, name).running.set(id, run);
+  step.attempts.set(id, run);
+  const timeoutMs = optionOf(step.instance.definition, name, "timeoutMs");
+  step.armTimer(attemptTimer, timeoutMs, id);
+  const input = read.value as Json;
+  const start = { type: "start", id, run, name, input, attempt: failures + 1, timeoutMs } as const;
+  step.commandActivity(key === undefined ? start : { ...start, key });
+}
+
+/** Frees the room of an attempt, if one runs. */
+function endAttempt(step: Step, id: string, name: string, cancels: boolean): void {
+  if (!laneOf(step, name).running.delete(id)) return;
+  step.attempts.delete(id);
+  step.disarmTimer(attemptTimer, id);
+  if (cancels) step.commandActivity({ type: "cancel", id });
+}
+
+/** An attempt has ended. Any attempt may bring the result, but only the one that runs can fail. */
+export function onAttemptEnd(step: Step, event: ActivityEnd): unknown {
+  const { id } = event;
+  const work = findWork(step, id);
+  if (work?.kind !== "activity" || work.result) return step.note("activity.late");
+  const isRunning = laneOf(step, work.name).running.get(id) === event.run;
+  if (event.type !== "done" && !isRunning) return step.note("activity.late");
+  if (event.type === "stopping") {
+    // It counts neither as a failure nor as a crash.
+    if (work.starts) step.appendToLedger(["amended", id, { starts: work.starts - 1 }]);
+    return step.disarmTimer(attemptTimer, id);
+  }
+  endAttempt(step, id, work.name, !isRunning);
+  if (event.type === "failed") return failAttempt(step, id, work, event);
+  const { value, unstorable } = event;
+  if (unstorable === undefined) {
+    return deliverResult(step, id, work, { ok: true, ...value !== undefined && { value } });
+  }
+  awaitRepair(step, [id, work], unstorable);
+  startNext(step, work.name);
+}
+
+export function onAttemptTimeout(step: Step, id: string): unknown {
+  const work = findWork(step, id);
+  if (work?.kind !== "activity") return;
+  endAttempt(step, id, work.name, true);
+  if (work.result) return startAttempts(step, work.name, laneOf(step, work.name));
+  const error = `it did not end within ${
+    optionOf(step.instance.definition, work.name, "timeoutMs")
+  } ms`;
+  return failAttempt(step, id, work, { error, isFinal: false });
+}
+
+function failAttempt(
+  step: Step,
+  id: string,
+  work: Activity,
+  { error: why, isFinal, cause }: Pick<
+    ActivityEnd & { type: "failed" },
+    "error" | "isFinal" | "cause"
+  >,
+): unknown {
+  const { name, failures = 0 } = work;
+  const error = why.slice(0, errorLengthMax);
+  step.note("activity.failed", { name, attempt: failures + 1, error });
+  if (isFinal || failures + 1 >= optionOf(step.instance.definition, name, "attempts")) {
+    return deliverResult(step, id, work, { ok: false, error, ...cause && { cause } });
+  }
+  const doubled = optionOf(step.instance.definition, name, "retryMs") * 2 ** Math.min(failures, 50);
+  const waitMs = Math.min(doubled, optionOf(step.instance.definition, name, "retryMsMax")) *
+    (1 + step.random() / 2);
+  const at = Math.ceil(step.wallNow + waitMs);
+  step.appendToLedger(["delayed", id, "failures", at, error]);
+  if ((work.starts !== undefined || isPostponed(work)) && step.format >= 4) {
+    step.appendToLedger(["amended", id, { starts: null, waitedAfter: null, throws: null }]);
+  }
+  scheduleWork(step, id);
+  startNext(step, name);
+}
+
+/** Runs the handler of a result. If that throws, the result is kept, and only the handler is repeated. */
+export function deliverResult(
+  step: Step,
+  id: string,
+  work: Activity,
+  result: KeptResult,
+): unknown {
+  const { name } = work;
+  const { definition, state } = step.instance;
+  const read = readResult(definition, name, result);
+  if (read.ok) completeWork(step, id, work, result);
+  else awaitRepair(step, [id, work], read.why, result);
+  endAttempt(step, id, name, true);
+  startNext(step, name);
+  if (!read.ok) return;
+  const isCancelled = !result.ok && result.cancelled === true;
+  if (!result.ok && !isCancelled) keepVisible(step, id, work, result);
+  const handler = definition.onResult?.[name];
+  const input = readInput(definition, work);
+  const cannot = (why: string) => new TypeError(`Cannot end activity ${name}: ${why}`);
+  if (step.checks) step.note(resultNote, { name, id, shard: step.shard ?? 0 });
+  if (handler === undefined && isCancelled) return;
+  if (handler === undefined) throw cannot("onResult does not have it");
+  // Otherwise an activity with such an input could not even be cancelled.
+  if (!input.ok && result.ok) throw cannot(input.why);
+  return handler(state, read.value, step, input.ok ? input.value as Json : work.input);
+}
+
+/** For how long operators see an activity that has given up. Without a store, only beside so much other work. */
+const visible = { ms: 24 * 3_600_000, workMax: 10_000 };
+
+function keepVisible(
+  step: Step,
+  id: string,
+  { name, since, failures = 0, origin: { entity } }: Activity,
+  result: KeptResult & { ok: false },
+): void {
+  if (step.format < 4 || (step.instance.ledger?.work.size ?? 0) >= visible.workMax) return;
+  step.appendToLedger(["begun", id, {
+    kind: "activity",
+    name,
+    input: null,
+    origin: entity === undefined ? {} : { entity },
+    since,
+    at: Math.floor(step.wallNow) + visible.ms,
+    failures: failures + 1,
+    error: result.error,
+    result,
+    isGivenUp: true,
+  }]);
+  scheduleWork(step, id);
+}

@@ -1,0 +1,287 @@
+// Takes up the pending work of an agent whose data are in a store. There may be more of it than fits in memory, so it
+// reads each queue (../store/queues.ts) only as far as that is due, and has room.
+//
+// It acts after a handler, by what the ledger has then. So a handler that throws leaves nothing here to take back.
+
+import { timerMsMax } from "../../contract/agent.ts";
+import { keyAfter, keysIn, sortable } from "../../store.ts";
+import { attemptsWanted, startQueued } from "./activities.ts";
+import type { Work } from "../records/ledger.ts";
+import type { Step, WorkAgenda } from "../step.ts";
+import { type AgentData, Overlay } from "../store/overlay.ts";
+import {
+  activityQueues,
+  alarmQueues,
+  givenUpQueue,
+  parseQueue,
+  parseQueueKey,
+  postponedQueue,
+  prefixOf,
+  questionQueue,
+  queueOf,
+} from "../store/queues.ts";
+import type { WorkChange } from "../store/stored_ledger.ts";
+import { Sweep } from "../store/sweep.ts";
+import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
+import { isTaken } from "./probes.ts";
+import { pace } from "./repeats.ts";
+
+/** The timers on which more open questions are looked at, and on which the store is swept. */
+export const roundTimer = "ovid.round";
+export const sweepTimer = "ovid.sweep";
+
+/** How many open questions have a timer each. The others are repeated in rounds. */
+export const timedQuestionsMax = 50_000;
+
+/** How many questions of a round are looked at together, the time until the next ones, and that between two rounds. */
+const round = { ...pace, restMs: 2000 };
+
+/** How soon it looks again whether the store has caught up. */
+const behindMs = 10;
+
+/** The queues whose work needs no room, only a timer. */
+const timedQueues = [...alarmQueues, postponedQueue, givenUpQueue];
+
+/** How many pieces of work it changes in one step. */
+const changesAtOnce = 256;
+
+/** How many new activities of one name wait in memory. */
+const aheadMax = 1024;
+
+/** How far a queue has been read. */
+interface Cursor {
+  /** The work with lower keys has been taken up. */
+  from: string;
+  /** No other work is due before this time of day; Infinity if the queue has no other. */
+  nextAt: number;
+  /** New activities that came when all others were taken up. They go first, and cost no read of the store. */
+  ahead?: string[];
+}
+
+export class Agenda implements WorkAgenda {
+  readonly tries = new Map<number, number>();
+  /** A replica sweeps its store itself. */
+  readonly #sweep: Sweep | undefined;
+  readonly #data: AgentData;
+  readonly #touched = new Map<string, WorkChange>();
+  readonly #cursors = new Map<string, Cursor>();
+  /** For a queue of failed work: none is due after this time of day. Missing if that is not known. */
+  readonly #lastAt = new Map<string, number>();
+  /** The results of {@linkcode lowestTo}, until those questions end. */
+  readonly #lowest = new Map<string, number>();
+  /** The names of the activities that may have work in their queues. */
+  readonly #activities = new Set<string>();
+  /** The ids of the open questions that are left in this round; undefined between two. */
+  #round: IteratorObject<string, void> | undefined;
+  #rounds = 0;
+  /** Whether an open question may have no timer. */
+  #needsRound = false;
+  #isRoundSet = false;
+  #isSweepSet = false;
+  #hasNews = true;
+
+  constructor(data: AgentData) {
+    this.#data = data;
+    this.#sweep = data instanceof Overlay ? undefined : new Sweep(data);
+    data.ledger.touched = this.#touched;
+    for (const queue of data.ledger.queues.keys()) {
+      const { kind, name } = parseQueue(queue);
+      this.#cursors.set(queue, { from: prefixOf(queue), nextAt: 0 });
+      if (kind === "activity") this.#activities.add(name);
+      if (kind === "question") this.#needsRound = true;
+    }
+  }
+
+  /** Whether {@linkcode settle} has anything to do. */
+  get hasNews(): boolean {
+    return this.#hasNews || this.#touched.size > 0 ||
+      (!this.#isSweepSet && this.#sweep?.hasMore === true);
+  }
+
+  /** Follows the changes of the ledger, starts the attempts that have room, and sets the timers. */
+  settle(step: Step): void {
+    this.#hasNews = false;
+    for (const [id, change] of this.#touched) this.#follow(step, id, change);
+    this.#touched.clear();
+    if (!this.#isSweepSet && this.#sweep?.hasMore === true) this.sweepOn(step);
+    if (step.holdsWork) return this.#activities.forEach((name) => attemptsWanted(step, name));
+    if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
+    if (this.#data.isBehind) return step.armTimer(dueTimer, behindMs);
+    for (const queue of [alarmQueues[1], postponedQueue]) this.#limitWaits(step, queue);
+    let nextAt = Math.min(...timedQueues.map((queue) => this.#nextAt(queue)));
+    for (const name of this.#activities) nextAt = Math.min(nextAt, this.#startAttempts(step, name));
+    if (this.#touched.size > 0) return step.armTimer(dueTimer, 0);
+    if (nextAt === Infinity) return step.disarmTimer(dueTimer);
+    step.armTimer(dueTimer, waitMsUntil(step, nextAt));
+  }
+
+  /** Sets the timers of the alarms that are due. Each then has a handler of its own, and fails alone. */
+  releaseDue(step: Step): void {
+    this.#hasNews = true;
+    if (this.#data.isBehind) return;
+    for (const queue of timedQueues) {
+      for (const id of this.#take(queue, step.wallNow, dueAtOnce)) step.armTimer(workTimer, 0, id);
+    }
+  }
+
+  wait(step: Step, id: string, work: Work): void {
+    if (work.kind === "question" && !this.isTimed(work.number)) return;
+    step.armTimer(workTimer, isDue(step, work) ? 0 : waitMsUntil(step, work.at), id);
+  }
+
+  isTimed(number: number): boolean {
+    const isTimed = this.tries.has(number) || this.tries.size < timedQuestionsMax;
+    if (isTimed) this.tries.getOrInsert(number, 0);
+    else this.#needsRound = this.#hasNews = true;
+    return isTimed;
+  }
+
+  lowestTo(agent: string): number | undefined {
+    if (this.#lowest.has(agent)) return this.#lowest.get(agent);
+    const queue = questionQueue(agent);
+    const cursor = this.#cursors.get(queue);
+    const [key = ""] = this.#data.rows.keys("queue", cursor?.from ?? prefixOf(queue), 1);
+    if (!key.startsWith(prefixOf(queue))) return undefined;
+    this.#cursors.set(queue, { from: key, nextAt: Infinity });
+    return this.#lowest.getOrInsert(agent, parseQueueKey(key).order);
+  }
+
+  /** Asks the next of the open questions that have no timer. */
+  continueRound(step: Step): void {
+    const { ledger } = this.#data;
+    if (this.#round === undefined) this.#needsRound = false;
+    const ids = this.#round ??= ledger.workIds("question ");
+    for (let count = 0; count < round.atOnce; count++) {
+      const { value: id } = ids.next();
+      if (id === undefined) return this.#endRound();
+      const number = Number(id.slice("question ".length));
+      if (this.tries.has(number) || isTaken(step, number)) continue;
+      const work = ledger.findWork(id);
+      const isAsked = this.#rounds > 0 && work?.kind === "question" && work.retryMs === null &&
+        work.error === undefined && step.wallNow < (work.endsAt ?? Infinity);
+      if (isAsked) this.#needsRound = true;
+      else step.armTimer(workTimer, 0, id);
+    }
+    this.#setRound(step, round.everyMs);
+  }
+
+  /** Sweeps a little more of the store, unless that has enough to write. */
+  sweepOn(step: Step): void {
+    if (this.#sweep === undefined) return;
+    const waitMs = this.#sweep.goOn((event, detail) => step.note(event, detail));
+    this.#isSweepSet = this.#sweep.hasMore;
+    if (this.#isSweepSet) step.armTimer(sweepTimer, waitMs);
+  }
+
+  #setRound(step: Step, ms: number): void {
+    this.#isRoundSet = true;
+    step.armTimer(roundTimer, ms);
+  }
+
+  #endRound(): void {
+    this.#round = undefined;
+    this.#rounds++;
+    this.#isRoundSet = false;
+    this.#hasNews = true;
+  }
+
+  #follow(step: Step, id: string, [work, key]: WorkChange): void {
+    if (key === undefined || work.kind !== "question") step.disarmTimer(workTimer, id);
+    if (key === undefined) return work.kind === "question" ? this.#forget(work) : undefined;
+    // No queue is read while the box holds its work.
+    const needsTimer = step.holdsWork || (work.kind === "question" && work.error !== undefined);
+    if (needsTimer && !isHeld(step, id, work)) this.wait(step, id, work);
+    if (work.kind === "activity") this.#activities.add(work.name);
+    const queue = queueOf(work);
+    const cursor = this.#cursors.getOrInsertComputed(
+      queue,
+      () => ({ from: prefixOf(queue), nextAt: Infinity }),
+    );
+    const isFresh = work.kind === "activity" && queue === activityQueues(work.name)[0];
+    if (isFresh && cursor.nextAt === Infinity && (cursor.ahead ??= []).length < aheadMax) {
+      if (key >= cursor.from) cursor.from = keyAfter(key);
+      return void cursor.ahead.push(id);
+    }
+    if (key < cursor.from) cursor.from = key;
+    cursor.nextAt = Math.min(cursor.nextAt, work.at);
+    if (work.at > (this.#lastAt.get(queue) ?? Infinity)) this.#lastAt.set(queue, work.at);
+  }
+
+  /** Ends the waits in a queue that a clock has set which was ahead. */
+  #limitWaits(step: Step, queue: string, activity?: string): void {
+    if (!this.#data.ledger.queues.has(queue)) return;
+    const latest = Math.min(Math.max(0, latestEnd(step, activity)), Number.MAX_SAFE_INTEGER - 1);
+    if ((this.#lastAt.get(queue) ?? Infinity) <= latest) return;
+    const prefix = prefixOf(queue);
+    const keys = this.#data.rows.keys("queue", prefix + sortable(latest + 1), changesAtOnce).filter(
+      (key) => key.startsWith(prefix),
+    );
+    for (const key of keys) {
+      step.appendToLedger(["amended", parseQueueKey(key).id, { at: Math.floor(step.wallNow) }]);
+    }
+    if (keys.length < changesAtOnce) this.#lastAt.set(queue, latest);
+  }
+
+  #forget({ to, number }: Extract<Work, { kind: "question" }>): void {
+    this.tries.delete(number);
+    if (this.#lowest.get(to) === number) this.#lowest.delete(to);
+    // Its handler has thrown, so lower numbers will be drawn again.
+    if (number > (this.#data.ledger.ledger?.last ?? 0)) this.#cursors.delete(questionQueue(to));
+  }
+
+  /** Returns the time of day at which it has to look again, if no attempt ends before that. */
+  #startAttempts(step: Step, name: string): number {
+    const [fresh, failed] = activityQueues(name);
+    this.#limitWaits(step, failed, name);
+    for (let room = attemptsWanted(step, name); room > 0; room = attemptsWanted(step, name)) {
+      if (this.#touched.size >= changesAtOnce) break;
+      // Neither queue starves the other.
+      const count = Math.min(Math.ceil(room / 2), dueAtOnce);
+      const ids = [
+        ...this.#take(failed, step.wallNow, count),
+        ...this.#take(fresh, Infinity, count),
+      ];
+      startQueued(step, name, ids);
+      if (ids.length > 0) continue;
+      if (this.#nextAt(failed) === Infinity) this.#activities.delete(name);
+      return this.#nextAt(failed);
+    }
+    return Infinity;
+  }
+
+  #nextAt(queue: string): number {
+    return this.#data.ledger.queues.has(queue) ? this.#cursors.get(queue)?.nextAt ?? 0 : Infinity;
+  }
+
+  /** The ids of the next work in a queue that is due. */
+  #take(queue: string, now: number, limit: number): string[] {
+    const cursor = this.#cursors.get(queue);
+    if (cursor?.ahead?.length) return cursor.ahead.splice(0, limit);
+    const nextAt = this.#nextAt(queue);
+    if (cursor === undefined || nextAt === Infinity || nextAt > now) return [];
+    const ids: string[] = [];
+    cursor.nextAt = Infinity;
+    for (const each of this.#data.rows.keys("queue", cursor.from, limit + 1)) {
+      if (!each.startsWith(prefixOf(queue))) break;
+      const { key, order, id } = parseQueueKey(each);
+      if (order > now || ids.length === limit) {
+        [cursor.from, cursor.nextAt] = [key, order];
+        break;
+      }
+      ids.push(id);
+      cursor.from = keyAfter(key);
+    }
+    return ids;
+  }
+}
+
+function waitMsUntil(step: Step, at: number): number {
+  const waitMs = Math.max(0, Math.ceil(at - step.wallNow));
+  return Math.min(waitMs, step.hasWallClock ? lookMs : timerMsMax);
+}
+
+/** The first work of a queue. */
+export function firstIn({ rows, ledger }: AgentData, queue: string, limit: number): Work[] {
+  const keys = keysIn(rows, "queue", prefixOf(queue)).take(limit);
+  return [...keys].flatMap((key) => ledger.findWork(parseQueueKey(key).id) ?? []);
+}

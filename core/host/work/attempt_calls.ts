@@ -1,0 +1,52 @@
+// What a running attempt asks of its host: to send events, and to read the state. That is a step without records, like a
+// query. Its events and its reply wait until all that it has seen is committed, and never leave a replaced leader.
+
+import type { ActivityCall, ActivityEvent } from "../../contract/activity.ts";
+import { encodeData } from "../../data/data.ts";
+import { fieldsOf } from "../../data/record.ts";
+import { keepShared } from "../../data/sharing.ts";
+import type { Entities } from "../../definitions/entities.ts";
+import { messageOf } from "../../error.ts";
+import { onAttemptEnd } from "./activities.ts";
+import type { Published } from "../subscriber_table.ts";
+import type { Step } from "../step.ts";
+import { findWork } from "./work.ts";
+import { outgoing } from "../unknown_fields.ts";
+
+/** The fields of an emitted event that are in no schema. */
+const eventFields: readonly string[] = ["type", "ovid.attempt"];
+
+type CallStep = Step & { published: Published[] | undefined };
+
+/** The handler of all that a driver tells of attempts. */
+export function takeAttemptEvent(_state: object, event: ActivityEvent, step: CallStep): unknown {
+  return event.type === "call" ? onCall(step, event) : onAttemptEnd(step, event);
+}
+
+function onCall(step: CallStep, { id, run, number, events, wantsState }: ActivityCall): void {
+  const reply = { type: "reply", id, number } as const;
+  try {
+    const work = step.attempts.get(id) === run ? findWork(step, id) : undefined;
+    if (work === undefined || work.result) {
+      return step.commandActivity({ ...reply, error: "the attempt was given up" });
+    }
+    const key = work.origin.entity;
+    step.published = events.map((event) => outgoing(step.instance.definition, event, eventFields))
+      .map((event) => key === undefined ? { event } : { key, event });
+    step.commandActivity(wantsState ? { ...reply, state: encodeState(step.instance, key) } : reply);
+  } catch (error) {
+    // An entity that cannot be loaded must not stop the others.
+    step.commandActivity({ ...reply, error: messageOf(error) });
+  }
+}
+
+/** The durable state of an entity, or of an agent without `keyedBy`, as `ActivityReply.state` has it. */
+export function encodeState(
+  agent: Pick<Step["instance"], "definition" | "attrs" | "state" | "data">,
+  key: string | undefined,
+): string {
+  const { definition, attrs, state, data } = agent;
+  if (key === undefined) return encodeData(keepShared({ durable: fieldsOf(state).durable }));
+  const stored = data ? data.entities.peek(key) : (fieldsOf(state).durable as Entities).get(key);
+  return encodeData(keepShared({ durable: stored ?? definition["~entity"]?.durable(attrs) }));
+}

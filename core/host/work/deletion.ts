@@ -1,0 +1,64 @@
+// The end of an entity. A request that waits on it gets an error, unless an activity or a question can still answer it.
+//
+// Only what has the name of a request can answer it. So those that wait are found in the entity's state and its alarms, and
+// a request costs no record for this.
+
+import { callersOfQuestions } from "../../definitions/ask.ts";
+import { clearAlarm } from "./alarms.ts";
+import { forgetEntity, valuesIn } from "./entities.ts";
+import type { Caller } from "../records/ledger.ts";
+import { failCaller, isSameSlot, isWaiting, readCaller } from "../requests/requests.ts";
+import type { Step } from "../step.ts";
+import { workOfEntity } from "./work.ts";
+
+/** With more pending work than this in memory, not every deletion looks at it. */
+const searchedMax = 10_000;
+
+/** Drops the entity in hand, with its timers and alarms. Returns whether it was stored. */
+export function deleteEntity(step: Step, key: string): boolean {
+  const scope = step.scope ??= {};
+  const orphans = scope.orphans ??= [];
+  scope.isChanged = false;
+  for (const value of valuesIn(scope.entity)) {
+    const caller = readCaller(value);
+    if (caller !== undefined) orphans.push(caller);
+  }
+  const { keyed, isStored } = forgetEntity(step, key);
+  for (const [kind, name, own] of keyed) {
+    if (kind === "timer") step.disarmTimer(name, own);
+    const caller = kind === "alarm" ? clearAlarm(step, name, own)?.origin.caller : undefined;
+    if (caller !== undefined) orphans.push(caller);
+  }
+  return isStored;
+}
+
+/** A handler has returned that has deleted its entity, or has ended work of a deleted one. */
+export function failOrphans(step: Step): void {
+  const { key = "", caller, entity, isNamed, orphans = [] } = step.scope ?? {};
+  const all = caller === undefined || isNamed ? orphans : [...orphans, caller];
+  const waiting = all.filter((each) => isWaiting(step, each));
+  // Without a store, the work of one entity is found by a look at all of it.
+  if (waiting.length === 0 && (step.instance.ledger?.work.size ?? 0) > searchedMax) return;
+  const holders: (Caller | undefined)[] = [];
+  for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
+    if (origin.caller === undefined || !isWaiting(step, origin.caller)) continue;
+    holders.push(origin.caller);
+    if (!isOrphan && step.format >= 4) step.appendToLedger(["amended", id, { isOrphan: true }]);
+  }
+  if (waiting.length === 0) return;
+  // The handler may have stored the entity again.
+  const held = [
+    ...holders,
+    ...callersOfQuestions(step.instance.state, key) as Caller[],
+    ...valuesIn(entity?.durable).values().map(readCaller),
+  ];
+  for (const each of waiting) {
+    if (held.some((holder) => isSameSlot(holder?.slot, each.slot))) continue;
+    failCaller(
+      step,
+      each,
+      "deleted",
+      `entity ${JSON.stringify(key)} was deleted while the request waited`,
+    );
+  }
+}

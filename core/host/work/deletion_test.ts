@@ -1,0 +1,69 @@
+import { assertEquals } from "@std/assert";
+import { z } from "zod";
+import { rig } from "../../../sim/stories/rig.ts";
+import { defineAgent } from "../../definitions/define.ts";
+
+const acts = {
+  keep: (ctx) => ctx.append(ctx.request),
+  forge: (ctx) => ctx.append('{"agent":"ann",'),
+  sleep: (ctx) => ctx.setAlarm("end", ctx.wallNow + 1000),
+  run: (ctx) => ctx.run("work", null),
+  ask: (ctx) => ctx.askTo("bob", { type: "do", key: "b", acts: [] }),
+  drop: (ctx) => ctx.delete(),
+  tell: (ctx, [request]) => ctx.answer({ type: "done" }, request),
+};
+
+const waiter = defineAgent({
+  type: "waiter",
+  keyedBy: "key",
+  protocol: { do: z.object({ key: z.string(), acts: z.array(z.string()) }), done: z.object({}) },
+  requests: { do: "done" },
+  asks: { do: "done" },
+  timers: ["end"],
+  activities: { work: { input: z.null(), output: z.boolean() } },
+  record: z.string(),
+  durable: () => [],
+  apply: (durable, record) => void durable.push(record),
+  on: { do: ({ durable }, message, ctx) => message.acts.forEach((act) => acts[act](ctx, durable)) },
+  onTimer: { end: (_state, ctx) => ctx.delete() },
+  onAnswer: { do: (_state, [answer], ctx) => ctx.answer(answer) },
+  onResult: { work: (_state, { value }, ctx) => void (value && ctx.answer({ type: "done" })) },
+});
+
+const ask = (agent, ...acts: string[]) => agent.request("ann", { type: "do", key: "a", acts });
+
+const cases = {
+  "in its state fails": [["forge", "keep"], (agent) => ask(agent, "drop"), "deleted"],
+  "for its alarm fails": [["sleep"], (agent) => ask(agent, "drop"), "deleted"],
+  "for an alarm that deletes it fails": [["sleep"], (agent) => agent.advance(1000), "deleted"],
+  "can be answered in the same step": [["keep"], (agent) => ask(agent, "drop", "tell"), "done"],
+  "can be answered by its activity": [
+    ["keep", "run"],
+    (agent) => (ask(agent, "drop"), agent.finish("work", true)),
+    "done",
+  ],
+  "fails once its activity has not answered": [
+    ["run"],
+    (agent) => (ask(agent, "drop"), agent.finish("work", false)),
+    "deleted",
+  ],
+  "can be answered by its question": [
+    ["keep", "ask"],
+    (agent) => (ask(agent, "drop"), agent.answer(agent.sent[0], { type: "done" })),
+    "done",
+  ],
+};
+
+for (const [claim, [first, end, wanted]] of Object.entries(cases)) {
+  Deno.test(`a request that waits on a deleted entity ${claim}`, () => {
+    const agent = rig(waiter, { peers: ["ann", "bob"] });
+    const request = ask(agent, ...first);
+    const outcome = () => request.answer?.code ?? request.answer?.type;
+    assertEquals(outcome(), undefined);
+    end(agent);
+    assertEquals(outcome(), wanted);
+    agent.restart();
+    request.repeat();
+    assertEquals(outcome(), wanted);
+  });
+}

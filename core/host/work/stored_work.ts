@@ -1,0 +1,105 @@
+// Whether the code of an agent can go on with pending work. It may have changed since the work began.
+
+import { type ActivityResult, declarationOf } from "../../contract/activity.ts";
+import type { AnyMessage } from "../../contract/agent.ts";
+import { copyJson } from "../../data/data.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { describeIssues, describeMismatch } from "../../schemas/schema.ts";
+import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
+import { activityInputFor, nullAsAbsent } from "../../schemas/absent.ts";
+import { answerBodyFor, bodyFor } from "../../fields/message.ts";
+import { parseBy, validateBy } from "../../fields/unknown.ts";
+
+type Read<T> = { readonly ok: true; readonly value: T } | {
+  readonly ok: false;
+  readonly why: string;
+};
+
+/** A copy of the input of an activity, as its schema reads it. */
+export function readInput(definition: AgentDefinition, { name, input }: Activity): Read<unknown> {
+  const schema = declarationOf(definition, name)?.input;
+  if (schema === undefined) {
+    return { ok: false, why: `activities and onResult do not have ${name}` };
+  }
+  const verdict = parseBy(definition, schema, activityInputFor(schema, copyJson(input)));
+  if (verdict.ok) return verdict;
+  return {
+    ok: false,
+    why: `its schema refuses the stored ${describeIssues(verdict.issues, "input")}`,
+  };
+}
+
+/** The same for its result. */
+export function readResult(
+  definition: AgentDefinition,
+  name: string,
+  kept: KeptResult,
+): Read<ActivityResult<unknown>> {
+  const result = copyJson(kept);
+  if (!result.ok) return { ok: true, value: result };
+  const schema = declarationOf(definition, name)?.output;
+  const verdict = schema && validateBy(definition, schema, nullAsAbsent(schema, result.value));
+  if (verdict?.ok !== false) return { ok: true, value: { ok: true, value: verdict?.value } };
+  return {
+    ok: false,
+    why: `it returned what its schema refuses: ${describeIssues(verdict.issues, "output")}`,
+  };
+}
+
+/** The same for an answer that an operator has given to a question. */
+export function readAnswer(
+  definition: AgentDefinition,
+  question: DurableQuestion,
+  fields: unknown,
+): Read<AnyMessage> {
+  const { asks = {}, protocol } = definition;
+  const { type: asked, id } = bodyOf(question);
+  const type = asks[asked] ?? "";
+  const schema = protocol[type];
+  if (schema === undefined) return { ok: false, why: `asks and onAnswer do not have ${asked}` };
+  const verdict = parseBy(
+    definition,
+    schema,
+    answerBodyFor(
+      schema,
+      copyJson({ ...id === question.number && { id }, ...fields as object, type }),
+    ),
+  );
+  if (verdict.ok) return { ok: true, value: { ...verdict.value as object, type } };
+  return { ok: false, why: `its schema refuses the ${describeIssues(verdict.issues, "answer")}` };
+}
+
+/** A question as its agent has written it. */
+export function bodyOf({ message, addedId }: DurableQuestion): AnyMessage {
+  if (!addedId) return message;
+  const { id: _, ...body } = message;
+  return body as AnyMessage;
+}
+
+/** The name of an alarm or an activity, or the type of a question. */
+export const nameOf = (work: Work): string =>
+  work.kind === "question" ? work.message.type : work.name;
+
+/** Why the code cannot end some work; undefined if it can. */
+export function validateWork(definition: AgentDefinition, work: Work): string | undefined {
+  const { onTimer = {}, onAnswer = {}, protocol } = definition;
+  const name = nameOf(work);
+  if (work.isGivenUp) return undefined;
+  switch (work.kind) {
+    case "alarm":
+      return Object.hasOwn(onTimer, name) ? undefined : `onTimer does not have ${name}`;
+    case "activity": {
+      const input = readInput(definition, work);
+      const read = input.ok && work.result ? readResult(definition, name, work.result) : input;
+      return read.ok ? undefined : read.why;
+    }
+    case "question": {
+      const schema = protocol[name];
+      if (!Object.hasOwn(onAnswer, name) || schema === undefined) {
+        return `asks and onAnswer do not have ${name}`;
+      }
+      const problem = describeMismatch(schema, bodyFor(schema, bodyOf(work)), "question");
+      return problem && `its schema refuses the stored ${problem}`;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+// What a sender is told when a handler throws for its message. The message had no effect, and would most likely fail
+// again. No protocol has this type: an agent's questions take it (see ../definitions/ask.ts), and every other agent's host drops it.
+
+import { fieldsOf } from "../data/record.ts";
+import type { AnyMessage } from "../contract/agent.ts";
+import { messageOf } from "../error.ts";
+import type { AgentId } from "../id.ts";
+import { plainSchema, type Schema } from "../schemas/schema.ts";
+
+/** The type of such a message. */
+export const failureType = "ovid.failed";
+
+/** How much of an error's message a sender gets. */
+const whyLengthMax = 1000;
+
+/** The failure of the message with this id. It has no `id`, so that no client takes it for an answer. */
+export function failureOf(id: unknown, error: unknown): AnyMessage {
+  const why = messageOf(error).slice(0, whyLengthMax);
+  return typeof id === "number"
+    ? { type: failureType, asked: id, why }
+    : { type: failureType, why };
+}
+
+/** The failure of a question. */
+export interface Failure {
+  readonly asked: number;
+  readonly why: string;
+  /**
+   * Why a request was refused, if no handler has thrown for it: `tooOld`, `keyReused`, `keysFull`, `clockAhead` or
+   * `invalid`. With `tooOld` it may have taken effect. Or why one that has taken effect gets no answer: `later` (a
+   * handler has thrown in a later step), `tooLarge` (the answer is) or `deleted` (its entity was).
+   */
+  readonly code?: string;
+}
+
+/** For each code of a failure: whether no copy of the request has had an effect, only this one, or it is unknown. */
+const withoutEffect = {
+  // During an upgrade, another copy may meet another schema.
+  invalid: "this",
+  keyReused: "all",
+  indexing: "all",
+  forbidden: "this",
+  keysFull: "this",
+  clockAhead: "this",
+  tooOld: "unknown",
+  later: "unknown",
+  tooLarge: "unknown",
+  deleted: "unknown",
+} as const;
+
+/** See {@linkcode Failure.code}. */
+export type FailureCode = keyof typeof withoutEffect;
+
+/** What a failure means to a caller who has sent `sent` copies of its question. `certain`: none has had an effect. */
+export function readFailure(
+  agent: string,
+  { type, kind, sent }: {
+    readonly type: string;
+    readonly kind: string | undefined;
+    readonly sent: number;
+  },
+  { why, code: given }: AnyMessage,
+): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
+  const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
+    ? given as FailureCode
+    : undefined;
+  const copies = given === undefined ? "this" : code && withoutEffect[code];
+  const certain = kind === "query" || copies === "all" || (copies === "this" && sent === 1);
+  return { certain, why: `${agent} ${verbOf(given)} ${type}: ${why}`, code };
+}
+
+function verbOf(code: unknown): string {
+  if (code === undefined || code === "later") return "threw an error for";
+  return code === "tooLarge" || code === "deleted" ? "cannot answer" : "refused";
+}
+
+/** Accepts the failures of messages with and without an id. */
+export const failureSchema: Schema<unknown> = plainSchema(
+  (value) =>
+    typeof fieldsOf(value).why === "string"
+      ? { value }
+      : { issues: [{ message: "want a text in why" }] },
+  { type: "object" },
+);
+
+/** The sender of an agent's failures. Released programs take whatever comes from the agent itself for its answer. */
+export const failureSender = (agent: AgentId): AgentId => `${agent}/failed` as AgentId;

@@ -1,0 +1,153 @@
+// What a schema in `durable` says: the defaults, and which values an update may set. Stored values never pass through it
+// again, so neither a transform nor a tighter rule changes them.
+
+import { copyData, encodeData } from "../data/data.ts";
+import { fieldsOf } from "../data/record.ts";
+import { messageOf } from "../error.ts";
+import {
+  describeIssues,
+  type Schema,
+  stepsOf,
+  validate,
+  type Validation,
+} from "../schemas/schema.ts";
+import { differencesOf, fillDefaults } from "../state/differences.ts";
+import { applyRules, completed, joined, parseChange } from "../state/parse_change.ts";
+import { typeOf } from "../state/type_of.ts";
+import {
+  type Fields,
+  isFields,
+  type ObjectShape,
+  ownField,
+  type Parser,
+  type ValueType,
+} from "../state/value_type.ts";
+
+export { type Fields, isFields, ownField };
+
+export function filterFields(
+  fields: Fields,
+  isKept: (name: string, value: unknown) => boolean,
+): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([name, value]) => isKept(name, value)));
+}
+
+const defined = (fields: Fields) => filterFields(fields, (_, value) => value !== undefined);
+
+/** Why a schema gives no initial state; undefined if it does. */
+export function validateDefaults(schema: Schema<unknown>): string | undefined {
+  const verdict = validate(schema, {});
+  if (!verdict.ok) {
+    return "durable must be the schema of an object whose fields each have a default or are optional: " +
+      describeIssues(verdict.issues, "durable");
+  }
+  if (!isFields(verdict.value)) return "durable is not the schema of a plain object";
+  const again = defaultsOf(schema);
+  for (const [name, value] of Object.entries(verdict.value)) {
+    try {
+      if (encodeData(value) === encodeData(again[name])) continue;
+      return `the default of durable.${name} is not constant. Set such a value by ctx.update`;
+    } catch (error) {
+      return `the default of durable.${name} cannot be stored: ${messageOf(error)}`;
+    }
+  }
+}
+
+function defaultsOf(schema: Schema<unknown>): Fields {
+  return defined(fieldsOf(fieldsOf(validate(schema, {})).value));
+}
+
+/** The fields of the state, and the rules that span them; undefined if the library does not show them. */
+function rootOf(type: ValueType): Root | undefined {
+  if (type.kind === "object") return type;
+  const inner = type.kind === "pipe" && typeof type.output === "function"
+    ? rootOf(type.input)
+    : undefined;
+  return inner && { ...inner, rules: [...inner.rules, ...type.rules] };
+}
+
+type Root = ObjectShape & { readonly rules: readonly Parser[] };
+
+export class StateSchema {
+  readonly defaults: Readonly<Fields>;
+  readonly type: ValueType;
+  readonly #schema: Schema<unknown>;
+  readonly #root: Root | undefined;
+  /** All fields that the state may have, if that is known. */
+  readonly #names: readonly string[] | undefined;
+
+  constructor(schema: Schema<unknown>) {
+    const type = this.type = typeOf(schema);
+    this.#schema = schema;
+    this.#root = rootOf(type);
+    const isClosed = type.kind === "object" && typeof type.rest === "string";
+    this.#names = isClosed ? [...type.fields.keys()] : undefined;
+    this.defaults = copyData(defaultsOf(schema));
+    fillDefaults(differencesOf(type, this.defaults));
+  }
+
+  /** One of these fields that the schema does not have. */
+  findUnknown(fields: Fields): string | undefined {
+    const names = this.#names;
+    const verdict = names === undefined ? validate(this.#schema, fields) : undefined;
+    const known = names ?? Object.keys(verdict?.ok ? fieldsOf(verdict.value) : fields);
+    return Object.keys(fields).find((name) => name === "__proto__" || !known.includes(name));
+  }
+
+  /**
+   * The fields that an update changes, as the schema gives them; undefined for those that it clears.
+   *
+   * @throws {TypeError} if the schema refuses it.
+   */
+  changesOf(state: Fields, update: unknown): Fields {
+    if (!isFields(update)) throw new TypeError("it takes an object with some fields of the state");
+    const given = filterFields(update, (name, value) => {
+      // An object may have been changed in place.
+      return value !== ownField(state, name) || (typeof value === "object" && value !== null);
+    });
+    const verdict = this.#root === undefined
+      ? this.#validateWithin(state, given)
+      : parseUpdate(this.#root, state, given);
+    if (!verdict.ok) throw new TypeError(describeIssues(verdict.issues, "durable"));
+    const read = fieldsOf(verdict.value);
+    for (const [name, value] of Object.entries(given)) {
+      if (value === ownField(state, name)) continue;
+      const isKnown = this.#names?.includes(name) ?? Object.hasOwn(read, name);
+      if (name === "__proto__" || (value !== undefined && !isKnown)) {
+        throw new TypeError(`durable has no field ${JSON.stringify(name)}`);
+      }
+      given[name] = ownField(read, name);
+    }
+    return given;
+  }
+
+  /** Validates an update together with the other fields, except for those that the schema refused before it. */
+  #validateWithin(state: Fields, given: Fields): Validation<unknown> {
+    const verdict = validate(this.#schema, defined({ ...state, ...given }));
+    if (verdict.ok) return verdict;
+    const before = validate(this.#schema, defined(state));
+    if (before.ok) return verdict;
+    const refused = new Set(Array.from(before.issues, (issue) => stepsOf(issue)[0]));
+    const valid = filterFields(state, (name) => !refused.has(name));
+    return validate(this.#schema, defined({ ...valid, ...given }));
+  }
+}
+
+/** Parses the given fields, and then runs the rules that span fields. */
+function parseUpdate(root: Root, state: Fields, given: Fields): Validation<unknown> {
+  const { fields, rest, rules } = root;
+  const parts: [string, Validation<unknown>][] = [];
+  for (const [name, value] of Object.entries(given)) {
+    const field = fields.get(name);
+    const type = field?.type ?? (typeof rest === "string" ? undefined : rest.value);
+    if (type === undefined) continue;
+    const key = field === undefined && typeof rest !== "string" ? rest.key.parse(name) : undefined;
+    const verdict = value === undefined
+      ? completed(type, field?.parseMissing() ?? { ok: true, value })
+      : parseChange(type, value, ownField(state, name));
+    parts.push([name, key?.ok === false ? key : verdict]);
+  }
+  const changes = joined(parts, (entries): Fields => Object.fromEntries(entries));
+  if (!changes.ok || rules.length === 0) return changes;
+  return applyRules(rules, { ok: true, value: defined({ ...state, ...changes.value }) });
+}
