@@ -52,7 +52,7 @@ export function hasRowsFor(step: Step, { records }: Pick<CheckpointPart, "record
     copying.until = Math.min(copying.until || records, records);
   } else if (store.position < records) {
     beginCopy(step, "behind", [...sourcesOf(step), ctx.from], records);
-  } else return !store.data.isStopped && store.data.snapshot === "none";
+  } else return !store.data.isStopped && store.data.snapshot.requested === "none";
   return false;
 }
 
@@ -204,7 +204,7 @@ export function onRows(step: Step, message: GroupMessage<"rows">): void {
   if (chunk !== undefined) takeChunk(step, store, copying, chunk);
   if (chunk === undefined || message.hasMore) return askForRows(step, store, copying);
   if (copying.needsRows && !store.installCopy()) return askNextSource(step, copying);
-  store.data.snapshot = "wanted";
+  store.data.snapshot.request();
   upkeepOf(step).copying = undefined;
   if (!copying.needsRows) return;
   // Its latest digest was that of the old data.

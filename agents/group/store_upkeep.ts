@@ -36,7 +36,7 @@ export function keepUpStore(step: Step): void {
   if (upkeep.copying === undefined && (damage ?? store.incoming) !== undefined) {
     beginCopy(step, damage === undefined ? "behind" : "damaged", sourcesOf(step));
   }
-  if (store.data.snapshot === "failed") setTimer(step, "snapshot", snapshotMs);
+  if (store.data.snapshot.requested === "failed") setTimer(step, "snapshot", snapshotMs);
   const missing = store.data.missingUpgrade();
   if (missing !== undefined) {
     if (upkeep.hasLackedUpgrade || upkeep.copying !== undefined) return;
@@ -75,11 +75,11 @@ export function onStoreTimer(step: Step, key = ""): void {
   if (key === "copy") return onCopyTimer(step, store);
   if (key === "readers") return forgetReaders(step, store);
   upkeepOf(step).timers.delete(key);
-  if (key === "snapshot") return void (store.data.snapshot = "wanted");
+  if (key === "snapshot") return store.data.snapshot.request();
   if (!hasGroupsCode(step, store)) return;
   if (key === "settle") return store.reading(() => nameUnsettled(step, store));
   const sweep = sweepOf(step, store);
-  const waitMs = store.reading(() => sweep.goOn((event, detail) => ctx.note(event, detail)));
+  const waitMs = store.reading(() => sweep.advance((event, detail) => ctx.note(event, detail)));
   if (sweep.hasMore) setTimer(step, "sweep", waitMs ?? settleMs.none);
 }
 
@@ -132,13 +132,13 @@ export function storeStatus(step: Step): AgentStatus {
   const { copying } = upkeepOf(step);
   const missing = store.data.missingUpgrade();
   const fault = damage ?? missing?.message ?? refusal ?? store.incoming?.refusal ??
-    (snapshot === "failed" ? noSnapshot : undefined);
+    (snapshot.requested === "failed" ? noSnapshot : undefined);
   const copied = `${store.incoming?.entities.size ?? 0} of ${copying?.entities}`;
   return {
     ...fault !== undefined && { [storeFaultField]: fault },
     ...(store.data.isStopped || missing !== undefined) && { ready: false },
     // Until then, a restart or a backup may find only the old store.
-    ...snapshot !== "none" && { ready: false, [awaitsField]: "a snapshot of its copy" },
+    ...snapshot.requested !== "none" && { ready: false, [awaitsField]: "a snapshot of its copy" },
     ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of the entities (${copied})` },
     ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
     ...sweep?.status,

@@ -3,7 +3,7 @@
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { checkpointOf } from "../../core/host/records/image.ts";
-import { readMeta } from "../../core/host/store/keyed_data.ts";
+import { readMeta } from "../../core/host/store/meta.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../core/store.ts";
 import { linesOf } from "../store/copy.ts";

@@ -15,7 +15,7 @@ import { decodeData, encodeData, type Json } from "../../core/data/data.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { Host } from "../../core/host/host.ts";
-import { metaKey, readMeta } from "../../core/host/store/keyed_data.ts";
+import { metaKey, readMeta } from "../../core/host/store/meta.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../core/id.ts";
 import { boxA, makeGrid } from "../../tests/rigs/hosts.ts";

@@ -8,7 +8,7 @@ import { messageOf } from "../../core/error.ts";
 import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/records/image.ts";
 import type { AgentInstance } from "../../core/host/instance.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
-import { readMeta } from "../../core/host/store/keyed_data.ts";
+import { readMeta } from "../../core/host/store/meta.ts";
 import { MapStore } from "../../core/host/store/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";

@@ -9,6 +9,7 @@
 import type { Append, Batch, Fault, Note, Outgoing, Output } from "../messages/envelope.ts";
 import type { AgentId } from "../id.ts";
 import { flushDefaults, type FlushDuties, Flushes, type FlushOptions } from "./store/flushes.ts";
+import type { KeyedData } from "./store/keyed_data.ts";
 import { convertedEvent, upgradedEvents } from "./records/upgrade_end.ts";
 import { WakeUp, type WakeUpClock } from "./wake_up.ts";
 
@@ -114,7 +115,7 @@ export class CommitPath {
     this.#flushes = flushing && new Flushes(
       { ...flushing, note: (note) => duties.note(note) },
       { ...flushDefaults, ...options.flushes },
-      { written: () => this.#written, synced: () => this.#synced, ended: () => this.#goOn() },
+      { written: () => this.#written, synced: () => this.#synced, ended: () => this.#advance() },
     );
   }
 
@@ -126,15 +127,13 @@ export class CommitPath {
 
   /** The stores that a capture of the host names, if it was made just now. */
   get storesNamed(): Set<string> {
-    const named = [...this.#duties.flushing?.stored().keys() ?? []].filter(({ isNamed }) =>
-      isNamed
-    );
+    const named = [...this.#stored].filter(({ snapshot }) => snapshot.isNamed);
     return new Set(named.map(({ store }) => store.name));
   }
 
   /** The names of the stores that are in use. */
   get storesInUse(): Set<string> {
-    const all = [...this.#duties.flushing?.stored().keys() ?? [], ...this.#flushes?.busy ?? []];
+    const all = [...this.#stored, ...this.#flushes?.busy ?? []];
     return new Set(all.map(({ store }) => store.name));
   }
 
@@ -164,7 +163,7 @@ export class CommitPath {
     }
     for (const { agent } of faults) this.#faulted.set(agent, this.#written);
     this.#leave(batch, sent);
-    this.#goOn();
+    this.#advance();
   }
 
   /** The running sync is done. */
@@ -178,7 +177,7 @@ export class CommitPath {
       (this.#mayLeave(each.writes, this.#synced) ? leaving : this.#held).push(each);
     }
     for (const each of leaving) this.#letOut(each);
-    this.#goOn();
+    this.#advance();
   }
 
   /** An agent has been rebuilt from the disk. */
@@ -189,16 +188,13 @@ export class CommitPath {
   /** A snapshot has replaced the journal before it, or has failed. */
   compacted(isDone: boolean): void {
     this.#compacting = false;
-    this.#noteSnapshot("begun", isDone ? "none" : "failed");
-    for (const data of this.#duties.flushing?.stored().keys() ?? none) {
-      if (data.naming === "begun") data.naming = isDone && data.isNamed ? "done" : "none";
-    }
+    for (const { snapshot } of this.#stored) snapshot.end(isDone);
     for (const note of this.#upgrades.running.splice(0)) {
       if (isDone) this.#duties.note(note);
       else this.#upgrades.next.set(note.agent, note);
     }
     this.#retryBytes = isDone ? 0 : Math.max(1, 2 * this.#duties.journal.bytesSinceSnapshot);
-    this.#goOn();
+    this.#advance();
   }
 
   /** See {@linkcode convertedEvent}. */
@@ -211,7 +207,7 @@ export class CommitPath {
   /** Makes a snapshot soon, however short the journal is. */
   compact(): void {
     this.#mustCompact = true;
-    this.#goOn();
+    this.#advance();
   }
 
   /** How many batches wait for the disk. */
@@ -279,7 +275,7 @@ export class CommitPath {
   }
 
   /** Starts the sync, the rebuilds, the flushes and the snapshot that are due. */
-  #goOn(): void {
+  #advance(): void {
     if (this.#written > this.#syncing && this.#syncing === this.#synced) {
       this.#syncing = this.#written;
       this.#duties.sync();
@@ -290,24 +286,19 @@ export class CommitPath {
       this.#faulted.set(agent, Infinity);
       this.#duties.rebuild(agent);
     }
-    if (!this.#closed) this.#flushes?.goOn();
+    if (!this.#closed) this.#flushes?.advance();
     if (this.#isSnapshotDue()) {
       this.#compacting = true;
       this.#mustCompact = false;
-      this.#noteSnapshot("wanted", "begun");
-      for (const data of this.#duties.flushing?.stored().keys() ?? none) {
-        if (data.naming !== "done") data.naming = "begun";
-      }
+      for (const { snapshot } of this.#stored) snapshot.begin();
       this.#upgrades.running = [...this.#upgrades.next.values()];
       this.#upgrades.next.clear();
       this.#duties.compact();
     }
   }
 
-  #noteSnapshot(before: "wanted" | "begun", after: "begun" | "none" | "failed"): void {
-    for (const data of this.#duties.flushing?.stored().keys() ?? none) {
-      if (data.snapshot === before) data.snapshot = after;
-    }
+  get #stored(): Iterable<KeyedData> {
+    return this.#duties.flushing?.stored().keys() ?? none;
   }
 
   /**
@@ -325,11 +316,11 @@ export class CommitPath {
     const stored = this.#duties.flushing?.stored();
     for (const data of stored === undefined || stored.size === 0 ? none : stored.keys()) {
       compactBytes = Math.min(compactBytes, compactBytesWithStores);
-      if (data.snapshot === "wanted" || data.naming === "wanted") return true;
-      if (data.isNamed || data.isBlank) continue;
+      if (data.snapshot.requested === "wanted" || data.snapshot.naming === "wanted") return true;
+      if (data.snapshot.isNamed || data.isBlank) continue;
       // Until a snapshot names its store, each start makes that anew.
       snapshotBytes = 0;
-      if (data.isImported && this.#retryBytes === 0) return true;
+      if (data.snapshot.isImported && this.#retryBytes === 0) return true;
     }
     const bytes = Math.max(this.#retryBytes, patience * Math.max(compactBytes, snapshotBytes));
     return this.#mustCompact || bytesSinceSnapshot >= bytes;

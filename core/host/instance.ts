@@ -497,7 +497,7 @@ export class AgentInstance {
       };
     }
     if (data !== undefined && !data.isBlank) {
-      data.isNamed = true;
+      data.snapshot.markNamed();
       return { version, durable: new Capture(checkpointOfData(data)) };
     }
     const stored = this.#stored;

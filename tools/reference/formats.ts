@@ -12,7 +12,7 @@ import {
   encodeSnapshot,
   encodeSynced,
 } from "../../core/host/journal/journal_format.ts";
-import { storeVersion } from "../../core/host/store/keyed_data.ts";
+import { storeVersion } from "../../core/host/store/meta.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import { traceVersion } from "../../sim/viewer/trace.ts";
 import { wireVersion } from "../../transport/wire.ts";

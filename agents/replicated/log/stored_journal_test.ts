@@ -126,7 +126,7 @@ for (const consensus of ["vr", "paxos"]) {
     const isReady = () => world.statusOf(tills.replicas[damaged])?.ready;
     assertEquals(isReady(), false);
     world.runUntil(isReady);
-    assertEquals(tills.store(damaged).data.snapshot, "none");
+    assertEquals(tills.store(damaged).data.snapshot.requested, "none");
   });
 
   test("a leader with a damaged row hands over, and no request fails", () => {

@@ -16,7 +16,7 @@ import {
   textOfArriving,
 } from "../records/row_records.ts";
 import { anyVersion } from "../records/stored_state.ts";
-import { readMeta } from "./keyed_data.ts";
+import { readMeta } from "./meta.ts";
 import { Rows } from "./rows.ts";
 import { StoredLedger } from "./stored_ledger.ts";
 

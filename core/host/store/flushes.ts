@@ -110,7 +110,7 @@ export class Flushes {
   }
 
   /** Begins the flushes that are due, and writes those that the journal has caught up with. */
-  goOn(): void {
+  advance(): void {
     if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;
     for (const [data, agent] of this.#duties.stored()) {
       if (this.#flushes.has(data)) continue;
@@ -130,7 +130,7 @@ export class Flushes {
       .filter(([data, , flushes]) => data.flushed < flushes);
     if (needs.length === 0) return done();
     this.#waiters.push({ needs, done });
-    this.goOn();
+    this.advance();
   }
 
   /** While records keep coming, a flush would write hot entities again and again. */
@@ -145,7 +145,7 @@ export class Flushes {
         if (data.position === position || waits === idleWaitsMax) this.#begin(data, agent);
         else this.#flushLater(data, agent, waits + 1);
       }
-      this.goOn();
+      this.advance();
     });
   }
 

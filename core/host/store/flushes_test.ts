@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { type CommitDuties, CommitPath, compactBytesWithStores } from "../commit.ts";
+import { SnapshotStatus } from "./snapshot_status.ts";
 
 /** A commit path whose disk and timers wait for the test. */
 function bench() {
@@ -125,7 +126,8 @@ Deno.test("a snapshot is due early while a store has no name, and at once if it 
   assertEquals(path.storesNamed, new Set([data.store.name]));
   path.compacted(true);
   assertEquals(isDue(), false);
-  Object.assign(data, { isNamed: false, isImported: true });
+  Object.assign(data, { snapshot: new SnapshotStatus(false) });
+  data.snapshot.markImported();
   journal.bytesSinceSnapshot = 0;
   assertEquals(isDue(), true);
   // Not again and again, if that fails.

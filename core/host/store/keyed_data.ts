@@ -4,19 +4,11 @@
 // transaction, together with their position: the number of the agent's records that they follow from. So a store always
 // has the state after some record, and a start applies only the later ones.
 
-import { decodeData, encodeData } from "../../data/data.ts";
+import { encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
-import {
-  type Change,
-  isStoreError,
-  keyAfter,
-  type Store,
-  storeError,
-  type StoreReader,
-  textOfRowKey,
-} from "../../store.ts";
+import { type Change, isStoreError, keyAfter, type Store, textOfRowKey } from "../../store.ts";
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
@@ -30,84 +22,21 @@ import { readRecord } from "../records/stored_state.ts";
 import { hasOwnUpgrade } from "../records/upgrade_end.ts";
 import { unfinishedUpgrade } from "../../updates/upgrade_errors.ts";
 import { EntityCache } from "./entity_cache.ts";
-import { type GroupSummary, GroupVersion } from "./group_version.ts";
+import { GroupVersion } from "./group_version.ts";
+import { type Meta, metaKey, storeVersion, type Versions } from "./meta.ts";
+import { SnapshotStatus } from "./snapshot_status.ts";
 import { RecordLog } from "./record_log.ts";
 import { Rows } from "./rows.ts";
 import { type StoreLimits, type StoreRules, sweptAtOnce } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
-import { EntityIndex, type IndexSummary } from "./entity_index.ts";
-
-/** The version of the tables and of what their rows mean. */
-export const storeVersion = 1;
-
-/** The row that says what else a store has. */
-export interface Meta extends LedgerSummary {
-  readonly format: number;
-  readonly name: string;
-  readonly position: number;
-  readonly entities: number;
-  readonly versions: Versions;
-  /** The latest record of attrs. */
-  readonly attrs: string | undefined;
-  readonly isArriving: boolean;
-  readonly sources?: Readonly<Record<number, string>>;
-  readonly index?: IndexSummary;
-  /** Only in the store of a replica. */
-  readonly group?: GroupSummary;
-  readonly bookmark?: string;
-  /** Set if it has gone on without a damaged entity. */
-  readonly damage?: string | undefined;
-}
-
-/** That of a replica's store which has nothing, in a group with this version. */
-export function blankMeta(version: number): Meta {
-  return {
-    format: storeVersion,
-    name: "",
-    position: 0,
-    entities: 0,
-    versions: { oldest: version, newest: version, sweptTo: "" },
-    attrs: undefined,
-    isArriving: false,
-    group: { version, isSettled: true, unsettled: 0 },
-    ledger: undefined,
-    generations: { keys: 1, sessions: 1 },
-    queues: new Map(),
-  };
-}
-
-/** The versions of the code that has written the rows of entities. */
-export interface Versions {
-  /** No row is older than this, and none is newer than `newest`. */
-  oldest: number;
-  newest: number;
-  /** The rows with lower keys have the newest version. */
-  sweptTo: string;
-  /** How many rows the sweep has passed up to `sweptTo`. */
-  swept?: number;
-  /** The latest version whose code had an `upgrade`. Code without one would misread the rows below it. */
-  converting?: number;
-}
-
-export const metaKey = "state";
-
-/** @throws {OvidError} `store.corrupt` unless the store is the one of this name, in a format that this build reads. */
-export function readMeta(store: StoreReader, name: string): Meta {
-  const text = store.get("meta", metaKey);
-  if (text === undefined) throw storeError(name, "it is empty");
-  const meta = decodeData(text) as unknown as Meta;
-  if (meta.format > storeVersion) {
-    const why = `its format has version ${meta.format}, expected ${storeVersion}`;
-    throw storeError(name, `${why}. A newer version of Ovid wrote it; use that version`);
-  }
-  if (meta.name !== name) throw storeError(name, `it is a copy of "${meta.name}"`);
-  return meta;
-}
+import { EntityIndex } from "./entity_index.ts";
 
 export interface KeyedDataOptions {
   readonly cacheMb: number;
   readonly limits: StoreLimits;
   readonly rules: StoreRules;
+  /** Set if the store was just created, though it begins with metadata. */
+  readonly isNew?: boolean;
 }
 
 /** How many characters of newer records a replica keeps until it gets the code for them. */
@@ -131,6 +60,7 @@ export class KeyedData {
   readonly entities: EntityCache;
   readonly index: EntityIndex;
   readonly ledger: StoredLedger;
+  readonly snapshot: SnapshotStatus;
   readonly versions: Versions;
   readonly options: KeyedDataOptions;
   /** Set for the data of a replica. */
@@ -147,16 +77,8 @@ export class KeyedData {
   sources: Record<number, string>;
   /** Set while they are a copy of another replica's, and are not whole. */
   bookmark: string | undefined;
-  /** Whether they have changes that the journal lacks, and so need a snapshot. */
-  snapshot: "none" | "wanted" | "begun" | "failed" = "none";
   /** How far the upgrade of all entities is. */
   sweep: { readonly status: Readonly<Record<string, number>> } | undefined;
-  /** How far the first snapshot is that names the store. Until it is `done`, each start makes the store anew. */
-  naming: "none" | "wanted" | "begun" | "done";
-  /** Whether a snapshot names the store, or is about to. */
-  isNamed: boolean;
-  /** Set if the data came from a snapshot that has them whole. The next one should name the store instead. */
-  isImported = false;
   /** How many flushes have begun, and how many the store has. */
   begun = 0;
   flushed = 0;
@@ -211,8 +133,7 @@ export class KeyedData {
     this.sources = { ...meta?.sources };
     this.bookmark = meta?.bookmark;
     this.damage = this.#loss = meta?.damage;
-    this.isNamed = meta !== undefined;
-    this.naming = this.isNamed ? "done" : "none";
+    this.snapshot = new SnapshotStatus(meta !== undefined && !options.isNew);
     this.#raiseVersion();
   }
 
@@ -222,7 +143,7 @@ export class KeyedData {
 
   /** Whether nothing was ever stored. */
   get isBlank(): boolean {
-    return this.position === 0 && !this.isImported && !this.isNamed;
+    return this.position === 0 && !this.snapshot.isImported && !this.snapshot.isNamed;
   }
 
   /** Set if rows may be left that need an `upgrade` which the code lacks. */

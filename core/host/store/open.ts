@@ -37,7 +37,8 @@ import { isArriving, parseArriving } from "../records/row_records.ts";
 import { recordError, requireUpgradable, upgraded } from "../records/stored_state.ts";
 import { mayBeOlder } from "../records/upgrade_end.ts";
 import { entityKeysIn } from "./entity_cache.ts";
-import { KeyedData, type KeyedDataOptions, readMeta } from "./keyed_data.ts";
+import { KeyedData, type KeyedDataOptions } from "./keyed_data.ts";
+import { readMeta } from "./meta.ts";
 
 export interface OpenOptions extends KeyedDataOptions {
   readonly agent: AgentId;
@@ -186,7 +187,7 @@ function importPart(
       );
     }
   } else return false;
-  data.isImported ||= entries.size > 0;
+  if (entries.size > 0) data.snapshot.markImported();
   return true;
 }
 
@@ -203,7 +204,7 @@ function importState(data: KeyedData, stored: Data, version: number): void {
   }
   if (ledger !== undefined) data.ledger.import(ledger);
   if (data.entities.size === 0 && ledger === undefined) return;
-  data.isImported = true;
+  data.snapshot.markImported();
   data.touch();
 }
 

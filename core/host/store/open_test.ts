@@ -105,7 +105,7 @@ for (const isShared of [false, true]) {
     const agent = new Accounts(accountOf(), { rows: 8 });
     [agent.image, agent.wallNow] = [old.image, old.wallNow];
     agent.restart();
-    assert(agent.data.isImported && agent.data.flushed > 3, "it is written on the way");
+    assert(agent.data.snapshot.isImported && agent.data.flushed > 3, "it is written on the way");
     agent.checkpoint();
     agent.restart();
     assertEquals([agent.durable, agent.ledger], [old.durable, old.ledger]);

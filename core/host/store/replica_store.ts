@@ -15,7 +15,8 @@ import type { Checkpoint } from "../records/image.ts";
 import { ledgerOf, ownOf } from "../records/ledger.ts";
 import { attrsInRecord } from "../records/recorded_attrs.ts";
 import type { ReceivedChunk } from "./chunk_parts.ts";
-import { blankMeta, KeyedData, type Meta, readMeta } from "./keyed_data.ts";
+import { KeyedData } from "./keyed_data.ts";
+import { blankMeta, type Meta, readMeta } from "./meta.ts";
 import { MapStore } from "./map_store.ts";
 import { flushIfDue, type OpenOptions, requireDeterministicUpgrade, requireFit } from "./open.ts";
 import { Overlay } from "./overlay.ts";
@@ -91,8 +92,8 @@ export class ReplicaStore {
     const { data, incoming } = this;
     if (data.isBlank && incoming === undefined) return undefined;
     for (const each of this.all) {
-      if (!each.isNamed) each.touch();
-      each.isNamed = true;
+      if (!each.snapshot.isNamed) each.touch();
+      each.snapshot.markNamed();
     }
     return {
       name: data.store.name,
@@ -245,7 +246,7 @@ export class ReplicaStore {
     if (data === undefined || data.position < log.base) return false;
     const { position } = data;
     data.bookmark = undefined;
-    data.snapshot = "wanted";
+    data.snapshot.request();
     data.restartLog(position);
     this.#replace(data);
     this.apply(
@@ -302,7 +303,7 @@ export class ReplicaStore {
     });
     if (ledger !== undefined) data.ledger.import(ledger);
     // Only a store that a snapshot names outlasts a crash.
-    data.snapshot = "wanted";
+    data.snapshot.request();
     this.#onChange();
     return data;
   }
@@ -318,7 +319,7 @@ export class ReplicaStore {
     const ledger = ledgerOf(stored);
     if (ledger !== undefined) data.ledger.import(ledger);
     this.#change(data, later);
-    data.isImported = true;
+    data.snapshot.markImported();
   }
 
   #codeFor(record: string | undefined): OpenOptions["code"] {
@@ -328,15 +329,8 @@ export class ReplicaStore {
 
   #create(meta: Meta): KeyedData {
     const { stores, agent } = this.#options;
-    const data = new KeyedData(
-      stores.create(agent),
-      meta,
-      this.#codeFor(meta.attrs),
-      this.#options,
-    );
-    data.isNamed = false;
-    data.naming = "none";
-    return data;
+    const options = { ...this.#options, isNew: true };
+    return new KeyedData(stores.create(agent), meta, this.#codeFor(meta.attrs), options);
   }
 
   #open(name: string): KeyedData {

@@ -90,7 +90,7 @@ export class Sweep {
 
   /** The store must outlast a restart from the beginning of an upgrade, since only it says that one is under way. */
   get #needsNaming(): boolean {
-    const { naming, isBlank, versions: { oldest, newest } } = this.#data;
+    const { snapshot: { naming }, isBlank, versions: { oldest, newest } } = this.#data;
     return naming === "none" && !isBlank && (oldest < newest || this.isUpgrading);
   }
 
@@ -99,9 +99,11 @@ export class Sweep {
   }
 
   /** Does a little more, unless the store has enough to write. Returns how many milliseconds to wait then. */
-  goOn(note: (event: string, detail: Json) => void): number {
+  advance(note: (event: string, detail: Json) => void): number {
     const { load, position, index } = this.#data;
-    if (this.#needsNaming && this.#unnamedSteps++ % namingSteps === 0) this.#data.naming = "wanted";
+    if (this.#needsNaming && this.#unnamedSteps++ % namingSteps === 0) {
+      this.#data.snapshot.requestNaming();
+    }
     if (load < 1) this.#step(note);
     const isBusy = position >= this.#sweptAt + busyRecords;
     this.#sweptAt = position;
@@ -114,7 +116,7 @@ export class Sweep {
     if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
     if (this.#lastFlush === undefined) return this.#deleteKeys();
     if (this.#data.flushed < this.#lastFlush) return;
-    if (this.#data.naming !== "done" && !this.#data.isBlank) return;
+    if (this.#data.snapshot.naming !== "done" && !this.#data.isBlank) return;
     this.#lastFlush = undefined;
     note(upgradedEvents.entities, { version: this.#data.versions.oldest });
   }

@@ -168,7 +168,7 @@ export class Agenda implements WorkAgenda {
   /** Sweeps a little more of the store, unless that has enough to write. */
   sweepOn(step: Step): void {
     if (this.#sweep === undefined) return;
-    const waitMs = this.#sweep.goOn((event, detail) => step.note(event, detail));
+    const waitMs = this.#sweep.advance((event, detail) => step.note(event, detail));
     this.#isSweepSet = this.#sweep.hasMore;
     if (this.#isSweepSet) step.armTimer(sweepTimer, waitMs);
   }
