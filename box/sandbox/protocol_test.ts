@@ -100,13 +100,13 @@ Deno.test("what a sandbox asked for bears its agent's name, and goes to devices 
 
 Deno.test("a sandbox's ovid has what agents are made of, and it is ovid's own", async () => {
   const files = [
-    "activity",
+    "contract/activity",
     "data/data",
-    "define",
+    "definitions/define",
     "error",
     "id",
     "random",
-    "schema",
+    "schemas/schema",
     "contract/text",
     "config/composite",
     "workflow/define",
