@@ -76,6 +76,52 @@ const LAYERS: Readonly<Record<string, Layer>> = {
   "tests/ports.ts": { below: [], rule: "stands alone" },
 };
 
+/** The folders within a folder, lowest first. Each may import only those before it. */
+const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
+  "core": [
+    "data",
+    "text",
+    "schemas",
+    "state",
+    "contract",
+    "fields",
+    "grid",
+    "messages",
+    "activities",
+    "updates",
+    "definitions",
+    "field_check",
+    "workflow",
+    "config",
+    "host",
+  ],
+  "core/host": ["records", "journal", "store", "state", "requests", "work", "transfer", "inspect"],
+  "agents/replicated": ["handover", "log", "restore", "executor"],
+};
+
+/** Every import that goes up among the folders of {@linkcode FOLDER_ORDERS}, and every folder that they lack. */
+export function findOutOfOrder(graph: Graph): string[] {
+  const problems = new Set<string>();
+  for (const [parent, order] of Object.entries(FOLDER_ORDERS)) {
+    const pattern = new RegExp(`^${parent}/([^/]+)/`);
+    for (const [from, imports] of graph) {
+      const own = pattern.exec(from)?.[1];
+      if (own === undefined || layerOf(from) === "tests") continue;
+      if (!order.includes(own)) {
+        problems.add(`${parent}/${own}/ has no place in FOLDER_ORDERS of tools/layers.ts`);
+        continue;
+      }
+      for (const to of imports) {
+        const other = pattern.exec(to)?.[1] ?? own;
+        if (order.indexOf(other) > order.indexOf(own)) {
+          problems.add(`${from} imports ${to}: ${own}/ is below ${other}/`);
+        }
+      }
+    }
+  }
+  return [...problems];
+}
+
 /** The layer of a file: a key of the table, or one of the unrestricted ones, `tests` and `tools`. */
 function layerOf(path: string): string {
   const folders = Object.keys(LAYERS).filter((layer) => `${path}/`.startsWith(`${layer}/`));
@@ -200,6 +246,7 @@ if (import.meta.main) {
   conclude([
     ...errors,
     ...findForbidden(graph),
+    ...findOutOfOrder(graph),
     ...findExtrasInCore(graph, eager),
     ...findStalePaths(files),
     ...new Set([graph, betweenFolders(graph)].flatMap(findCircles)),

@@ -4,7 +4,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { countLines, findExtrasInCore, findStalePaths } from "./extras.ts";
 import type { Graph } from "./files.ts";
-import { betweenFolders, findCircles, findForbidden, readGraph } from "./layers.ts";
+import { betweenFolders, findCircles, findForbidden, findOutOfOrder, readGraph } from "./layers.ts";
 
 /** Parses a graph from lines `importer -> imported`. */
 function graphOf(...lines: readonly string[]): Graph {
@@ -190,4 +190,17 @@ Deno.test("findStalePaths() notices that an extra has moved", () => {
 Deno.test("countLines() adds up each part, without tests and tools", () => {
   const files = ["core/a.ts", "box/b.ts", "box/b_test.ts", "tools/c.ts", "client/gobby.ts"];
   assertEquals([...countLines(files, () => "a\nb\n")], [["core: runtime", 4], ["extra: Gobby", 2]]);
+});
+
+Deno.test("findOutOfOrder() names an import that goes up between folders, and a new folder", () => {
+  const graph = graphOf(
+    "core/host/work/a.ts -> core/host/store/a.ts",
+    "core/host/store/a_test.ts -> core/host/work/a.ts",
+    "core/host/store/a.ts -> core/host/work/a.ts",
+    "core/other/a.ts -> core/id.ts",
+  );
+  assertEquals(findOutOfOrder(graph), [
+    "core/other/ has no place in FOLDER_ORDERS of tools/layers.ts",
+    "core/host/store/a.ts imports core/host/work/a.ts: store/ is below work/",
+  ]);
 });
