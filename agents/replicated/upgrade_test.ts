@@ -170,7 +170,7 @@ for (const consensus of ["vr", "paxos"]) {
     grid.stop(third);
     grid.world.line("ann", formatRequest("till", { type: "sell", price: 0 }));
     const upgrading = () =>
-      [1, 2].find((number) => Object(grid.world.stateOf(`till/${number}`)).text?.offset > 200_000);
+      [1, 2].find((number) => Object(grid.world.stateOf(`till/${number}`)).phase?.offset > 200_000);
     grid.world.runUntil(() => upgrading() !== undefined, { withinMs: 5000 });
     grid.start(boxes[(upgrading() ?? 0) - 1] ?? "", next);
     grid.start(third, next);

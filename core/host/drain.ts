@@ -5,7 +5,7 @@ import type { Host } from "./host.ts";
 
 /** What this file reads of the state of an executor. */
 interface Executor {
-  readonly host: Host | undefined;
+  readonly phase?: { readonly host?: Host };
   readonly held: readonly Held[];
   readonly committing: { readonly steps: readonly Held[] } | undefined;
 }
@@ -39,7 +39,7 @@ export function* drain(host: Host, { now, hasAttempts }: DrainOptions): Generato
     // The last result may still be on its way to its handler.
     yield lookMs;
     yield* waitWhile(
-      () => host.queued > 0 || executorsIn(host).some((each) => each.host?.queued),
+      () => host.queued > 0 || executorsIn(host).some((each) => each.phase?.host?.queued),
       until,
     );
   }

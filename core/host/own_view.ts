@@ -1,5 +1,6 @@
 // What a page shows of an agent whose state is not simply its own: one with a ledger, or one that an executor runs.
 
+import { fieldsOf } from "../data/record.ts";
 import { Host } from "./host.ts";
 import type { AgentInstance } from "./instance.ts";
 import { sampleOf } from "./store/view.ts";
@@ -30,9 +31,8 @@ export function ownViewOf(
   show = ({ state }: AgentInstance): object => state,
 ): OwnView | undefined {
   // An agent's state may have any fields, but only that of an executor has a host.
-  const host = "host" in whole && whole.host instanceof Host ? whole.host : undefined;
-  const inner = host && agentIn(whole);
-  const instance = inner && host?.instanceOf(inner.id);
+  const inner = fieldsOf(fieldsOf(whole).phase).host instanceof Host ? agentIn(whole) : undefined;
+  const instance = inner?.host.instanceOf(inner.id);
   const [term, state] = [inner?.term ?? 0, instance === undefined ? whole : show(instance)];
   const { [ledgerField]: ledger } = state as { readonly [ledgerField]?: Ledger };
   const own = ownState(state);

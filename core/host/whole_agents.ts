@@ -82,8 +82,7 @@ export function isInternalType(type: string): boolean {
 
 /** What this file reads of the state of an executor. */
 interface ExecutorState {
-  readonly status?: string;
-  readonly host?: Host | undefined;
+  readonly phase?: { readonly status: string; readonly host?: Host };
   readonly term?: number;
   readonly committing?: unknown;
 }
@@ -93,11 +92,12 @@ interface ExecutorState {
  * not know yet that another has taken over: of two in a group, the one with the higher `term` counts.
  */
 export function agentIn(state: ExecutorState) {
-  const { status, host, term = 0, committing } = state;
-  const [id] = status === "acting" && host !== undefined ? host.agents : [];
-  const inspected = id && host?.inspect(id);
+  const { phase: { status, host } = {}, term = 0, committing } = state;
+  if (status !== "acting" || host === undefined) return undefined;
+  const [id] = host.agents;
+  const inspected = id && host.inspect(id);
   if (id === undefined || inspected?.status !== "running") return undefined;
-  return { id, term, ...inspected, isCommitted: committing === undefined };
+  return { id, term, host, ...inspected, isCommitted: committing === undefined };
 }
 
 /**

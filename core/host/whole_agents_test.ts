@@ -55,5 +55,5 @@ Deno.test("WholeAgents.ownMail() shows an event as it was published, and hides o
 
 Deno.test("ownState() leaves out the ledger, and agentIn() an executor that runs nothing", () => {
   assertEquals(ownState({ durable: 1, [ledgerField]: newLedger() }), { durable: 1 });
-  assertEquals(agentIn({ status: "idle" }), undefined);
+  assertEquals(agentIn({ phase: { status: "idle" } }), undefined);
 });

@@ -6,7 +6,6 @@ import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
-import type { Host } from "../../core/host/host.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/records/ledger.ts";
 import { dueTimer } from "../../core/host/work/work.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -146,7 +145,7 @@ export class PendingWatch {
       if (runners.some(({ name }) => name === group) || !this.#canRun(group)) return false;
       // An agent that has stopped itself has an acting executor, and never runs again.
       const states = own.flatMap(({ id }) => this.#world.stateOf(id) ?? []);
-      return !states.some((state) => fieldsOf(state).status === "acting");
+      return !states.some((state) => fieldsOf(fieldsOf(state).phase).status === "acting");
     });
   }
 
@@ -280,9 +279,9 @@ export class PendingWatch {
 
 function actingIn(executor: object): Omit<Runner, "agent" | "name" | "box"> | undefined {
   const agent = agentIn(executor);
-  const { gathers, host } = fieldsOf(executor);
+  const { gathers } = fieldsOf(executor);
   return agent &&
-    { ...agent, isCommitted: agent.isCommitted && !gathers, timers: () => (host as Host).timers };
+    { ...agent, isCommitted: agent.isCommitted && !gathers, timers: () => agent.host.timers };
 }
 
 /** A run may end with an alarm that is set, but not with one whose handler throws. */

@@ -85,7 +85,8 @@ export class Lives {
     const { world } = this.#log;
     for (const { id, type, box } of world.grid.agents.values()) {
       if (roleOf(type) !== "executor") continue;
-      const { host, term } = fieldsOf(world.stateOf(id));
+      const { phase, term } = fieldsOf(world.stateOf(id));
+      const { host } = fieldsOf(phase);
       if (host instanceof Host && host.instanceOf(self) === instance) {
         return { box, term: Number(term) };
       }

@@ -278,7 +278,7 @@ export function roleOf(agent: string, state: Json): Role | undefined {
     const leads = status === "normal" && fieldsOf(members[view % members.length]).agent === agent;
     return { text: `${leads ? "primary" : describeStatus(status)}, view ${view}`, leads };
   }
-  if (phase !== undefined) {
+  if (typeof phase === "string") {
     const leads = phase === "serving";
     return { text: leads ? "master" : "stands by", leads };
   }

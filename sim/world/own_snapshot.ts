@@ -26,10 +26,9 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
   return host.agents.flatMap((id): [AgentId, object][] => {
     const own = host.inspect(id);
     if (own?.status !== "running" || own.definition.replica !== undefined) return [];
-    // Its entities are written and read all the time.
-    if (host.instanceOf(id)?.data !== undefined || fieldsOf(own.state).overlay instanceof Overlay) {
-      return [];
-    }
+    const { overlay } = fieldsOf(fieldsOf(own.state).phase);
+    // Entities in a store are written and read all the time.
+    if (host.instanceOf(id)?.data !== undefined || overlay instanceof Overlay) return [];
     const agent = roleOf(own.definition.type) === "executor" ? agentIn(own.state) : { id, ...own };
     const durable = agent && storedIn(agent.state);
     return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];

@@ -182,7 +182,7 @@ Deno.test("an invariant does not see an executor that was replaced without knowi
   const { boxes, grid, world, add } = counting();
   const acting = () =>
     boxes.filter((_, index) =>
-      Object(world.inspect(`counter/${index + 1}`)?.state).status === "acting"
+      Object(world.inspect(`counter/${index + 1}`)?.state).phase?.status === "acting"
     );
   const violated = (what: string): never => {
     throw new Error(what);
@@ -361,7 +361,7 @@ Deno.test("what a client sends takes effect in order, though the agent's box was
   const { world } = worldOf(agents, [list, makeAsker("asker", ["put", "get"], ["values"])]);
   const put = (value: number) => world.line("ann", formatRequest("list", { type: "put", value }));
   const runs = (index: number) =>
-    Object(world.inspect(`list/${index + 1}`)?.state).status === "acting";
+    Object(world.inspect(`list/${index + 1}`)?.state).phase?.status === "acting";
   world.start();
   world.runFor(500);
   const first = boxes.find((_, index) => runs(index)) ?? "";

@@ -46,7 +46,7 @@ Deno.test("an alarm fires though the box of an earlier term leads again", () => 
   });
   const terms = () =>
     [1, 2, 3].map((at) => world.stateOf(`clock/${at}`)).map((executor) =>
-      executor?.status === "acting" ? executor.term : undefined
+      executor?.phase.status === "acting" ? executor.term : undefined
     );
   world.start();
   world.runFor(500);

@@ -37,12 +37,12 @@ export function inheritAttempts(step: ExecutorStep): ActivityEvent[] {
 
 /** Passes on the command of a committed step. */
 export function commandAttempt(step: ExecutorStep, command: ActivityOutput): void {
-  const { state: { status, attempts }, ctx } = step;
+  const { state: { phase, attempts }, ctx } = step;
   if (command.type === "start") {
     // A host repeats the start of each attempt that it takes over. One that has ended since would run again.
     const hasEnded = attempts.resumed.delete(command.run) &&
       runningOf(step)?.get(command.id) !== command.run;
-    if (hasEnded || status !== "acting") return;
+    if (hasEnded || phase.status !== "acting") return;
   } else if (
     command.type === "reply" && attempts.calls.get(command.id)?.number === command.number
   ) {

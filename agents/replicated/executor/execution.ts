@@ -25,7 +25,6 @@ import {
   type ExecutorStep,
   type Held,
   type Mail,
-  nothingCopied,
   replicaOf,
   storeOf,
   submitToGroup,
@@ -50,10 +49,12 @@ const proxiesMax = 10_000;
 /** A message for the agent has come through a proxy. */
 export function takeMail(step: ExecutorStep, mail: Mail): void {
   const { state, ctx } = step;
-  if (state.status !== "acting") return sendBack(mail, ctx);
+  if (state.phase.status !== "acting") return sendBack(mail, ctx);
   const { door: proxy, from } = mail;
-  if (state.way?.agent !== from || state.way.proxy !== proxy) learnWay(step, from, proxy);
-  if (state.waiting === undefined && !state.overlay?.isBehind) return stepAgent(step, mail);
+  if (state.lastClient?.agent !== from || state.lastClient.proxy !== proxy) {
+    rememberProxy(step, from, proxy);
+  }
+  if (state.waiting === undefined && !state.phase.overlay?.isBehind) return stepAgent(step, mail);
   if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
   if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
 }
@@ -61,29 +62,26 @@ export function takeMail(step: ExecutorStep, mail: Mail): void {
 /** Lets the agent take some of the mail that has waited for the store. */
 export function resumeMail(step: ExecutorStep): void {
   const { state, ctx } = step;
-  for (
-    let count = 0;
-    count < resumedAtOnce && state.status === "acting" && !state.overlay?.isBehind;
-    count++
-  ) {
+  for (let count = 0; state.phase.status === "acting"; count++) {
+    if (state.phase.overlay?.isBehind) return ctx.setTimer("resume", behindMs);
+    if (count === resumedAtOnce) return ctx.setTimer("resume", 0);
     const mail = state.waiting?.shift();
     if (mail === undefined) return state.waiting = undefined;
     stepAgent(step, mail);
   }
-  if (state.status === "acting") ctx.setTimer("resume", state.overlay?.isBehind ? behindMs : 0);
 }
 
 /** Returns that mail, after all that the agent has taken. */
 export function returnWaiting({ state, ctx }: ExecutorStep): void {
   for (const mail of state.waiting ?? []) sendBack(mail, ctx);
-  if (state.waiting !== undefined) state.waiting = undefined;
+  state.waiting = undefined;
 }
 
 /** A client gets its mail through the proxy that it has used last. */
-function learnWay(step: ExecutorStep, from: AgentId, proxy: AgentId): void {
+function rememberProxy(step: ExecutorStep, from: AgentId, proxy: AgentId): void {
   const { state } = step;
   if (boxTowards(step, from) !== undefined) return;
-  state.way = { agent: from, proxy };
+  state.lastClient = { agent: from, proxy };
   state.proxies.delete(from);
   state.proxies.set(from, proxy);
   if (state.proxies.size <= proxiesMax) return;
@@ -94,23 +92,23 @@ function learnWay(step: ExecutorStep, from: AgentId, proxy: AgentId): void {
 /** Lets the agent take a message, and fires its timers. */
 export function stepAgent(step: ExecutorStep, mail?: Mail): void {
   const { state, ctx } = step;
-  if (state.status !== "acting" || state.host === undefined) return;
-  if (!hasData(step, mail)) return;
-  const damage = state.overlay?.base.damage;
+  if (state.phase.status !== "acting" || !hasData(step, mail)) return;
+  const { host, overlay } = state.phase;
+  const damage = overlay?.base.damage;
   const to = ctx.attrs.name;
   const envelope = mail && { from: mail.from, to, message: mail.message };
   state.wallNow = ctx.wallNow;
   const batch = envelope === undefined
-    ? state.host.step(ctx.now, [])
-    : state.host.deliver(ctx.now, { kind: "mail", envelope });
+    ? host.step(ctx.now, [])
+    : host.deliver(ctx.now, { kind: "mail", envelope });
   // Another box has a whole store. If none can lead, this one goes on, and only the damaged entities fail.
-  if (damage === undefined && state.overlay?.base.damage !== undefined) giveUp(step, mail);
+  if (damage === undefined && overlay?.base.damage !== undefined) giveUp(step, mail);
   else holdUntilCommitted(step, batch, mail);
 }
 
 /** Whether the agent still has its data. If the store of its replica has gone another way, the executor resigns. */
 export function hasData(step: ExecutorStep, mail?: Mail): boolean {
-  const { overlay } = step.state;
+  const overlay = "overlay" in step.state.phase ? step.state.phase.overlay : undefined;
   if (overlay === undefined) return true;
   if (!overlay.isOver && !overlay.base.isStopped && storeOf(step)?.data === overlay.base) {
     return true;
@@ -130,8 +128,9 @@ export function onUnsettled(
   step: ExecutorStep,
   { keys, position }: GroupMessage<"unsettled">,
 ): void {
-  const { status, overlay } = step.state;
-  if (status !== "acting" || overlay === undefined || !hasData(step) || overlay.isBehind) return;
+  if (step.state.phase.status !== "acting") return;
+  const { overlay } = step.state.phase;
+  if (overlay === undefined || !hasData(step) || overlay.isBehind) return;
   storeOf(step)?.reading(() => overlay.settle(keys, position));
   stepAgent(step);
 }
@@ -140,27 +139,26 @@ export function onUnsettled(
 export function onAttemptEvent(step: ExecutorStep, event: ActivityEvent): void {
   const { state, ctx } = step;
   if (event.type === "call") keepCall(step, event);
-  if (state.status !== "acting" || state.host === undefined || !hasData(step)) {
-    return keepAttemptEnd(step, event);
-  }
+  if (state.phase.status !== "acting" || !hasData(step)) return keepAttemptEnd(step, event);
   state.wallNow = ctx.wallNow;
   const input = {
     kind: "device",
     agent: ctx.attrs.name,
     event: { device: "activity", event },
   } as const;
-  holdUntilCommitted(step, state.host.step(ctx.now, [input]));
+  holdUntilCommitted(step, state.phase.host.step(ctx.now, [input]));
   // Another handler of that step may have thrown first.
-  if (state.host === undefined) keepAttemptEnd(step, event);
+  if (state.phase.status !== "acting") keepAttemptEnd(step, event);
 }
 
 /** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
 export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail): void {
   const { state, ctx, rules } = step;
-  assert(state.status === "acting", "only the executor that runs the agent has steps of it");
+  assert(state.phase.status === "acting", "only the executor that runs the agent has steps of it");
+  const { host, overlay } = state.phase;
   const { appends, sends, outputs, notes, wakeAt, busy } = batch;
   let [fault] = batch.faults;
-  if (state.overlay?.settling.length) holdBundle(state, state.overlay.settling.splice(0));
+  if (overlay?.settling.length) holdBundle(state, overlay.settling.splice(0));
   let records = appends.map(({ record }) => record);
   let length = listedLength(records);
   const isWhole = length <= stepLengthMax;
@@ -184,7 +182,7 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   }
   if (fault !== undefined) return takeFault(step, fault);
   if (busy) ctx.setTimer("wake", 0);
-  else if (state.overlay !== undefined && state.host?.queued) ctx.setTimer("wake", behindMs);
+  else if (overlay !== undefined && host.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
   if (mail === undefined || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
   // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a proxy.
@@ -195,7 +193,7 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
 /** The mail that the held steps have waited for has not come. */
 export function onGatheringEnd(step: ExecutorStep): void {
   step.state.gathers = false;
-  if (step.state.status === "acting") commitHeld(step);
+  if (step.state.phase.status === "acting") commitHeld(step);
 }
 
 /**
@@ -239,8 +237,9 @@ function takeFault(step: ExecutorStep, fault: Fault): void {
   }
   const isFinal = fault.then === "stopped" || state.faultsAt.length >= faultsMax;
   internalsOf(ctx).passOnFault({ ...fault, then: isFinal ? "stopped" : "rebuild" });
-  state.status = isFinal ? "failing" : "faulted";
-  state.host = undefined;
+  assert(state.phase.status === "acting", "only an agent that runs can throw");
+  const { overlay, supply } = state.phase;
+  state.phase = { status: isFinal ? "failing" : "faulted", overlay, supply };
   commitHeld(step);
 }
 
@@ -250,10 +249,10 @@ export function commitHeld(step: ExecutorStep): void {
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
   if (state.committing !== undefined) return;
-  if (state.held.length === 0 && state.status === "closing") {
+  if (state.held.length === 0 && state.phase.status === "closing") {
     return submitToGroup(step, { kind: "close", term: state.term });
   }
-  if (state.held.length === 0) return state.status === "acting" ? undefined : resign(step);
+  if (state.held.length === 0) return state.phase.status === "acting" ? undefined : resign(step);
   assert(hasOpenTerm(state), "an executor that has resigned commits nothing more");
   let length = 0;
   const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
@@ -285,7 +284,7 @@ export function confirmByClient(step: ExecutorStep, id: number): void {
 }
 
 /** Whether the agent runs here, or has thrown or closes, and may have left steps that are still to be committed. */
-function hasOpenTerm({ status }: Executor): boolean {
+function hasOpenTerm({ phase: { status } }: Executor): boolean {
   return status === "acting" || status === "faulted" || status === "failing" ||
     status === "closing";
 }
@@ -324,7 +323,7 @@ function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held)
     }
   }
   for (const { to, message } of sends) {
-    const proxy = state.way?.agent === to ? state.way.proxy : proxyTowards(step, to);
+    const proxy = state.lastClient?.agent === to ? state.lastClient.proxy : proxyTowards(step, to);
     if (proxy !== undefined) passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
   }
 }
@@ -349,15 +348,11 @@ function proxyTowards(step: ExecutorStep, to: AgentId): AgentId | undefined {
 /** Another executor goes on, or this one later, from what is committed. */
 export function resign(step: ExecutorStep): void {
   const { state, ctx } = step;
-  const isFinal = state.status === "failing";
+  const isFinal = state.phase.status === "failing";
   // After a fault this executor most likely goes on, and takes over the attempts that still run.
-  if (state.status !== "faulted") cancelAttempts(step);
-  state.status = isFinal ? "failed" : "idle";
-  state.host = state.building = state.text = undefined;
-  if (state.supply ?? state.arriving) state.supply = state.arriving = undefined;
-  state.overlay?.close();
-  if (state.overlay !== undefined) state.overlay = state.rows = undefined;
-  state.copied = nothingCopied();
+  if (state.phase.status !== "faulted") cancelAttempts(step);
+  if ("overlay" in state.phase) state.phase.overlay?.close();
+  state.phase = { status: isFinal ? "failed" : "idle" };
   // What the group is committing comes first.
   if (state.committing === undefined) giveBack(step);
   state.request++;

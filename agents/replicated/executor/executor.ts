@@ -38,15 +38,14 @@ import {
   continueTakeover,
   followMs,
   followReplica,
-  hearRival,
   onLeading,
   onOldPart,
   onOldRows,
   onSlice,
   onTakeoverResult,
-  sayBusy,
   takeOver,
 } from "./takeover.ts";
+import { hearRival, sayBusy } from "./term_start.ts";
 
 /** The executor for agents of a type, in a grid that has these definitions. */
 export function executorOf(
@@ -94,17 +93,17 @@ export function executorOf(
     },
     onTimer: {
       look(state: Executor, ctx) {
-        if (state.status === "failed") ctx.fail(`${ctx.attrs.name} has failed`);
+        if (state.phase.status === "failed") ctx.fail(`${ctx.attrs.name} has failed`);
         if (continueTakeover(stepOf(state, ctx))) return;
         followReplica(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
       wake: (state: Executor, ctx) => stepAgent(stepOf(state, ctx)),
       resume: (state: Executor, ctx) =>
-        (state.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
+        (state.phase.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
       commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),
       confirm: (state: Executor, ctx, id) => confirmByClient(stepOf(state, ctx), Number(id)),
-      prepare: (state: Executor, ctx) => prepareMore(state, ctx),
+      prepare: ({ phase }: Executor, ctx) => prepareMore("supply" in phase ? phase : {}, ctx),
       pull: (state: Executor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
     },
     ...inner.activities && {
@@ -117,12 +116,13 @@ export function executorOf(
         executorOf(change(inner), grid, definitions, rules),
       "~regrid"(state: Executor, ctx: ExecutorContext) {
         tellReplicas(ctx, "follow");
-        rerouteAgent(stepOf(state, ctx));
+        if ("host" in state.phase) rerouteAgent(stepOf(state, ctx), state.phase.host);
         followHandover(stepOf(state, ctx));
       },
     } as object,
     status(state: Executor, ctx) {
-      const store = state.arriving && storeOf(stepOf(state, ctx as ExecutorContext));
+      const store = state.phase.status === "arriving" &&
+        storeOf(stepOf(state, ctx as ExecutorContext));
       return {
         ...statusOfAgent(state, ctx.now),
         ...store && { entities: store.data.entities.size },
@@ -152,14 +152,14 @@ function onLeaseResult(step: ExecutorStep, { id, result }: GroupMessage<"leaseRe
 /** A proxy has messages for the agent, and asks who runs it. */
 function onWho(step: ExecutorStep, proxy: AgentId, term: number): void {
   const { state, ctx } = step;
-  const isFree = state.status === "idle" && ctx.now >= state.waitsUntil;
-  if (isFree && state.hesitatesSince !== undefined) return takeOver(step);
+  const isDeferred = state.phase.status === "idle" && state.phase.deferredSince !== undefined;
+  if (isDeferred && ctx.now >= state.waitsUntil) return takeOver(step);
   // A proxy that has waited for the election, or waits for a handover, must not ask for another one now.
-  if (state.status === "taking") return ctx.sendTo(proxy, { type: "ovid.busy", term });
-  if (state.status === "arriving") {
+  if (state.phase.status === "taking") return ctx.sendTo(proxy, { type: "ovid.busy", term });
+  if (state.phase.status === "arriving") {
     return ctx.sendTo(proxy, { type: "ovid.busy", term: state.term });
   }
-  if (state.status !== "acting") return;
+  if (state.phase.status !== "acting") return;
   // An executor whose agent is idle does not ask the group, and would never notice that another one has taken over.
   if (term > state.term) return resign(step);
   ctx.sendTo(proxy, { type: "ovid.acting", term: state.term });
@@ -169,27 +169,28 @@ function onWho(step: ExecutorStep, proxy: AgentId, term: number): void {
 function onLead({ state, ctx, grid }: ExecutorStep, proxy: AgentId): void {
   // On the same box it would reach no more than the proxy does.
   const box = grid.agents.get(ctx.self)?.box;
-  if (state.status !== "idle" || (box && proxyOn(box, ctx.attrs.name)) === proxy) return;
+  if (state.phase.status !== "idle" || (box && proxyOn(box, ctx.attrs.name)) === proxy) return;
   tellReplicas(ctx, "lead");
 }
 
 /** What an executor needs while it is on its way to running the agent. */
-const awaitedIn: { readonly [status in Executor["status"]]?: string } = {
+const awaitedIn: { readonly [status in Executor["phase"]["status"]]?: string } = {
   taking: "to begin its term",
   reading: "to copy its state",
   adopting: "the data from its former box",
   arriving: "the data from its old place",
   building: "to build its state",
   upgrading: "to store its upgraded state",
+  upgradingStore: "to store its upgraded state",
   faulted: "to start again",
   failing: "to start again on another box",
 };
 
 /** What the agent says of itself, if this executor runs it; or why no executor runs it yet. */
-function statusOfAgent({ status, host, waitsUntil }: Executor, now: number): AgentStatus {
-  const isWaiting = status === "idle" && now < waitsUntil;
-  const awaits = isWaiting ? "another box to finish taking over" : awaitedIn[status];
+function statusOfAgent({ phase, waitsUntil }: Executor, now: number): AgentStatus {
+  const isWaiting = phase.status === "idle" && now < waitsUntil;
+  const awaits = isWaiting ? "another box to finish taking over" : awaitedIn[phase.status];
   if (awaits !== undefined) return { [awaitsField]: awaits };
-  const [own] = status === "acting" ? host?.statuses(now) ?? [] : [];
+  const [own] = phase.status === "acting" ? phase.host.statuses(now) : [];
   return own?.life === "stopped" ? { stopped: true } : own?.says ?? {};
 }

@@ -27,7 +27,6 @@ import type { Supply } from "../handover/supply.ts";
 import { versionOf } from "../log/journal.ts";
 import { formerProtocol, proxyProtocol } from "../protocol.ts";
 import type { ExecutorRules } from "../rules.ts";
-import type { StateText } from "./state_text.ts";
 
 const attrs = z.strictObject({
   name: agentIdAttr.describe("The agent's name"),
@@ -62,102 +61,134 @@ export interface Mail {
   readonly term?: number | undefined;
 }
 
-export interface Executor {
-  /**
-   * `idle`: another executor runs the agent, or none. From `taking` to `upgrading`: this one begins to; see takeover.ts.
-   * `faulted`: the agent has thrown, and its earlier steps are being committed. `failing`: the same, but it has failed
-   * for good. `failed`: this executor is about to, as well. `arriving`, `closing`, `closed`: see handing_over.ts.
-   */
-  status:
-    | "idle"
-    | "taking"
-    | "reading"
-    | "adopting"
-    | "arriving"
-    | "building"
-    | "upgrading"
-    | "acting"
-    | "closing"
-    | "closed"
-    | "faulted"
-    | "failing"
-    | "failed";
-  term: number;
-  /** The group's version when this term began. */
-  agreed: number;
-  /** The state for the group, while it is `upgrading`. */
-  text: StateText | undefined;
+/** What an executor is doing, with the data that exist only meanwhile. takeover.ts explains the phases before `acting`. */
+export type Phase =
+  | Idle
+  | { readonly status: "taking" | "upgradingStore" }
+  | Reading
+  // The group has been sent the former box's data up to `offset`. `offset <= length`.
+  | { readonly status: "adopting"; readonly offset: number; readonly length: number }
+  | Arriving
+  | { readonly status: "building"; readonly builder: Generator<void, Host> }
+  | Upgrading
+  | Running
+  | Faulted
+  // The executor fails in its next step.
+  | { readonly status: "failed" };
+
+/** Another executor runs the agent, or none does. */
+interface Idle {
+  readonly status: "idle";
   /** Since when this executor could run the agent, but only by upgrading it without some of its boxes. */
-  hesitatesSince: number | undefined;
-  /** The copy of the durable state so far, and how many slices it has. The box does other work between two slices. */
-  copied: { readonly copy: Copy; slices: number; from?: AgentId };
-  /** Whether `formerReplica` was the last of the two to lead. */
-  followsFormer?: boolean;
-  /** Builds the agent from that copy, with pauses, and returns its host. */
-  building: Generator<void, Host> | undefined;
-  /** When this executor last sent `ovid.busy`; undefined if it has not in this term. */
-  busyAt: number | undefined;
-  /** Until when another executor counts as busy. */
-  waitsUntil: number;
-  host: Host | undefined;
-  /** What the agent in that host runs on, if its entities are in stores. */
-  overlay?: Overlay | undefined;
-  /** For an agent with `keyedBy`: whether its entities are in stores, or can move there by what the replica has said. */
-  stores?: "used" | "possible" | undefined;
-  /** The stored format that the journal is known to have reached. */
-  format: number;
-  /** See attempts.ts: those that its hosts have started, how some have ended without a host, and the runs that this host took over. */
-  readonly attempts: {
-    readonly running: Map<AgentId, Attempts>;
-    readonly ended: Map<string, ActivityEvent>;
-    /** The call of each attempt that has no reply yet. */
-    readonly calls: Map<string, ActivityCall>;
-    resumed: Set<number>;
-  };
-  /** The subscribers of the agent. They outlast a host if no other executor has run the agent since, as after a fault. */
-  readonly subscriberTables: Map<AgentId, SubscriberTable>;
-  held: Held[];
-  /** The mail that waits while the store is behind, oldest first. */
-  waiting?: Mail[] | undefined;
-  /** Whether the held steps wait for more mail, which the box is about to deliver. */
-  gathers: boolean;
-  /** The steps that the group is asked to commit, and by which request. This executor may have resigned meanwhile. */
-  committing:
-    | { readonly request: number; readonly term: number; readonly steps: Held[] }
-    | undefined;
-  /** The number of the latest request to the group or the replica; answers to earlier ones do not count. */
-  request: number;
-  /** Through which proxy each client's mail came. */
-  readonly proxies: Map<AgentId, AgentId>;
-  /** The latest entry of `proxies`, which is quicker to find: mail comes in runs. */
-  way: { readonly agent: AgentId; readonly proxy: AgentId } | undefined;
-  faultsAt: number[];
-  /** The time of day in the current step. */
-  wallNow: number;
-  /** How often this executor has asked the replica on its box for the same slice of the state. */
-  reads: number;
-  /** How much of the old data the group has, and how much there is. */
-  adopted: { length: number; of: number };
-  /** When this executor last asked the group to make its replica the leader. */
-  ledAt: number;
-  /** Whether the journal is known to be closed. */
-  isClosed?: boolean;
-  /** What it has for the targets of a handover. */
-  supply?: Supply | undefined;
-  rows?: RowSupplies | undefined;
-  arriving?: Arriving | undefined;
+  deferredSince?: number | undefined;
 }
 
-/** What an executor has while it is `arriving`. */
+export interface Reading {
+  readonly status: "reading";
+  /** The source of all slices in `copy`. Another replica may have the keys of the same state in another order. */
+  readonly replica: AgentId;
+  readonly copy: Copy;
+  slices: number;
+}
+
 interface Arriving {
+  readonly status: "arriving";
   intake: Intake;
   /** Set if the data come from the agent's former box, for which the grid has no handover. */
   readonly adoption: Handover | undefined;
   readonly arrival: Arrival;
-  /** What is not committed yet: what the group is asked to commit, and what follows. */
+  /** The pieces of the one commit in flight. They precede all of `waiting`. */
   readonly committing: Arrived[];
   readonly waiting: Arrived[];
   readonly quick: QuickChecks;
+}
+
+export interface Upgrading {
+  readonly status: "upgrading";
+  /** The agent's host. It has not booted, so the state does not change while `parts` encodes it. */
+  readonly host: Host;
+  readonly parts: Generator<{ text: string; isLast: boolean }, void>;
+  /** The total length of the parts sent so far. */
+  offset: number;
+}
+
+export interface BuiltAgent {
+  readonly host: Host;
+  /** The term's uncommitted changes over the replica's store, if the agent runs on one. `resign` closes it. */
+  readonly overlay: Overlay | undefined;
+}
+
+/** The executor has the agent, whose handlers run only while it is `acting`. See handing_over.ts for the rest. */
+interface Running extends BuiltAgent {
+  readonly status: "acting" | "closing" | "closed";
+  /** The text for the targets of a handover, from their first pull on; `rows` if they pull rows. */
+  supply?: Supply | undefined;
+  rows?: RowSupplies | undefined;
+}
+
+/** The agent has thrown, and its earlier steps are being committed. If `failing`, it will not restart here. */
+interface Faulted extends Pick<Running, "overlay" | "supply"> {
+  readonly status: "faulted" | "failing";
+}
+
+/** The state of an executor: its phase, and what outlasts a phase. */
+export interface Executor {
+  phase: Phase;
+  /** The latest term that this executor has begun, or 0. The group may have a later one. */
+  term: number;
+  /** What the phases of a takeover share. Each term begins with a new one. */
+  takeover: {
+    /** The group's version, as last read. It is at most that of the code. */
+    groupVersion: number;
+    /** How many answers the local replica has given for the current slice. */
+    reads: number;
+    /** When this executor last sent `ovid.busy`. */
+    busyAt?: number;
+  };
+  /** Whether `formerReplica` has led more recently than `replica`. */
+  followsFormer?: boolean;
+  /** Until when another executor counts as busy. No takeover begins before. */
+  waitsUntil: number;
+  /** When this executor started, or last asked for the lead as the preferred one. */
+  ledAt: number;
+  /** For an agent with `keyedBy`: whether its entities are in stores, or the replica has said that they can move there. */
+  stores?: "used" | "possible" | undefined;
+  /** The stored format that the journal is known to have reached. It never decreases. */
+  format: number;
+  /** Whether the journal is known to be closed. It is never unset. */
+  isClosed?: boolean;
+  /** The attempts of activities, which outlast a host that throws: see attempts.ts. */
+  readonly attempts: {
+    readonly running: Map<AgentId, Attempts>;
+    /** The results that came while there was no host; at most one for each running attempt. */
+    readonly ended: Map<string, ActivityEvent>;
+    /** The call of each attempt that has no reply yet. */
+    readonly calls: Map<string, ActivityCall>;
+    /** The runs that the current host has inherited, until it repeats their start. */
+    resumed: Set<number>;
+  };
+  /** The subscribers of the agent. They outlast a host if no other executor has run the agent since, as after a fault. */
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
+  /** The one commit in flight. It outlasts a resignation, since its result decides whether its mail is returned. */
+  committing:
+    | { readonly request: number; readonly term: number; readonly steps: Held[] }
+    | undefined;
+  /** The steps after those of `committing`, oldest first. There are none of either when the agent starts. */
+  readonly held: Held[];
+  /** The mail after that of `held`, which waits while the store is behind; at most `waitingMailMax`. */
+  waiting: Mail[] | undefined;
+  /** Whether the held steps wait for more mail, which the box is about to deliver. The timer `commit` is then set. */
+  gathers: boolean;
+  /** The number of the latest request to the group or the replica. Of earlier ones, only `committing` is awaited. */
+  request: number;
+  /** The proxy that each client has used last, least recent first; at most `proxiesMax`. */
+  readonly proxies: Map<AgentId, AgentId>;
+  /** A cache of the last entry of `proxies`, since mail comes in runs. */
+  lastClient: { readonly agent: AgentId; readonly proxy: AgentId } | undefined;
+  /** The times of the agent's faults within `faultWindowMs` of the latest. */
+  faultsAt: number[];
+  /** The time of day in the agent's current step. */
+  wallNow: number;
 }
 
 /** A piece of a text, or one of a bundle of rows. */
@@ -166,8 +197,6 @@ export interface Arrived {
   /** The piece whose source is asked again once this is committed, unless its intake has been replaced. */
   readonly completes?: { readonly piece: Piece; readonly intake: Intake } | undefined;
 }
-
-export const nothingCopied = (): Executor["copied"] => ({ copy: [[]], slices: 0 });
 
 const protocol = { ...groupProtocol, ...proxyProtocol, ...formerProtocol, ...handoverProtocol };
 
@@ -191,29 +220,22 @@ export interface ExecutorStep {
 /** An executor that has just started. */
 export function newExecutor(): Executor {
   return {
-    status: "idle",
+    phase: { status: "idle" },
     term: 0,
-    agreed: 1,
+    takeover: { groupVersion: 1, reads: 0 },
     format: 3,
-    text: undefined,
-    hesitatesSince: undefined,
-    copied: nothingCopied(),
-    building: undefined,
-    busyAt: undefined,
     waitsUntil: 0,
-    host: undefined,
     attempts: { running: new Map(), ended: new Map(), calls: new Map(), resumed: new Set() },
     subscriberTables: new Map(),
     held: [],
+    waiting: undefined,
     gathers: false,
     committing: undefined,
     request: 0,
     proxies: new Map(),
-    way: undefined,
+    lastClient: undefined,
     faultsAt: [],
     wallNow: 0,
-    reads: 0,
-    adopted: { length: 0, of: 0 },
     ledAt: 0,
   };
 }
@@ -247,7 +269,7 @@ export function submitToGroup(
 ): void {
   const command = { kind: "apply", operation } as const;
   // Before a term, the client may not know the leader, so it asks all replicas. The answer to `take` names the leader.
-  const urgent = state.status === "idle" || state.status === "taking";
+  const urgent = state.phase.status === "idle" || state.phase.status === "taking";
   passTo(ctx, ctx.attrs.client, { type: "invoke", id, command, urgent });
 }
 

@@ -55,10 +55,10 @@ function handoverAs(
 /** Does what the present stage asks of this executor. It is called again and again, since mail may be lost. */
 export function followHandover(step: ExecutorStep): void {
   const { state, ctx, grid } = step;
-  if (state.status === "acting") {
+  if (state.phase.status === "acting") {
     const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
     if (!closes) return reportTask(ctx, grid);
-    state.status = "closing";
+    state.phase = { ...state.phase, status: "closing" };
     returnWaiting(step);
     return commitHeld(step);
   }
@@ -70,20 +70,14 @@ export function followHandover(step: ExecutorStep): void {
 
 export function onPull(step: ExecutorStep, message: Pull): void {
   const { state, ctx, inner: definition } = step;
-  const { status, host, isClosed = false } = state;
+  const { phase, format, isClosed = false } = state;
+  if (phase.status !== "acting" && phase.status !== "closing" && phase.status !== "closed") return;
   const handover = handoverAs("sources", step);
-  const instance = host?.instanceOf(ctx.attrs.name);
-  const hasState = status === "acting" || status === "closing" || status === "closed";
-  if (!hasState || handover === undefined || instance === undefined) return;
-  if (!hasData(step)) return;
+  const instance = phase.host.instanceOf(ctx.attrs.name);
+  if (handover === undefined || instance === undefined || !hasData(step)) return;
   // The replica on this box may not have executed the last entries yet.
-  if (isClosed && state.overlay?.isCommitted === false) return;
-  answerPull(
-    state,
-    { instance, definition, handover, isClosed, format: state.format },
-    message,
-    ctx,
-  );
+  if (isClosed && phase.overlay?.isCommitted === false) return;
+  answerPull(phase, { instance, definition, handover, isClosed, format }, message, ctx);
 }
 
 /** The handover that brings data to this executor's group, if any. */
@@ -105,14 +99,14 @@ export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
   const { state, ctx } = step;
   const handover = adoption ?? incoming(step);
   if (handover === undefined) return giveWay(step);
-  state.status = "arriving";
   const intake = beginIntake(
     handover,
     ctx,
     state.stores === "used" ? { data: storeOf(step)?.data } : undefined,
     state.format,
   );
-  state.arriving = {
+  state.phase = {
+    status: "arriving",
     intake,
     adoption,
     arrival: [],
@@ -123,9 +117,10 @@ export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
 }
 
 function intakeStepOf(step: ExecutorStep): IntakeStep | undefined {
-  const { state: { arriving }, ctx } = step;
-  const handover = arriving?.adoption ?? handoverAs("targets", step);
-  return arriving && handover && { intake: arriving.intake, ctx, handover };
+  const { state: { phase }, ctx } = step;
+  if (phase.status !== "arriving") return undefined;
+  const handover = phase.adoption ?? handoverAs("targets", step);
+  return handover && { intake: phase.intake, ctx, handover };
 }
 
 export function onPullTimer(step: ExecutorStep, source: number): void {
@@ -142,15 +137,15 @@ function giveWay(step: ExecutorStep): void {
 
 /** A source has answered. Returns whether this executor has asked. */
 export function onPart(step: ExecutorStep, part: Part): boolean {
-  const { state: { arriving }, ctx, grid, inner, rules } = step;
+  const { state: { phase }, ctx, grid, inner, rules } = step;
   const intakeStep = intakeStepOf(step);
-  if (arriving === undefined || intakeStep === undefined) return false;
-  arriving.intake = intakeAfter(intakeStep, part);
-  if (arriving.intake !== intakeStep.intake) return true;
+  if (phase.status !== "arriving" || intakeStep === undefined) return false;
+  phase.intake = intakeAfter(intakeStep, part);
+  if (phase.intake !== intakeStep.intake) return true;
   const hadCaughtUp = hasCaughtUp(intakeStep);
   const piece = takePart(intakeStep, part, inner.version, rules);
   if (piece !== undefined) {
-    const { intake, arrival, quick, waiting } = arriving;
+    const { intake, arrival, quick, waiting } = phase;
     const records = intake.rows?.take(part, piece);
     // First, so that what the agent's code refuses never reaches the replicas.
     if (records === undefined) takePiece(arrival, piece, inner, quick);
@@ -173,9 +168,9 @@ export function onPart(step: ExecutorStep, part: Part): boolean {
 
 /** The group has committed the pieces that it was asked to. Returns the arrival if they were the last. */
 export function onPiecesCommitted(step: ExecutorStep): Arrival | undefined {
-  const { arriving } = step.state;
-  assert(arriving !== undefined, "pieces are committed while the data arrive");
-  const { intake, arrival, committing } = arriving;
+  const { phase } = step.state;
+  assert(phase.status === "arriving", "pieces are committed while the data arrive");
+  const { intake, arrival, committing } = phase;
   const intakeStep = intakeStepOf(step);
   for (const { completes } of committing.splice(0)) {
     if (intakeStep && completes?.intake === intake) onStored(intakeStep, completes.piece);
@@ -187,9 +182,9 @@ export function onPiecesCommitted(step: ExecutorStep): Arrival | undefined {
 
 /** Asks the group to commit as many of the waiting pieces as one operation holds. */
 export function commitPieces(step: ExecutorStep): void {
-  const { arriving, term } = step.state;
-  if (arriving === undefined || arriving.committing.length > 0) return;
-  const { waiting, committing } = arriving;
+  const { phase, term } = step.state;
+  if (phase.status !== "arriving" || phase.committing.length > 0) return;
+  const { waiting, committing } = phase;
   if (waiting.length === 0) return;
   const isRows = typeof waiting[0]?.content === "string";
   if (isRows && storeOf(step)?.data.isBehind) return step.ctx.setTimer("resume", behindMs);

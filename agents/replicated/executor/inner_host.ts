@@ -36,8 +36,8 @@ const innerDefinitionsOf = ({ definitions, inner }: ExecutorStep) =>
   new Map([...definitions, ["own", inner]]);
 
 /** Lets the agent go by the executor's present grid. */
-export function rerouteAgent(step: ExecutorStep): void {
-  step.state.host?.reroute(innerGridOf(step), innerDefinitionsOf(step));
+export function rerouteAgent(step: ExecutorStep, host: Host): void {
+  host.reroute(innerGridOf(step), innerDefinitionsOf(step));
 }
 
 /** A host with the executor's agent, which is not built yet. */

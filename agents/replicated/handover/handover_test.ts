@@ -153,9 +153,9 @@ class Boxes {
   get texts(): string[] {
     const states = [...this.hosts.values()].flatMap((host) =>
       host.agents.map((id) => {
-        const state = host.stateOf(id) as { status?: string; host?: Host };
-        if (id === "notes") return state;
-        return state?.status === "acting" ? state.host?.stateOf("notes" as AgentId) : undefined;
+        const phase: { status?: string; host?: Host } = Object(host.stateOf(id)).phase;
+        if (id === "notes") return host.stateOf(id);
+        return phase?.status === "acting" ? phase.host?.stateOf("notes" as AgentId) : undefined;
       })
     ).filter((state) => state !== undefined);
     assertEquals(states.length, 1, "it runs in one place");

@@ -1,0 +1,75 @@
+// What both kinds of takeover share: starting the agent, and announcing the term to proxies and other executors.
+
+import { assert } from "../../../core/error.ts";
+import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
+import { groupOf, proxyOn, roleOf } from "../../../core/grid/parts.ts";
+import type { AgentId } from "../../../core/id.ts";
+import { cancelAttempts, inheritAttempts } from "./attempts.ts";
+import { holdUntilCommitted, onAttemptEvent, resign, stepAgent } from "./execution.ts";
+import { type BuiltAgent, type ExecutorStep, tellReplicas } from "./executor_state.ts";
+import { followHandover, incoming } from "./handing_over.ts";
+
+/** How long a new place serves the mail that has waited, before it lets the change go on and keep all boxes busy. */
+const settleMs = 250;
+
+/** How often an executor says that it is taking over a large state. The others then wait up to `followMs`. */
+const busyMs = 50;
+
+export function startAgent(step: ExecutorStep, { host, overlay }: BuiltAgent): void {
+  const { state, ctx } = step;
+  assert(
+    state.held.length === 0 && state.committing === undefined,
+    "no step of an earlier term is committed in this one",
+  );
+  assert(state.takeover.groupVersion <= step.inner.version, "old code never runs on newer data");
+  // Another replica may have begun to lead meanwhile, and its executor would soon take over.
+  if (state.takeover.busyAt !== undefined) tellReplicas(ctx, "lead");
+  state.phase = { status: "acting", host, overlay };
+  state.wallNow = ctx.wallNow;
+  announceTerm(step, "ovid.acting");
+  const ended = inheritAttempts(step);
+  holdUntilCommitted(step, host.boot(ctx.now));
+  for (const event of ended) onAttemptEvent(step, event);
+  if (incoming(step) === undefined) followHandover(step);
+  else ctx.setTimer("look", settleMs);
+}
+
+/** The journal is closed, and this executor has the agent's last state. The new place repeats its activities. */
+export function stayClosed(step: ExecutorStep, agent: BuiltAgent): void {
+  const { state, rules } = step;
+  state.isClosed = true;
+  state.phase = { ...agent, status: rules.mayWrite(state.isClosed) ? "acting" : "closed" };
+  if (state.phase.status === "acting") return stepAgent(step);
+  cancelAttempts(step);
+}
+
+export function sayBusy(step: ExecutorStep): void {
+  const { state, ctx } = step;
+  if (state.takeover.busyAt !== undefined && ctx.now < state.takeover.busyAt + busyMs) return;
+  state.takeover.busyAt = ctx.now;
+  announceTerm(step, "ovid.busy");
+}
+
+/** Tells the proxies, and the other executors too if this one has asked them to wait. */
+function announceTerm({ state, ctx, grid }: ExecutorStep, type: "ovid.busy" | "ovid.acting"): void {
+  const rivals = state.takeover.busyAt === undefined ? [] : rivalsIn(grid, ctx.self);
+  const proxies = grid.boxes.map((box) => proxyOn(box, ctx.attrs.name));
+  for (const to of [...proxies.filter((proxy) => grid.agents.has(proxy)), ...rivals]) {
+    ctx.sendTo(to, { type, term: state.term });
+  }
+}
+
+/** Another executor says that it is busy, and should be left alone for `waitMs`, or that it has finished. */
+export function hearRival(step: ExecutorStep, term: number, waitMs: number): void {
+  const { state, ctx, grid } = step;
+  if (!rivalsIn(grid, ctx.self).includes(ctx.from)) return;
+  state.waitsUntil = ctx.now + waitMs;
+  if (state.phase.status === "building" && term > state.term) resign(step);
+}
+
+/** The other executors of the same agent, or of the same shard. */
+function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
+  const isRival = ({ id, type }: AgentEntry) =>
+    id !== self && groupOf(id) === groupOf(self) && roleOf(type) === "executor";
+  return [...agents.values()].filter(isRival).map(({ id }) => id);
+}
