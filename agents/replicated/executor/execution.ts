@@ -38,12 +38,12 @@ import { bundle } from "../log/bundle.ts";
 /** How long an executor that gave up waits before it may run the agent again. */
 export const lookMs = 40;
 
-/** How soon it looks again whether the store has caught up. */
+/** How soon an executor checks again whether the store has caught up. */
 export const behindMs = 5;
 
 const resumedAtOnce = 128;
 
-/** How many proxies are remembered. */
+/** For how many clients an executor remembers the proxy. */
 const proxiesMax = 10_000;
 
 /** A message for the agent has come through a proxy. */
@@ -71,7 +71,7 @@ export function resumeMail(step: ExecutorStep): void {
   }
 }
 
-/** Returns that mail, after all that the agent has taken. */
+/** Returns the mail that waits for the store to its proxies. */
 export function returnWaiting({ state, ctx }: ExecutorStep): void {
   for (const mail of state.waiting ?? []) sendBack(mail, ctx);
   state.waiting = undefined;
@@ -106,7 +106,7 @@ export function stepAgent(step: ExecutorStep, mail?: Mail): void {
   else holdUntilCommitted(step, batch, mail);
 }
 
-/** Whether the agent still has its data. If the store of its replica has gone another way, the executor resigns. */
+/** Whether the agent still has its data. If the replica's store has diverged or stopped, the executor resigns. */
 export function hasData(step: ExecutorStep, mail?: Mail): boolean {
   const overlay = "overlay" in step.state.phase ? step.state.phase.overlay : undefined;
   if (overlay === undefined) return true;
@@ -117,7 +117,7 @@ export function hasData(step: ExecutorStep, mail?: Mail): boolean {
   return false;
 }
 
-/** Resigns, and returns some mail after all earlier mail. */
+/** Resigns, and returns `mail` to its proxy after all earlier mail. */
 function giveUp(step: ExecutorStep, mail: Mail | undefined): void {
   step.state.held.push({ records: [], sends: [], length: 0, mail });
   resign(step);
@@ -278,7 +278,7 @@ function confirmByLease(step: ExecutorStep): void {
   ctx.setTimer("confirm", lookMs, `${state.request}`);
 }
 
-/** That replica has not answered this request with the term. */
+/** Confirms the term through the group's client, after the lease read `id` has failed or timed out. */
 export function confirmByClient(step: ExecutorStep, id: number): void {
   if (id === step.state.committing?.request) submitToGroup(step, { kind: "confirm" }, id);
 }
@@ -305,7 +305,7 @@ export function onCommitResult(step: ExecutorStep, latest: number | undefined): 
   const isCommitted = rules.isLatest(term, latest);
   if (isCommitted) steps.forEach((held) => releaseStep(step, term, held));
   else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
-  if (!hasOpenTerm(state)) giveBack(step);
+  if (!hasOpenTerm(state)) returnUncommitted(step);
   else if (isCommitted) commitHeld(step);
   else resign(step);
 }
@@ -345,7 +345,7 @@ function proxyTowards(step: ExecutorStep, to: AgentId): AgentId | undefined {
   return state.proxies.get(to) ?? (own && proxyOn(own, ctx.attrs.name));
 }
 
-/** Another executor goes on, or this one later, from what is committed. */
+/** Ends this executor's term. Another executor resumes from what is committed, or this one does later. */
 export function resign(step: ExecutorStep): void {
   const { state, ctx } = step;
   const isFinal = state.phase.status === "failing";
@@ -353,8 +353,8 @@ export function resign(step: ExecutorStep): void {
   if (state.phase.status !== "faulted") cancelAttempts(step);
   if ("overlay" in state.phase) state.phase.overlay?.close();
   state.phase = { status: isFinal ? "failed" : "idle" };
-  // What the group is committing comes first.
-  if (state.committing === undefined) giveBack(step);
+  // Mail goes back in order, so it waits for the result of a commit in flight.
+  if (state.committing === undefined) returnUncommitted(step);
   state.request++;
   // Another box may do better. This executor fails in its next step, since nothing that it sends now would leave then.
   if (isFinal) tellReplicas(ctx, "stepDown");
@@ -362,7 +362,7 @@ export function resign(step: ExecutorStep): void {
 }
 
 /** Returns the mail of steps that the group was not asked to commit, so that another executor gets it. */
-export function giveBack(step: ExecutorStep): void {
+export function returnUncommitted(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
   for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);

@@ -41,7 +41,7 @@ import {
   onLeading,
   onOldPart,
   onOldRows,
-  onSlice,
+  onRead,
   onTakeoverResult,
   takeOver,
 } from "./takeover.ts";
@@ -72,7 +72,7 @@ export function executorOf(
       leading: (state, message, ctx) => onLeading(stepOf(state, ctx), message),
       result: (state, message, ctx) => onResult(stepOf(state, ctx), message),
       leaseResult: (state, message, ctx) => onLeaseResult(stepOf(state, ctx), message),
-      looked: (state, message, ctx) => onSlice(stepOf(state, ctx), message),
+      looked: (state, message, ctx) => onRead(stepOf(state, ctx), message),
       "ovid.oldPart": (state, part, ctx) => onOldPart(stepOf(state, ctx), part),
       "ovid.oldRows": (state, _, ctx) => onOldRows(stepOf(state, ctx)),
       unsettled: (state, message, ctx) => onUnsettled(stepOf(state, ctx), message),

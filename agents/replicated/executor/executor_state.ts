@@ -1,4 +1,4 @@
-// What an executor knows, and what each of its functions works with.
+// The state and attrs of an executor, and its requests to the group.
 
 import { z } from "zod";
 import type { ActivityCall, ActivityEvent } from "../../../core/contract/activity.ts";
@@ -45,7 +45,7 @@ const attrs = z.strictObject({
 export interface Held {
   readonly records: readonly string[];
   readonly sends: readonly Outgoing[];
-  /** The commands for its activities, if it has any. */
+  /** The commands for the agent's activities. */
   readonly outputs?: readonly Output[];
   readonly length: number;
   /** The message that the agent took in this step, and the proxy that it came through. */
@@ -56,7 +56,7 @@ export interface Mail {
   readonly door: AgentId;
   readonly from: AgentId;
   readonly message: AnyMessage;
-  /** These belong to the proxy. */
+  /** The proxy's `number` and `term` for this mail, which go back unchanged if it is returned. */
   readonly number?: number | undefined;
   readonly term?: number | undefined;
 }
@@ -245,12 +245,12 @@ export function replicasOf({ attrs: { replica, formerReplica } }: ExecutorContex
   return formerReplica === undefined ? [replica] : [formerReplica, replica];
 }
 
-/** The one of them that the executor goes by. */
+/** The local replica that the executor follows. */
 export function replicaOf({ state, ctx: { attrs } }: ExecutorStep): AgentId {
   return (state.followsFormer ? attrs.formerReplica : undefined) ?? attrs.replica;
 }
 
-/** The store of that replica. What the executor sends then waits for the replica's records. */
+/** The local replica's store. After this call, what the executor sends waits for the replica's records. */
 export function storeOf(step: ExecutorStep): ReplicaStore | undefined {
   const replica = internalsOf(step.ctx).neighbour(replicaOf(step));
   return replica?.status === "running" ? replica.replicaStore : undefined;

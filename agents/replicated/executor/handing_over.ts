@@ -43,7 +43,7 @@ import { stepLengthMax } from "../protocol.ts";
 /** After so long without an answer from a source, a target lets another of its boxes try. The link may be broken. */
 const silenceMsMax = 5000;
 
-/** The handover in which this executor is on that side, if any. */
+/** The handover in which this executor is on the given side, if any. */
 function handoverAs(
   side: "sources" | "targets",
   { grid, ctx }: ExecutorStep,
@@ -98,7 +98,7 @@ export function incoming(step: ExecutorStep): Handover | undefined {
 export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
   const { state, ctx } = step;
   const handover = adoption ?? incoming(step);
-  if (handover === undefined) return giveWay(step);
+  if (handover === undefined) return resignAndStepDown(step);
   const intake = beginIntake(
     handover,
     ctx,
@@ -127,15 +127,15 @@ export function onPullTimer(step: ExecutorStep, source: number): void {
   const intakeStep = intakeStepOf(step);
   if (intakeStep === undefined) return;
   if (silenceMs(intakeStep) < silenceMsMax) pull(intakeStep, source);
-  else giveWay(step);
+  else resignAndStepDown(step);
 }
 
-function giveWay(step: ExecutorStep): void {
+function resignAndStepDown(step: ExecutorStep): void {
   resign(step);
   step.ctx.sendTo(step.ctx.attrs.replica, { type: "stepDown" });
 }
 
-/** A source has answered. Returns whether this executor has asked. */
+/** A source has answered. Returns whether this executor awaits data. */
 export function onPart(step: ExecutorStep, part: Part): boolean {
   const { state: { phase }, ctx, grid, inner, rules } = step;
   const intakeStep = intakeStepOf(step);
@@ -147,7 +147,7 @@ export function onPart(step: ExecutorStep, part: Part): boolean {
   if (piece !== undefined) {
     const { intake, arrival, quick, waiting } = phase;
     const records = intake.rows?.take(part, piece);
-    // First, so that what the agent's code refuses never reaches the replicas.
+    // Validate before the commit, so that what the agent's code refuses never reaches the replicas.
     if (records === undefined) takePiece(arrival, piece, inner, quick);
     for (const record of records ?? []) {
       if (!isLedgerRecord(record)) readRecord(inner, quick, readJson(record));

@@ -35,7 +35,7 @@ function innerGridOf({ ctx, grid }: ExecutorStep): Grid {
 const innerDefinitionsOf = ({ definitions, inner }: ExecutorStep) =>
   new Map([...definitions, ["own", inner]]);
 
-/** Lets the agent go by the executor's present grid. */
+/** Updates the agent's routes to the executor's current grid. */
 export function rerouteAgent(step: ExecutorStep, host: Host): void {
   host.reroute(innerGridOf(step), innerDefinitionsOf(step));
 }

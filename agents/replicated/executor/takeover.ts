@@ -13,7 +13,7 @@ import type { Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import { storedAfter } from "../../../core/host/transfer/arrival.ts";
 import type { Infer } from "../../../core/schemas/schema.ts";
-import { giveBack, hasData, lookMs, resign } from "./execution.ts";
+import { hasData, lookMs, resign, returnUncommitted } from "./execution.ts";
 import {
   type ExecutorStep,
   replicaOf,
@@ -39,7 +39,7 @@ const leadMs = 10_000;
 /** How long new code waits for boxes with the old code that are down, unless a message needs the agent sooner. */
 const upgradeMs = 10_000;
 
-/** How often, and how many times, it asks for the state that it has to go on from. */
+/** The interval and the limit of retries, while the local replica has not reached the executor's term. */
 const readMs = 5;
 const readsMax = 100;
 
@@ -60,8 +60,8 @@ export function onLeading(
   if (ctx.from !== replicaOf(step)) return;
   if (state.phase.status === "acting" && !hasData(step)) return;
   const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
-  // No answer is awaited. The replica repeats this until it has the entry, and then says so when it is asked for the term.
-  // It also comes before the term that moves to stores: after a crash in between, no member that is down is waited for.
+  // No answer is awaited. The replica repeats its hint until it has the format's entry, and then reports it with the term.
+  // The entry also precedes the term that moves to stores: after a crash in between, no member that is down is waited for.
   if ((format || newFormat || stores) && (!isMoving || incoming(step) !== undefined)) {
     submitToGroup(step, format ? { kind: "format", format } : { kind: "newFormat" }, 0);
   }
@@ -117,36 +117,36 @@ export function onTakeoverResult(step: ExecutorStep, latest: number | undefined)
   if (state.phase.status === "taking" && latest !== undefined) {
     // The client answers in order, so an answer to what this executor wanted to commit before is lost.
     state.committing = undefined;
-    giveBack(step);
-    // Their feeds would go on without a gap, though the executor of a term between may have published events.
+    returnUncommitted(step);
+    // The subscribers' feeds would continue without a gap, though the executor of a term between may have published events.
     if (!rules.keepsFeeds(state.term, latest)) state.subscriberTables.clear();
     state.term = latest;
     state.takeover = { groupVersion: 1, reads: 0 };
-    return readSlice(step);
+    return readJournal(step);
   }
   const { phase } = state;
   if (phase.status === "idle" || phase.status === "failed") return;
   if (!rules.isLatest(state.term, latest)) return resign(step);
   if (phase.status === "upgrading") return sendUpgrade(step, phase);
-  if (phase.status === "upgradingStore") return readSlice(step);
+  if (phase.status === "upgradingStore") return readJournal(step);
   if (phase.status === "closing") return stayClosed(step, phase);
   if (phase.status === "arriving") return openIfArrived(step);
   if (phase.status !== "adopting") return resign(step);
   if (phase.offset < phase.length) fetchOld(step);
-  else readSlice(step);
+  else readJournal(step);
 }
 
-/** Goes on with a takeover that has paused, or whose question was not answered. Returns whether there is one. */
+/** Resumes a takeover that has paused, or whose question was not answered. Returns whether there is one. */
 export function continueTakeover(step: ExecutorStep): boolean {
   const { phase } = step.state;
-  if (phase.status === "reading") readSlice(step);
+  if (phase.status === "reading") readJournal(step);
   else if (phase.status === "building") buildAgent(step, phase.builder);
   else if (phase.status === "adopting") fetchOld(step);
   else return false;
   return true;
 }
 
-function readSlice(step: ExecutorStep): void {
+function readJournal(step: ExecutorStep): void {
   const { state, ctx } = step;
   const replica = replicaOf(step);
   if (state.phase.status !== "reading" || state.phase.replica !== replica) {
@@ -159,7 +159,7 @@ function readSlice(step: ExecutorStep): void {
 }
 
 /** The replica on this box has answered with a slice of the state, or with the term alone. */
-export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked">): void {
+export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked">): void {
   const { state, ctx, inner } = step;
   if (state.phase.status === "acting") {
     const summary = parseResult(result);
@@ -188,7 +188,7 @@ export function onSlice(step: ExecutorStep, { id, result }: GroupMessage<"looked
   takeSlice(step, state.phase, slice);
 }
 
-/** A replica that has just restarted may answer with an older format than the group's. */
+/** Raises the known format. A replica that has just restarted may answer with an older one than the group's. */
 function learnFormat(
   { state }: ExecutorStep,
   { format, newFormat, stored }: Infer<typeof journalResult>,
@@ -207,7 +207,7 @@ function fetchesData(
   else if (adopted) return false;
   else if (incoming(step) !== undefined) {
     if (!isBlank) ctx.fail(`${name} has other data on its new boxes than in its old place`);
-    // Its term began before its box had entered the stage.
+    // This executor's term began before its box had entered the stage.
     resign(step);
   } else if (former !== undefined) {
     if (!isBlank) {
@@ -225,7 +225,7 @@ function openIfArrived(step: ExecutorStep): void {
   const { state, inner } = step;
   const arrival = onPiecesCommitted(step);
   if (arrival === undefined) return;
-  if (state.stores === "used") return readSlice(step);
+  if (state.stores === "used") return readJournal(step);
   beginBuilding(step, { version: inner.version, copy: [[storedAfter(arrival, inner)]] });
 }
 
@@ -241,14 +241,14 @@ function fetchOld({ state, ctx }: ExecutorStep): void {
   ctx.setTimer("look", followMs);
 }
 
-/** Those data are in a store. */
+/** The agent's former box has its data in a store, so they come as rows, as in a handover. */
 export function onOldRows(step: ExecutorStep): void {
   const { state, ctx: { from, self, attrs: { name, former } } } = step;
   if (from !== former || state.phase.status !== "adopting") return;
   beginArrival(step, { name, sources: [[former]], targets: [[self]], isClosing: true });
 }
 
-/** A part of those data has come. */
+/** Submits a part of the data from the agent's former box to the group. */
 export function onOldPart(
   step: ExecutorStep,
   { offset, length, version, text }: Infer<typeof formerProtocol["ovid.oldPart"]>,

@@ -92,12 +92,12 @@ export function sendUpgrade(step: ExecutorStep, phase: Upgrading): void {
     return startAgent(step, { host: phase.host, overlay: undefined });
   }
   submitToGroup(step, { kind: "upgrade", term, version, offset: phase.offset, ...part.value });
-phase.offset += part.value.text.length;
+  phase.offset += part.value.text.length;
   sayBusy(step);
 }
 
 /**
- * Goes on in the next step of the box, and asks the other executors to wait. Otherwise no executor might ever finish:
+ * Resumes the takeover in the box's next step, and asks the other executors to wait. Otherwise no executor might ever finish:
  *
  * 1. Executor A copies a large state, which delays the heartbeats of the replica beside it.
  * 2. The replica beside B is elected. B takes over, which ends A's term, and begins to copy.
