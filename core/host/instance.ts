@@ -293,7 +293,7 @@ export class AgentInstance {
     else observer.mustKeep = (key, state) => releaseVolatile(owner, key, state);
     observer.unwritable = (key, why) => note("entity.unwritable", { key, why });
     observer.unindexed = (key, why) => note("entity.unindexed", { key, why });
-    data.ledger.touched = undefined;
+    data.ledger.trackWork(undefined);
     if (!definition["~isIdle"]) this.agenda = new Agenda(data);
   }
 

@@ -1,9 +1,12 @@
 // The decoded entities of an agent. An entity is its row and the records since, so its state can be dropped at any time:
 // after a handler has thrown, or to make room. It is encoded when a flush needs it, and not with each change.
+//
+// Lookup order: cached, changed, flushing, pinned, and last the rows. Eviction is CLOCK (second chance), between handlers.
+// An evicted entry stays in `#changed` or `#flushing` until its row is written, so eviction never writes.
 
 import { digestOf } from "../../data/digest.ts";
 import type { Entities } from "../../definitions/entities.ts";
-import { messageOf } from "../../error.ts";
+import { assert, messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
 import {
   applyToEntity,
@@ -58,6 +61,8 @@ export interface CacheOptions {
   readonly entitiesMax: number;
   readonly rules: StoreRules;
   readonly hasDigests: boolean;
+  /** How many entities the store has. */
+  readonly size: number;
 }
 
 /** Who hears of what becomes of entities. */
@@ -75,31 +80,30 @@ export interface CacheObserver {
 }
 
 export class EntityCache {
-  /** How many entities exist. */
-  size = 0;
-  /** How many characters the cached entities may have. One always stays. */
-  lengthMax = 0;
-  /** About the characters of the changed entities, and of the largest of them. */
-  changedLength = 0;
-  largestLength = 0;
-  /** The characters of all rows that were read so far. */
-  readLength = 0;
-  observer: CacheObserver = {};
-  /** Set if the records are of newer code. They are kept in their rows then, and not applied. */
-  isOutdated = false;
+  #size: number;
+  #lengthMax = 0;
+  #changedLength = 0;
+  #largestLength = 0;
+  #readLength = 0;
+  #observer: CacheObserver = {};
+  #isOutdated = false;
   #code: EntityCode;
   readonly #options: CacheOptions;
   readonly #rows: Rows;
-  /** Oldest first; `#oldest` gives them in turn. One that was used again gets a second chance. */
+  /** Oldest first; `#clockHand` gives them in turn. One that was used again gets a second chance. */
   readonly #cached = new Map<string, Entry>();
-  #oldest = this.#cached.values();
+  #clockHand = this.#cached.values();
   /** The one that this step has used last. */
-  #inHand: Entry | undefined;
+  #lastUsed: Entry | undefined;
+  /** The sum of the lengths in `#cached`, each at least `overhead`. */
   #length = 0;
+  /** Evicted entries that {@linkcode CacheObserver.mustKeep} holds on to. Disjoint from `#cached`. */
   readonly #pinned = new Map<string, Entry>();
   /** Those whose rows are out of date: for the next flush, and for the one that has begun. They may be evicted too. */
   #changed = new SortedMap<Entry>();
+  /** The dirty entries that the current flush has yet to encode. Each is encoded before it changes again. */
   #flushing = new SortedMap<Entry>();
+  /** How many entries of `#changed` are imported. */
   #imported = 0;
   readonly #digests: Digests<Entry> | undefined;
 
@@ -107,7 +111,42 @@ export class EntityCache {
     this.#code = code;
     this.#options = options;
     this.#rows = options.rows;
+    this.#size = options.size;
     this.#digests = options.hasDigests ? new Digests(options.rows) : undefined;
+  }
+
+  /** How many entities exist, cached or not. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** The capacity in characters. A single entity may exceed it. */
+  get lengthMax(): number {
+    return this.#lengthMax;
+  }
+
+  /** The approximate characters of all dirty entities. */
+  get changedLength(): number {
+    return this.#changedLength;
+  }
+
+  /** The approximate characters of the largest dirty entity. */
+  get largestLength(): number {
+    return this.#largestLength;
+  }
+
+  /** The characters of all rows that were read so far. */
+  get readLength(): number {
+    return this.#readLength;
+  }
+
+  get observer(): CacheObserver {
+    return this.#observer;
+  }
+
+  /** Whether newer code writes the records. They are then kept in their rows, and not applied. */
+  get isOutdated(): boolean {
+    return this.#isOutdated;
   }
 
   get code(): EntityCode {
@@ -233,8 +272,17 @@ export class EntityCache {
     return true;
   }
 
+  /** Sets {@linkcode lengthMax}, for the next {@linkcode trim}. */
+  setCapacity(lengthMax: number): void {
+    this.#lengthMax = lengthMax;
+  }
+
+  setOutdated(isOutdated: boolean): void {
+    this.#isOutdated = isOutdated;
+  }
+
   forgetObserver(): void {
-    this.observer = {};
+    this.#observer = {};
     this.#pinned.clear();
   }
 
@@ -244,10 +292,10 @@ export class EntityCache {
     const { exists, records: { length } } = entry;
     return () => {
       entry.records.length = length;
-      this.size += Number(exists) - Number(entry.exists);
+      this.#size += Number(exists) - Number(entry.exists);
       entry.exists = exists;
       entry.state = undefined;
-      this.observer.changed?.(key);
+      this.#observer.changed?.(key);
     };
   }
 
@@ -263,12 +311,12 @@ export class EntityCache {
     }
     if (!isSame) {
       const before = this.#rowOf(rowKey);
-      if (before === undefined) this.size++;
+      if (before === undefined) this.#size++;
       this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
     }
     this.#rows.set("entity", rowKey, row);
     if (!isSame) this.reindex(key);
-    this.observer.changed?.(key);
+    this.#observer.changed?.(key);
   }
 
   /** Brings the index of an entity up to date with the present code. Returns whether it was out of date. */
@@ -286,7 +334,7 @@ export class EntityCache {
     const entry = { ...newEntry(key, rowKeyOf(key)), state, exists: true, isImported: true };
     this.#changed.set(entry.rowKey, entry);
     this.#imported++;
-    this.size++;
+    this.#size++;
   }
 
   /** Goes on with other code, or other attrs. */
@@ -295,9 +343,9 @@ export class EntityCache {
     for (const entry of this.#unwritten) this.#write(entry);
     this.#code = code;
     for (const key of [...this.#cached.keys(), ...this.#pinned.keys()]) {
-      this.observer.changed?.(key);
+      this.#observer.changed?.(key);
     }
-    this.#inHand = undefined;
+    this.#lastUsed = undefined;
     this.#cached.clear();
     this.#pinned.clear();
     this.#length = 0;
@@ -307,10 +355,11 @@ export class EntityCache {
   trim(): void {
     const { entitiesMax, rules } = this.#options;
     const cached = this.#cached;
-    this.#inHand = undefined;
-    while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
-      const entry = this.#oldest.next().value ?? (this.#oldest = cached.values()).next().value;
-      if (entry === undefined) return;
+    this.#lastUsed = undefined;
+    while (cached.size > entitiesMax || (this.#length > this.#lengthMax && cached.size > 1)) {
+      const entry = this.#clockHand.next().value ??
+        (this.#clockHand = cached.values()).next().value;
+      assert(entry !== undefined, "a full cache has an entry");
       cached.delete(entry.key);
       if (entry.isUsed) {
         entry.isUsed = false;
@@ -318,20 +367,22 @@ export class EntityCache {
         continue;
       }
       this.#length -= entry.length;
-      if (this.observer.mustKeep?.(entry.key, entry.state)) this.#pinned.set(entry.key, entry);
+      assert(this.#length >= overhead * cached.size, "the cache's length covers its entries");
+      assert(!this.#pinned.has(entry.key), "a cached entity is not pinned");
+      if (this.#observer.mustKeep?.(entry.key, entry.state)) this.#pinned.set(entry.key, entry);
       else if (rules.mayForget(this.#changed.get(entry.rowKey) !== undefined)) {
         this.#changed.delete(entry.rowKey);
       }
-      this.observer.changed?.(entry.key);
+      this.#observer.changed?.(entry.key);
     }
   }
 
   /** The changes so far belong to the flush that begins. */
   beginFlush(): void {
-    this.#inHand = undefined;
+    this.#lastUsed = undefined;
     this.#flushing = this.#changed;
     this.#changed = new SortedMap();
-    this.changedLength = this.largestLength = this.#imported = 0;
+    this.#changedLength = this.#largestLength = this.#imported = 0;
     this.#digests?.beginFlush();
   }
 
@@ -341,6 +392,7 @@ export class EntityCache {
       this.#write(entry);
       yield entry.length;
     }
+    assert(this.#flushing.size === 0, "a flush encodes all of its entities");
     this.#digests?.writeSum();
   }
 
@@ -349,7 +401,7 @@ export class EntityCache {
    * and then the sum. Entities may change meanwhile.
    */
   beginAudit(): Generator<number, number> {
-    this.#inHand = undefined;
+    this.#lastUsed = undefined;
     this.#digests?.beginAudit(this.#unwritten);
     return this.#audit();
   }
@@ -373,10 +425,10 @@ export class EntityCache {
 
   /** The entry of an entity, in the cache, and ready for changes. */
   #use(key: string): Entry {
-    if (this.#inHand?.key === key) return this.#inHand;
+    if (this.#lastUsed?.key === key) return this.#lastUsed;
     const cached = this.#cached.get(key);
     if (cached !== undefined) cached.isUsed = true;
-    const entry = this.#inHand = cached ?? this.#admit(key);
+    const entry = this.#lastUsed = cached ?? this.#admit(key);
     const isNeeded = this.#flushing.size > 0 && this.#flushing.get(entry.rowKey) !== undefined;
     if (isNeeded || entry.isImported || this.#digests?.unaudited.has(entry)) this.#write(entry);
     return entry;
@@ -398,7 +450,7 @@ export class EntityCache {
     entry.exists = true;
     this.#noteRow(entry, row);
     try {
-      if (!this.isOutdated) entry.state = loadEntity(this.#code, key, row);
+      if (!this.#isOutdated) entry.state = loadEntity(this.#code, key, row);
     } catch {
       // It is loaded again when its state is needed. It can be deleted without that.
     }
@@ -419,7 +471,7 @@ export class EntityCache {
 
   #rowOf(rowKey: string): string | undefined {
     const row = this.#rows.get("entity", rowKey);
-    this.readLength += row?.length ?? 0;
+    this.#readLength += row?.length ?? 0;
     if (row !== lostRow) return row;
     throw storeError(
       this.#options.name,
@@ -430,15 +482,15 @@ export class EntityCache {
   #add(entry: Entry, text: string, exists: boolean): void {
     if (this.#changed.get(entry.rowKey) === undefined) {
       this.#changed.set(entry.rowKey, entry);
-      this.changedLength += entry.length;
+      this.#changedLength += entry.length;
     }
     entry.records.push(text);
     this.#resize(entry, entry.length + text.length);
-    this.changedLength += text.length;
-    if (entry.length > this.largestLength) this.largestLength = entry.length;
-    this.size += Number(exists) - Number(entry.exists);
+    this.#changedLength += text.length;
+    if (entry.length > this.#largestLength) this.#largestLength = entry.length;
+    this.#size += Number(exists) - Number(entry.exists);
     entry.exists = exists;
-    this.observer.changed?.(entry.key);
+    this.#observer.changed?.(entry.key);
   }
 
   #resize(entry: Entry, length: number): void {
@@ -460,6 +512,7 @@ export class EntityCache {
     else this.#rows.set("entity", rowKey, row);
     (isFlushing ? this.#flushing : this.#changed).delete(rowKey);
     if (entry.isImported && !isFlushing) this.#imported--;
+    assert(this.#imported >= 0, "each imported entity was counted");
     entry.isImported = false;
     entry.records = [];
     const { digest } = entry;
@@ -473,12 +526,12 @@ export class EntityCache {
     const before = entry.indexed ?? index.textOf(entry.rowKey);
     let after = noFields;
     try {
-      if (entry.exists && definition.index !== undefined && !this.isOutdated) {
+      if (entry.exists && definition.index !== undefined && !this.#isOutdated) {
         after = JSON.stringify(indexFieldsOf(definition, this.#loaded(entry)));
       }
     } catch (error) {
       if (isStoreError(error)) throw error;
-      this.observer.unindexed?.(entry.key, messageOf(error));
+      this.#observer.unindexed?.(entry.key, messageOf(error));
     }
     index.replace(entry.rowKey, before, entry.indexed = after, isFlushing);
     return before !== after;
@@ -494,7 +547,7 @@ export class EntityCache {
     if (!entry.exists) return null;
     const { key, rowKey, records } = entry;
     const { version } = this.#code.definition;
-    if (this.isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
+    if (this.#isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
     try {
       const loaded = this.#loaded(entry);
       const state = this.#code.definition["~updates"]?.stored(loaded) ?? loaded;
@@ -502,7 +555,7 @@ export class EntityCache {
       return formatRow({ version, digest: digestOf(new Map([[key, state]])), state });
     } catch (error) {
       if (isStoreError(error) || entry.isImported) throw error;
-      this.observer.unwritable?.(key, messageOf(error));
+      this.#observer.unwritable?.(key, messageOf(error));
       return withRecords(key, this.#rowOf(rowKey), records, version);
     }
   }

@@ -11,7 +11,8 @@ import { digestOf } from "../../data/digest.ts";
 import { readJson } from "../../data/json.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { IndexFields, IndexValue } from "../../contract/index_fields.ts";
-import { rowKeyOf } from "../../store.ts";
+import { assert } from "../../error.ts";
+import { keyAfter, rowKeyOf } from "../../store.ts";
 import type { KeySource, Rows } from "./rows.ts";
 
 /** What the row of the store's own state has of its index. */
@@ -29,12 +30,9 @@ const valuePrefix = (field: string, value: IndexValue | undefined): string =>
   rowKeyOf(`value ${JSON.stringify([field, String(value)])} `);
 
 export class EntityIndex {
-  /** The first key of an entity that has not been compared since the start; undefined if all have. */
-  from: string | undefined;
-  /** Whether the entities from there on may be missing or wrong. */
-  isBuilding: boolean;
-  /** How many entities have been compared. */
-  count = 0;
+  #from: string | undefined;
+  #isBuilding: boolean;
+  #count = 0;
   /** Whether other code may have compared the entities before `from`. */
   #isResumed = false;
   #fingerprint: number;
@@ -43,35 +41,61 @@ export class EntityIndex {
   constructor(rows: Rows, summary: IndexSummary | undefined) {
     this.#rows = rows;
     this.#fingerprint = summary?.fingerprint ?? 0;
-    this.from = summary?.from;
-    this.isBuilding = this.from !== undefined;
+    this.#from = summary?.from;
+    this.#isBuilding = this.#from !== undefined;
+  }
+
+  /** The first key of an entity that has not been compared since the start; undefined if all have. */
+  get from(): string | undefined {
+    return this.#from;
+  }
+
+  /** Whether the index may be incomplete or wrong. Implies that `from` is set. */
+  get isBuilding(): boolean {
+    return this.#isBuilding;
+  }
+
+  /** How many entities have been compared. */
+  get count(): number {
+    return this.#count;
   }
 
   /** Whether it has rows, or is to have some. */
   get isUsed(): boolean {
-    return this.#fingerprint !== 0 || this.isBuilding;
+    return this.#fingerprint !== 0 || this.#isBuilding;
   }
 
   get summary(): IndexSummary | undefined {
     if (!this.isUsed) return undefined;
-    return { fingerprint: this.#fingerprint, ...this.isBuilding && { from: this.from ?? "" } };
+    return { fingerprint: this.#fingerprint, ...this.#isBuilding && { from: this.#from ?? "" } };
   }
 
   /** Goes on with this code. */
   recode({ index, version }: AgentDefinition, isEmpty: boolean): void {
     const fingerprint = index === undefined ? 0 : digestOf([String(index), version]) || 1;
-    if (fingerprint !== this.#fingerprint) [this.from, this.isBuilding] = ["", true];
-    this.count = 0;
+    if (fingerprint !== this.#fingerprint) [this.#from, this.#isBuilding] = ["", true];
+    this.#count = 0;
     this.#fingerprint = fingerprint;
-    this.#isResumed = !isEmpty && (this.from ?? "") !== "";
+    this.#isResumed = !isEmpty && (this.#from ?? "") !== "";
     if (isEmpty) this.finish();
-    else if (this.isUsed) this.from ??= "";
+    else if (this.isUsed) this.#from ??= "";
+  }
+
+  /** An entity differed from the index, so lists must wait until all have been compared. */
+  markStale(): void {
+    assert(this.#from !== undefined, "the index is being compared");
+    this.#isBuilding = true;
+  }
+
+  advancePast(rowKey: string): void {
+    this.#from = keyAfter(rowKey);
+    this.#count++;
   }
 
   /** The last entity has been compared. */
   finish(): void {
-    this.from = this.#isResumed ? "" : undefined;
-    this.isBuilding = this.#isResumed = false;
+    this.#from = this.#isResumed ? "" : undefined;
+    this.#isBuilding = this.#isResumed = false;
   }
 
   textOf(rowKey: string): string {

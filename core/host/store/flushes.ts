@@ -189,8 +189,7 @@ export class Flushes {
       if (why !== undefined && why !== data.refusal) {
         this.#duties.note({ agent: flush.agent, event: "store.refused", detail: why });
       }
-      data.refusal = why;
-      data.refusals = why === undefined ? 0 : data.refusals + 1;
+      data.noteWrite(why);
       if (why === undefined) this.#write(data, flush, rest);
       else this.#duties.after(this.#options.retryMs, () => this.#write(data, flush, transactions));
     });

@@ -22,36 +22,57 @@ export interface GroupSummary {
 const prefix = "unsettled ";
 
 export class GroupVersion {
-  version: number;
-  /** Whether all members have had equal entities since the version was raised. */
-  isSettled: boolean;
-  /** How many entities are unsettled here. */
-  unsettled: number;
+  #version: number;
+  #isSettled: boolean;
+  #unsettled: number;
   readonly #rows: Rows;
 
   constructor(rows: Rows, { version, isSettled, unsettled }: GroupSummary) {
     this.#rows = rows;
-    this.version = version;
-    this.isSettled = isSettled;
-    this.unsettled = unsettled;
+    this.#version = version;
+    this.#isSettled = isSettled;
+    this.#unsettled = unsettled;
+  }
+
+  get version(): number {
+    return this.#version;
+  }
+
+  /** Whether all members have had equal entities since the version was raised. */
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  /** How many entities are unsettled on this replica. */
+  get unsettled(): number {
+    return this.#unsettled;
   }
 
   get summary(): GroupSummary {
-    return { version: this.version, isSettled: this.isSettled, unsettled: this.unsettled };
+    return { version: this.#version, isSettled: this.#isSettled, unsettled: this.#unsettled };
+  }
+
+  raise(version: number): void {
+    this.#version = version;
+    this.#isSettled = false;
+  }
+
+  settle(): void {
+    this.#isSettled = true;
   }
 
   isUnsettled(key: string): boolean {
-    return this.unsettled > 0 && this.#rows.get("meta", prefix + rowKeyOf(key)) !== undefined;
+    return this.#unsettled > 0 && this.#rows.get("meta", prefix + rowKeyOf(key)) !== undefined;
   }
 
   mark(key: string, isUnsettled: boolean): void {
     if (this.isUnsettled(key) === isUnsettled) return;
     this.#rows.set("meta", prefix + rowKeyOf(key), isUnsettled ? "" : null);
-    this.unsettled += isUnsettled ? 1 : -1;
+    this.#unsettled += isUnsettled ? 1 : -1;
   }
 
   unsettledKeys(): IteratorObject<string, void> {
-    return keysIn(this.#rows, "meta", prefix).take(this.unsettled)
+    return keysIn(this.#rows, "meta", prefix).take(this.#unsettled)
       .map((rowKey) => textOfRowKey(rowKey.slice(prefix.length)));
   }
 }

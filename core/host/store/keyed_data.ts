@@ -8,7 +8,7 @@ import { encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
-import { type Change, isStoreError, keyAfter, type Store, textOfRowKey } from "../../store.ts";
+import { type Change, isStoreError, type Store, textOfRowKey } from "../../store.ts";
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
@@ -30,6 +30,8 @@ import { Rows } from "./rows.ts";
 import { type StoreLimits, type StoreRules, sweptAtOnce } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
 import { EntityIndex } from "./entity_index.ts";
+
+type SweepProgress = { readonly status: Readonly<Record<string, number>> };
 
 export interface KeyedDataOptions {
   readonly cacheMb: number;
@@ -61,35 +63,24 @@ export class KeyedData {
   readonly index: EntityIndex;
   readonly ledger: StoredLedger;
   readonly snapshot: SnapshotStatus;
-  readonly versions: Versions;
+  readonly #versions: Versions;
   readonly options: KeyedDataOptions;
   /** Set for the data of a replica. */
   readonly group: GroupVersion | undefined;
-  /** Set once they are copied. Their owner adds each record that can no longer be taken back. */
-  log: RecordLog | undefined;
-  /** How many records of the agent the data follow from. */
-  position: number;
-  /** The latest record of attrs. */
-  attrs: string | undefined;
-  /** Set while the data come from another place, and are not whole. */
-  isArriving: boolean;
-  /** Meanwhile, the bookmark for each source. */
-  sources: Record<number, string>;
-  /** Set while they are a copy of another replica's, and are not whole. */
-  bookmark: string | undefined;
-  /** How far the upgrade of all entities is. */
-  sweep: { readonly status: Readonly<Record<string, number>> } | undefined;
-  /** How many flushes have begun, and how many the store has. */
-  begun = 0;
-  flushed = 0;
-  /** The latest damage that was found in the store, and how often any has cut some work short. */
-  damage: string | undefined;
-  damages = 0;
-  /** Set if the data of a replica cannot follow its log. Nothing is written any more, and a copy must replace them. */
-  isStopped = false;
-  /** Why the store has refused the flush that is under way, and how often. */
-  refusal: string | undefined;
-  refusals = 0;
+  #log: RecordLog | undefined;
+  #position: number;
+  #attrs: string | undefined;
+  #isArriving: boolean;
+  #sources: Record<number, string>;
+  #bookmark: string | undefined;
+  #sweep: SweepProgress | undefined;
+  #begun = 0;
+  #flushed = 0;
+  #damage: string | undefined;
+  #damages = 0;
+  #isStopped = false;
+  #refusal: string | undefined;
+  #refusals = 0;
   /** The damage that outlasts a restart. A read that has failed may succeed then. */
   #loss: string | undefined;
   #backlogLength = 0;
@@ -118,37 +109,111 @@ export class KeyedData {
       rules,
       entitiesMax: limits.entities,
       hasDigests,
+      size: meta?.entities ?? 0,
     });
     this.cacheMb = cacheMb;
-    this.entities.size = meta?.entities ?? 0;
     index.recode(code.definition, this.entities.size === 0);
     this.ledger = new StoredLedger(rows, meta, {
       undo: (act) => this.#undo?.push(act),
       damaged: (error) => this.damaged(error),
     });
-    this.versions = meta?.versions ?? { oldest: version, newest: version, sweptTo: "" };
-    this.position = meta?.position ?? 0;
-    this.attrs = meta?.attrs;
-    this.isArriving = meta?.isArriving ?? false;
-    this.sources = { ...meta?.sources };
-    this.bookmark = meta?.bookmark;
-    this.damage = this.#loss = meta?.damage;
+    this.#versions = meta?.versions ?? { oldest: version, newest: version, sweptTo: "" };
+    this.#position = meta?.position ?? 0;
+    this.#attrs = meta?.attrs;
+    this.#isArriving = meta?.isArriving ?? false;
+    this.#sources = { ...meta?.sources };
+    this.#bookmark = meta?.bookmark;
+    this.#damage = this.#loss = meta?.damage;
     this.snapshot = new SnapshotStatus(meta !== undefined && !options.isNew);
     this.#raiseVersion();
   }
 
+  get versions(): Readonly<Versions> {
+    return this.#versions;
+  }
+
+  /** Recent records, for boxes that copy this store. A record is added once its step cannot roll back. */
+  get log(): RecordLog | undefined {
+    return this.#log;
+  }
+
+  /** How many of the agent's records have been applied. */
+  get position(): number {
+    return this.#position;
+  }
+
+  /** The latest record of attrs. */
+  get attrs(): string | undefined {
+    return this.#attrs;
+  }
+
+  /** Whether rows are still arriving from another place. */
+  get isArriving(): boolean {
+    return this.#isArriving;
+  }
+
+  /** The bookmark of each source, while rows are arriving. */
+  get sources(): Readonly<Record<number, string>> {
+    return this.#sources;
+  }
+
+  /** How far an incomplete copy of another replica's store has got. */
+  get bookmark(): string | undefined {
+    return this.#bookmark;
+  }
+
+  /** The progress of the upgrade of all entities. */
+  get sweep(): SweepProgress | undefined {
+    return this.#sweep;
+  }
+
+  /** Flushes started. `flushed <= begun <= flushed + 1`. */
+  get begun(): number {
+    return this.#begun;
+  }
+
+  /** Flushes finished. */
+  get flushed(): number {
+    return this.#flushed;
+  }
+
+  /** The latest damage that was found in the store. */
+  get damage(): string | undefined {
+    return this.#damage;
+  }
+
+  /** How often damage has interrupted some work. */
+  get damages(): number {
+    return this.#damages;
+  }
+
+  /** Whether a replica cannot follow its log. Implies `damage`. Nothing more is written, and a copy must replace the store. */
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  /** Why the store has refused the flush that is under way. */
+  get refusal(): string | undefined {
+    return this.#refusal;
+  }
+
+  /** Refusals in a row; 0 exactly if there is no `refusal`. */
+  get refusals(): number {
+    return this.#refusals;
+  }
+
   set cacheMb(megabytes: number) {
-    this.entities.lengthMax = megabytes * 1e6;
+    this.entities.setCapacity(megabytes * 1e6);
   }
 
   /** Whether nothing was ever stored. */
   get isBlank(): boolean {
-    return this.position === 0 && !this.snapshot.isImported && !this.snapshot.isNamed;
+    return this.#position === 0 && !this.snapshot.isImported && !this.snapshot.isNamed;
   }
 
   /** Set if rows may be left that need an `upgrade` which the code lacks. */
   missingUpgrade({ definition }: EntityCode = this.entities.code): Error | undefined {
-    const { oldest, converting = 0 } = this.versions;
+    const { oldest, converting = 0 } = this.#versions;
     const isNeeded = oldest < converting && converting <= definition.version;
     if (!isNeeded || definition["~isIdle"] || hasOwnUpgrade(definition)) return undefined;
     return unfinishedUpgrade(oldest, converting);
@@ -156,14 +221,14 @@ export class KeyedData {
 
   /** A row cannot be read. */
   damaged(error: unknown): void {
-    this.damage = messageOf(error);
-    this.damages++;
-    this.entities.observer.damaged?.(this.damage);
+    this.#damage = messageOf(error);
+    this.#damages++;
+    this.entities.observer.damaged?.(this.#damage);
   }
 
   /** See {@linkcode isStopped}. */
   stop(error: unknown): void {
-    this.isStopped = true;
+    this.#isStopped = true;
     this.damaged(error);
   }
 
@@ -172,20 +237,58 @@ export class KeyedData {
     return this.rows.reads;
   }
 
+  /** Counts the record that announces data from another place. */
+  beginArrival(): void {
+    this.#isArriving = true;
+    this.#position++;
+  }
+
+  /** Takes the position of the source that the rows came from. With a bookmark, the copy is still incomplete. */
+  copiedTo(position: number, bookmark?: string): void {
+    assert(this.#undo === undefined, "rows are copied between two handlers");
+    this.#position = position;
+    this.#bookmark = bookmark;
+  }
+
+  attachSweep(sweep: SweepProgress): void {
+    this.#sweep = sweep;
+  }
+
+  /** The entities may stem from code as old as this version. */
+  markOldest(version: number): void {
+    this.#versions.oldest = version;
+  }
+
+  /** Rows below this version need its `upgrade`. */
+  markConverting(version: number): void {
+    this.#versions.converting = version;
+  }
+
+  /** The sweep has upgraded the `swept` rows below the key `sweptTo`. */
+  advanceUpgrade(sweptTo: string, swept: number): void {
+    Object.assign(this.#versions, { sweptTo, swept });
+  }
+
+  /** All rows have this version now. */
+  finishUpgrade(version: number): void {
+    Object.assign(this.#versions, { oldest: version, sweptTo: "" });
+    this.touch(true);
+  }
+
   keepLog(): RecordLog {
-    return this.log ?? this.restartLog(this.position);
+    return this.#log ?? this.restartLog(this.#position);
   }
 
   restartLog(position: number): RecordLog {
     const keptLength = this.group === undefined ? 0 : this.options.limits.recordsLength / 2;
-    return this.log = new RecordLog(position, keptLength);
+    return this.#log = new RecordLog(position, keptLength);
   }
 
   /** A handler begins. Returns how often the store has been read so far. */
   begin(): number {
     this.#undo = this.#undoes;
-    this.#before.position = this.position;
-    this.#before.attrs = this.attrs;
+    this.#before.position = this.#position;
+    this.#before.attrs = this.#attrs;
     return this.rows.reads;
   }
 
@@ -206,8 +309,8 @@ export class KeyedData {
   rollBack(): void {
     this.#undo = undefined;
     while (this.#undoes.length > 0) this.#undoes.pop()?.();
-    this.position = this.#before.position;
-    this.attrs = this.#before.attrs;
+    this.#position = this.#before.position;
+    this.#attrs = this.#before.attrs;
     this.entities.trim();
   }
 
@@ -224,7 +327,7 @@ export class KeyedData {
 
   /** The agent has stored the attrs that it runs with. */
   recordAttrs(text: string): void {
-    this.attrs = text;
+    this.#attrs = text;
     this.count(text);
   }
 
@@ -243,12 +346,12 @@ export class KeyedData {
       } catch (error) {
         // A replica goes on with its other entities. Another one may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
-        this.damage = this.#loss = messageOf(error);
+        this.#damage = this.#loss = messageOf(error);
       }
     } else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);
-      if (text !== this.attrs) entities.recode({ definition, quick, attrs });
-      this.attrs = text;
+      if (text !== this.#attrs) entities.recode({ definition, quick, attrs });
+      this.#attrs = text;
     } else if (isEntityRow(text)) this.put(...parseEntityRow(text));
     else {
       const record = parseRowRecord(text);
@@ -267,7 +370,7 @@ export class KeyedData {
       const [key] = record;
       // Older updates are applied when the state is needed. If `upgrade` then fails, the entity keeps them.
       const isDeferred = definition["~updates"] !== undefined &&
-        (group?.version ?? this.versions.oldest) < definition.version;
+        (group?.version ?? this.#versions.oldest) < definition.version;
       const isApplied = record.length === 1 || (!isDeferred && this.#canLoad(key));
       if (isApplied) entities.apply(record, text);
       else entities.keep(key, text);
@@ -284,7 +387,7 @@ export class KeyedData {
   #keepForLater(key: string, text: string): void {
     const { entities, attrs } = this;
     if ((this.#backlogLength += text.length) > backlogLengthMax) {
-      throw backlogError(this.versions.newest, entities.code.definition.version);
+      throw backlogError(this.#versions.newest, entities.code.definition.version);
     }
     const exists = text !== deletionOf(key);
     // A new entity begins by the attrs of its term.
@@ -297,19 +400,19 @@ export class KeyedData {
     const { group, entities } = this;
     switch (record[0]) {
       case "bookmark":
-        return void (this.sources[record[1]] = record[2]);
+        return void (this.#sources[record[1]] = record[2]);
       case "ledger":
         return this.ledger.import(record[1]);
       case "arrived":
-        this.isArriving = false;
-        this.sources = {};
+        this.#isArriving = false;
+        this.#sources = {};
         return;
       case "version":
         assert(group !== undefined, "only a group logs its version");
         // Their rows must have the old version, and all records that this code can apply.
         entities.recode(entities.code);
-        Object.assign(group, { version: record[1], isSettled: false });
-        if (record[2]) this.versions.converting = record[1];
+        group.raise(record[1]);
+        if (record[2]) this.markConverting(record[1]);
         return this.#raiseVersion();
       case "unsettled":
         return group?.mark(record[1], true);
@@ -320,14 +423,14 @@ export class KeyedData {
 
   /** No member of the group has an unsettled entity left. */
   settle(): void {
-    if (this.group !== undefined) this.group.isSettled = true;
+    this.group?.settle();
   }
 
   /** Adds or replaces an entity by its row. */
   put(key: string, row: string): void {
     const version = versionOfRow(row);
     this.entities.put(key, row);
-    this.versions.oldest = Math.min(this.versions.oldest, version);
+    this.#versions.oldest = Math.min(this.#versions.oldest, version);
     this.#noteVersion(version);
     this.group?.mark(key, false);
   }
@@ -339,7 +442,7 @@ export class KeyedData {
     this.#raiseVersion();
   }
 
-  /** Compares the next few entities with the index, and mends that. */
+  /** Compares the next few entities with the index, and repairs the index. */
   sweepIndex(): void {
     const { index, entities } = this;
     if (index.from === undefined) return;
@@ -351,13 +454,12 @@ export class KeyedData {
       const key = textOfRowKey(rowKey);
       try {
         length += entities.rowOf(key)?.length ?? 0;
-        if (entities.reindex(key)) index.isBuilding = true;
+        if (entities.reindex(key)) index.markStale();
       } catch (error) {
         if (!isStoreError(error)) throw error;
         this.damaged(error);
       }
-      index.from = keyAfter(rowKey);
-      index.count++;
+      index.advancePast(rowKey);
     }
     if (index.isBuilding) this.touch();
     if (keys.length < atOnce) index.finish();
@@ -371,12 +473,12 @@ export class KeyedData {
 
   /** Whether the next flush has anything to write. */
   get isChanged(): boolean {
-    return !this.isStopped && (this.#isChanged || this.rows.count > 0 || this.entities.isChanged);
+    return !this.#isStopped && (this.#isChanged || this.rows.count > 0 || this.entities.isChanged);
   }
 
   /** How much waits for the next flush: from 1 on that is due. */
   get load(): number {
-    if (this.isStopped) return 0;
+    if (this.#isStopped) return 0;
     const { limits } = this.options;
     const { entities, rows } = this;
     // One large entity is not written again with each of its changes.
@@ -391,7 +493,7 @@ export class KeyedData {
 
   /** Whether the agent must wait for its store. */
   get isBehind(): boolean {
-    return this.begun > this.flushed && this.load >= 2;
+    return this.#begun > this.#flushed && this.load >= 2;
   }
 
   /** Whether a replica must take no further entries. It allows more than its leader, which slows down first. */
@@ -426,12 +528,13 @@ export class KeyedData {
    */
   beginFlush(): Generator<number, Change[]> {
     assert(this.#undo === undefined, "a flush begins between two handlers");
+    assert(this.#begun === this.#flushed, "one flush at a time");
     const { rows, entities } = this;
     const meta: Meta = { ...this.summary, ...this.ledger.write() };
     rows.set("meta", metaKey, encodeData(meta));
     rows.beginFlush();
     entities.beginFlush();
-    this.begun++;
+    this.#begun++;
     this.#recordsLength = 0;
     this.#isChanged = this.#isUrgent = false;
     return (function* () {
@@ -440,29 +543,39 @@ export class KeyedData {
     })();
   }
 
-  /** The store has the transaction. */
+  /** The store has refused a transaction for this reason; without one, it has written it. */
+  noteWrite(refusal: string | undefined): void {
+    assert(this.#begun === this.#flushed + 1, "only a flush writes to the store");
+    this.#refusal = refusal;
+    this.#refusals = refusal === undefined ? 0 : this.#refusals + 1;
+  }
+
+  /** The flush is durable, or was abandoned because the data have stopped. */
   endFlush(): void {
+    assert(this.#begun === this.#flushed + 1, "a flush has begun");
     this.rows.endFlush();
-    this.flushed++;
+    this.#flushed++;
   }
 
   /** A record has been applied. */
   count(record: string): void {
-    this.position++;
+    this.#position++;
     this.#recordsLength += record.length;
     this.#isChanged = true;
   }
 
   #raiseVersion(): void {
     const { version } = this.entities.code.definition;
-    this.entities.isOutdated = this.group !== undefined &&
-      (version < this.group.version || this.missingUpgrade() !== undefined);
+    this.entities.setOutdated(
+      this.group !== undefined &&
+        (version < this.group.version || this.missingUpgrade() !== undefined),
+    );
     this.#noteVersion(this.group?.version ?? version);
   }
 
   #noteVersion(version: number): void {
-    if (version > this.versions.newest) {
-      Object.assign(this.versions, { newest: version, sweptTo: "" });
+    if (version > this.#versions.newest) {
+      Object.assign(this.#versions, { newest: version, sweptTo: "" });
     }
   }
 

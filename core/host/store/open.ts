@@ -75,7 +75,7 @@ export function* openData(
   if (checkpoint === undefined) yield* importBase(data, image);
   requireFit(data, data.entities.code, "any");
   const isOlder = checkpoint === undefined && mayBeOlder(code.definition, image);
-  if (isOlder) data.versions.oldest = image?.snapshot?.version || 1;
+  if (isOlder) data.markOldest(image?.snapshot?.version || 1);
   let index = 0;
   for (const record of stored < count ? recordsOf(image) : []) {
     if (index++ % recordsAtOnce === 0) yield;
@@ -99,8 +99,7 @@ export function replayInto(
 ): void {
   if (!isArriving(record)) return data.replay(record, { given, read: code.attrs });
   importState(data, parseArriving(record), code.definition.version);
-  data.isArriving = true;
-  data.position++;
+  data.beginArrival();
 }
 
 /** How many of the journal's records the store has. */

@@ -159,7 +159,8 @@ export class ReplicaStore {
     if (after < this.position) return;
     const data = this.#create({ ...blankMeta(version), attrs, isArriving });
     if (whole !== undefined) this.#import(data, whole);
-    data.restartLog(data.position = after + 1);
+    data.copiedTo(after + 1);
+    data.restartLog(after + 1);
     data.touch();
     this.#replace(data);
   }
@@ -234,8 +235,7 @@ export class ReplicaStore {
   takeChunk({ records, bookmark }: ReceivedChunk): void {
     const data = this.incoming ?? this.#beginCopy(records.shift() ?? "");
     this.#change(data, records);
-    data.bookmark = bookmark;
-    data.position = parseBookmark(bookmark).position;
+    data.copiedTo(parseBookmark(bookmark).position, bookmark);
     data.touch();
     if (data.damage !== undefined) this.dropCopy();
   }
@@ -245,7 +245,7 @@ export class ReplicaStore {
     const [data, log] = [this.incoming, this.#log];
     if (data === undefined || data.position < log.base) return false;
     const { position } = data;
-    data.bookmark = undefined;
+    data.copiedTo(position);
     data.snapshot.request();
     data.restartLog(position);
     this.#replace(data);
@@ -267,7 +267,7 @@ export class ReplicaStore {
 
   #replace(data: KeyedData): void {
     this.endTerm();
-    data.entities.lengthMax = this.data.entities.lengthMax;
+    data.entities.setCapacity(this.data.entities.lengthMax);
     this.data = data;
     this.dropCopy();
   }

@@ -64,8 +64,7 @@ export class StoredLedger {
   ledger: Ledger | undefined;
   readonly generations: LedgerSummary["generations"];
   readonly queues: Map<string, number>;
-  /** The work that has changed, also if that was taken back. Undefined while the agent has no agenda. */
-  touched: Map<string, WorkChange> | undefined;
+  #touched: Map<string, WorkChange> | undefined;
   /** Counts the changes of idempotency keys and of work. */
   revision = 0;
   readonly #rows: Rows;
@@ -100,6 +99,11 @@ export class StoredLedger {
     fork.ledger = copyData(this.ledger);
     fork.#sessions = undefined;
     return fork;
+  }
+
+  /** Adds all work that changes from now on to `touched`, even if the change rolls back. */
+  trackWork(touched: Map<string, WorkChange> | undefined): void {
+    this.#touched = touched;
   }
 
   findKey(name: string): KeyedAnswer | undefined {
@@ -269,7 +273,7 @@ export class StoredLedger {
     else this.#decoded.delete(id);
     if (before !== undefined) this.#count(before, -1);
     if (after !== undefined) this.#count(after, 1);
-    this.touched?.set(id, [last.work, after?.queueKey]);
+    this.#touched?.set(id, [last.work, after?.queueKey]);
     this.revision++;
     // Most activities end before the next flush.
     if (before === undefined && isActivity && last.work.error === undefined && !this.#isFork) {

@@ -54,7 +54,7 @@ export class Sweep {
   /** @param upgrades Whether entities may be upgraded yet. */
   constructor(data: KeyedData, upgrades = true) {
     this.#data = data;
-    data.sweep = this;
+    data.attachSweep(this);
     const { oldest, newest, sweptTo, swept = 0 } = data.versions;
     this.#count = sweptTo === "" ? 0 : swept;
     this.#entity = upgrades && oldest < newest ? sweptTo : undefined;
@@ -62,7 +62,7 @@ export class Sweep {
     if (
       oldest < newest && data.group === undefined && hasOwnUpgrade(data.entities.code.definition)
     ) {
-      data.versions.converting = newest;
+      data.markConverting(newest);
     }
   }
 
@@ -144,7 +144,7 @@ export class Sweep {
   }
 
   #upgrade(from: string, note: (event: string, detail: Json) => void): void {
-    const { entities, versions } = this.#data;
+    const { entities } = this.#data;
     const { version, "~updates": updates } = entities.code.definition;
     const keys = entities.keys(from, sweptAtOnce.rows);
     let length = 0;
@@ -166,16 +166,13 @@ export class Sweep {
       this.#count++;
       this.#entity = keyAfter(rowKey);
       // The next start tries again from the first one that has failed.
-      if (this.#failures === 0) {
-        Object.assign(versions, { sweptTo: this.#entity, swept: this.#count });
-      }
+      if (this.#failures === 0) this.#data.advanceUpgrade(this.#entity, this.#count);
       if (length >= sweptAtOnce.length) return;
     }
     if (keys.length === sweptAtOnce.rows) return;
     this.#entity = undefined;
     if (this.#failures > 0) return;
-    Object.assign(versions, { oldest: version, sweptTo: "" });
-    this.#data.touch(true);
+    this.#data.finishUpgrade(version);
     this.#lastFlush = this.#data.begun + 1;
   }
 }

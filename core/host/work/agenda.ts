@@ -83,7 +83,7 @@ export class Agenda implements WorkAgenda {
   constructor(data: AgentData) {
     this.#data = data;
     this.#sweep = data instanceof Overlay ? undefined : new Sweep(data);
-    data.ledger.touched = this.#touched;
+    data.ledger.trackWork(this.#touched);
     for (const queue of data.ledger.queues.keys()) {
       const { kind, name } = parseQueue(queue);
       this.#cursors.set(queue, { from: prefixOf(queue), nextAt: 0 });
