@@ -39,7 +39,7 @@ import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, describeHold, statusOf } from "./status.ts";
 import { TimeOfDay } from "./time_of_day.ts";
-import { type Network, waysOf } from "./ways.ts";
+import { linksOf, type Network } from "./network.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
 const lastOutputMs = 1000;
@@ -171,7 +171,7 @@ export class Box {
       boxes: wholeGridOf(this.#options).boxes,
       dialect,
       clock,
-      ...waysOf(this.#options, transport),
+      ...linksOf(this.#options, transport),
       listener: listener && this.#garbage.counted(listener),
       random: seededRandom(deriveSeed(this.seed, "mesh")),
       hello: {
@@ -360,7 +360,7 @@ export class Box {
 
   /** Carries out a master's command, and returns the reply. */
   command(line: string): Answer {
-    this.#garbage.stirred = true;
+    this.#garbage.wasActive = true;
     this.#noteBeats();
     const answer = this.#membership.command(line, this.#time.machineNow);
     if (answer.broadcast !== undefined) {
@@ -515,7 +515,7 @@ export class Box {
   }
 
   #takeInput(input: Input): void {
-    this.#garbage.stirred = true;
+    this.#garbage.wasActive = true;
     const agent = input.kind === "mail" ? input.envelope.to : input.agent;
     if (this.#sandboxes?.has(agent)) this.#sandboxes.take(agent, input);
     else this.#driver.take(input);
@@ -528,13 +528,13 @@ export class Box {
   }
 
   #onBroadcast(peer: BoxId, text: string): void {
-    this.#garbage.stirred = true;
+    this.#garbage.wasActive = true;
     if (this.#membership.received(text)) return;
     this.#logger.often(`dropped a broadcast of ${peer}: the log is full`);
   }
 
   #onUp(peer: BoxId): void {
-    this.#garbage.stirred = true;
+    this.#garbage.wasActive = true;
     this.#membership.up(peer, this.#time.machineNow);
     this.#log.info(`linked to ${peer}`);
     try {
@@ -569,7 +569,7 @@ export class Box {
     this.#noteBeats();
     const { ping, drop, nextAt } = this.#membership.tick(
       this.#time.machineNow,
-      !this.#garbage.stirred,
+      !this.#garbage.wasActive,
     );
     for (const peer of drop) this.#mesh.drop(peer, "it has been silent for too long");
     if (ping.length > 0) this.#mesh.ping(ping);

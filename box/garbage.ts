@@ -21,7 +21,7 @@ const quietMs = { min: 500, max: 1500 };
 /** Watches a box, and chooses when to collect. */
 export class Garbage {
   /** Whether there was anything to do since the last tick. */
-  stirred = true;
+  wasActive = true;
   readonly #collector: Collector | undefined;
   readonly #quietMs: number;
   #accepted = 0;
@@ -57,8 +57,8 @@ export class Garbage {
 
   /** Called several times a second. */
   tick(now: number): void {
-    if (this.stirred) this.#quietSince = now;
-    this.stirred = false;
+    if (this.wasActive) this.#quietSince = now;
+    this.wasActive = false;
     if (this.#accepted >= connectionsPerCollection) {
       this.#accepted = 0;
       this.#collector?.collect();

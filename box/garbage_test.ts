@@ -23,13 +23,13 @@ Deno.test("Garbage: what a start has left is collected once, when the box is qui
   const recorded = recorder();
   const garbage = new Garbage(recorded.collector, () => 0.5);
   for (let round = 0; round < 10; round++) {
-    garbage.stirred = true;
+    garbage.wasActive = true;
     tickTo(garbage, recorded, (round + 1) * 750);
   }
   // The tick at 6750 saw the last activity, and this box must be idle for 1000 ms.
   assertEquals(recorded.asked, []);
   tickTo(garbage, recorded, 20_000);
-  garbage.stirred = true;
+  garbage.wasActive = true;
   tickTo(garbage, recorded, 40_000);
   assertEquals(recorded.asked, ["7750 all"]);
 });

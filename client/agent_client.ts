@@ -38,7 +38,7 @@ import { mailHead } from "../transport/wire.ts";
 import { type BoxLink, BoxLinks, type Welcome } from "./box_links.ts";
 import { ById } from "./by_id.ts";
 import { possibleMs } from "./durations.ts";
-import { Lane, type Ways } from "./lane.ts";
+import { Lane, type Links } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
 import {
   errorOfFailure,
@@ -181,7 +181,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #options: AgentClientOptions;
   readonly #clock: Clock;
   readonly #links: BoxLinks;
-  readonly #ways: Ways<Question>;
+  readonly #laneLinks: Links<Question>;
   /** What each box with a link has said of the agent, by its place. */
   readonly #served = new Map<number, Served>();
   /** Why boxes with a link cannot answer inspections, by their places. */
@@ -213,13 +213,13 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const soonMs = retryMs === Infinity ? retryMs : Math.min(usual.retryMs, hurry.retryMs);
     const hurried = { retryMs: soonMs, retryMsMax: 2 * soonMs };
     const isHurried = () => this.#hurriesUntil > 0 && clock.now() < this.#hurriesUntil;
-    this.#ways = {
+    this.#laneLinks = {
       backoff: () => isHurried() ? hurried : usual,
       linkedFrom: (first) => this.#links.usableFrom(first)[0],
       send: (place, question) => this.#send(question, place),
       wake: (at) => this.#wake(at),
     };
-    this.#lanes = [new Lane(this.#ways)];
+    this.#lanes = [new Lane(this.#laneLinks)];
     this.#links = new BoxLinks({
       addresses: boxes,
       transport,
@@ -546,7 +546,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     // The first hello may tell of a change that is long over.
     if (this.#served.size > 0) this.#hurriesUntil = now + hurry.forMs;
     const place = this.#lanes[0]?.place;
-    const lane = new Lane(this.#ways, place === undefined ? place : this.#ways.linkedFrom(place));
+    const linked = place === undefined ? place : this.#laneLinks.linkedFrom(place);
+    const lane = new Lane(this.#laneLinks, linked);
     this.#by = undefined;
     this.#lanes = [lane];
     for (const question of this.#questions.all()) {

@@ -1,5 +1,5 @@
 // The open questions of an `AgentClient` for one agent, or for one of its shards. They go through one box, in the order in
-// which they were asked. This file decides what is sent when and where; it has neither links nor timers.
+// which they were asked. This file decides what is sent when and where; it owns neither links nor timers.
 //
 //   a question is late, others are answered   It is repeated alone, through the same box, once a later one is answered.
 //   nothing is answered                       The oldest questions are repeated through the next box, twice as many
@@ -38,7 +38,7 @@ export interface Asked {
 }
 
 /** The links of a client, by the place of their box in its list. */
-export interface Ways<Q> {
+export interface Links<Q> {
   backoff(): Backoff;
   /** The first place from this one on, round the list, that has a link. */
   linkedFrom(place: number): number | undefined;
@@ -50,7 +50,7 @@ export interface Ways<Q> {
 
 /** See the top of this file. */
 export class Lane<Q extends Asked> {
-  readonly #ways: Ways<Q>;
+  readonly #links: Links<Q>;
   /** The box that questions go through; undefined while there is no link. */
   #place: number | undefined;
   /** Oldest first. Some have ended; those before `#next` have been sent through the box. */
@@ -71,8 +71,8 @@ export class Lane<Q extends Asked> {
   #moving: { readonly place: number; readonly since: number } | undefined;
   #distrustsUntil = -Infinity;
 
-  constructor(ways: Ways<Q>, place?: number) {
-    this.#ways = ways;
+  constructor(links: Links<Q>, place?: number) {
+    this.#links = links;
     this.#place = place;
   }
 
@@ -88,7 +88,7 @@ export class Lane<Q extends Asked> {
 
   /** Divides the lane into one for each shard. */
   split(into: number, shardOf: (question: Q) => number): Lane<Q>[] {
-    const lanes = Array.from({ length: into }, () => new Lane(this.#ways, this.#place));
+    const lanes = Array.from({ length: into }, () => new Lane(this.#links, this.#place));
     for (const [index, question] of this.#questions.entries()) {
       const lane = question.isOpen ? lanes[shardOf(question)] : undefined;
       if (lane === undefined) continue;
@@ -134,18 +134,18 @@ export class Lane<Q extends Asked> {
   /** The agent runs on the box at this place. */
   followAgent(place: number, now: number): void {
     if (place === this.#place || this.#moving !== undefined || now < this.#distrustsUntil) return;
-    if (this.#ways.linkedFrom(place) === place) this.#beginMove(place, now);
+    if (this.#links.linkedFrom(place) === place) this.#beginMove(place, now);
   }
 
   /** A link has come up, or gone down. */
   linksChanged(now: number): void {
-    const place = this.#ways.linkedFrom(this.#place ?? 0);
+    const place = this.#links.linkedFrom(this.#place ?? 0);
     if (place !== this.#place) this.#moveTo(place, now);
   }
 
   /** Does what is due, and asks to be woken for the rest. */
   runDue(now: number): void {
-    const { backoff, wake } = this.#ways;
+    const { backoff, wake } = this.#links;
     const { retryMs } = backoff();
     if (this.#moving !== undefined) {
       const endsAt = Math.max(this.#moving.since, this.#heardAt) + Math.min(retryMs, settleMsMax);
@@ -176,18 +176,18 @@ export class Lane<Q extends Asked> {
 
   #probe(underWay: readonly Q[], own: number, now: number): void {
     const { rounds = 0, place: before = own } = this.#probing ?? {};
-    const place = this.#ways.linkedFrom(before + 1) ?? own;
+    const place = this.#links.linkedFrom(before + 1) ?? own;
     const count = probesMin * 2 ** rounds;
     this.#probing = { rounds: rounds + 1, at: now, place, isPartial: underWay.length > count };
     for (const [index, question] of underWay.entries()) {
       if (index < count && this.#send(question, place, now)) continue;
-      question.dueAt = Math.max(question.dueAt, now + backoffMs(this.#ways.backoff(), rounds + 1));
+      question.dueAt = Math.max(question.dueAt, now + backoffMs(this.#links.backoff(), rounds + 1));
     }
   }
 
   #send(question: Q, place: number, now: number): boolean {
-    if (!this.#ways.send(place, question)) return false;
-    question.dueAt = now + backoffMs(this.#ways.backoff(), question.sent++);
+    if (!this.#links.send(place, question)) return false;
+    question.dueAt = now + backoffMs(this.#links.backoff(), question.sent++);
     this.#resume(question);
     return true;
   }
@@ -208,7 +208,7 @@ export class Lane<Q extends Asked> {
   #sendNew(now: number): void {
     const place = this.#place;
     if (place === undefined || this.#moving !== undefined) return;
-    const { backoff, wake } = this.#ways;
+    const { backoff, wake } = this.#links;
     for (let next; (next = this.#questions[this.#next]) !== undefined;) {
       const isWanted = next.isOpen && (next.sent === 0 || backoff().retryMs < Infinity);
       if (isWanted && !this.#send(next, place, now)) return wake(now + fullMs);
@@ -227,12 +227,12 @@ export class Lane<Q extends Asked> {
   #beginMove(place: number, now: number): void {
     if (this.#underWay === this.#deferred) return this.#moveTo(place, now);
     this.#moving = { place, since: now };
-    this.#ways.wake(now + Math.min(this.#ways.backoff().retryMs, settleMsMax));
+    this.#links.wake(now + Math.min(this.#links.backoff().retryMs, settleMsMax));
   }
 
   /** Sends all open questions through another box, or the next one that has a link. */
   #moveTo(place: number | undefined, now: number): void {
-    this.#place = place === undefined ? undefined : this.#ways.linkedFrom(place);
+    this.#place = place === undefined ? undefined : this.#links.linkedFrom(place);
     this.#moving = this.#probing = undefined;
     for (const question of this.#questions) this.#resume(question);
     this.#next = this.#underWay = this.#lastSent = 0;

@@ -22,8 +22,8 @@ import { possibleMs } from "./durations.ts";
 import { OperationError } from "./operation_error.ts";
 import { Inbox, type SubscribeOptions } from "./subscription.ts";
 
-/** The links of a client, by their places. */
-export interface SubscriptionWays {
+/** What subscriptions need of their client. */
+export interface SubscriptionsOptions {
   readonly agent: string;
   readonly links: BoxLinks;
   readonly clock: Clock;
@@ -40,7 +40,7 @@ interface Readers {
 }
 
 export class Subscriptions {
-  readonly #ways: SubscriptionWays;
+  readonly #options: SubscriptionsOptions;
   // A client's name is new, so it needs no session of its own.
   readonly #subscriber = newSubscriber("");
   readonly #topics = new Map<Topic, Readers>();
@@ -56,12 +56,12 @@ export class Subscriptions {
     refused: (topic, why) => {
       const readers = this.#topics.get(topic);
       this.#topics.delete(topic);
-      this.#fail(readers, describeRefusal(this.#ways.agent, why));
+      this.#fail(readers, describeRefusal(this.#options.agent, why));
     },
   };
 
-  constructor(ways: SubscriptionWays) {
-    this.#ways = ways;
+  constructor(options: SubscriptionsOptions) {
+    this.#options = options;
   }
 
   /** @throws {TypeError | RangeError} if an option is invalid. */
@@ -84,7 +84,7 @@ export class Subscriptions {
     });
     const known = this.#topics.get(topic);
     const readers: Readers = known ?? { hasStarted: false, inboxes: new Map() };
-    const { clock } = this.#ways;
+    const { clock } = this.#options;
     const late = () => inbox.fail(this.#late());
     const deadline = readers.hasStarted
       ? undefined
@@ -108,7 +108,7 @@ export class Subscriptions {
 
   /** A link is up. `subscribes` is from the hello of its box. */
   linked(place: number, subscribes: Json | undefined): void {
-    const box = this.#ways.links.all[place]?.address;
+    const box = this.#options.links.all[place]?.address;
     if (subscribes === true) this.#refusals.delete(place);
     else if (subscribes === false) {
       this.#refusals.set(place, `${box} has no agent of that name that takes mail from clients`);
@@ -124,21 +124,21 @@ export class Subscriptions {
 
   #tick(): void {
     // First, so that the last subscription stops this timer if it ends below.
-    this.#timer = this.#ways.clock.startTimer(tickMs, () => this.#tick());
+    this.#timer = this.#options.clock.startTimer(tickMs, () => this.#tick());
     tickSubscriber(this.#subscriber, this.#ports);
     const refusals = this.#openRefusals();
-    if (refusals.length < this.#ways.links.open.length) return;
+    if (refusals.length < this.#options.links.open.length) return;
     const why = refusals.join("; ");
     for (const readers of this.#topics.values()) if (!readers.hasStarted) this.#fail(readers, why);
   }
 
   #openRefusals(): string[] {
-    return this.#ways.links.open.flatMap(({ place }) => this.#refusals.get(place) ?? []);
+    return this.#options.links.open.flatMap(({ place }) => this.#refusals.get(place) ?? []);
   }
 
   /** Goes the way of the questions, and with each repetition through the next box, since one may be cut off. */
   #send(wish: Subscribe, attempt: number): void {
-    const { links, placeOf, send } = this.#ways;
+    const { links, placeOf, send } = this.#options;
     const places = links.usableFrom(placeOf(wish.shard) ?? 0)
       .filter((place) => !this.#refusals.has(place));
     const place = places[attempt % places.length];
@@ -166,12 +166,12 @@ export class Subscriptions {
   }
 
   #fail(readers: Readers | undefined, why: string): void {
-    const error = new OperationError(true, `Cannot subscribe to ${this.#ways.agent}: ${why}`);
+    const error = new OperationError(true, `Cannot subscribe to ${this.#options.agent}: ${why}`);
     for (const inbox of readers?.inboxes.keys() ?? []) inbox.fail(error);
   }
 
   #late(): OperationError {
-    const { agent, links } = this.#ways;
+    const { agent, links } = this.#options;
     const reasons = [
       "there was no answer in time",
       ...links.problems,

@@ -18,7 +18,7 @@ import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
 import { isSlow } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
-import { endIfReplaced, onStepDown, onStop } from "./hand_over.ts";
+import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
 import { patienceOf } from "./leader.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";

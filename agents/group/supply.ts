@@ -185,8 +185,8 @@ export function supplyAfter<E>(
   const { state: { supply, durable: { base, incarnation, starts } }, ctx: { from, now } } = step;
   const { journal, version = 1 } = step.machine;
   const namesSource = journal !== undefined || version > 1;
-  const isGentle = journal !== undefined && !isForMember;
-  const { size, logLength } = lengthsFor(supply, from, partLengthOf(step), isGentle);
+  const isThrottled = journal !== undefined && !isForMember;
+  const { size, logLength } = lengthsFor(supply, from, partLengthOf(step), isThrottled);
   const records = journal?.position?.(fieldsOf(checkpoint.application).state as Data);
   const offered = after < base
     ? partOfCheckpoint(supply, { ...checkpoint, size, records }, base, part)
@@ -194,7 +194,7 @@ export function supplyAfter<E>(
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {
     const { executedLength = 0 } = supply;
-    supply.readers.set(from, { op, askedAt: now, ...isGentle && { executedLength } });
+    supply.readers.set(from, { op, askedAt: now, ...isThrottled && { executedLength } });
   }
   if (offered === undefined) return { after, entries: firstPart(step, entries(), logLength) };
   if (!namesSource) return { after: op, entries: [], part: offered };
@@ -209,9 +209,9 @@ function lengthsFor(
   { executedLength = 0, readers }: Supply,
   reader: AgentId,
   most: number,
-  isGentle: boolean,
+  isThrottled: boolean,
 ): { readonly size: number; readonly logLength: number } {
-  if (!isGentle) return { size: most, logLength: most };
+  if (!isThrottled) return { size: most, logLength: most };
   const size = Math.min(most, learnerPartLength);
   // A learner must fetch the log faster than it grows.
   const grown = executedLength - (readers.get(reader)?.executedLength ?? executedLength);

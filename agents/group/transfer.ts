@@ -216,13 +216,13 @@ export function fetchedCopy(fetched: DeepReadonly<Fetched> | undefined): Data {
 /**
  * The offsets of the parts to ask for next. From now on they count as being on their way.
  *
- * @param isGentle Whether to ask for one part at a time.
+ * @param isThrottled Whether to ask for one part at a time.
  */
 export function partsToAsk(
   fetched: DeepReadonly<Fetched>,
   { asked, wantsFirst }: Inquiry,
   agent: AgentId,
-  isGentle = false,
+  isThrottled = false,
 ): number[] {
   if (wantsFirst) return [0];
   const { length, size, from } = fetched;
@@ -231,7 +231,7 @@ export function partsToAsk(
     if (offset >= length || hasPart(fetched, offset)) asked.delete(offset);
   }
   // Another replica may have another checkpoint; one request is enough to find out.
-  const most = agent === from && !isGentle ? partsUnderWayMax : 1;
+  const most = agent === from && !isThrottled ? partsUnderWayMax : 1;
   const first = decodedLength(fetched);
   const end = Math.min(length, first + partsAheadMax * size);
   for (let offset = first; offset < end && asked.size < most; offset += size) {
@@ -255,6 +255,6 @@ export function nextToAsk(
 }
 
 /** Whether no replica has what is wanted: by now, each has had time to offer another checkpoint, too. */
-export function isHopeless({ silent }: Inquiry, agents: readonly AgentId[]): boolean {
+export function isExhausted({ silent }: Inquiry, agents: readonly AgentId[]): boolean {
   return silent > patience + 2 * agents.length;
 }

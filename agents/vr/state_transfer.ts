@@ -13,7 +13,7 @@ import {
   type CheckpointPart,
   countAnswer,
   fetchTimeoutMs,
-  isHopeless,
+  isExhausted,
   isWhole,
   newInquiry,
   nextToAsk,
@@ -83,7 +83,7 @@ export function askForState(step: Step, agent?: AgentId): void {
   const agents = agentsToAsk(step, transfer);
   // A replica that is new in the epoch wants the log of a view that no other one has any more.
   const isGone = state.status === "transitioning" && transfer.want === "view" &&
-    isHopeless(transfer, agents);
+    isExhausted(transfer, agents);
   if (agent === undefined && isGone) return fetchEpoch(step);
   const fetched = fetchedFor(step, transfer);
   const asked = agent ?? nextToAsk(fetched, transfer, agents);

@@ -15,7 +15,7 @@ import { readHeard } from "../journal/heard.ts";
 import { type OpenedJournal, openJournal } from "../journal/journal.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
-import { waysOf } from "../ways.ts";
+import { linksOf } from "../network.ts";
 import { AddressBook } from "./address_book.ts";
 import { addressesOf, boxOf, findBox, type ReachOptions, validateAddress } from "./addresses.ts";
 import { deploy } from "./deploy.ts";
@@ -201,7 +201,7 @@ export async function prepareBox(
   });
   const { addressOf } = book;
   const presentSecret = useSecret ? followSecret(grid) : undefined;
-  const ways = waysOf({ box, links, presentSecret, addressOf }, transport);
+  const mesh = linksOf({ box, links, presentSecret, addressOf }, transport);
   let listener: Listener | undefined;
   opened.defer(() => listener?.close());
   const first = await firstDeployment(loaded, own, {
@@ -212,12 +212,12 @@ export async function prepareBox(
     journal,
     witnesses: { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
     record,
-    asker: { self: box, transport: ways.transport, book: links === undefined ? book : undefined },
+    asker: { self: box, transport: mesh.transport, book: links === undefined ? book : undefined },
     async listen(contact) {
-      const address = ways.addressOf(box);
+      const address = mesh.addressOf(box);
       const waits = () => log.info(`waits for ${address}: an old connection holds the port`);
       const port = await listenWhenFree(
-        ways.transport,
+        mesh.transport,
         address,
         new AbortController().signal,
         waits,

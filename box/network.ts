@@ -7,15 +7,15 @@ import { withSecret } from "../transport/secret.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { BoxOptions } from "./box_options.ts";
 
-type Ways =
+type LinkOptions =
   & Pick<BoxOptions, "box" | "secret" | "addressOf">
   & {
     readonly [K in "links" | "presentSecret"]?: BoxOptions[K] | undefined;
   };
 
 /** How the mesh reaches other boxes, and how programs outside the grid reach this one. */
-export function waysOf(
-  { box, links, secret: known, presentSecret, addressOf = (id) => id }: Ways,
+export function linksOf(
+  { box, links, secret: known, presentSecret, addressOf = (id) => id }: LinkOptions,
   transport: Transport,
 ): Pick<MeshOptions, "transport" | "addressOf" | "beat" | "entrance"> {
   const secret = known ?? presentSecret;
