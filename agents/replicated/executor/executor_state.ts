@@ -173,7 +173,7 @@ export interface Executor {
   committing:
     | { readonly request: number; readonly term: number; readonly steps: Held[] }
     | undefined;
-  /** The steps after those of `committing`, oldest first. There are none of either when the agent starts. */
+  /** The steps after those of `committing`, oldest first. The agent starts with no step held or in flight. */
   readonly held: Held[];
   /** The mail after that of `held`, which waits while the store is behind; at most `waitingMailMax`. */
   waiting: Mail[] | undefined;
