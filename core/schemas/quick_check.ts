@@ -1,6 +1,9 @@
 // A quick first check whether data fits a zod schema, compiled once from the schema's structure. It accepts only what
 // zod certainly accepts. Otherwise zod decides, and describes what is wrong. The quick check takes a tenth of the time,
 // and hardly any message is wrong.
+//
+// `z.compile` cannot replace it. A schema has no method for that, so core/ would have to load zod, and run it on schemas
+// of a project's own version. It is also slower: see docs/decisions/speed.md.
 
 import { fieldsOf } from "../data/record.ts";
 import type { Schema } from "./schema.ts";
