@@ -9,7 +9,7 @@ export const chunkLength = lengths.page;
 
 /** Asks for a part of the chunk with this name. If that has no such part, the next chunk is made. */
 export interface PartWanted {
-  /** The same when the question is repeated. */
+  /** The question's id, which a retry keeps. */
   readonly id: number;
   readonly supply: string;
   readonly index: number;
@@ -31,7 +31,7 @@ export class ChunkSender<C extends Chunk = Chunk> {
     | undefined;
 
   /**
-   * @param name For a new chunk. No other chunk may have it.
+   * @param name A unique name, used if a new chunk is made.
    * @param read Makes the next chunk; undefined if the source cannot answer now.
    */
   answer(

@@ -9,13 +9,13 @@ import type { Rows } from "./rows.ts";
 const sumKey = "digest";
 
 export class Digests<Entity> {
-  /** Of the rows as they are now. Those of changed entities are out of date. */
+  /** The sum over the present rows. The rows of dirty entities are out of date. */
   #sum: number;
-  /** Of the rows of the flush that has begun. */
+  /** The sum that the store has after the current flush. */
   #flushSum = 0;
-  /** Of the entities as they were at the start of the audit, once `unaudited` is empty. */
+  /** The sum at the start of the audit; complete once `unaudited` is empty. */
   auditSum = 0;
-  /** The entities whose rows were out of date then. Each must be written before it changes again. */
+  /** The entities that were dirty when the audit began. Each must be written before it changes again. */
   unaudited = new Set<Entity>();
   readonly #rows: Rows;
 
@@ -42,7 +42,7 @@ export class Digests<Entity> {
     this.#flushSum = this.#sum;
   }
 
-  /** All entities of the flush are encoded. */
+  /** Adds the sum to the current flush, once all of its entities are encoded. */
   writeSum(): void {
     this.#rows.setFlushing("meta", sumKey, String(this.#flushSum));
   }

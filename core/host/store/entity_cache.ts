@@ -37,27 +37,27 @@ interface Entry {
   /** Undefined if the entity does not exist, or is not loaded. */
   state: unknown;
   exists: boolean;
-  /** Those since its row. */
+  /** The records that the entity's row lacks. */
   records: string[];
-  /** Those of its row. Without one, the version is Infinity. */
+  /** The version of the entity's row; Infinity without a row. */
   version: number;
   digest: number;
-  /** About the characters of its row and its records. */
+  /** The approximate characters of the entity's row and records. */
   length: number;
-  /** Whether it was used since it came, or since its last second chance. */
+  /** CLOCK's reference bit: set by a cache hit, and cleared when the hand passes. */
   isUsed: boolean;
-  /** Set if its state came whole, and no row has it yet. */
+  /** Set if the state was imported whole, and no row has it yet. */
   isImported: boolean;
-  /** What the index has of it, if that is known. */
+  /** The entity's indexed fields as JSON; undefined if they are not known. */
   indexed: string | undefined;
 }
 
 export interface CacheOptions {
   readonly rows: Rows;
   readonly index: EntityIndex;
-  /** That of the store. */
+  /** The store's name, for errors. */
   readonly name: string;
-  /** How many entities it may have. */
+  /** The capacity in entities. */
   readonly entitiesMax: number;
   readonly rules: StoreRules;
   readonly hasDigests: boolean;
@@ -65,15 +65,15 @@ export interface CacheOptions {
   readonly size: number;
 }
 
-/** Who hears of what becomes of entities. */
+/** Callbacks for events in the cache. */
 export interface CacheObserver {
   /** Whether the object of this state must stay the entity's, though there is no room for it. */
   mustKeep?(key: string, state: unknown): boolean;
   /** The entity may have another state, or the same in another object. */
   changed?(key: string): void;
-  /** Its state could not be written, so its row has its records. */
+  /** An entity's state could not be encoded, so its row keeps its records. */
   unwritable?(key: string, why: string): void;
-  /** The index lacks it, since the code cannot read it, or `index` has failed for it. */
+  /** An entity is missing from the index, because the code cannot read it or `index` threw. */
   unindexed?(key: string, why: string): void;
   /** A row of any table cannot be read. */
   damaged?(why: string): void;
@@ -90,16 +90,16 @@ export class EntityCache {
   #code: EntityCode;
   readonly #options: CacheOptions;
   readonly #rows: Rows;
-  /** Oldest first; `#clockHand` gives them in turn. One that was used again gets a second chance. */
+  /** The resident entries, in the order in which `#clockHand` visits them. */
   readonly #cached = new Map<string, Entry>();
   #clockHand = this.#cached.values();
-  /** The one that this step has used last. */
+  /** The entry that this step used last, which saves a lookup. */
   #lastUsed: Entry | undefined;
   /** The sum of the lengths in `#cached`, each at least `overhead`. */
   #length = 0;
   /** Evicted entries that {@linkcode CacheObserver.mustKeep} holds on to. Disjoint from `#cached`. */
   readonly #pinned = new Map<string, Entry>();
-  /** Those whose rows are out of date: for the next flush, and for the one that has begun. They may be evicted too. */
+  /** The dirty entries for the next flush, resident or evicted. */
   #changed = new SortedMap<Entry>();
   /** The dirty entries that the current flush has yet to encode. Each is encoded before it changes again. */
   #flushing = new SortedMap<Entry>();
@@ -191,7 +191,7 @@ export class EntityCache {
     return this.#use(key).exists;
   }
 
-  /** Like {@linkcode get}, for one who only looks. It changes nothing. */
+  /** Like {@linkcode get}, but leaves the cache unchanged. */
   peek(key: string): unknown {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey);
@@ -254,7 +254,7 @@ export class EntityCache {
     this.#add(entry, text, exists);
   }
 
-  /** Lets go of the object with the state of an entity, since that has changed otherwise. */
+  /** Drops the decoded state of an entity, because that object was changed outside the cache. */
   unload(key: string): void {
     this.#use(key).state = undefined;
   }
@@ -264,7 +264,7 @@ export class EntityCache {
     this.#use(key).state = state;
   }
 
-  /** Makes sure that the row of an entity is never read again, unless the cache depends on it. Returns whether it has. */
+  /** Marks an entity's row as lost, unless the cache depends on it. Returns whether it was marked. */
   lose(key: string): boolean {
     const rowKey = rowKeyOf(key);
     if (this.#find(key, rowKey) !== undefined) return false;
@@ -286,7 +286,7 @@ export class EntityCache {
     this.#pinned.clear();
   }
 
-  /** Returns what takes back all later changes of an entity. No flush may begin before that is called. */
+  /** Returns a function that undoes all later changes of an entity. It is valid until a flush begins. */
   undoing(key: string): () => void {
     const entry = this.#use(key);
     const { exists, records: { length } } = entry;
@@ -299,7 +299,7 @@ export class EntityCache {
     };
   }
 
-  /** Adds or replaces an entity by a row of any version. With `isSame`, that has the state which the entity has. */
+  /** Adds or replaces an entity by a row of any version. `isSame` says that the row has the entity's present state. */
   put(key: string, row: string, isSame = false): void {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey);
@@ -337,9 +337,9 @@ export class EntityCache {
     this.#size++;
   }
 
-  /** Goes on with other code, or other attrs. */
+  /** Switches to other code, or other attrs, and empties the cache. */
   recode(code: EntityCode): void {
-    // Their records are to be applied by the code that has applied them so far.
+    // The records of dirty entities must be applied by the old code.
     for (const entry of this.#unwritten) this.#write(entry);
     this.#code = code;
     for (const key of [...this.#cached.keys(), ...this.#pinned.keys()]) {
@@ -386,7 +386,7 @@ export class EntityCache {
     this.#digests?.beginFlush();
   }
 
-  /** Encodes the entities of that flush, and gives the length of each. One that a handler needs is encoded first. */
+  /** Encodes the current flush's entities, and yields the length of each. One that a handler needs is encoded early. */
   *encode(): Generator<number, void> {
     for (const [, entry] of this.#flushing.entries()) {
       this.#write(entry);
@@ -452,7 +452,7 @@ export class EntityCache {
     try {
       if (!this.#isOutdated) entry.state = loadEntity(this.#code, key, row);
     } catch {
-      // It is loaded again when its state is needed. It can be deleted without that.
+      // The entity is loaded again when its state is needed. Deleting it needs no state.
     }
     return entry;
   }

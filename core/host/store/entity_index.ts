@@ -15,11 +15,11 @@ import { assert } from "../../error.ts";
 import { keyAfter, rowKeyOf } from "../../store.ts";
 import type { KeySource, Rows } from "./rows.ts";
 
-/** What the row of the store's own state has of its index. */
+/** The index's part of a store's metadata. */
 export interface IndexSummary {
-  /** Of the code that makes it; 0 while the rows of a former index are deleted. */
+  /** A digest of the code that builds the index; 0 while the rows of a former index are deleted. */
   readonly fingerprint: number;
-  /** While it is being built: the first key of an entity that has not been looked at. */
+  /** The key at which an unfinished build resumes. */
   readonly from?: string;
 }
 
@@ -60,7 +60,7 @@ export class EntityIndex {
     return this.#count;
   }
 
-  /** Whether it has rows, or is to have some. */
+  /** Whether the index has rows, or is to have some. */
   get isUsed(): boolean {
     return this.#fingerprint !== 0 || this.#isBuilding;
   }
@@ -70,7 +70,7 @@ export class EntityIndex {
     return { fingerprint: this.#fingerprint, ...this.#isBuilding && { from: this.#from ?? "" } };
   }
 
-  /** Goes on with this code. */
+  /** Switches to this code, and starts a rebuild if its fingerprint differs. */
   recode({ index, version }: AgentDefinition, isEmpty: boolean): void {
     const fingerprint = index === undefined ? 0 : digestOf([String(index), version]) || 1;
     if (fingerprint !== this.#fingerprint) [this.#from, this.#isBuilding] = ["", true];

@@ -32,7 +32,7 @@ export interface FlushDuties {
 
 /** What flushes need of the commit path. */
 interface FlushPath {
-  /** How many writes the journal has got, and how many of them are synced. */
+  /** How many writes the journal has got. `synced() <= written()`. */
   written(): number;
   synced(): number;
   /** A flush has ended. */
@@ -56,7 +56,7 @@ export const flushDefaults: FlushOptions = {
   retryMs: 1000,
 };
 
-/** Each of these many characters in a flush lets the next changes wait for `idleMs` longer. */
+/** For every so many characters in a flush, the next idle flush waits another `idleMs`. */
 const idleLength = 1_000_000;
 
 /** How often a change waits for a pause in the records. */
@@ -64,14 +64,14 @@ const idleWaitsMax = 10;
 
 interface Flush {
   readonly agent: AgentId;
-  /** How many writes of the journal it follows from. */
+  /** How many writes of the journal must be synced before the flush is written. */
   readonly writes: number;
-  /** Set while it waits for the journal. */
+  /** The encoded changes, while they wait for the journal's sync. */
   transaction: readonly Change[] | undefined;
   length: number;
 }
 
-/** What waits until some stores have had so many flushes. */
+/** A callback that waits until each of some stores has finished a number of flushes. */
 interface Waiter {
   readonly needs: readonly (readonly [data: KeyedData, agent: AgentId, flushes: number])[];
   readonly done: () => void;
@@ -84,7 +84,7 @@ export class Flushes {
   readonly #flushes = new Map<KeyedData, Flush>();
   /** The data whose changes will be flushed when they have waited long enough. */
   readonly #timed = new Set<KeyedData>();
-  /** The characters in the last flush of each. */
+  /** The characters in each store's last flush. */
   readonly #lengths = new WeakMap<KeyedData, number>();
   #waiters: Waiter[] = [];
 

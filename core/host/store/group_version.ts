@@ -12,7 +12,7 @@
 import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { Rows } from "./rows.ts";
 
-/** What the row of a store's own state has of this. */
+/** The group's part of a store's metadata. */
 export interface GroupSummary {
   readonly version: number;
   readonly isSettled: boolean;

@@ -44,7 +44,7 @@ export interface KeyedDataOptions {
 /** How many characters of newer records a replica keeps until it gets the code for them. */
 export const backlogLengthMax = 64 * 1024 * 1024;
 
-/** The error for more than that. */
+/** The error for a backlog beyond {@linkcode backlogLengthMax}. */
 export function backlogError(wanted: number, version: number): RangeError {
   return new RangeError(
     `More than ${backlogLengthMax} characters of records wait for version ${wanted} ` +
@@ -81,19 +81,19 @@ export class KeyedData {
   #isStopped = false;
   #refusal: string | undefined;
   #refusals = 0;
-  /** The damage that outlasts a restart. A read that has failed may succeed then. */
+  /** Permanent damage, kept in the metadata. Any other failed read may succeed after a restart. */
   #loss: string | undefined;
   #backlogLength = 0;
   /** The characters of the records since the last flush began. */
   #recordsLength = 0;
   #isChanged = false;
   #isUrgent = false;
-  /** What takes back the changes of the handler that runs; undefined if none does. */
+  /** The undo log of the running handler; undefined between handlers. */
   #undo: (() => void)[] | undefined;
   readonly #undoes: (() => void)[] = [];
   #before = { position: 0, attrs: undefined as string | undefined };
 
-  /** @param meta That of the store; undefined for a new one. */
+  /** @param meta The store's metadata; undefined for a new store. */
   constructor(store: Store, meta: Meta | undefined, code: EntityCode, options: KeyedDataOptions) {
     const { version } = code.definition;
     const { cacheMb, limits, rules } = this.options = options;
@@ -219,7 +219,7 @@ export class KeyedData {
     return unfinishedUpgrade(oldest, converting);
   }
 
-  /** A row cannot be read. */
+  /** Reports a row that cannot be read. */
   damaged(error: unknown): void {
     this.#damage = messageOf(error);
     this.#damages++;
@@ -298,14 +298,14 @@ export class KeyedData {
     return this.entities.get(key);
   }
 
-  /** The handler has returned. */
+  /** Keeps the changes of a handler that has returned. */
   end(): void {
     this.#undo = undefined;
     while (this.#undoes.length > 0) this.#undoes.pop();
     this.entities.trim();
   }
 
-  /** The handler has thrown. */
+  /** Undoes the changes of a handler that has thrown. */
   rollBack(): void {
     this.#undo = undefined;
     while (this.#undoes.length > 0) this.#undoes.pop()?.();
@@ -344,7 +344,7 @@ export class KeyedData {
       try {
         this.#replayToEntity(text);
       } catch (error) {
-        // A replica goes on with its other entities. Another one may need them for its own repair.
+        // A replica keeps its other entities current. Another replica may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
         this.#damage = this.#loss = messageOf(error);
       }
@@ -409,7 +409,7 @@ export class KeyedData {
         return;
       case "version":
         assert(group !== undefined, "only a group logs its version");
-        // Their rows must have the old version, and all records that this code can apply.
+        // Write the dirty entities now: their rows need the old version, and all records that this code can apply.
         entities.recode(entities.code);
         group.raise(record[1]);
         if (record[2]) this.markConverting(record[1]);
@@ -435,7 +435,7 @@ export class KeyedData {
     this.group?.mark(key, false);
   }
 
-  /** Goes on with other code, or other attrs. */
+  /** Switches to other code, or other attrs. */
   recode(code: EntityCode): void {
     this.entities.recode(code);
     this.index.recode(code.definition, this.entities.size === 0);
@@ -465,7 +465,7 @@ export class KeyedData {
     if (keys.length < atOnce) index.finish();
   }
 
-  /** Something has changed that is no record. With `isUrgent`, a flush is due. */
+  /** Marks the data dirty without a record. With `isUrgent`, a flush is due at once. */
   touch(isUrgent = false): void {
     this.#isChanged = true;
     this.#isUrgent ||= isUrgent;
@@ -476,7 +476,7 @@ export class KeyedData {
     return !this.#isStopped && (this.#isChanged || this.rows.count > 0 || this.entities.isChanged);
   }
 
-  /** How much waits for the next flush: from 1 on that is due. */
+  /** The dirty data as a fraction of their limits. A flush is due at 1. */
   get load(): number {
     if (this.#isStopped) return 0;
     const { limits } = this.options;
@@ -491,7 +491,7 @@ export class KeyedData {
     );
   }
 
-  /** Whether the agent must wait for its store. */
+  /** Backpressure: whether the agent must wait for its store. */
   get isBehind(): boolean {
     return this.#begun > this.#flushed && this.load >= 2;
   }
@@ -502,7 +502,7 @@ export class KeyedData {
       this.#recordsLength + this.entities.changedLength >= overloadLengthMin;
   }
 
-  /** The store's own state, except for its ledger. */
+  /** The store's metadata, except for its ledger. */
   get summary(): Omit<Meta, keyof LedgerSummary> {
     const { entities, position, versions, attrs, isArriving, sources, group, bookmark } = this;
     const index = this.index.summary;
@@ -557,7 +557,7 @@ export class KeyedData {
     this.#flushed++;
   }
 
-  /** A record has been applied. */
+  /** Advances the position past a record that has been applied. */
   count(record: string): void {
     this.#position++;
     this.#recordsLength += record.length;

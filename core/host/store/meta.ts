@@ -9,7 +9,7 @@ import type { LedgerSummary } from "./stored_ledger.ts";
 /** The version of the tables and of what their rows mean. */
 export const storeVersion = 1;
 
-/** The row that says what else a store has. */
+/** The metadata of a store. */
 export interface Meta extends LedgerSummary {
   readonly format: number;
   readonly name: string;
@@ -24,11 +24,11 @@ export interface Meta extends LedgerSummary {
   /** Only in the store of a replica. */
   readonly group?: GroupSummary;
   readonly bookmark?: string;
-  /** Set if it has gone on without a damaged entity. */
+  /** Set if a replica has skipped the records of a damaged entity. */
   readonly damage?: string | undefined;
 }
 
-/** That of a replica's store which has nothing, in a group with this version. */
+/** The metadata of an empty replica store, in a group with this version. */
 export function blankMeta(version: number): Meta {
   return {
     format: storeVersion,

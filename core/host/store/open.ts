@@ -54,7 +54,7 @@ const recordsAtOnce = 16;
 const sampleSize = 10_000;
 
 /**
- * Pauses, since that can take long.
+ * Builds an agent's data from its image. Yields often, since that can take long.
  *
  * @throws {Error} that says what cannot be read.
  */
@@ -111,7 +111,7 @@ function countStored({ name, position }: Checkpoint, stored: number, count: numb
 }
 
 /**
- * @param name That of the store, if it is the incoming one of a replica.
+ * @param name The store's name, if it is a replica's incoming copy.
  * @throws {OvidError} `store.corrupt` unless the store of an image has a state that its records go on from.
  */
 export function requireInStep(image: DurableImage, store: StoreReader, name?: string): void {
@@ -123,7 +123,7 @@ export function requireInStep(image: DurableImage, store: StoreReader, name?: st
   countStored(checkpoint, position, group === undefined ? countRecords(image) : Infinity);
 }
 
-/** All that a start reads is synced, and the box does not serve yet. */
+/** Flushes synchronously, during a start: the journal is synced, and the box does not serve yet. */
 export function flushIfDue(data: KeyedData): void {
   if (data.load < 1) return;
   data.store.commit(finish(data.beginFlush()));
@@ -146,7 +146,7 @@ function* importBase(data: KeyedData, image: DurableImage | undefined): Generato
   };
   const rest = yield* readPieces(piecesOf(image), isTree ? take : undefined);
   const own = ownOf(rest);
-  // Not all at once, which would need their rows in memory too.
+  // Import one entity at a time, so that the rows are never all in memory.
   for (const entry of own instanceof Map ? own : []) {
     take("", new Map([entry]));
     (own as Entities).delete(entry[0]);
@@ -194,7 +194,7 @@ function importPart(
 function importState(data: KeyedData, stored: Data, version: number): void {
   const { definition, attrs } = data.entities.code;
   const [own, ledger] = [ownOf(stored), ledgerOf(stored)];
-  // It throws, and says what is wrong with data that were written without keyedBy.
+  // `upgraded` throws here, and explains that the data were written without keyedBy.
   if (!(own instanceof Map)) upgraded(definition, stored, version, attrs);
   requireUpgradable(definition, version);
   for (const [key, state] of own as Entities) {

@@ -33,7 +33,7 @@ export class Overlay {
   position: number;
   /** The records of the ledger that are not committed, oldest first. */
   readonly #ledgerRecords = new Queue<LedgerRecord>();
-  /** After so many of them, the older changes of `rows` are those of the replica; undefined if it has no older ones. */
+  /** How many ledger records must commit before the older changes of `rows` can be dropped; undefined if it has none. */
   #olderRows: number | undefined;
   /** The position after the latest rows that a replica has asked for. */
   #settledAt = 0;
@@ -56,7 +56,7 @@ export class Overlay {
     return this.base.isBehind;
   }
 
-  /** Whether the replica has all of its records. */
+  /** Whether all records of this overlay are committed. */
   get isCommitted(): boolean {
     return this.base.position >= this.position;
   }
@@ -69,7 +69,7 @@ export class Overlay {
     this.base.damaged(error);
   }
 
-  /** From here to `applyToLedger`: see {@linkcode KeyedData}. */
+  /** See {@linkcode KeyedData.begin}. */
   begin(): number {
     while (this.#undoes.length > 0) this.#undoes.pop();
     this.#before.position = this.position;
@@ -108,7 +108,7 @@ export class Overlay {
 
   /** A replica at this position asks for the rows of these entities; without any, no member needs one. */
   settle(keys: readonly string[], position: number): void {
-    // It has not seen the last ones yet.
+    // The replica has not yet seen the rows that were logged last.
     if (position < this.#settledAt) return;
     if (keys.length === 0) this.#settle(settledRecord);
     let length = 0;
@@ -149,7 +149,7 @@ export class Overlay {
     return (!group.isSettled && entities.versionOf(key) < group.version) || group.isUnsettled(key);
   }
 
-  /** It is logged even if the handler throws. */
+  /** Queues a settling record, which is logged even if the handler throws. */
   #settle(record: string | undefined): void {
     if (record === undefined) return;
     this.settling.push(record);

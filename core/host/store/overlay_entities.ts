@@ -21,7 +21,7 @@ interface Changed {
   /** Undefined if the entity does not exist, or is not loaded. */
   state: unknown;
   exists: boolean;
-  /** Those that are not committed, oldest first. Never empty between two handlers. Some may be whole rows. */
+  /** The uncommitted records, oldest first. Never empty between two handlers. Some may be whole rows. */
   readonly records: string[];
 }
 
@@ -84,7 +84,7 @@ export class OverlayEntities {
     this.#add(key, text, state, state !== undefined);
   }
 
-  /** Returns what takes back all later changes of an entity. Nothing may be committed before that is called. */
+  /** Returns a function that undoes all later changes of an entity. It is valid until the next commit. */
   undoing(key: string): () => void {
     const { exists = false, records = [] } = this.#changed.get(key) ?? {};
     const [{ length }, { size }] = [records, this];

@@ -21,7 +21,7 @@ export const postponedQueue = "activity postponed";
 
 export const givenUpQueue = "given up";
 
-/** These are counted as queues are, and have no rows. */
+/** The counter of failing work. Counters are kept with the sizes of queues, and have no rows. */
 export const failingCounter = "count failing";
 export const heldCounter = "count held";
 
@@ -85,11 +85,11 @@ export function parseQueueKey(key: string): Queued {
 export const ownedPrefix = "of ";
 export const failingPrefix = "failing ";
 
-/** What follows those two. No key of a row has a control character, so these sort as their entities do. */
+/** The key after `ownedPrefix` or `failingPrefix`. Row keys have no control characters, so it sorts by entity. */
 export const entityOrderOf = (entity: string | undefined, id: string): string =>
   `${rowKeyOf(entity ?? "")}\x02${rowKeyOf(id)}`;
 
-/** What sorts after all those of an entity. */
+/** A key that sorts after every {@linkcode entityOrderOf} of an entity. */
 export const afterEntity = (rowKey: string): string => `${rowKey}\x03`;
 
 export function parseEntityOrder(order: string): { readonly rowKey: string; readonly id: string } {

@@ -12,12 +12,12 @@ export class RecordLog {
   readonly #keptLength: number;
   #records: string[] = [];
   #length = 0;
-  /** The length at which it is cut next. Cutting takes time in proportion to the log, so it is done in batches. */
+  /** The length at which the log is next truncated. That takes linear time, so it is done in batches. */
   #cutAt = 0;
   /** For each reader, the position after which it needs the records. */
   readonly pins = new Map<string, number>();
 
-  /** @param keptLength How many characters stay though no reader needs them. One may come from another replica. */
+  /** @param keptLength How many characters stay without a pin, for a reader that switches over from another replica. */
   constructor(position: number, keptLength: number) {
     this.base = position;
     this.#keptLength = keptLength;

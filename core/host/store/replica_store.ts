@@ -46,11 +46,11 @@ export const replicaStoreOf = (durable: unknown): ReplicaStore | undefined =>
 /** @internal */
 export class ReplicaStore {
   data: KeyedData;
-  /** The copy that is to replace them. */
+  /** The incomplete copy that is to replace `data`. */
   incoming: KeyedData | undefined;
-  /** Is told when one of the two has been replaced. */
+  /** Called when `data` or `incoming` has been replaced. */
   #onChange: () => void = () => {};
-  /** Whether its box reads its journal. No driver flushes then. */
+  /** Whether the box is still reading its journal. No driver flushes then. */
   #isOpening = true;
   #options: OpenOptions;
   #overlay: Overlay | undefined;
@@ -67,7 +67,7 @@ export class ReplicaStore {
         : this.#open(checkpoint.name);}
   }
 
-  /** Lets {@linkcode replicaStoreOf} find it. No snapshot has it. */
+  /** Lets {@linkcode replicaStoreOf} find this store, by a property that snapshots omit. */
   attachTo(durable: unknown): void {
     Object.defineProperty(durable, storeKey, { value: this, configurable: true });
   }
@@ -76,7 +76,7 @@ export class ReplicaStore {
     return this.incoming === undefined ? [this.data] : [this.data, this.incoming];
   }
 
-  /** How many records it has got. Data that are stopped have not applied all of them. */
+  /** How many records the replica has received. Stopped data have not applied all of them. */
   get position(): number {
     return this.#log.end;
   }
@@ -87,7 +87,7 @@ export class ReplicaStore {
       this.data.versions.newest <= this.#options.code.definition.version;
   }
 
-  /** What a snapshot has of it; undefined if it was never used. */
+  /** The checkpoint for a snapshot; undefined if the store was never used. */
   capture(): Checkpoint | undefined {
     const { data, incoming } = this;
     if (data.isBlank && incoming === undefined) return undefined;
@@ -114,7 +114,7 @@ export class ReplicaStore {
     const { data } = this;
     if (data.isStopped || data.isArriving || data.versions.newest > definition.version) return;
     const code = { ...data.entities.code, definition, quick };
-    // The copy that it has begun may need no `upgrade`.
+    // The incoming copy may need no `upgrade`.
     if (this.incoming !== undefined && data.missingUpgrade(code) !== undefined) return;
     this.reading(() => {
       requireFit(data, code, "any");
@@ -122,7 +122,7 @@ export class ReplicaStore {
     });
   }
 
-  /** Its replica starts, or starts again with other code. */
+  /** Called when the replica starts, or restarts with other code. */
   start(options: OpenOptions, onChange: () => void): void {
     this.#isOpening = false;
     this.#onChange = onChange;
@@ -133,7 +133,7 @@ export class ReplicaStore {
     for (const data of this.all) if (!data.isStopped) data.recode(this.#codeFor(data.attrs));
   }
 
-  /** Returns undefined if `read` finds the store damaged. The data go on, since reading changes nothing. */
+  /** Returns undefined if `read` finds damage. The data do not stop, since reading changes nothing. */
   reading<T>(read: () => T): T | undefined {
     try {
       return read();
@@ -168,7 +168,7 @@ export class ReplicaStore {
   /**
    * Applies the committed records that follow the position `after`.
    *
-   * @param term In which they were appended, if by the agent itself.
+   * @param term The term of the records, if the agent itself appended them.
    * @throws {Error} if the code refuses one.
    */
   apply(after: number, records: readonly string[], term?: number): void {
@@ -340,14 +340,14 @@ export class ReplicaStore {
       const meta = readMeta(store, name);
       const data = new KeyedData(store, meta, this.#codeFor(meta.attrs), this.#options);
       const [{ newest }, { version }] = [meta.versions, code.definition];
-      // Its box has gone back to the old code before the group has raised its version.
+      // The box went back to the old code before the group raised its version.
       if (newest > version) {
         data.stop(storeError(name, `it has entities of version ${newest}, expected ${version}`));
       }
       return data;
     } catch (error) {
       if (!isStoreError(error)) throw error;
-      // It keeps its name, and so its file, until a copy has replaced it.
+      // The damaged store keeps its name, and so its file, until a copy has replaced it.
       const data = new KeyedData(new MapStore(name), blankMeta(1), code, this.#options);
       data.stop(error);
       return data;

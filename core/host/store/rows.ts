@@ -10,7 +10,7 @@ type Changes = Map<Table, SortedMap<string | null>>;
 /** Lists keys in order. */
 export type KeySource = (from: string, limit: number) => string[];
 
-/** Its own, one in its queue, and one under its entity. */
+/** A piece of work has its own row, one in its queue, and one under its entity. */
 const rowsOfWork = 3;
 
 export class Rows implements StoreReader {
@@ -20,7 +20,7 @@ export class Rows implements StoreReader {
   #flushing: Changes | undefined;
   /** The rows of the next flush that the store has never had. */
   readonly #inserted = new Map<Table, Set<string>>();
-  /** For new work by its key: what inserts its rows. */
+  /** The functions that insert the rows of new work, by its key. */
   readonly #deferred = new Map<string, () => void>();
   /** How many rows wait for the next flush, and about how many characters they have. */
   count = 0;
@@ -81,7 +81,7 @@ export class Rows implements StoreReader {
     this.count += rowsOfWork;
   }
 
-  /** Takes that back, and returns `insert`; undefined if it has run. */
+  /** Cancels {@linkcode defer}, and returns its `insert`; undefined if that has run. */
   undefer(key: string): (() => void) | undefined {
     const insert = this.#deferred.get(key);
     if (this.#deferred.delete(key)) this.count -= rowsOfWork;
@@ -117,7 +117,7 @@ export class Rows implements StoreReader {
     return changes;
   }
 
-  /** The store has the transaction. */
+  /** Drops the changes of the current flush, which the store now has. */
   endFlush(): void {
     this.#flushing = undefined;
   }

@@ -44,9 +44,9 @@ export interface StoreRules {
   mayForget(isChanged: boolean): boolean;
   /** Whether a copy can go on from a position, if the source has its records after `base`. */
   hasRecordsAfter(position: number, base: number): boolean;
-  /** The position from which a copy needs the records, by those before a chunk and at the scan of its rows. */
+  /** The position from which a copy needs records, given the positions before a chunk and at its scan. */
   positionAfterScan(before: number, scanned: number): number;
-  /** Where a scan goes on, by the first key that it has not read. */
+  /** The key at which a scan resumes, given the first key that it has not read. */
   resumeAt(key: string): string;
 }
 

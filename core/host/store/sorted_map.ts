@@ -5,7 +5,7 @@ const insertedMax = 64;
 
 export class SortedMap<V> {
   readonly #values = new Map<string, V>();
-  /** Undefined while the order is not known. It may have deleted keys. */
+  /** The sorted keys, which may include deleted ones; undefined while the order is not known. */
   #sorted: string[] | undefined;
   /** The keys that `#sorted` may lack. */
   #added: string[] = [];
@@ -31,7 +31,7 @@ export class SortedMap<V> {
     return this.#values.delete(key);
   }
 
-  /** In the order of their insertion. */
+  /** The entries in the order of their insertion. */
   entries(): MapIterator<[string, V]> {
     return this.#values.entries();
   }

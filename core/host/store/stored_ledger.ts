@@ -24,9 +24,9 @@ import {
 import type { Rows } from "./rows.ts";
 import { StoredSessions } from "./stored_sessions.ts";
 
-/** What the row of the store's own state has of a ledger. */
+/** The ledger's part of a store's metadata. */
 export interface LedgerSummary {
-  /** Without anything that has rows of its own; undefined if the agent has no ledger. */
+  /** The ledger without the parts that have their own rows; undefined if the agent has none. */
   readonly ledger: Ledger | undefined;
   /** The numbers of the recent generations. */
   readonly generations: { keys: number; sessions: number };
@@ -34,9 +34,9 @@ export interface LedgerSummary {
   readonly queues: Map<string, number>;
 }
 
-/** Who is told what a ledger does. */
+/** The callbacks of a stored ledger. */
 export interface LedgerOwner {
-  /** Gets what takes back each change. */
+  /** Registers the function that undoes a change. */
   undo(act: () => void): void;
   /** Some work cannot be read. It counts as ended then, unless this throws. */
   damaged(error: unknown): void;
@@ -60,7 +60,7 @@ function keyed(id: string, work: Work): Keyed {
 const decoded = { countMax: 1024, lengthMax: 4096 };
 
 export class StoredLedger {
-  /** Its Maps of idempotency keys and of work are empty. */
+  /** The part of the ledger that is in memory. Its Maps of idempotency keys and of work are empty. */
   ledger: Ledger | undefined;
   readonly generations: LedgerSummary["generations"];
   readonly queues: Map<string, number>;
@@ -88,7 +88,7 @@ export class StoredLedger {
     }
   }
 
-  /** A ledger that goes on from this one, on rows that lie over this one's. */
+  /** A copy-on-write fork of this ledger, whose `rows` overlay this one's. */
   fork(rows: Rows, owner: LedgerOwner): StoredLedger {
     const summary = {
       ledger: undefined,
@@ -124,7 +124,7 @@ export class StoredLedger {
     }
   }
 
-  /** The ids of the work that begin so. */
+  /** The ids of pending work with this prefix. */
   workIds(prefix: string): IteratorObject<string, void> {
     const keys = this.queues.size === 0
       ? [].values()
@@ -228,7 +228,7 @@ export class StoredLedger {
     for (const name of peers.keys()) this.#sessions?.changed.peers.add(name);
   }
 
-  /** Brings the rows of the sessions up to date, and returns the rest. */
+  /** Brings the rows of the sessions up to date, and returns the ledger's metadata. */
   write(): LedgerSummary {
     const { ledger, generations, queues } = this;
     if (ledger === undefined) return { ledger, generations, queues };
@@ -318,7 +318,7 @@ export class StoredLedger {
   }
 }
 
-/** A ledger with the rest of its answer table. */
+/** A copy of a ledger without its sessions and peers. */
 function withoutSessions(ledger: Ledger): Ledger {
   const { sessions, keys } = ledger.answers;
   const rest = { ...sessions, recent: new Map(), older: new Map() };

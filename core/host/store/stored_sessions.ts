@@ -22,7 +22,7 @@ type AnswerRow = readonly [kind: Kind, name: string, number: number, answer: Kep
 type Written = Map<number, { readonly rowKey: string; answer: KeptAnswer }>;
 
 export class StoredSessions {
-  /** The names of those that have changed since the last flush. */
+  /** The names of the sessions and peers that have changed since the last flush. */
   readonly changed = { sessions: new Set<string>(), peers: new Set<string>() };
   readonly #rows: Rows;
   readonly #written = { sessions: new Map<string, Written>(), peers: new Map<string, Written>() };
@@ -32,7 +32,7 @@ export class StoredSessions {
     this.#rows = rows;
   }
 
-  /** Reads all into a table that has none. */
+  /** Reads all sessions into an empty answer table. */
   read(table: AnswerTable, recent: number): void {
     for (const rowKey of keysIn(this.#rows, "session")) {
       const row = readJson(this.#rows.get("session", rowKey) ?? "");

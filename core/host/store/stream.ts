@@ -44,9 +44,9 @@ export interface Chunk {
 }
 
 export interface ChunkOptions {
-  /** For whom the later records are kept. */
+  /** The name under which the later records are pinned. */
   readonly reader: string;
-  /** About how many characters of rows it has. */
+  /** The approximate characters of rows in a chunk. */
   readonly length: number;
   /** The entities whose rows are wanted; default: all. */
   readonly isMine?: (key: string) => boolean;
@@ -100,7 +100,7 @@ export function readChunk(
   return { records, bookmark, hasMore: bookmark.table < copiedTables.length };
 }
 
-/** A row of a ledger replaces what earlier records have made of it. That of an entity must be its first news. */
+/** Skips records of entities that the scan has not reached: their rows will include them. Ledger rows just overwrite. */
 function isCopied(record: string, { table, from }: Bookmark): boolean {
   if (table > 0) return true;
   if (!isLedgerRecord(record)) return rowKeyOf(firstStringOf(record)) < from;

@@ -43,7 +43,7 @@ export class Sweep {
   #hasNotedRename = false;
   /** The flush with the last upgraded entity. Code without `upgrade` can start only once the store has that. */
   #lastFlush: number | undefined;
-  /** How many entities it has looked at. */
+  /** How many entities the upgrade has visited. */
   #count: number;
   /** How many steps have found no snapshot under way, though the store needs one. */
   #unnamedSteps = 0;
@@ -58,7 +58,7 @@ export class Sweep {
     const { oldest, newest, sweptTo, swept = 0 } = data.versions;
     this.#count = sweptTo === "" ? 0 : swept;
     this.#entity = upgrades && oldest < newest ? sweptTo : undefined;
-    // The log of a group says the same for its replicas.
+    // A replica learns this from its group's log instead.
     if (
       oldest < newest && data.group === undefined && hasOwnUpgrade(data.entities.code.definition)
     ) {
@@ -98,7 +98,7 @@ export class Sweep {
     return this.isUpgrading || this.#keptFrom < this.#data.ledger.generations.keys - 1;
   }
 
-  /** Does a little more, unless the store has enough to write. Returns how many milliseconds to wait then. */
+  /** Sweeps one batch, unless a flush is due. Returns the milliseconds until the next call. */
   advance(note: (event: string, detail: Json) => void): number {
     const { load, position, index } = this.#data;
     if (this.#needsNaming && this.#unnamedSteps++ % namingSteps === 0) {
@@ -165,7 +165,7 @@ export class Sweep {
       }
       this.#count++;
       this.#entity = keyAfter(rowKey);
-      // The next start tries again from the first one that has failed.
+      // The next start retries from the first entity that has failed.
       if (this.#failures === 0) this.#data.advanceUpgrade(this.#entity, this.#count);
       if (length >= sweptAtOnce.length) return;
     }
