@@ -305,6 +305,15 @@ export class SandboxAgent {
       faults: [],
       endings: batch.ended ? [agent] : [],
     });
+    for (const { text: error, entity, isOfSender } of batch.entityFaults ?? []) {
+      this.#options.fault({
+        agent,
+        error,
+        then: "rebuild",
+        ...isOfSender && { isOfSender },
+        ...entity !== undefined && { entity },
+      });
+    }
     if (batch.fault === undefined) return;
     const { text, final, isOfSender } = batch.fault;
     throw new AgentFault(text, final, isOfSender === true && this.#hasHadMail);
@@ -346,7 +355,7 @@ export class SandboxAgent {
   }
 }
 
-/** An image as plain data. A sandbox can read no file, and so has no store. */
+/** An image as plain data. A sandbox can read no file, so it fills a store in memory from this. */
 function textsOf(image: DurableImage | undefined): DurableImage | undefined {
   const whole = withoutStore(image);
   return whole && { snapshot: whole.snapshot && { ...whole.snapshot }, records: whole.records };
@@ -361,6 +370,7 @@ const nothing = {
   said: [],
   taken: 0,
   fault: undefined,
+  entityFaults: [],
   ended: false,
 } satisfies Partial<SandboxBatch>;
 

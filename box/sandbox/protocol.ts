@@ -181,6 +181,14 @@ const batch = z.object({
   taken: z.int().min(0),
   fault: z.object({ text: boundedText, final: z.boolean(), isOfSender: z.boolean().optional() })
     .optional(),
+  /** The throws after which the agent goes on, since only one entity starts again. */
+  entityFaults: z.array(
+    z.object({
+      text: boundedText,
+      entity: boundedText.optional(),
+      isOfSender: z.boolean().optional(),
+    }),
+  ).max(100).optional(),
   ended: z.boolean(),
   wakeAt: z.number().optional(),
   busy: z.boolean(),

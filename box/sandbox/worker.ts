@@ -9,7 +9,7 @@ import {
   isAgentDefinition,
   validateDefinition,
 } from "../../core/definitions/define.ts";
-import type { Batch, Input } from "../../core/messages/envelope.ts";
+import { type Batch, faultsIn, type Input } from "../../core/messages/envelope.ts";
 import { stackOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
@@ -224,7 +224,7 @@ function step({ now, inputs, untyped }: StepRequest): object {
     batch = host.step(now, next);
     batches.push(batch);
   } while (
-    batch.faults.length === 0 && batch.endings.length === 0 && clock() < until &&
+    faultsIn(batch).length === 0 && batch.endings.length === 0 && clock() < until &&
     (taken < inputs.length || batch.busy)
   );
   return merge(batches, taken);
@@ -232,7 +232,8 @@ function step({ now, inputs, untyped }: StepRequest): object {
 
 function merge(batches: readonly Batch[], taken: number): object {
   const last = batches.at(-1);
-  const [fault] = last?.faults ?? [];
+  const faults = batches.flatMap(faultsIn);
+  const fault = last?.faults[0] ?? faults.find(({ then }) => then === "stopped");
   const console = said;
   said = [];
   return {
@@ -248,6 +249,11 @@ function merge(batches: readonly Batch[], taken: number): object {
         final: fault.then === "stopped",
         isOfSender: fault.isOfSender,
       },
+    entityFaults: faults.filter((each) => each !== fault).map(({ error, entity, isOfSender }) => ({
+      text: describeError(error),
+      entity,
+      isOfSender,
+    })),
     ended: (last?.endings.length ?? 0) > 0,
     wakeAt: last?.wakeAt,
     busy: last?.busy ?? false,

@@ -269,7 +269,7 @@ export class RecordingContext implements HostingContext, Step {
     if (this.scope === undefined) return this.armTimer(timer, ms, key);
     const own = timerKeyOf(this, key);
     this.armTimer(timer, ms, own);
-    trackTimer(this, ["timer", timer, own], true);
+    trackTimer(this, timer, own, true);
   }
 
   clearTimer(timer: string, key?: string): void {
@@ -277,7 +277,7 @@ export class RecordingContext implements HostingContext, Step {
     if (this.scope === undefined) return this.disarmTimer(timer, key);
     const own = timerKeyOf(this, key);
     this.disarmTimer(timer, own);
-    trackTimer(this, ["timer", timer, own], false);
+    trackTimer(this, timer, own, false);
   }
 
   setAlarm(timer: string, at: number, key?: string, error?: string): void {
@@ -513,7 +513,6 @@ export class RecordingContext implements HostingContext, Step {
     }
     if (this.scope?.orphans !== undefined) failOrphans(this);
     // The request that it serves is recorded next, and that cannot be taken back.
-    if (instance.data === undefined) return;
     if (result !== undefined) refusePromise(result);
     this.#effects.requireLength();
     if (!instance.hasApplied || !this.checks) return;
@@ -522,13 +521,13 @@ export class RecordingContext implements HostingContext, Step {
 
   /** The entity of a handler that has thrown starts again, as a whole agent would: without what is volatile. */
   restartEntity(key: string): void {
-    for (const [, name, own] of dropVolatile(this, key)) this.disarmTimer(name, own);
+    for (const [name, own] of dropVolatile(this, key)) this.disarmTimer(name, own);
     forgetQuestions(this.instance.state, key, this);
   }
 
   enterTimer(timer: string, key: string): readonly [object, string | undefined] {
     const [entity, own] = parseTimerKey(key);
-    if (this.scope?.work === undefined) trackTimer(this, ["timer", timer, key], false);
+    if (this.scope?.work === undefined) trackTimer(this, timer, key, false);
     return [enterEntity(this, entity), own];
   }
 

@@ -25,6 +25,7 @@ import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
+import { flushIfDue } from "./store/open.ts";
 import { cacheMbOf } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
 import { WaitingMail } from "./waiting_mail.ts";
@@ -560,7 +561,8 @@ export class Host {
       acting?.end();
     }
     if (data === undefined) return;
-    this.#reads += data.reads - reads;
+    if (instance.memoryData === undefined) this.#reads += data.reads - reads;
+    else flushIfDue(instance.memoryData);
     if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }

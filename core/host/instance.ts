@@ -58,6 +58,8 @@ import { wholeOf, WholeView } from "./store/view.ts";
 import { findNaN, readRecord } from "./records/stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schemas/schema.ts";
 import { convertedEvent, mayBeOlder } from "./records/upgrade_end.ts";
+import { captureWhole, memoryDataOf } from "./state/memory_data.ts";
+import { MapStores } from "./store/map_store.ts";
 import { Tap } from "./transfer/tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
 import { Intakes } from "./intake.ts";
@@ -127,6 +129,8 @@ export class AgentInstance {
   readonly storage: Storage | undefined;
   /** Set if its data are in a store. Its state has them too, as one value, but only for those who look at it. */
   data: AgentData | undefined;
+  /** Equals `data` if no disk has their store: see state/memory_data.ts. */
+  memoryData: KeyedData | undefined;
   /** Set for a replica of an agent with `keyedBy`. */
   replicaStore: ReplicaStore | undefined;
   /** Set while such an agent takes up its pending work. */
@@ -138,6 +142,7 @@ export class AgentInstance {
   recordedAttrs: RecordedAttrs = new RecordedAttrs();
   /** Whether it has no store, and its disk may have data of an older version. */
   #isConverted = false;
+  #rename: Json | undefined;
   #durable: unknown;
   #ledger: Ledger | undefined;
   #view: WholeView | undefined;
@@ -169,7 +174,7 @@ export class AgentInstance {
 
   /** Its data, if it lives on a single box and has a store. */
   get ownData(): KeyedData | undefined {
-    return this.data instanceof Overlay ? undefined : this.data;
+    return this.data instanceof Overlay || this.memoryData ? undefined : this.data;
   }
 
   /** The data that its box has to flush. */
@@ -187,7 +192,7 @@ export class AgentInstance {
 
   /** Builds the state from what the disk holds, with fresh volatile state. Pauses, since that can take long. */
   *rebuild(found: DurableImage | undefined): Generator<void, void> {
-    const { definition, entry, storage } = this;
+    const { definition, entry } = this;
     // The old state and the new one may not fit in memory together.
     [this.state, this.#durable, this.#ledger] = [{}, undefined, undefined];
     const { image, stored, data } = yield* this.#named(this.#read(found));
@@ -200,7 +205,16 @@ export class AgentInstance {
     this.fieldWithNaN = isReplayed ? yield* findNaN(replayed) : undefined;
     this.#isConverted = data === undefined && mayBeOlder(definition, image);
     this.startReason = empty ? "new" : "recovered";
-    this.#begin(stored, storage && data);
+    if (data === undefined && definition["~entity"] !== undefined) {
+      const options = openOptionsOf(this, this.#quick, { stores: new MapStores() });
+      this.memoryData = yield* this.#named(memoryDataOf(stored, image, options));
+    }
+    const own = ownOf(stored);
+    const states = definition["~updates"] && own instanceof Map ? own : [own];
+    this.#rename = states.values().take(renameSampleSize).map((state) =>
+      describeRename(definition, state)
+    ).find(Boolean);
+    this.#begin(this.memoryData ? undefined : stored, data ?? this.memoryData);
     if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
     this.tainted = false;
   }
@@ -268,13 +282,7 @@ export class AgentInstance {
   /** The agent starts. Data that it has got from an earlier instance are its own from now on. */
   start(note: (event: string, detail: Json) => void): void {
     const { data, ownData, definition, entry } = this;
-    const states = definition["~updates"] && this.#durable instanceof Map
-      ? this.#durable
-      : [this.#durable];
-    const rename = states.values().take(renameSampleSize).map((state) =>
-      describeRename(definition, state)
-    ).find(Boolean);
-    if (rename !== undefined) note(renameEvent, rename);
+    if (this.#rename !== undefined) note(renameEvent, this.#rename);
     if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
     const options = replicaOptionsOf(this, this.storage);
     if (options !== undefined) this.replicaStore?.start(options, () => this.onData());
@@ -458,7 +466,7 @@ export class AgentInstance {
 
   /** What a snapshot has of the agent; undefined if that is nothing. */
   get #stored(): { readonly data: unknown } | undefined {
-    if (this.#view !== undefined) return { data: storedOf(this.#view.entities, this.#view.ledger) };
+    if (this.data !== undefined) return { data: wholeOf(this.data) };
     if (this.definition.durable === undefined && this.ledger === undefined) return undefined;
     return { data: storedOf(this.#durable, this.ledger) };
   }
@@ -501,6 +509,7 @@ export class AgentInstance {
       return { version, durable: new Capture(checkpointOfData(data)) };
     }
     const stored = this.#stored;
+    if (this.memoryData) return { version, durable: captureWhole(this.memoryData, slicing) };
     return stored && { version, durable: new Capture(stored.data, slicing) };
   }
 

@@ -56,7 +56,7 @@ export interface HostOptions {
    */
   readonly recordsAttrs?: boolean;
   /**
-   * Where agents with `keyedBy` keep their data; default: in memory, as one value each.
+   * Where agents with `keyedBy` keep their data; default: in stores in memory, which the host flushes itself.
    *
    * @internal
    */

@@ -2,8 +2,6 @@
 
 import type { AgentStatus } from "../contract/agent.ts";
 import { copyJson } from "../data/data.ts";
-import { fieldsOf } from "../data/record.ts";
-import type { Entities } from "../definitions/entities.ts";
 import { messageOf } from "../error.ts";
 import { countSubscribers, type EventStep } from "./subscriber_table.ts";
 import { heldBackAgents } from "./requests/confirmation.ts";
@@ -30,16 +28,15 @@ export function statusOf(step: EventStep): AgentStatus {
 }
 
 function addedBy(step: EventStep): AgentStatus {
-  const { definition, state, data } = step.instance;
+  const { definition, data } = step.instance;
   const pending = pendingStatusOf(step);
-  // An importer shows how many have come.
-  const entities = data?.entities ?? (definition.keyedBy && fieldsOf(state).durable as Entities);
   const subscribers = countSubscribers(step);
   const { sweep, index, damage, refusal } = data === undefined ? {} : baseOf(data);
   const heldBack = heldBackAgents(step);
   const fault = damage ?? refusal;
   return {
-    ...entities && { entities: entities.size },
+    // An importer shows how many have come.
+    ...data && { entities: data.entities.size },
     ...sweep?.status,
     ...index?.isBuilding && definition.index && { indexed: index.count },
     ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&

@@ -1,5 +1,6 @@
 // What requests, entities and pending work need of the context in which a handler runs.
 
+import { assert } from "../error.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import type { ActivityOutput } from "../contract/activity.ts";
 import type { Json } from "../data/data.ts";
@@ -118,4 +119,10 @@ export function originOf({ from, asked, scope }: Step, withSender: boolean): Ori
     ...scope?.key !== undefined && { entity: scope.key },
     ...scope?.caller && { caller: scope.caller },
   };
+}
+
+/** The store of an agent with `keyedBy`. */
+export function dataOf({ instance: { data } }: Pick<Step, "instance">): AgentData {
+  assert(data !== undefined, "an agent with keyedBy has a store");
+  return data;
 }

@@ -162,3 +162,8 @@ export interface DurableImage {
    */
   readonly stores?: Pick<Stores, "view">;
 }
+
+/** All faults of a batch, including those that only an entity has had. @internal */
+export function faultsIn({ notes, faults }: Pick<Batch, "notes" | "faults">): Fault[] {
+  return [...notes.flatMap(({ fault }) => fault ?? []), ...faults];
+}

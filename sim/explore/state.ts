@@ -6,15 +6,16 @@
 
 import { copyData, encodeData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type {
-  Append,
-  Batch,
-  DurableImage,
-  Fault,
-  Input,
-  Note,
-  Outgoing,
-  Output,
+import {
+  type Append,
+  type Batch,
+  type DurableImage,
+  type Fault,
+  faultsIn,
+  type Input,
+  type Note,
+  type Outgoing,
+  type Output,
 } from "../../core/messages/envelope.ts";
 import { assert } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -343,7 +344,7 @@ class Run {
       sends: batches.flatMap((batch) => batch.sends),
       outputs: batches.flatMap((batch) => batch.outputs),
       notes: batches.flatMap((batch) => batch.notes).filter(({ event }) => event !== resultNote),
-      faults: batches.flatMap((batch) => batch.faults),
+      faults: batches.flatMap(faultsIn),
       hasDrawn: this.#draws > 0,
     };
   }

@@ -1,6 +1,7 @@
 // What an agent loses when its box crashes or another box takes over: what it had only in memory, and its last steps.
 // Which steps are lost is known only at its next start, since a disk or a group may keep what it never confirmed.
 
+import { ledgerOf } from "../../core/host/records/ledger.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { RecordingContext } from "../../core/host/context.ts";
@@ -24,12 +25,15 @@ export interface Life {
 
 /** A number for the stored data: with a store the count of its records, otherwise a digest. */
 export function versionOf(
-  { instance: { data, state, ledger } }: RecordingContext,
+  { instance: { data, state, memoryData } }: RecordingContext,
   { term = 0 }: Life,
 ): number {
   // Each term begins with one record.
-  if (data !== undefined) return data.position - term;
-  return digestOf([fieldsOf(state).durable ?? null, [...ledger?.work.keys() ?? []].sort()]);
+  if (data !== undefined && !memoryData) return data.position - term;
+  return digestOf([
+    fieldsOf(state).durable ?? null,
+    [...ledgerOf(state)?.work.keys() ?? []].sort(),
+  ]);
 }
 
 export class Lives {
@@ -70,7 +74,11 @@ export class Lives {
       if (before === undefined) return life;
       const how = before.box === life.box ? "starts again on" : `moves from ${before.box} to`;
       if (before.end === undefined) this.#end([before], `${ctx.self} ${how} ${life.box}`);
-      undoLostSteps(before, versionOf(ctx, life), ctx.instance.data !== undefined);
+      undoLostSteps(
+        before,
+        versionOf(ctx, life),
+        ctx.instance.data !== undefined && !ctx.instance.memoryData,
+      );
       return life;
     });
   }

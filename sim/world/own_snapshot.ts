@@ -12,8 +12,6 @@ import type { Host } from "../../core/host/host.ts";
 import { storedIn } from "../../core/host/records/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
-import { fieldsOf } from "../../core/data/record.ts";
-import { Overlay } from "../../core/host/store/overlay.ts";
 
 /** In a few pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };
@@ -26,9 +24,8 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
   return host.agents.flatMap((id): [AgentId, object][] => {
     const own = host.inspect(id);
     if (own?.status !== "running" || own.definition.replica !== undefined) return [];
-    const { overlay } = fieldsOf(fieldsOf(own.state).phase);
     // Entities in a store are written and read all the time.
-    if (host.instanceOf(id)?.data !== undefined || overlay instanceof Overlay) return [];
+    if (host.instanceOf(id)?.data !== undefined || host.declaredBy(id)?.keyedBy) return [];
     const agent = roleOf(own.definition.type) === "executor" ? agentIn(own.state) : { id, ...own };
     const durable = agent && storedIn(agent.state);
     return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];

@@ -65,7 +65,8 @@ export function answerPull(
   if (target === undefined || instance.tainted) return;
   const format = Math.min(source.format ?? newestFormat, formatNeededBy(definition) ?? 0);
   if ((pull.format ?? 4) < format) return ctx.note("handover.old_format", { to: ctx.from, format });
-  if (pull.rows !== undefined && instance.data !== undefined) {
+  // Positions in a store in memory begin anew with each start, so no copy of rows could resume.
+  if (pull.rows !== undefined && instance.data !== undefined && !instance.memoryData) {
     const division = { from: handover.from, into: handover.into, shard: target };
     const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };
     const part = supplyRows(state.rows ??= new Map(), rows, pull, {

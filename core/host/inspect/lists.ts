@@ -1,12 +1,10 @@
 // Lists the entities of an agent or a shard. The index has their rows, so those that have changed since are read from memory.
 
 import { readJson } from "../../data/json.ts";
-import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../definitions/entities.ts";
 import { type IndexFields, indexFieldsOf } from "../../contract/index_fields.ts";
 import type { EntitySummary, Inspections } from "../../messages/inspection.ts";
 import { isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
-import type { Step } from "../step.ts";
+import { dataOf, type Step } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
 import { type KeySource, mergeKeys } from "../store/rows.ts";
 import { findItems, type Found, sourceOf, startOf } from "./pages.ts";
@@ -23,10 +21,11 @@ export function listEntities(
   question: Inspections["ovid.entities"],
   showsWork: boolean,
 ): Found<EntitySummary> {
-  const { definition, data } = step.instance;
+  const { definition } = step.instance;
+  const data = dataOf(step);
   const { where = {}, asText, prefix = "", failing, limit } = question;
   const wanted = Object.entries(where).filter(([, value]) => value !== undefined);
-  const index = data && baseOf(data).index;
+  const { index } = baseOf(data);
   if (wanted.length > 0 || !showsWork) requireIndex(step);
   const changed = changedIn(step);
   const fits = (fields: IndexFields | undefined) =>
@@ -36,24 +35,24 @@ export function listEntities(
       (asText && fields[field] !== undefined && `${fields[field]}` === `${value}`)
     );
   const fresh = sourceOf(changed.keys().filter((key) => fits(changed.get(key))));
-  const withFresh = (stored: KeySource = () => []): KeySource => (from, limit) =>
+  const withFresh = (stored: KeySource): KeySource => (from, limit) =>
     mergeKeys([stored, fresh], from, limit, (key) => !changed.has(key) || fits(changed.get(key)));
-  const sources = wanted.map(([field, value]) => withFresh(index?.keysWith(field, value)));
+  const sources = wanted.map(([field, value]) => withFresh(index.keysWith(field, value)));
   const [start, first] = [startOf(question), rowKeyOf(prefix)];
   const from = start > first ? start : first;
   const unfit = failing ? findUnfit(step, from) : undefined;
   const rest = unfit?.rest?.startsWith(first) ? unfit.rest : undefined;
   if (unfit !== undefined) sources.push(anyOf([failingEntities(step), sourceOf(unfit.keys)], rest));
-  if (sources.length === 0) sources.push(withFresh(data?.entities.keys.bind(data.entities)));
+  if (sources.length === 0) sources.push(withFresh(data.entities.keys.bind(data.entities)));
   const within = (source: KeySource): KeySource => (from, limit) =>
     source(from, limit).filter((key) => key.startsWith(first));
   const errorOf = showsWork ? failingOf(step) : undefined;
-  const hasIndex = definition.index !== undefined && !index?.isBuilding;
+  const hasIndex = definition.index !== undefined && !index.isBuilding;
   const found = findItems(
     sources.map(within),
     { from, limit },
     (rowKey) => {
-      const isStored = hasIndex && index !== undefined && !changed.has(rowKey);
+      const isStored = hasIndex && !changed.has(rowKey);
       const fields = isStored
         ? readJson(index.textOf(rowKey)) as IndexFields
         : changed.get(rowKey) ?? {};
@@ -83,12 +82,13 @@ function anyOf(sources: KeySource[], end: string | undefined): KeySource {
     mergeKeys(sources, from, limit, () => true).filter((key) => end === undefined || key < end);
 }
 
-function changedIn({ instance: { definition, data, state } }: Step): Changed {
-  const whole = data === undefined ? fieldsOf(state).durable as Entities : undefined;
+function changedIn(step: Step): Changed {
+  const { definition } = step.instance;
+  const { entities } = dataOf(step);
   const changed = new Map<string, IndexFields | undefined>();
-  for (const key of data?.entities.unwrittenKeys ?? whole?.keys() ?? []) {
+  for (const key of entities.unwrittenKeys) {
     try {
-      const durable = data === undefined ? whole?.get(key) : data.entities.peek(key);
+      const durable = entities.peek(key);
       changed.set(
         rowKeyOf(key),
         durable === undefined ? undefined : indexFieldsOf(definition, durable),
@@ -102,9 +102,11 @@ function changedIn({ instance: { definition, data, state } }: Step): Changed {
   return changed;
 }
 
-function requireIndex({ instance: { definition, data } }: Step): void {
-  if (definition.index === undefined) throw new Refusal("the agent declares no index");
-  if (data === undefined) return;
+function requireIndex(step: Step): void {
+  if (step.instance.definition.index === undefined) {
+    throw new Refusal("the agent declares no index");
+  }
+  const data = dataOf(step);
   const base = baseOf(data);
   // No list is answered before any entity was compared. That also spares a small store the wait.
   if (base.index.count === 0) base.sweepIndex();
@@ -116,11 +118,8 @@ function requireIndex({ instance: { definition, data } }: Step): void {
 }
 
 /** A typing error would otherwise look like an empty list. */
-function validateField(
-  { instance: { definition, data, attrs } }: Step,
-  field: string,
-  changed: Changed,
-): string | undefined {
+function validateField(step: Step, field: string, changed: Changed): string | undefined {
+  const { definition, attrs } = step.instance;
   let known: string[];
   try {
     known = Object.keys(indexFieldsOf(definition, definition["~entity"]?.durable(attrs)));
@@ -129,7 +128,7 @@ function validateField(
     return;
   }
   const isKnown = known.length === 0 || known.includes(field) ||
-    (data && baseOf(data).index.hasField(field)) ||
+    baseOf(dataOf(step)).index.hasField(field) ||
     changed.values().some((fields) => Object.hasOwn(fields ?? {}, field)) ||
     // It may be one that only some states have.
     String(definition.index).split(/[^\w$]+/).includes(field);

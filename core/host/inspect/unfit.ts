@@ -1,11 +1,9 @@
 // Finds the entities that the code cannot load, or whose states do not fit its schema. No row says so, since that depends
 // on the code. So the first list of failing entities tries all of them, a few in each step, and later lists use its findings.
 
-import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
-import { keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
-import { type Step, volatilePart } from "../step.ts";
+import { keyAfter, textOfRowKey } from "../../store.ts";
+import { dataOf, type Step, volatilePart } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
 
 /** How many entities one step tries, how many characters of rows it reads, and how many unfit ones are remembered. */
@@ -18,12 +16,10 @@ interface Findings {
 }
 
 /** Why no handler can get the state of an entity; undefined if one can, or the entity does not exist. */
-export function problemOf({ instance }: Step, key: string): string | undefined {
-  const { definition, data, state } = instance;
+export function problemOf(step: Step, key: string): string | undefined {
+  const { definition } = step.instance;
   try {
-    const durable = data === undefined
-      ? (fieldsOf(state).durable as Entities).get(key)
-      : data.entities.peek(key);
+    const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return undefined;
     return definition["~updates"]?.findMisfit(durable)?.slice(0, most.problemLength);
   } catch (error) {
@@ -42,13 +38,8 @@ export function findUnfit(step: Step, from: string): Findings {
 }
 
 function tryFrom(step: Step, from: string): Findings {
-  const { data, state } = step.instance;
   const isUnfit = (rowKey: string) => problemOf(step, textOfRowKey(rowKey)) !== undefined;
-  if (data === undefined) {
-    const all = (fieldsOf(state).durable as Entities).keys().map(rowKeyOf);
-    return { keys: [...all.filter(isUnfit)], rest: undefined };
-  }
-  const { entities } = baseOf(data);
+  const { entities } = baseOf(dataOf(step));
   const end = entities.readLength + most.length;
   const keys: string[] = [];
   for (const [at, rowKey] of entities.keys(from, most.tried).entries()) {

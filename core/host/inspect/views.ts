@@ -3,13 +3,11 @@
 import { encodeData, type Json } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { jsonLength, lengths, validateSize } from "../../data/lengths.ts";
-import { fieldsOf } from "../../data/record.ts";
-import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
 import { indexFieldsOf } from "../../contract/index_fields.ts";
 import type { EntityView, Inspections, WorkView } from "../../messages/inspection.ts";
 import type { Work } from "../records/ledger.ts";
-import type { Step } from "../step.ts";
+import { dataOf, type Step } from "../step.ts";
 import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../store/queues.ts";
 import type { KeySource } from "../store/rows.ts";
 import { bodyOf, nameOf } from "../work/stored_work.ts";
@@ -64,15 +62,11 @@ export function viewOfEntity(step: Step, key: string): EntityView {
   return { key, ...stateOf(step, key), work, ...work.length < all.length && { hasMoreWork: true } };
 }
 
-function stateOf(
-  { instance: { definition, data, state } }: Step,
-  key: string,
-): Omit<EntityView, "key" | "work"> {
+function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
+  const { definition } = step.instance;
   let shown = {};
   try {
-    const durable = data === undefined
-      ? (fieldsOf(state).durable as Entities).get(key)
-      : data.entities.peek(key);
+    const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return { exists: false };
     shown = viewOfTimeline(definition, durable);
     const room = most.state - (definition.timeline ? jsonLength(shown) : 0);

@@ -49,7 +49,8 @@ export class WholeView {
     this.#revision = revision;
     const { work, keys: [recent = new Map(), older = new Map()] } = this.#rows ??= this.#read();
     const keys = { ...ledger.answers.keys, recent, older };
-    return { ...ledger, answers: { ...ledger.answers, keys }, work };
+    const { sessions, peers } = ledger.answers;
+    return { ...ledger, answers: { sessions, keys, peers }, work };
   }
 
   #read() {

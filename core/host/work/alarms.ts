@@ -1,6 +1,5 @@
 // Alarms: timers that are pending work, and so survive a crash. They are set for a time of day.
 
-import { trackTimer } from "./entities.ts";
 import type { Intent, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { beginWork, completeWork, endWork, findWork, scheduleWork, throwMs } from "./work.ts";
@@ -30,15 +29,7 @@ export function setAlarm(
     throw new RangeError(`Cannot set alarm ${name} with an error for more than ${throwMs.most} ms`);
   }
   const id = idOf(name, key);
-  const alarm = beginWork(step, id, { kind: "alarm", name, ...key !== undefined && { key } }, {
-    at,
-    error,
-  });
-  resumeAlarm(step, id, alarm);
-}
-
-export function resumeAlarm(step: Step, id: string, { name, key }: Alarm): void {
-  trackTimer(step, ["alarm", name, key], true);
+  beginWork(step, id, { kind: "alarm", name, ...key !== undefined && { key } }, { at, error });
   scheduleWork(step, id);
 }
 
@@ -47,7 +38,6 @@ export function clearAlarm(step: Step, name: string, key: string | undefined): W
   const id = idOf(name, key);
   const alarm = findWork(step, id);
   if (alarm === undefined) return undefined;
-  trackTimer(step, ["alarm", name, key], false);
   endWork(step, id);
   return alarm;
 }
@@ -57,7 +47,6 @@ export function fireAlarm(step: Step, id: string, alarm: Alarm): unknown {
   const { name, key } = alarm;
   const { definition, state } = step.instance;
   completeWork(step, id, alarm);
-  trackTimer(step, ["alarm", name, key], false);
   const handler = definition.onTimer?.[name];
   if (handler === undefined) {
     throw new TypeError(`Cannot fire alarm ${name}: onTimer does not have it`);

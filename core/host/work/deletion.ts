@@ -5,14 +5,11 @@
 
 import { callersOfQuestions } from "../../definitions/ask.ts";
 import { clearAlarm } from "./alarms.ts";
-import { forgetEntity, valuesIn } from "./entities.ts";
+import { dropVolatile, valuesIn } from "./entities.ts";
 import type { Caller } from "../records/ledger.ts";
 import { failCaller, isSameSlot, isWaiting, readCaller } from "../requests/requests.ts";
-import type { Step } from "../step.ts";
+import { dataOf, type Step } from "../step.ts";
 import { workOfEntity } from "./work.ts";
-
-/** With more pending work than this in memory, not every deletion looks at it. */
-const searchedMax = 10_000;
 
 /** Drops the entity in hand, with its timers and alarms. Returns whether it was stored. */
 export function deleteEntity(step: Step, key: string): boolean {
@@ -23,13 +20,15 @@ export function deleteEntity(step: Step, key: string): boolean {
     const caller = readCaller(value);
     if (caller !== undefined) orphans.push(caller);
   }
-  const { keyed, isStored } = forgetEntity(step, key);
-  for (const [kind, name, own] of keyed) {
-    if (kind === "timer") step.disarmTimer(name, own);
-    const caller = kind === "alarm" ? clearAlarm(step, name, own)?.origin.caller : undefined;
+  for (const [name, own] of dropVolatile(step, key)) step.disarmTimer(name, own);
+  for (const [, work] of [...workOfEntity(step, key)]) {
+    if (work.kind !== "alarm") continue;
+    const caller = clearAlarm(step, work.name, work.key)?.origin.caller;
     if (caller !== undefined) orphans.push(caller);
   }
-  return isStored;
+  const { definition, attrs } = step.instance;
+  if (scope.entity !== undefined) scope.entity.durable = definition["~entity"]?.durable(attrs);
+  return dataOf(step).entities.has(key);
 }
 
 /** A handler has returned that has deleted its entity, or has ended work of a deleted one. */
@@ -37,8 +36,6 @@ export function failOrphans(step: Step): void {
   const { key = "", caller, entity, isNamed, orphans = [] } = step.scope ?? {};
   const all = caller === undefined || isNamed ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));
-  // Without a store, the work of one entity is found by a look at all of it.
-  if (waiting.length === 0 && (step.instance.ledger?.work.size ?? 0) > searchedMax) return;
   const holders: (Caller | undefined)[] = [];
   for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
     if (origin.caller === undefined || !isWaiting(step, origin.caller)) continue;

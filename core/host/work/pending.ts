@@ -8,7 +8,7 @@ import {
   resumeAttempts,
 } from "./activities.ts";
 import { Agenda, roundTimer, sweepTimer } from "./agenda.ts";
-import { fireAlarm, resumeAlarm } from "./alarms.ts";
+import { fireAlarm } from "./alarms.ts";
 import { repeatQuestion, resumeQuestion, sendProbe } from "./durable_questions.ts";
 import { workIn } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
@@ -36,11 +36,7 @@ export function resumeWork(step: Step): void {
   const questions = [...workIn(ledger)].filter((work) => work.kind === "question");
   for (const work of questions.sort((a, b) => a.number - b.number)) resumeQuestion(step, work);
   // By its keys, since a snapshot may be under way: see data/capture_guard.ts.
-  for (const id of ledger.work.keys()) {
-    const work = findWork(step, id);
-    if (work?.kind === "alarm") resumeAlarm(step, id, work);
-    else if (work !== undefined) scheduleWork(step, id);
-  }
+  for (const id of ledger.work.keys()) scheduleWork(step, id);
 }
 
 /** The handlers of the timers that pending work sets. */
