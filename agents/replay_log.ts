@@ -28,7 +28,7 @@ export function replayLog(instance: AgentInstance): GroupApplication | undefined
   const { record } = instance.definition;
   if (record !== vr.recordSchema && record !== paxos.recordSchema) return undefined;
   const { durable } = instance.state as { readonly durable: vr.Durable | paxos.Durable };
-  executeWholeLog(durable, (each) => instance.apply(each));
+  executeWholeLog(durable, (each) => instance.durable.apply(each, ""));
   const { application } = durable.checkpoint;
   // A store that lacks records which the log no longer has counts as damaged.
   instance.replicaStore?.apply(layoutOf(journalIn(application)).stored?.position ?? 0, []);

@@ -463,7 +463,8 @@ export class Effects {
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }
-    instance.apply(read, text, initial);
+    instance.durable.apply(read, text, initial);
+    instance.hasApplied = true;
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#appends.push({ agent: instance.diskName, record: text });
   }
@@ -472,7 +473,7 @@ export class Effects {
     const text = formatLedgerRecord(record);
     // The ledger of an agent which has thrown is not read before it is rebuilt.
     if (!instance.tainted) {
-      instance.applyToLedger(asReplayed(record, text), text);
+      instance.durable.applyToLedger(asReplayed(record, text), text);
     }
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#appends.push({ agent: instance.diskName, record: text });

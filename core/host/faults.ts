@@ -1,7 +1,6 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
 import type { Fault } from "../messages/envelope.ts";
-import { isStoreError } from "../store.ts";
 import { roleOf } from "../grid/parts.ts";
 import type { RecordingContext } from "./context.ts";
 import { ownFailure } from "./work/durable_questions.ts";
@@ -29,13 +28,11 @@ export function takeFault(
   { isGuest, grid, checks }: HostOptions,
 ): void {
   const { instance, from, asked, scope } = context;
-  const { data, definition } = instance;
-  data?.rollBack();
+  const { durable, definition } = instance;
   // The note of an unknown field may be among those of the handler, which are taken back.
   instance.hasNotedUnknownField = false;
-  if (data !== undefined && isStoreError(error)) data.damaged(error);
   // With a store, all that the handler has changed is taken back, and the other entities go on.
-  const goesOn = data !== undefined && definition["~importerOf"] === undefined;
+  const goesOn = durable.rollBack(error) === "entity" && definition["~importerOf"] === undefined;
   if (!goesOn) instance.taint();
   else instance.recordedAttrs.isCurrent = false;
   const entity = goesOn ? scope?.key : undefined;

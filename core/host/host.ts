@@ -25,7 +25,6 @@ import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
-import { flushIfDue } from "./store/open.ts";
 import { cacheMbOf } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
 import { WaitingMail } from "./waiting_mail.ts";
@@ -528,8 +527,8 @@ export class Host {
   ): void {
     const { instance } = context;
     const { acting } = this.#options;
-    const { data } = instance;
-    const reads = data?.begin() ?? 0;
+    const { data, durable, durable: { reads } } = instance;
+    durable.begin();
     acting?.begin(instance.entry.id);
     this.#effects.mark();
     const queued = this.#queue.size;
@@ -551,7 +550,7 @@ export class Host {
         this.#effects.ending(instance.entry.id);
       }
       this.#effects.settle(instance);
-      data?.end();
+      durable.commit();
     } catch (error) {
       this.#effects.rollBack();
       this.#queue.truncate(queued);
@@ -560,9 +559,7 @@ export class Host {
       context.close();
       acting?.end();
     }
-    if (data === undefined) return;
-    if (instance.memoryData === undefined) this.#reads += data.reads - reads;
-    else flushIfDue(instance.memoryData);
+    this.#reads += durable.reads - reads;
     if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }

@@ -12,16 +12,7 @@ import type { AgentId } from "../id.ts";
 import { QuickChecks } from "../schemas/quick_check.ts";
 import type { Random } from "../random.ts";
 import { afterArrival } from "./transfer/arrival.ts";
-import {
-  applyToLedger,
-  type Ledger,
-  ledgerField,
-  ledgerOf,
-  type LedgerRecord,
-  newLedger,
-  ownOf,
-  storedOf,
-} from "./records/ledger.ts";
+import { type Ledger, ownOf } from "./records/ledger.ts";
 import { deepFreeze, RecordedAttrs } from "./records/recorded_attrs.ts";
 import { withoutTags } from "../contract/tags.ts";
 import { requireType } from "../updates/updates.ts";
@@ -30,14 +21,7 @@ import { replay } from "./records/replay.ts";
 import { Agenda } from "./work/agenda.ts";
 import { discardRecord } from "./records/discard.ts";
 import { releaseVolatile } from "./work/entities.ts";
-import type { EntityRecord } from "../definitions/entities.ts";
-import {
-  checkpointOf,
-  checkpointOfData,
-  checkpointOfReplica,
-  countRecords,
-  isEmpty,
-} from "./records/image.ts";
+import { checkpointOf, checkpointOfReplica, countRecords, isEmpty } from "./records/image.ts";
 import { isArriving, partlyArrived } from "./records/row_records.ts";
 import { withoutStore } from "./store/export.ts";
 import { KeyedData } from "./store/keyed_data.ts";
@@ -54,11 +38,13 @@ import {
 } from "./store/storage.ts";
 import { type AgentData, Overlay } from "./store/overlay.ts";
 import { ReplicaStore } from "./store/replica_store.ts";
-import { wholeOf, WholeView } from "./store/view.ts";
 import { findNaN, readRecord } from "./records/stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schemas/schema.ts";
 import { convertedEvent, mayBeOlder } from "./records/upgrade_end.ts";
-import { captureWhole, memoryDataOf } from "./state/memory_data.ts";
+import type { DurableState } from "./state/durable_state.ts";
+import { EntityState } from "./state/entity_state.ts";
+import { WholeState } from "./state/whole_state.ts";
+import { memoryDataOf } from "./state/memory_data.ts";
 import { MapStores } from "./store/map_store.ts";
 import { Tap } from "./transfer/tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
@@ -140,12 +126,14 @@ export class AgentInstance {
   /** Gets its records while it is handed over. */
   tap: Tap | undefined;
   recordedAttrs: RecordedAttrs = new RecordedAttrs();
-  /** Whether it has no store, and its disk may have data of an older version. */
+  /** Whether the whole state was converted at the start, so that the disk may have an older version. */
   #isConverted = false;
+  /** The warning about a field that seems renamed, for the next start. */
   #rename: Json | undefined;
-  #durable: unknown;
-  #ledger: Ledger | undefined;
-  #view: WholeView | undefined;
+  /** Empty for an agent with `keyedBy`. An importer has this beside its `data`. */
+  #whole: WholeState = new WholeState(this);
+  /** Takes the records: into `data` if that is set, and otherwise into `#whole`. */
+  durable: DurableState = this.#whole;
   /** By types of questions: whether their schemas want a number `id`. */
   readonly #numbered = new Map<string, boolean>();
   readonly #ownIds = new Map<string, boolean>();
@@ -169,7 +157,7 @@ export class AgentInstance {
 
   /** See records/ledger.ts. Its state has it too, for tools that copy or compare states. */
   get ledger(): Ledger | undefined {
-    return this.data === undefined ? this.#ledger : this.data.ledger.ledger;
+    return this.durable.ledger;
   }
 
   /** Its data, if it lives on a single box and has a store. */
@@ -194,7 +182,8 @@ export class AgentInstance {
   *rebuild(found: DurableImage | undefined): Generator<void, void> {
     const { definition, entry } = this;
     // The old state and the new one may not fit in memory together.
-    [this.state, this.#durable, this.#ledger] = [{}, undefined, undefined];
+    this.state = {};
+    this.durable = this.#whole = new WholeState(this);
     const { image, stored, data } = yield* this.#named(this.#read(found));
     const empty = isEmpty(image);
     this.recordedAttrs = empty
@@ -257,25 +246,18 @@ export class AgentInstance {
   /** Makes fresh volatile state. */
   #begin(stored: unknown, data: AgentData | undefined): void {
     const { definition, attrs, entry } = this;
-    this.#durable = ownOf(stored);
+    this.#whole = new WholeState(this, stored);
     this.hasApplied = false;
     this.#storable = undefined;
     this.#setData(data);
-    const view = definition["~entity"] === undefined ? undefined : this.#view;
-    const shown = { enumerable: true, configurable: true };
-    const durable = view === undefined ? { value: this.#durable } : { get: () => view.entities };
-    this.state = Object.defineProperty(definition.init(attrs, entry.id), "durable", {
-      ...durable,
-      ...shown,
-    });
-    if (view === undefined) this.#setLedger(ledgerOf(stored));
-    else Object.defineProperty(this.state, ledgerField, { get: () => view.ledger, ...shown });
+    this.state = definition.init(attrs, entry.id);
+    (definition["~entity"] === undefined ? this.#whole : this.durable).attachTo(this.state);
   }
 
   #setData(data: AgentData | undefined): void {
     this.data = data;
     this.agenda = undefined;
-    this.#view = data && new WholeView(data);
+    this.durable = data ? new EntityState(data, data === this.memoryData) : this.#whole;
     this.onData();
   }
 
@@ -403,7 +385,7 @@ export class AgentInstance {
   renamed(definition: AgentDefinition, random: Random, entry: AgentEntry): AgentInstance {
     const instance = new AgentInstance(entry, definition, random, this.storage);
     if (!instance.#share(this.ownData, false)) {
-      const stored = this.#stored;
+      const stored = this.durable.whole();
       const copy = stored && { version: this.definition.version, durable: stored.data as Data };
       finish(instance.rebuild(copy && { copy, records: [] }));
     }
@@ -428,11 +410,9 @@ export class AgentInstance {
 
   /** Begins to tap the agent anew. One with a store needs memory for all entities then. */
   beginTap(): Tap {
-    const stored = this.data === undefined
-      ? this.#stored?.data ?? null
-      : copyData(wholeOf(this.data));
+    const stored = this.durable.whole()?.data ?? null;
     this.tap?.state.release();
-    return this.tap = new Tap(stored);
+    return this.tap = new Tap(this.data === undefined ? stored : copyData(stored));
   }
 
   /** Goes on in another grid, under a definition of the same code. */
@@ -444,35 +424,8 @@ export class AgentInstance {
     this.intakes = new Intakes(definition, this.#quick);
   }
 
-  /** Changes the durable state by one record. See `EntityCache.apply` for `initial`. */
-  apply(record: unknown, text = "", initial?: unknown): void {
-    if (this.data === undefined) this.definition.apply?.(this.#durable, record, this.attrs);
-    else this.data.apply(record as EntityRecord, text, initial);
-    this.hasApplied = true;
-  }
-
-  /** Changes the ledger by one record, which the first record makes. */
-  applyToLedger(record: LedgerRecord, text: string): void {
-    if (this.data !== undefined) return this.data.applyToLedger(record, text);
-    const ledger = this.#ledger ?? newLedger();
-    if (this.#ledger === undefined) this.#setLedger(ledger);
-    applyToLedger(ledger, record);
-  }
-
-  #setLedger(ledger: Ledger | undefined): void {
-    this.#ledger = ledger;
-    if (ledger !== undefined) Object.assign(this.state, { [ledgerField]: ledger });
-  }
-
-  /** What a snapshot has of the agent; undefined if that is nothing. */
-  get #stored(): { readonly data: unknown } | undefined {
-    if (this.data !== undefined) return { data: wholeOf(this.data) };
-    if (this.definition.durable === undefined && this.ledger === undefined) return undefined;
-    return { data: storedOf(this.#durable, this.ledger) };
-  }
-
   /** @throws {TypeError} if the durable state has what no snapshot can hold, and the budget allows a search. */
-  requireStorable(budget: SearchBudget, durable = this.#durable): void {
+  requireStorable(budget: SearchBudget, durable = this.#whole.own): void {
     this.hasApplied = false;
     // The state of a replica is large, and mostly its log.
     if (this.definition.replica !== undefined) return;
@@ -486,7 +439,7 @@ export class AgentInstance {
   }
 
   #encoded(): NonNullable<DurableImage["snapshot"]> | undefined {
-    const stored = this.#stored;
+    const stored = this.durable.whole();
     return stored && { version: this.definition.version, durable: [encodeData(stored.data)] };
   }
 
@@ -496,21 +449,11 @@ export class AgentInstance {
    */
   capture(slicing?: Slicing): { version: number; durable: Capture } | undefined {
     this.recordedAttrs.captured();
-    const { ownData: data, definition: { version } } = this;
     const checkpoint = this.replicaStore?.capture();
-    if (checkpoint !== undefined) {
-      return {
-        version,
-        durable: new Capture(checkpointOfReplica(checkpoint, this.#durable), slicing),
-      };
-    }
-    if (data !== undefined && !data.isBlank) {
-      data.snapshot.markNamed();
-      return { version, durable: new Capture(checkpointOfData(data)) };
-    }
-    const stored = this.#stored;
-    if (this.memoryData) return { version, durable: captureWhole(this.memoryData, slicing) };
-    return stored && { version, durable: new Capture(stored.data, slicing) };
+    const durable = checkpoint === undefined
+      ? this.durable.capture(slicing)
+      : new Capture(checkpointOfReplica(checkpoint, this.#whole.own), slicing);
+    return durable && { version: this.definition.version, durable };
   }
 
   /** Does a part of the start, and names the agent in its errors. */

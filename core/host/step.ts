@@ -7,6 +7,7 @@ import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
 import type { Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./records/ledger.ts";
+import type { DurableState } from "./state/durable_state.ts";
 import type { AgentData } from "./store/overlay.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
@@ -60,6 +61,7 @@ export interface Step {
     readonly ledger: Ledger | undefined;
     /** Set if its entities, idempotency keys and pending work are in a store. The ledger lacks those then. */
     readonly data?: AgentData | undefined;
+    readonly durable: Pick<DurableState, "findKey" | "findWork">;
     readonly agenda?: WorkAgenda | undefined;
     hasNotedUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */

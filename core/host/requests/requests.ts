@@ -29,7 +29,7 @@ import { askForReport, holdsBack, takeReport } from "./confirmation.ts";
 import { findSession, isFinished, type KeptAnswer, type Slot } from "../records/answer_table.ts";
 import type { Caller } from "../records/ledger.ts";
 import { type Scope, type Step, volatilePart } from "../step.ts";
-import { findKeyed, recordRequest, refusalOf, requestLimits } from "./retention.ts";
+import { recordRequest, refusalOf, requestLimits } from "./retention.ts";
 import { noteLateAnswer, sendDurableReceipt } from "./receipts.ts";
 import { noteUnknownField, outgoing } from "../unknown_fields.ts";
 
@@ -136,7 +136,7 @@ function durableSlotOf(step: Step, name: string, number: number): Slot {
 function findAnswer(step: Step, slot: Slot): KeptAnswer | undefined {
   const { ledger } = step.instance;
   if (slot[0] !== "keys") return ledger && findSession(ledger.answers, slot)?.answers.get(slot[2]);
-  const found = findKeyed(step, slot[1]);
+  const found = step.instance.durable.findKey(slot[1]);
   return found?.[0] === slot[2] ? found[1] : undefined;
 }
 

@@ -6,10 +6,8 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import type { RequestTag } from "../../contract/tags.ts";
 import {
   type AnswerTable,
-  findKey,
   findSession,
   isFinished,
-  type KeyedAnswer,
   type Latest,
   sameSession,
   type Slot,
@@ -40,13 +38,6 @@ const jumpMsMin = 60_000;
 const transitMs = 10_000;
 
 const rotated = ["keys", "sessions"] as const;
-
-export function findKeyed(
-  { instance: { ledger, data } }: Step,
-  name: string,
-): KeyedAnswer | undefined {
-  return data === undefined ? ledger && findKey(ledger.answers, name) : data.ledger.findKey(name);
-}
 
 type Refusal = readonly [code: string, why: string];
 
@@ -91,7 +82,7 @@ function refusalOfKey(
   const { keepMs, keys, aheadMs } = requestLimits;
   // Whatever the clock shows now, all forgotten keys are a generation older than `since`.
   if (since !== null && at <= Math.min(wallNow, since + aheadMs) - keepMs) return tooOld;
-  if (findKeyed(step, name) !== undefined) {
+  if (step.instance.durable.findKey(name) !== undefined) {
     return ["keyReused", "the idempotency key was used for a different request"];
   }
   const isFull = since !== null && recent.size >= keys &&

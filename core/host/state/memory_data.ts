@@ -11,6 +11,7 @@ import { withoutStore } from "../store/export.ts";
 import { ledgerOf, ownOf } from "../records/ledger.ts";
 import { KeyedData } from "../store/keyed_data.ts";
 import { flushIfDue, openData, type OpenOptions } from "../store/open.ts";
+import type { AgentData } from "../store/overlay.ts";
 import { wholeOf } from "../store/view.ts";
 
 const entitiesAtOnce = 64;
@@ -57,7 +58,7 @@ function* filled(stored: unknown, options: OpenOptions): Generator<void, KeyedDa
 }
 
 /** Captures a copy of the whole state, since a capture cannot guard the entities in a cache. */
-export function captureWhole(data: KeyedData, slicing: Slicing | undefined): Capture {
+export function captureWhole(data: AgentData, slicing: Slicing | undefined): Capture {
   const whole = wholeOf(data);
   try {
     return new Capture(copyData(whole), slicing);
