@@ -347,8 +347,10 @@ export class Driver {
     const name = host.instanceOf(agent)?.diskName ?? agent;
     // The old state and the new one may not fit in memory together.
     while (this.#captured?.get(name)?.durable.holdsData) await pause(1);
-    const rebuild = (image: DurableImage) => inTurns(host.rebuild(agent, image), clock);
-    await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));
+    const rebuild = (image?: DurableImage) => inTurns(host.rebuild(agent, image), clock);
+    // The step that has thrown must end first.
+    if (host.instanceOf(agent)?.hasSavepoint) await pause(0).then(() => rebuild());
+    else await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));
     this.#commit.rebuilt(agent);
     if (this.#closed) return;
     this.#step(() => host.revive(clock.now(), agent));

@@ -471,10 +471,7 @@ export class Effects {
 
   appendToLedger(instance: AgentInstance, record: LedgerRecord): void {
     const text = formatLedgerRecord(record);
-    // The ledger of an agent which has thrown is not read before it is rebuilt.
-    if (!instance.tainted) {
-      instance.durable.applyToLedger(asReplayed(record, text), text);
-    }
+    instance.durable.applyToLedger(asReplayed(record, text), text);
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#appends.push({ agent: instance.diskName, record: text });
   }

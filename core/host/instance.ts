@@ -178,8 +178,29 @@ export class AgentInstance {
     this.#setData(undefined);
   }
 
-  /** Builds the state from what the disk holds, with fresh volatile state. Pauses, since that can take long. */
+  /** Whether {@linkcode rebuild} needs nothing from the disk. */
+  get hasSavepoint(): boolean {
+    return this.#whole.hasSavepoint;
+  }
+
+  /** Builds the state from its savepoint, or else from what the disk holds, with fresh volatile state. Pauses, since that can take long. */
   *rebuild(found: DurableImage | undefined): Generator<void, void> {
+    const { definition } = this;
+    yield* this.hasSavepoint ? this.#restore() : this.#load(found);
+    if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
+    this.tainted = false;
+  }
+
+  *#restore(): Generator<void, void> {
+    this.#begin(yield* this.#named(this.#whole.restore(this.#quick)), undefined);
+    this.#whole.keepSavepoints(true);
+    this.startReason = "recovered";
+    // The record of the attrs may have been among those that were taken back.
+    this.recordedAttrs.isCurrent = false;
+    this.#isConverted = false;
+  }
+
+  *#load(found: DurableImage | undefined): Generator<void, void> {
     const { definition, entry } = this;
     // The old state and the new one may not fit in memory together.
     this.state = {};
@@ -204,8 +225,10 @@ export class AgentInstance {
       describeRename(definition, state)
     ).find(Boolean);
     this.#begin(this.memoryData ? undefined : stored, data ?? this.memoryData);
-    if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
-    this.tainted = false;
+    // A sandbox and an executor make a new host after a throw. The state of a replica is mostly its log.
+    if (this.storage && definition.replica === undefined && this.diskName === entry.id) {
+      this.#whole.keepSavepoints(!empty);
+    }
   }
 
   /** In place of {@linkcode rebuild}, for an agent on several boxes. */
