@@ -97,9 +97,8 @@ export class WholeState implements DurableState {
 
   applyToLedger(record: LedgerRecord, text: string): void {
     if (this.#savepoint === undefined) this.#weightLeft -= text.length + weights.record;
-    else {this.#undoes.push(
-        this.ledger ? undoOf(this.ledger, record) : () => this.ledger = undefined,
-      );}
+    else if (this.ledger === undefined) this.#undoes.push(() => this.ledger = undefined);
+    else this.#undoes.push(undoOf(this.ledger, record));
     if (this.ledger === undefined) {
       this.ledger = newLedger();
       Object.assign(this.#state, { [ledgerField]: this.ledger });
@@ -109,11 +108,12 @@ export class WholeState implements DurableState {
 
   commit(): void {
     while (this.#undoes.length > 0) this.#undoes.pop();
-    const { attrs } = this.#owner;
+    const { attrs, definition } = this.#owner;
     if (
       this.#weightLeft > 0 && (this.#savepoint === undefined || this.#savepoint.attrs === attrs)
     ) return;
-    this.#savepoint = savepointOf(this.own, attrs);
+    // A default that no record has set must stay implied, so that the next update still records it.
+    this.#savepoint = savepointOf(definition["~updates"]?.stored(this.own) ?? this.own, attrs);
     this.#weightLeft = weights.least + weights.factor * (this.#savepoint?.text.length ?? Infinity);
   }
 

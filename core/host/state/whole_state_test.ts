@@ -84,3 +84,27 @@ Deno.test("WholeState: a state that has no savepoint is rebuilt from the journal
     assertEquals([act(), counts.applied], [5001, 10_002]);
   }
 });
+
+Deno.test("WholeState: a default that no record has set is still implied after a throw", () => {
+  const definition = defineAgent({
+    type: "fees",
+    protocol: { act: z.object({ throws: z.boolean() }), ok: z.object({}) },
+    requests: { act: "ok" },
+    durable: z.object({ fee: z.int().default(2) }),
+    on: {
+      act(state, { throws }, ctx) {
+        if (throws) throw new Error("no such customer");
+        recorded = definition["~updates"].recorded(state.durable);
+        ctx.answer({ type: "ok" });
+      },
+    },
+  });
+  let recorded;
+  const agent = new Stepper(definition, {}, { stores: new MapStores() });
+  agent.request("ann", 1, { type: "act", throws: false });
+  agent.restart();
+  [false, true, false].forEach((throws, at) =>
+    agent.request("ann", at + 2, { type: "act", throws })
+  );
+  assertEquals(recorded, {});
+});
