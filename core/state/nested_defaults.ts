@@ -7,12 +7,14 @@
 
 import { copyData, encodeData } from "../data/data.ts";
 import { type Difference, differencesOf, fillDefaults, isMisfit } from "./differences.ts";
+import { type Fit, quickFitOf } from "./quick_fit.ts";
 import { type Fields, isFields, type ValueType } from "./value_type.ts";
 
 type Gap = NonNullable<Difference["gap"]>;
 
 export class NestedDefaults {
   readonly #type: ValueType;
+  readonly #fits: Fit;
   /** For each state with completed copies, the recorded values of those fields. */
   readonly #recorded = new WeakMap<Fields, Fields>();
   /** For each state that is ready for `apply`, its hidden defaults. */
@@ -22,6 +24,7 @@ export class NestedDefaults {
 
   constructor(type: ValueType) {
     this.#type = type;
+    this.#fits = quickFitOf(type);
   }
 
   /** The recorded values of the fields that are completed copies; undefined if the state has none. */
@@ -47,6 +50,7 @@ export class NestedDefaults {
   /** Completes a state that has all of its own fields. Returns its first misfit. */
   complete(state: Fields): Difference | undefined {
     this.#unhide(state);
+    if (this.#fits(state)) return undefined;
     const found = this.differencesOf(state, false);
     if (found.length === 0) return undefined;
     const { owners } = ownersIn(state);

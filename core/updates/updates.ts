@@ -15,6 +15,7 @@ import {
   toJsonValue,
 } from "../data/data.ts";
 import type { AgentDefinition, Updates } from "../contract/definition.ts";
+import { weakField } from "../data/weak_field.ts";
 import { messageOf } from "../error.ts";
 import type { QuickChecks } from "../schemas/quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schemas/schema.ts";
@@ -87,7 +88,7 @@ class StateUpdates implements Updates {
   readonly #converter: Converter;
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
-  readonly #verdicts = new WeakMap<Fields, Difference | null>();
+  readonly #verdicts = weakField<Difference | null>();
 
   constructor(schema: StateSchema, own: OwnParts) {
     this.#schema = schema;
@@ -107,7 +108,7 @@ class StateUpdates implements Updates {
   }
 
   complete(state: unknown): unknown {
-    if (!isFields(state) || this.#verdicts.has(state)) return state;
+    if (!isFields(state) || this.#verdicts.get(state) !== undefined) return state;
     this.#completeFields(state);
     this.#verdicts.set(state, this.#nested.complete(state) ?? null);
     return state;
@@ -119,7 +120,7 @@ class StateUpdates implements Updates {
   }
 
   findMisfit(state: unknown): string | undefined {
-    const misfit = this.#verdicts.get(this.complete(state) as Fields);
+    const misfit = isFields(state) && this.#verdicts.get(this.complete(state) as Fields);
     return misfit ? `durable.${misfit.path} ${misfit.detail}` : undefined;
   }
 
@@ -220,7 +221,7 @@ class StateUpdates implements Updates {
 
   /** Prepares a state for a change, and removes its origin. */
   #takeOrigin(state: Fields): Origin | undefined {
-    this.#verdicts.delete(state);
+    this.#verdicts.set(state, undefined);
     this.#nested.restore(state);
     const origin = this.#originOf(state);
     if (origin !== undefined && !this.#origins.delete(state)) delete state[originField];
