@@ -81,8 +81,9 @@ export function dropFromObject(
   let copy: Record<string, unknown> | undefined;
   for (const name in value) {
     const schema = fields.get(name);
-    if (schema === undefined && spared?.includes(name)) continue;
-    const [part, reader] = [value[name], schema ?? restFor(name)];
+    const part = value[name];
+    if (schema === undefined ? spared?.includes(name) : typeof part !== "object") continue;
+    const reader = schema ?? restFor(name);
     const known = reader === undefined ? undefined : dropUnknown(reader, part);
     if (Object.is(known, part)) continue;
     copy ??= { ...value };
