@@ -15,6 +15,7 @@ import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { Batch, DurableImage, Input } from "../core/messages/envelope.ts";
 import { messageOf, OvidError } from "../core/error.ts";
+import { convertedEvent } from "../core/host/records/upgrade_end.ts";
 import { discarding } from "../core/host/records/discard.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
@@ -199,8 +200,10 @@ export class Driver {
     if (this.#closed) return;
     const before = agents.map((agent) => host.inspect(agent)?.definition.version);
     const batch = host.replace(clock.now(), agents, definition);
+    const asksForSnapshot = batch.notes.some(({ event }) => event === convertedEvent);
     this.#step(() => batch);
     for (const agent of agents) this.#options.revived(agent);
+    if (asksForSnapshot) return;
     // Write the result of `upgrade` to disk soon, or the next start would find records of the old version.
     if (before.some((version) => version !== definition.version)) this.compact();
   }
