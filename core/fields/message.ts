@@ -26,7 +26,7 @@ export function answerBodyFor(schema: Schema<unknown>, message: unknown): unknow
 }
 
 function hiding(field: "type" | "id", schema: Schema<unknown>, message: unknown): unknown {
-  const { isRefused, isNamed } = treatments.getOrInsertComputed(schema, treatmentsBy)[field];
+  const { isRefused, isNamed } = (treatments.get(schema) ?? findTreatments(schema))[field];
   if (!isRefused || !Object.hasOwn(fieldsOf(message), field)) return message;
   if (isNamed && validate(schema, message).ok) return message;
   const { [field]: _, ...body } = fieldsOf(message);
@@ -42,8 +42,11 @@ interface Treatment {
 // deno-lint-ignore ovid/pure -- Schemas never change, so this cache cannot influence a result.
 const treatments = new WeakMap<Schema<unknown>, Record<"type" | "id", Treatment>>();
 
-function treatmentsBy(schema: Schema<unknown>): Record<"type" | "id", Treatment> {
-  return { type: treatmentOf("type", schema), id: treatmentOf("id", schema) };
+function findTreatments(schema: Schema<unknown>): Record<"type" | "id", Treatment> {
+  const found = { type: treatmentOf("type", schema), id: treatmentOf("id", schema) };
+  // Clients run this on Node 20, which lacks `getOrInsert`.
+  treatments.set(schema, found);
+  return found;
 }
 
 function treatmentOf(field: string, schema: unknown): Treatment {

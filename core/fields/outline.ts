@@ -53,7 +53,10 @@ const outlines = new WeakMap<object, Outline>();
 /** The outline of a schema, or of a part that another outline names. */
 export function outlineOf(schema: unknown): Outline {
   if (schema === undefined || schema === null) return any;
-  return outlines.get(schema) ?? outlines.getOrInsert(schema, readOutline(schema as Fields));
+  // Clients run this on Node 20, which lacks `getOrInsert`.
+  let outline = outlines.get(schema);
+  if (outline === undefined) outlines.set(schema, outline = readOutline(schema as Fields));
+  return outline;
 }
 
 function readOutline(schema: Fields): Outline {

@@ -219,11 +219,11 @@ export class AgentInstance {
       const options = openOptionsOf(this, this.#quick, { stores: new MapStores() });
       this.memoryData = yield* this.#named(memoryDataOf(stored, image, options));
     }
-    const own = ownOf(stored);
-    const states = definition["~updates"] && own instanceof Map ? own : [own];
-    this.#rename = states.values().take(renameSampleSize).map((state) =>
-      describeRename(definition, state)
-    ).find(Boolean);
+    if (definition["~updates"] !== undefined) {
+      const own = ownOf(stored);
+      const states = (own instanceof Map ? own : [own]).values().take(renameSampleSize);
+      this.#rename = states.map((state) => describeRename(definition, state)).find(Boolean);
+    }
     this.#begin(this.memoryData ? undefined : stored, data ?? this.memoryData);
     // A sandbox and an executor make a new host after a throw. The state of a replica is mostly its log.
     if (this.storage && definition.replica === undefined && this.diskName === entry.id) {
