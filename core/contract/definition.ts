@@ -39,7 +39,7 @@ type PlainParts = Pick<
 export type Served = {
   readonly requests: readonly string[];
   readonly queries: readonly string[];
-  /** Those of both whose schema wants a number `id`. A caller that gives none has it filled in. */
+  /** The requests and queries whose schema wants a number `id`. A caller that gives none has it filled in. */
   readonly numbered: readonly string[];
 };
 

@@ -11,7 +11,7 @@ import { dropFromObject, dropUnknown } from "./unknown.ts";
 /** The fields that Ovid may add to any message. */
 export const ownFields: readonly string[] = ["type", requestField, answerField, shardField];
 
-/** The same for a message whose `id` pairs a question with its answer. */
+/** The fields that Ovid may add to a message whose `id` pairs a question with its answer. */
 export const ownFieldsWithId: readonly string[] = [...ownFields, "id"];
 
 /** A message without tags as its schema must be shown it: without `type`, if the schema would refuse that field. */
@@ -19,7 +19,7 @@ export function bodyFor(schema: Schema<unknown>, message: unknown): unknown {
   return hiding("type", schema, message);
 }
 
-/** The same for a message that may be an answer, to which Ovid adds the `id` of an untagged question. */
+/** Like `bodyFor`, for a message that may be an answer, to which Ovid adds the `id` of an untagged question. */
 export function answerBodyFor(schema: Schema<unknown>, message: unknown): unknown {
   const body = bodyFor(schema, message);
   return typeof fieldsOf(body).id === "number" ? hiding("id", schema, body) : body;

@@ -32,7 +32,7 @@ export interface ObjectOutline {
 export interface UnionOutline {
   readonly kind: "union";
   readonly parts: readonly unknown[];
-  /** Those of `options` by which the library reads a value. */
+  /** The options by which the library reads a value. */
   readonly choose: (options: readonly unknown[], value: unknown) => readonly unknown[];
 }
 

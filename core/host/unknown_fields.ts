@@ -26,7 +26,7 @@ export function outgoing(
   return dropFromMessage(protocol[message.type], message, spared);
 }
 
-/** The same for plain mail, in which a number `id` may pair a question with its answer. */
+/** Like `outgoing`, for plain mail, in which a number `id` may pair a question with its answer. */
 export function outgoingMail(definition: AgentDefinition, message: AnyMessage): AnyMessage {
   if (definition.unknownFields !== "drop") return message;
   return outgoing(

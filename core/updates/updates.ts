@@ -81,7 +81,7 @@ class StateUpdates implements Updates {
   readonly #schema: StateSchema;
   readonly #own: OwnParts;
   readonly #implied = new WeakMap<Fields, Set<string>>();
-  /** Those of complete states. Any other state has its origin as a field. */
+  /** The origins of complete states. Any other state has its origin as a field. */
   readonly #origins = new WeakMap<Fields, Origin>();
   /** The states that an update of this version has changed. Any other may still be old on a disk, or on another replica. */
   readonly #marked = new WeakSet<Fields>();
