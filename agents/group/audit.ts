@@ -69,8 +69,8 @@ function isDue(step: Step): boolean {
 /** A member takes a heartbeat of its leader. */
 export function takeAudit(step: Step, call: AuditCall | undefined): void {
   const { state: { audit }, ctx, consensus } = step;
-  const pins = step.store?.data.log?.pins;
-  if (pins?.size) { for (const agent of othersOf(step)) pins.delete(`member ${agent}`); }
+  const log = step.store?.data.log;
+  if (log !== undefined) { for (const agent of othersOf(step)) log.unpin(`member ${agent}`); }
   audit.round = undefined;
   if (call !== undefined) {
     audit.wasAsked ||= !consensus.isBehind(step);
@@ -102,7 +102,7 @@ export function takeReport(step: Step, report: Report | undefined): void {
   const { state: { audit }, ctx } = step;
   takeCodeReport(step, report);
   if (report?.records !== undefined) {
-    step.store?.data.log?.pins.set(`member ${ctx.from}`, report.records);
+    step.store?.data.log?.pin(`member ${ctx.from}`, report.records);
   }
   if (report?.digest !== undefined) takeSum(step, ctx.from, report.digest);
   if (report?.restarted !== true) return;

@@ -182,7 +182,7 @@ function chunkAfter(
 /** No replica has asked for a while. */
 export function forgetReaders(step: Step, store: ReplicaStore): void {
   const { readers } = upkeepOf(step);
-  for (const reader of readers.keys()) store.data.log?.pins.delete(reader);
+  for (const reader of readers.keys()) store.data.log?.unpin(reader);
   readers.clear();
 }
 

@@ -158,7 +158,8 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   const { host, overlay } = state.phase;
   const { appends, sends, outputs, notes, wakeAt, busy } = batch;
   let [fault] = batch.faults;
-  if (overlay?.settling.length) holdBundle(state, overlay.settling.splice(0));
+  const settling = overlay?.takeSettling();
+  if (settling !== undefined) holdBundle(state, settling);
   let records = appends.map(({ record }) => record);
   let length = listedLength(records);
   const isWhole = length <= stepLengthMax;

@@ -4,6 +4,7 @@
 // A row's digest is that of its state after its last record. It stays when the row is upgraded or copied, which each
 // replica does at another time. A row that came whole through the log may have none.
 
+import { assert } from "../../error.ts";
 import type { Rows } from "./rows.ts";
 
 const sumKey = "digest";
@@ -13,10 +14,9 @@ export class Digests<Entity> {
   #sum: number;
   /** The sum that the store has after the current flush. */
   #flushSum = 0;
-  /** The sum at the start of the audit; complete once `unaudited` is empty. */
-  auditSum = 0;
-  /** The entities that were dirty when the audit began. Each must be written before it changes again. */
-  unaudited = new Set<Entity>();
+  /** The sum at the start of the audit; complete once `#unaudited` is empty. */
+  #auditSum = 0;
+  #unaudited = new Set<Entity>();
   readonly #rows: Rows;
 
   constructor(rows: Rows) {
@@ -24,18 +24,29 @@ export class Digests<Entity> {
     this.#sum = Number(rows.get("meta", sumKey) ?? 0);
   }
 
+  /** The entities that have been dirty since the audit began. Each must be written before it changes again. */
+  get unaudited(): ReadonlySet<Entity> {
+    return this.#unaudited;
+  }
+
+  /** The sum over the entities as they were when the audit began. */
+  get auditSum(): number {
+    assert(this.#unaudited.size === 0, "the audit has written every dirty entity");
+    return this.#auditSum;
+  }
+
   /** The digest of a row has changed by `difference`. */
   add(difference: number, entity: Entity | undefined, isFlushing: boolean): void {
     this.#sum = (this.#sum + difference) >>> 0;
     if (isFlushing) this.#flushSum = (this.#flushSum + difference) >>> 0;
-    if (entity !== undefined && this.unaudited.delete(entity)) {
-      this.auditSum = (this.auditSum + difference) >>> 0;
+    if (entity !== undefined && this.#unaudited.delete(entity)) {
+      this.#auditSum = (this.#auditSum + difference) >>> 0;
     }
   }
 
   beginAudit(changed: Iterable<Entity>): void {
-    this.auditSum = this.#sum;
-    this.unaudited = new Set(changed);
+    this.#auditSum = this.#sum;
+    this.#unaudited = new Set(changed);
   }
 
   beginFlush(): void {

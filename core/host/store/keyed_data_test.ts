@@ -111,7 +111,7 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
         agent.restart();
       } else if (event === 6) {
         const stored = storedOf(new Map(), copyData(agent.data.ledger.ledger));
-        agent.data.keepLog().pins.set("copy", agent.data.position);
+        agent.data.keepLog().pin("copy", agent.data.position);
         copy = { bookmark: firstBookmark(agent.data.position), stored };
       }
     }

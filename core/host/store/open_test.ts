@@ -264,7 +264,7 @@ Deno.test("a stream whose records are not read ends, and takes no more memory", 
   for (let count = 0; count < 31; count++) log.add(record);
   assertEquals(typeof read(), "object");
   for (let count = 0; count < 20; count++) log.add(record);
-  assertEquals([read(), log.pins.size, log.end - log.base], ["gone", 0, 0]);
+  assertEquals([read(), log.end - log.base], ["gone", 0]);
 });
 
 Deno.test("a store that has got no record since it was imported is still named by each snapshot", () => {

@@ -25,12 +25,11 @@ export class Overlay {
   readonly entities: OverlayEntities;
   readonly rows: Rows;
   readonly ledger: StoredLedger;
-  /** Records that settle entities: see group_version.ts. They must be logged before those of the latest handlers. */
-  readonly settling: string[] = [];
-  /** Set once the replica's data have changed by anything but this term's records. No handler may run then. */
-  isOver = false;
-  /** The position that the replica has once all records so far are committed. */
-  position: number;
+  /** The records that settle entities and are not logged yet: see group_version.ts. */
+  readonly #settling: string[] = [];
+  #isOver = false;
+  /** Until the term ends, `base.position <= #position`. */
+  #position: number;
   /** The records of the ledger that are not committed, oldest first. */
   readonly #ledgerRecords = new Queue<LedgerRecord>();
   /** How many ledger records must commit before the older changes of `rows` can be dropped; undefined if it has none. */
@@ -43,7 +42,7 @@ export class Overlay {
   constructor(base: KeyedData, term: number) {
     this.base = base;
     this.term = term;
-    this.position = base.position;
+    this.#position = base.position;
     this.entities = new OverlayEntities(base);
     this.rows = new Rows(base.rows);
     this.ledger = base.ledger.fork(this.rows, {
@@ -52,13 +51,23 @@ export class Overlay {
     });
   }
 
+  /** Whether the replica's data have changed by anything but this term's records. No handler may run then. */
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  /** The position that the replica has once all records so far are committed. */
+  get position(): number {
+    return this.#position;
+  }
+
   get isBehind(): boolean {
     return this.base.isBehind;
   }
 
   /** Whether all records of this overlay are committed. */
   get isCommitted(): boolean {
-    return this.base.position >= this.position;
+    return this.base.position >= this.#position;
   }
 
   get reads(): number {
@@ -72,7 +81,7 @@ export class Overlay {
   /** See {@linkcode KeyedData.begin}. */
   begin(): number {
     while (this.#undoes.length > 0) this.#undoes.pop();
-    this.#before.position = this.position;
+    this.#before.position = this.#position;
     this.#before.records = this.#ledgerRecords.size;
     return this.reads;
   }
@@ -90,20 +99,20 @@ export class Overlay {
 
   rollBack(): void {
     while (this.#undoes.length > 0) this.#undoes.pop()?.();
-    this.position = this.#before.position;
+    this.#position = this.#before.position;
     this.#ledgerRecords.truncate(this.#before.records);
     this.end();
   }
 
   apply(record: EntityRecord, text: string, initial?: unknown): void {
     this.entities.apply(record, text, initial);
-    this.position++;
+    this.#position++;
   }
 
   applyToLedger(record: LedgerRecord): void {
     this.ledger.apply(record);
     this.#ledgerRecords.push(record);
-    this.position++;
+    this.#position++;
   }
 
   /** A replica at this position asks for the rows of these entities; without any, no member needs one. */
@@ -117,13 +126,19 @@ export class Overlay {
       this.#settle(record);
       if ((length += record?.length ?? 0) > settledLength) break;
     }
-    this.#settledAt = this.position;
+    this.#settledAt = this.#position;
     this.end();
+  }
+
+  /** Removes and returns the settling records. They must be logged before the records of the latest handlers. */
+  takeSettling(): string[] | undefined {
+    return this.#settling.length === 0 ? undefined : this.#settling.splice(0);
   }
 
   /** Gives the replica a record of this term that is committed. */
   commit(text: string): void {
     const { base } = this;
+    assert(base.position < this.#position, "the overlay has an uncommitted record");
     if (text === settledRecord) base.settle();
     else if (!isLedgerRecord(text) || isEntityRow(text)) this.entities.commit(text);
     else {
@@ -137,8 +152,8 @@ export class Overlay {
 
   /** Ends the term. The replica applies what is still committed of it as it does any other record. */
   close(): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (this.#isOver) return;
+    this.#isOver = true;
     this.base.entities.forgetObserver();
   }
 
@@ -152,8 +167,8 @@ export class Overlay {
   /** Queues a settling record, which is logged even if the handler throws. */
   #settle(record: string | undefined): void {
     if (record === undefined) return;
-    this.settling.push(record);
-    this.position++;
+    this.#settling.push(record);
+    this.#position++;
     this.#before.position++;
   }
 

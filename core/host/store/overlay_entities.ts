@@ -26,8 +26,8 @@ interface Changed {
 }
 
 export class OverlayEntities {
-  /** How many entities exist. */
-  size: number;
+  /** Equals the size of the cache whenever all records are committed. */
+  #size: number;
   readonly observer: CacheObserver;
   readonly #base: KeyedData;
   readonly #cache: EntityCache;
@@ -36,8 +36,13 @@ export class OverlayEntities {
   constructor(base: KeyedData) {
     this.#base = base;
     this.#cache = base.entities;
-    this.size = base.entities.size;
+    this.#size = base.entities.size;
     this.observer = base.entities.observer;
+  }
+
+  /** How many entities exist. */
+  get size(): number {
+    return this.#size;
   }
 
   get changedStates(): Entities {
@@ -87,9 +92,10 @@ export class OverlayEntities {
   /** Returns a function that undoes all later changes of an entity. It is valid until the next commit. */
   undoing(key: string): () => void {
     const { exists = false, records = [] } = this.#changed.get(key) ?? {};
-    const [{ length }, { size }] = [records, this];
+    const { length } = records;
+    const size = this.#size;
     return () => {
-      this.size = size;
+      this.#size = size;
       if (length === 0) this.#changed.delete(key);
       else this.#changed.set(key, { state: undefined, exists, records: records.slice(0, length) });
       this.#cache.unload(key);
@@ -129,10 +135,14 @@ export class OverlayEntities {
     if (!isLast) return;
     this.#changed.delete(key);
     this.#cache.reload(key, changed.state);
+    assert(
+      this.#changed.size > 0 || this.#size === this.#cache.size,
+      "the overlay and the cache count the same entities",
+    );
   }
 
   #add(key: string, text: string, state: unknown, exists: boolean): void {
-    this.size += Number(exists) - Number(this.has(key));
+    this.#size += Number(exists) - Number(this.has(key));
     const changed = this.#changed.get(key);
     if (changed === undefined) {
       this.#cache.unload(key);

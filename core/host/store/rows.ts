@@ -22,29 +22,42 @@ export class Rows implements StoreReader {
   readonly #inserted = new Map<Table, Set<string>>();
   /** The functions that insert the rows of new work, by its key. */
   readonly #deferred = new Map<string, () => void>();
-  /** How many rows wait for the next flush, and about how many characters they have. */
-  count = 0;
-  length = 0;
+  /** The number of rows in `#next`, plus `rowsOfWork` for each entry of `#deferred`. */
+  #count = 0;
+  #length = 0;
+  #reads = 0;
 
   constructor(store: StoreReader) {
     this.#store = store;
   }
 
+  /** How many rows wait for the next flush. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** About how many characters wait for the next flush. */
+  get length(): number {
+    return this.#length;
+  }
+
   /** How often the store was read. */
-  reads = 0;
+  get reads(): number {
+    return this.#reads;
+  }
 
   get(table: Table, key: string): string | undefined {
     if (table === "work") this.undefer(key)?.();
     const changed = this.#changed(table, key);
     if (changed !== undefined) return changed ?? undefined;
-    this.reads++;
+    this.#reads++;
     return this.#store.get(table, key);
   }
 
   keys(table: Table, from: string, limit: number): string[] {
     if (table === "work" || table === "queue") this.#insertDeferred();
     const sources: KeySource[] = [
-      (from, limit) => (this.reads++, this.#store.keys(table, from, limit)),
+      (from, limit) => (this.#reads++, this.#store.keys(table, from, limit)),
       (from, limit) => this.#flushing?.get(table)?.keys(from, limit) ?? [],
       (from, limit) => this.#next.get(table)?.keys(from, limit) ?? [],
     ];
@@ -56,12 +69,12 @@ export class Rows implements StoreReader {
     const rows = tableIn(this.#next, table);
     const before = rows.get(key);
     if (value === null && this.#inserted.get(table)?.delete(key)) {
-      this.count--;
-      this.length -= key.length + (before?.length ?? 0);
+      this.#count--;
+      this.#length -= key.length + (before?.length ?? 0);
       return void rows.delete(key);
     }
-    if (before === undefined) this.count++;
-    this.length += key.length + (value?.length ?? 0);
+    if (before === undefined) this.#count++;
+    this.#length += key.length + (value?.length ?? 0);
     rows.set(key, value);
   }
 
@@ -70,21 +83,22 @@ export class Rows implements StoreReader {
    * nothing else may write that row to the store meanwhile.
    */
   insert(table: Table, key: string, value: string): void {
-    const { count } = this;
+    const count = this.#count;
     this.set(table, key, value);
-    if (this.count > count) this.#inserted.getOrInsertComputed(table, () => new Set()).add(key);
+    if (this.#count > count) this.#inserted.getOrInsertComputed(table, () => new Set()).add(key);
   }
 
   /** Makes the rows of new work only when they are read or flushed. They count as changed meanwhile. */
   defer(key: string, insert: () => void): void {
+    assert(!this.#deferred.has(key), "work is deferred once");
     this.#deferred.set(key, insert);
-    this.count += rowsOfWork;
+    this.#count += rowsOfWork;
   }
 
   /** Cancels {@linkcode defer}, and returns its `insert`; undefined if that has run. */
   undefer(key: string): (() => void) | undefined {
     const insert = this.#deferred.get(key);
-    if (this.#deferred.delete(key)) this.count -= rowsOfWork;
+    if (this.#deferred.delete(key)) this.#count -= rowsOfWork;
     return insert;
   }
 
@@ -102,10 +116,12 @@ export class Rows implements StoreReader {
   beginFlush(): void {
     assert(this.#flushing === undefined, "one flush at a time");
     this.#insertDeferred();
+    const count = this.#next.values().reduce((sum, rows) => sum + rows.size, 0);
+    assert(count === this.#count, "each changed row is counted once");
     this.#flushing = this.#next;
     this.#next = new Map();
     this.#inserted.clear();
-    this.count = this.length = 0;
+    this.#count = this.#length = 0;
   }
 
   /** The changes of the flush that has begun. */
@@ -119,6 +135,7 @@ export class Rows implements StoreReader {
 
   /** Drops the changes of the current flush, which the store now has. */
   endFlush(): void {
+    assert(this.#flushing !== undefined, "a flush has begun");
     this.#flushing = undefined;
   }
 

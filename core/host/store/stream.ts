@@ -75,7 +75,7 @@ export function readChunk(
   if (after.position > log.end) return "ahead";
   if (!rules.hasRecordsAfter(after.position, log.base)) return "gone";
   // The chunk may be lost on its way.
-  log.pins.set(options.reader, after.position);
+  log.pin(options.reader, after.position);
   const bookmark = { ...after };
   const records: string[] = [];
   let length = 0;
