@@ -116,7 +116,7 @@ export class Rows implements StoreReader {
   beginFlush(): void {
     assert(this.#flushing === undefined, "one flush at a time");
     this.#insertDeferred();
-    const count = this.#next.values().reduce((sum, rows) => sum + rows.size, 0);
+    const count = [...this.#next.values()].reduce((sum, rows) => sum + rows.size, 0);
     assert(count === this.#count, "each changed row is counted once");
     this.#flushing = this.#next;
     this.#next = new Map();
