@@ -475,7 +475,7 @@ export class Box {
       journal: this.#journal,
       heard: this.#lineage.heard.names,
       founders: this.#lineage.founders.names,
-      objections: [...this.#lineage.objections.values()],
+      objections: [...this.#lineage.objections.values(), ...this.#lineage.outdated.objections],
       failures: this.#failures,
       clock: this.#time.offset,
       isLinked: this.#links.isOver,
@@ -552,6 +552,7 @@ export class Box {
     this.#membership.down(peer);
     this.#links.down(peer);
     this.#time.down(peer);
+    this.#lineage.outdated.forget(peer);
     this.#options.stageDriver?.lost(peer);
     this.#log.info(`lost the link to ${peer}: ${reason}`);
   }

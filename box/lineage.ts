@@ -9,6 +9,7 @@ import type { BoxOptions } from "./box_options.ts";
 import { describeRival, Founders } from "./journal/founders.ts";
 import { HeardReplicas } from "./journal/heard.ts";
 import { describeOrigin, Origin } from "./journal/origin.ts";
+import { OutdatedPeers } from "./outdated_peers.ts";
 
 const replicasOf = ({ grid, box, definitions }: BoxOptions) =>
   agentsOf(grid, box).filter(({ type }) => definitions.get(type)?.replica);
@@ -18,6 +19,7 @@ export class Lineage {
   heard: HeardReplicas;
   readonly origin: Origin;
   founders: Founders;
+  readonly outdated: OutdatedPeers;
   readonly #box: BoxId;
   /** What the user calls the option `isNew`. */
   readonly #isNewName: string;
@@ -38,6 +40,7 @@ export class Lineage {
     this.#stageDriver = stageDriver;
     this.#isNewName = nameOption("isNew");
     this.heard = new HeardReplicas(grid, box, folder);
+    this.outdated = new OutdatedPeers(options);
     this.origin = new Origin(folder, hasReplicatedData);
     this.founders = new Founders(folder, replicasOf(options));
   }
@@ -45,6 +48,7 @@ export class Lineage {
   /** Goes by another grid from now on, and by what the files say now. */
   follow(options: BoxOptions): void {
     const { box, grid, journal } = options;
+    this.outdated.follow(options);
     this.heard = new HeardReplicas(grid, box, journal?.folder);
     this.founders = new Founders(journal?.folder, replicasOf(options));
   }
@@ -65,6 +69,7 @@ export class Lineage {
    * @throws {Error} if what it has learned cannot be written.
    */
   meetPeer(peer: BoxId, hello: Json | undefined): string | undefined {
+    this.outdated.meet(peer, hello);
     const objection = this.#objectionTo(peer, hello);
     this.#objections.delete(peer);
     if (objection !== undefined) this.#objections.set(peer, objection);

@@ -26,7 +26,7 @@ export interface PostParts extends Pick<BoxOptions, "box" | "debug" | "log" | "s
   readonly host: Pick<Host, "observer">;
   readonly mesh: Pick<Mesh, "send">;
   readonly clientTable: Pick<ClientTable, "has" | "tell">;
-  readonly lineage: Pick<Lineage, "objections" | "heard">;
+  readonly lineage: Pick<Lineage, "objections" | "heard" | "outdated">;
   readonly clock: Clock;
   /** Mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
@@ -60,6 +60,7 @@ export class Post {
     }
     // Its receiver may have left the grid while it waited for the disk.
     if (lineage.objections.has(home) || (home === box && !this.#grid.agents.has(to))) return;
+    if (lineage.outdated.refuses(home, outgoing)) return;
     const outcome = mesh.send(home, outgoing);
     if (outcome !== "sent" && debug) log?.debug(`mail.${outcome} ${from} -> ${to} ${message.type}`);
   }
@@ -81,6 +82,7 @@ export class Post {
         return dropped(`dropped mail from ${from}, which does not live on ${peer}`);
       }
     }
+    if (lineage.outdated.refuses(peer, envelope)) return;
     try {
       lineage.heard.hear(envelope);
     } catch (error) {

@@ -189,7 +189,7 @@ export const memberReport = z.object({
   records: count.optional(),
   /** It could keep the entities of its agent in a store, which the group does not do yet. */
   stores: z.boolean().optional(),
-  /** It has no store, and could follow the entry `newFormat`, which its journal has not had yet. */
+  /** It has no store, and could follow the entry `newFormat`, which its journal lacks. Only leaders of 0.1.0 wait for that. */
   newFormat: z.boolean().optional(),
   /** The newest stored format that it reads, if its journal has an older one. Since format 5. */
   format: count.optional(),
@@ -222,7 +222,7 @@ export const groupProtocol = {
   reply: z.object({ ...mark, ...stamp, outcome: outcomeSchema, version: count.optional() }),
   /** Sections 4.1 and 7.4: asks for `group`, which is also a replica's answer to a request if it is not the primary. */
   locate: z.object({ asksShares: z.boolean().optional() }),
-  /** The group as the sender knows it, and the sender's incarnation. If asked, it says that it `shares`: it knows shared entries. */
+  /** The group as the sender knows it, and the sender's incarnation. A leader of 0.1.0 logs shared entries once each member `shares`. */
   group: z.object({
     ...stamp,
     primary: agentSchema,
@@ -251,14 +251,12 @@ export const groupProtocol = {
   follow: z.object({}),
   /**
    * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
-   * entities can move to stores. With `newFormat`, a journal without stores can have that entry. `format` is a
-   * stored format from 5 on that the journal can step to.
+   * entities can move to stores. `format` is a stored format from 5 on that the journal can step to.
    */
   leading: z.object({
     leads: z.boolean(),
     waits: z.boolean().optional(),
     stores: z.boolean().optional(),
-    newFormat: z.boolean().optional(),
     format: count.optional(),
   }),
 

@@ -24,7 +24,6 @@ import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
-import { takeShares } from "./shared_entry.ts";
 import {
   type Consensus,
   type GroupApplication,
@@ -200,7 +199,8 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       getRows: open(onGetRows),
       rows: open(onRows),
       unsettled: open(onUnsettled),
-      group: open(takeShares),
+      // The answer to a request that was forwarded to a former leader. Its client asks again.
+      group: () => {},
       look: open<GroupMessage<"look">>(onLook),
       leaseRead: open(onLeaseRead),
       lead: open((step: Step<S, C, R>) => {
@@ -247,11 +247,7 @@ function tellFollower(step: Step): void {
   if (state.follower === undefined) return;
   const { agent, told } = state.follower;
   const leading = leadingOf(step);
-  const now = leading.waits
-    ? "waits"
-    : leading.stores || leading.newFormat || leading.format
-    ? "format"
-    : leading.leads;
+  const now = leading.waits ? "waits" : leading.stores || leading.format ? "format" : leading.leads;
   if (now === told) return;
   state.follower = { agent, told: now };
   ctx.sendTo(agent, { type: "leading", ...leading });

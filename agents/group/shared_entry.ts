@@ -1,19 +1,12 @@
 // The operations of one request share a log entry, or a read under the lease. A leader takes as many of them
 // as it can, and the client sends the others again.
-//
-// The releases dc2de9db and 3777d019 do not know such entries. They refuse a message that has one, so a leader first asks
-// all members. Once the log has had one, it no longer waits for members that are down.
 
 import type { Json } from "../../core/data/data.ts";
 import { jsonLength, validateSize } from "../../core/data/lengths.ts";
 import { isOperation } from "../machine/machine.ts";
 import { applyTo } from "./execute.ts";
-import type { Entry, GroupMessage, Outcome } from "./protocol.ts";
-import { applicationOf, isMember, othersOf, type Step } from "./step.ts";
-
-/** How often a leader asks the members while such requests come, and how long it relies on an answer. */
-const askMs = 250;
-const answerValidMs = 1000;
+import type { Entry, Outcome } from "./protocol.ts";
+import { applicationOf, type Step } from "./step.ts";
 
 /** A result's length is known only once it is there. After so many characters, a line still has room for the longest. */
 const resultsLengthOf = ({ lengths }: Step): number => Math.floor(lengths.part / 8);
@@ -54,8 +47,6 @@ export function share(
 ): { readonly content: Entry["shared"]; readonly length: number } | undefined {
   // An executor gathers its records itself, and versions.ts looks for their versions only in `apply`.
   if (step.machine.journal !== undefined) return undefined;
-  askMembers(step);
-  if (!mayShare(step)) return undefined;
   const operations = takeOperations(step, first, more, step.ctx.attrs.batch.operations);
   if (operations.length === 1) return undefined;
   const content = { operations, resultsLength: resultsLengthOf(step) };
@@ -63,26 +54,4 @@ export function share(
   const fits = validateSize(content, step.lengths.operation, length) === undefined;
   // The entry's null command takes room too.
   return fits ? { content, length: length + 14 } : undefined;
-}
-
-function askMembers(step: Step): void {
-  const { state: { sharing }, ctx } = step;
-  if (ctx.now < sharing.asksAt) return;
-  sharing.asksAt = ctx.now + askMs;
-  for (const agent of othersOf(step)) ctx.sendTo(agent, { type: "locate", asksShares: true });
-}
-
-/** A member says whether it knows shared entries. */
-export function takeShares(step: Step, { shares = false }: GroupMessage<"group">): void {
-  const { state: { sharing }, ctx } = step;
-  if (isMember(step, ctx.from)) sharing.answers.set(ctx.from, { shares, at: ctx.now });
-}
-
-function mayShare(step: Step): boolean {
-  const { state: { sharing }, ctx } = step;
-  const { hasShared = false } = applicationOf(step);
-  return othersOf(step).every((agent) => {
-    const answer = sharing.answers.get(agent);
-    return answer !== undefined && ctx.now < answer.at + answerValidMs ? answer.shares : hasShared;
-  });
 }

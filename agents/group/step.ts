@@ -24,7 +24,7 @@ export interface GroupApplication {
   readonly sessions: Sessions;
   /** The version of the machine's rules that the log has reached; left out for 1. */
   version?: number;
-  /** Whether the log has had an entry with several operations; left out until then. */
+  /** Whether the log has had an entry with several operations. Only a leader of 0.1.0 reads this. */
   hasShared?: true;
 }
 
@@ -33,7 +33,6 @@ export interface MemberCode {
   readonly version: number;
   readonly isUnfit: boolean;
   readonly stores?: true;
-  readonly newFormat?: true;
   readonly format?: number;
   readonly impaired?: true;
   readonly heardAt: number;
@@ -164,11 +163,6 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly audit: Audit;
   /** Only at a replica with a store. */
   upkeep?: Upkeep;
-  /** Only at a leader: when to ask the members again whether they know shared entries, and their answers. */
-  readonly sharing: {
-    asksAt: number;
-    readonly answers: Map<AgentId, { readonly shares: boolean; readonly at: number }>;
-  };
 }
 
 /** What every replica knows. */
@@ -223,7 +217,6 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
       isNoted: false,
       hasNoExecutor: false,
     },
-    sharing: { asksAt: 0, answers: new Map() },
     audit: {
       round: undefined,
       own: undefined,

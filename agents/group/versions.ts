@@ -149,7 +149,7 @@ export function codeReport(step: Step): Report | undefined {
 export function takeCodeReport(step: Step, report: Report | undefined): void {
   const { state, ctx, machine } = step;
   const { codes } = state.versions;
-  const { version = 1, unfit: isUnfit = false, stores, newFormat, format, impaired } = report ?? {};
+  const { version = 1, unfit: isUnfit = false, stores, format, impaired } = report ?? {};
   const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
   if (isFirst && step.store === undefined && !codes.has(ctx.from) && !formatOffer(step)) return;
   codes.set(ctx.from, {
@@ -157,7 +157,6 @@ export function takeCodeReport(step: Step, report: Report | undefined): void {
     isUnfit,
     heardAt: ctx.now,
     ...stores && { stores },
-    ...newFormat && { newFormat },
     ...format && { format },
     ...impaired && { impaired },
   });
@@ -255,7 +254,7 @@ function giveWay(step: Step): void {
  * earlier release cannot. A new group does not wait for members that are down.
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
-  const leading = leadingByFormat4(step);
+  const leading = leadingByStores(step);
   if (!leading.leads || groupFormat(step) >= newestFormat) return leading;
   const heard = recentCodes(step);
   const isNew = step.machine.journal?.agreed(applicationOf(step).state) === undefined &&
@@ -271,24 +270,18 @@ function recentCodes(step: Step): MemberCode[] {
     .filter(({ heardAt }) => step.ctx.now < heardAt + formatValidMs);
 }
 
-/** Adds the step to format 4, which has no number on the wire. A new group has no leader until a majority was heard. */
-function leadingByFormat4(step: Step): Omit<GroupMessage<"leading">, "type"> {
-  const { state: { versions }, ctx, machine } = step;
+/** Adds the move to stores. A group that lacks format 4 has no leader until a majority has said which formats it reads. */
+function leadingByStores(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  const { state: { versions }, ctx } = step;
   const leading = leadingByVersion(step);
-  const format = leading.leads ? missingOfFormat4(step) : undefined;
-  if (format === undefined) return leading;
-  const others = othersOf(step);
+  if (!leading.leads || missingOfFormat4(step) === undefined) return leading;
   const heard = recentCodes(step);
-  if (heard.some((code) => !code.stores && !code[format])) return leading;
-  const raising = { ...leading, [format]: true };
-  if (heard.length === others.length) return raising;
-  const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
-  const { state } = applicationOf(step);
-  if (machine.journal?.agreed(state) !== undefined && groupFormat(step) < 4) {
-    // Only the move to stores would need a second takeover.
-    return isEarly && format === "stores" ? { leads: false } : leading;
+  if (heard.length < othersOf(step).length) {
+    const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
+    if (isEarly || heard.length + 1 < quorumOf(step)) return { leads: false };
   }
-  return isEarly || heard.length + 1 < quorumOf(step) ? { leads: false } : raising;
+  const stores = step.store !== undefined && heard.every((code) => code.stores);
+  return stores ? { ...leading, stores } : leading;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { AnyMessage } from "../contract/agent.ts";
 import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
-import { listedLength, validateMessageBytes } from "../data/lengths.ts";
+import { validateMessageBytes } from "../data/lengths.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import type { DeviceOutput } from "../contract/devices.ts";
 import type {
@@ -81,8 +81,6 @@ export interface EffectsOptions {
   readonly monitor: HostOptions["monitor"];
   readonly acting: HostOptions["acting"];
   readonly reuseBatch: boolean;
-  /** See `HostOptions.handlerLengthMax`. With it, `Append.begins` is set. */
-  readonly handlerLengthMax: number | undefined;
   readonly format: (() => number) | undefined;
   readonly recordsAttrs: boolean;
   readonly shard: number | undefined;
@@ -122,7 +120,6 @@ export function settingsOf(
     monitor: options.monitor,
     acting: options.acting,
     reuseBatch: options.reuseBatch ?? false,
-    handlerLengthMax: options.handlerLengthMax,
     format: options.format,
     recordsAttrs: options.recordsAttrs ?? true,
     shard: options.shard,
@@ -183,13 +180,10 @@ export class Effects {
     const [appends, first] = [this.#appends, this.#marked.appends];
     let length = 0;
     for (let at = first; at < appends.length; at++) length += appends[at]?.record.length ?? 0;
-    if (length > stepRecordsLengthMax) throw longStepError(length, `${stepRecordsLengthMax}`);
-    const lengthMax = this.#options.handlerLengthMax ?? Infinity;
-    // Quoting at most doubles a text, and adds three characters.
-    if (2 * length + 3 * (appends.length - first) <= lengthMax || this.format >= 4) return;
-    length = listedLength(appends.slice(first).map(({ record }) => record));
-    if (length <= lengthMax) return;
-    throw longStepError(length, `${lengthMax} until all boxes of the agent run this release`);
+    if (length <= stepRecordsLengthMax) return;
+    throw new RangeError(
+      `Cannot append ${length} characters in one step, expected at most ${stepRecordsLengthMax}. Spread the records over several steps`,
+    );
   }
 
   /** A handler of an agent has returned. What it asked for waits for the records that the agent may know of. */
@@ -204,10 +198,6 @@ export class Effects {
           ownData?.log?.add(record);
         }
       }
-      const append = first > 0 && this.#options.handlerLengthMax !== undefined
-        ? this.#appends[first]
-        : undefined;
-      if (append !== undefined) this.#appends[first] = { ...append, begins: true };
     }
     const { writes } = instance;
     const { sends, outputs } = this.#marked;
@@ -516,8 +506,3 @@ function trimmed(message: AnyMessage, port = message.port): AnyMessage {
 
 /** How many characters the records of one handler may have anywhere. No more may wait for the disk of a box. */
 export const stepRecordsLengthMax = 64 * 1024 * 1024;
-
-const longStepError = (length: number, limit: string): RangeError =>
-  new RangeError(
-    `Cannot append ${length} characters in one step, expected at most ${limit}. Spread the records over several steps`,
-  );

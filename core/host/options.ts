@@ -37,13 +37,6 @@ export interface HostOptions {
   /** Whether a message for an agent of this box is handed out all the same, as one for another shard is; default: never. */
   readonly leavesBox?: (message: AnyMessage) => boolean;
   /**
-   * How many characters the records of one handler may have before format 4, as JSON within JSON; one that appends more
-   * throws. With it, batches say where the records of each handler begin.
-   *
-   * @internal
-   */
-  readonly handlerLengthMax?: number;
-  /**
    * The newest stored format that all replicas of the agent can read. It never falls; default: the newest of this build.
    *
    * @internal

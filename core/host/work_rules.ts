@@ -9,8 +9,8 @@ export const resultNote = "activity.result";
 export const workRules = {
   /** Whether the handler of cancelled work is told so, by whether it has had a result already. */
   tellsCancelled: (hadResult: boolean): boolean => !hadResult,
-  /** Whether the result of an activity is stored when its handler throws, by whether all replicas could read that. */
-  keepsResult: (isPossible: boolean): boolean => isPossible,
+  /** Whether the result of an activity is stored when its handler throws. */
+  keepsResult: (): boolean => true,
   /** The latest time of day for which a wait can have been set. One that ends later was set by a clock that was ahead. */
   latestEnd: (now: number, waitMsMax: number): number => Math.ceil(now + waitMsMax) + 1,
   /** With this many answers in a session, its sender is asked which requests are still open: see requests/confirmation.ts. */

@@ -32,12 +32,6 @@ export interface Append {
   readonly agent: AgentId;
   /** The record, which the agent's schema has accepted. */
   readonly record: string;
-  /**
-   * Set for the first record of a handler that is not the first to append in its batch: see `handlerLengthMax`.
-   *
-   * @internal
-   */
-  readonly begins?: true;
 }
 
 /** Something an agent gave to a device. */

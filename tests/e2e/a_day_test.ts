@@ -21,8 +21,8 @@ const daySecondsMax = 300;
 const onOneCore = ["taskset", "--cpu-list", "0"];
 const endOfBlock = "(end of block)\n";
 
-/** The build that the boxes run at first. It has certificates already. */
-const unpack = olderBuild("f83b0a2");
+/** The build that the boxes run at first: the previous release. */
+const unpack = olderBuild("b633f0ce");
 const fault = Lan.fault();
 
 // The day runs without either, and these say what it then leaves out.

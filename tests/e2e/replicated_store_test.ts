@@ -102,7 +102,7 @@ const upgrades = [
 for (const { name, entry, shards } of upgrades) {
   Deno.test({
     name:
-      `${name}: entities and pending work of ${release} move into stores, box by box under load`,
+      `${name}: entities and pending work of ${release} move into stores when all boxes restart`,
     ignore: unpack === undefined,
     fn: () => withTabs(entry, (tabs) => upgrade(tabs, shards)),
   });
@@ -128,14 +128,7 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
 
   boxes.build = ovidCommand;
   await tabs.underLoad(async () => {
-    for (const [index, box] of boxes.addresses.entries()) {
-      const stores = boxes.addresses.flatMap((each) => boxes.storesOf(each));
-      assertEquals(stores, [], "a group stays in memory while a member runs the release");
-      await boxes.stop(box, index === 1 ? "SIGKILL" : "SIGTERM");
-      boxes.start(box);
-      await boxes.whole();
-      await tabs.serves();
-    }
+    await killAll();
     const hasStores = (box: string) => boxes.storesOf(box).length >= shards;
     await eventually("each replica has a store", () => boxes.addresses.every(hasStores));
     // The first start may have to repeat the move. The second one must read the stores.

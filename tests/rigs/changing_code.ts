@@ -21,8 +21,6 @@ export const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as const;
 export class ChangingCode {
   readonly world: World;
   readonly notes: Note[] = [];
-  /** The replicas that seem to be of an earlier release: the others do not hear their reports. */
-  readonly ofEarlierRelease = new Set<string>();
   /** The replicas that seem to be of release 0.1.0: their reports name no format. */
   readonly ofFormat4 = new Set<string>();
   readonly #definitions = new Map<string, AgentDefinition>();
@@ -79,8 +77,7 @@ export class ChangingCode {
         if ("report" in message && this.ofFormat4.has(ctx.from)) {
           message = { ...message, report: { ...Object(message.report), format: undefined } };
         }
-        const isOld = "report" in message && this.ofEarlierRelease.has(ctx.from);
-        handler(state, isOld ? { ...message, report: undefined } : message, ctx);
+        handler(state, message, ctx);
         this.#statuses.set(ctx.self, status(state, ctx));
       },
     ]);

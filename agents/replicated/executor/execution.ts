@@ -160,15 +160,13 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   let [fault] = batch.faults;
   const settling = overlay?.takeSettling();
   if (settling !== undefined) holdBundle(state, settling);
-  let records = appends.map(({ record }) => record);
+  const records = appends.map(({ record }) => record);
   let length = listedLength(records);
   const isWhole = length <= stepLengthMax;
   if (!isWhole) {
-    if (state.format < 4) records = holdApart(step, batch, mail);
-    else holdBundle(state, records.splice(0), mail);
+    holdBundle(state, records.splice(0), mail);
     length = listedLength(records);
   }
-  assert(length <= stepLengthMax, "the host refuses a handler whose records fit in no operation");
   for (const note of notes) {
     // With a store, the agent goes on without the step of one entity.
     if (note.fault === undefined) internalsOf(ctx).passOn(note);
@@ -195,22 +193,6 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
 export function onGatheringEnd(step: ExecutorStep): void {
   step.state.gathers = false;
   if (step.state.phase.status === "acting") commitHeld(step);
-}
-
-/**
- * Without bundles: holds the records of a batch that no operation could hold, each handler's on their own. Its mail goes with the first,
- * since it must not be returned once any of them is committed. Returns the records of the last.
- */
-function holdApart({ state }: ExecutorStep, { appends }: Batch, mail: Mail | undefined): string[] {
-  let records: string[] = [];
-  for (const { record, begins } of appends) {
-    if (begins) {
-      state.held.push({ records, sends: [], length: listedLength(records), mail });
-      [records, mail] = [[], undefined];
-    }
-    records.push(record);
-  }
-  return records;
 }
 
 /** Holds records that take effect together with the last of their pieces. Until then their mail can be returned. */

@@ -51,7 +51,7 @@ function acting(more = {}) {
   }
   const [replica, client] = ["r1of3", "c1"].map((part) => `${groupOf(id)}/${part}`);
   const take = deliver(replica, { type: "leading", leads: true }).find((each) => each.command);
-  const result = { term: 1 };
+  const result = { term: 1, format: 5 };
   deliver(client, { type: "result", id: take.id, outcome: { kind: "applied", result } });
   deliver(replica, { type: "looked", id: take.id + 1, result });
   return Object.assign((...messages) => deliver(proxy, ...messages), {

@@ -104,7 +104,7 @@ function answer(agent: Rig, id: number, term?: number): void {
 const lead = (agent: Rig) => agent.deliver("till/r1of3", { type: "leading", leads: true });
 
 const looked = (agent: Rig, id: number, result: Json) =>
-  agent.deliver("till/r1of3", { type: "looked", id, result });
+  agent.deliver("till/r1of3", { type: "looked", id, result: { format: 5, ...Object(result) } });
 
 /** The only slice of a state. */
 const sliceOf = (total: number) => ({ version: 1, steps: [[{ total }]], isLast: true });

@@ -10,7 +10,6 @@ import { groupOf, roleOf, shardIn, wholeType } from "../../../core/grid/parts.ts
 import { shardOf } from "../../../core/grid/shard.ts";
 import { askingShardOf } from "../../../core/contract/tags.ts";
 import type { ExecutorStep } from "./executor_state.ts";
-import { stepLengthMax } from "../protocol.ts";
 
 const here = "here" as BoxId;
 const elsewhere = "elsewhere" as BoxId;
@@ -59,7 +58,6 @@ export function newInnerHost(step: ExecutorStep): Host {
     recordsAttrs: false,
     attempts: state.attempts.running,
     format: () => state.format,
-    handlerLengthMax: stepLengthMax,
     ...shardingOf(step),
   });
   return host;

@@ -52,7 +52,7 @@ export function followReplica({ ctx }: ExecutorStep): void {
 /** The replica on this box says whether it leads. */
 export function onLeading(
   step: ExecutorStep,
-  { leads, waits, stores, newFormat, format }: GroupMessage<"leading">,
+  { leads, waits, stores, format }: GroupMessage<"leading">,
 ): void {
   const { state, ctx } = step;
   const isOneOfTwo = ctx.attrs.formerReplica !== undefined && replicasOf(ctx).includes(ctx.from);
@@ -61,9 +61,8 @@ export function onLeading(
   if (state.phase.status === "acting" && !hasData(step)) return;
   const isMoving = step.grid.agents.get(ctx.self)?.handover !== undefined;
   // No answer is awaited. The replica repeats its hint until it has the format's entry, and then reports it with the term.
-  // The entry also precedes the term that moves to stores: after a crash in between, no member that is down is waited for.
-  if ((format || newFormat || stores) && (!isMoving || incoming(step) !== undefined)) {
-    submitToGroup(step, format ? { kind: "format", format } : { kind: "newFormat" }, 0);
+  if (format && (!isMoving || incoming(step) !== undefined)) {
+    submitToGroup(step, { kind: "format", format }, 0);
   }
   if (state.phase.status === "acting" && leads) {
     return stores && state.phase.overlay === undefined && !isMoving
@@ -176,6 +175,7 @@ export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked"
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.takeover.groupVersion = agreed;
   learnFormat(step, found);
+  if (state.format < 4) return leaveFormat3(step);
   if (closed) state.isClosed = true;
   const needsEntry = stored === undefined ? state.stores === "possible" : agreed < versionOf(inner);
   if (needsEntry && !closed) return upgradeStore(step);
@@ -186,6 +186,12 @@ export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked"
   if (fetchesData(step, found)) return;
   if (stored !== undefined) return runOnStore(step);
   takeSlice(step, state.phase, slice);
+}
+
+/** No agent runs in a format before 4, which every box that may share the group can read. */
+function leaveFormat3(step: ExecutorStep): void {
+  step.state.phase = { status: "upgradingStore" };
+  submitToGroup(step, { kind: "newFormat" });
 }
 
 /** Raises the known format. A replica that has just restarted may answer with an older one than the group's. */

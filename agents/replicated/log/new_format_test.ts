@@ -1,6 +1,6 @@
-// When a group leaves the format of earlier releases, and the long steps that it takes from then on.
+// Steps whose records fit in no single entry of the log.
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { validateShape } from "../../../core/host/records/stored_state.ts";
@@ -53,37 +53,13 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals([write(4), journal().term], [4, 1]);
   });
 
-  Deno.test(`${consensus}: the format is raised after the last old member, in the same term and for good`, () => {
-    const { grid, code, write, tell, journal } = open();
-    const faults: string[] = [];
-    grid.world.observe((event) =>
-      void (event.kind === "fault" && faults.push(String(event.fault.error)))
-    );
-    grid.ofEarlierRelease.add(replicas[2]).add(replicas[1]).add(replicas[0]);
-    assertEquals(write(1), 1);
-    const backup = replicas.findLast((each) => each !== grid.leader()?.["leader"]);
-    for (const each of replicas) if (each !== backup) grid.ofEarlierRelease.delete(each);
-    grid.world.runFor(2000);
-    tell(4);
-    grid.world.runFor(2000);
-    assertMatch(faults.join(), /at most 223\d+ until all boxes of the agent run this release/);
-    const { term } = journal();
-    grid.ofEarlierRelease.clear();
-    grid.world.runFor(1000);
-    assertEquals([write(4), journal().term], [5, term]);
-    // This is how an earlier release judges a checkpoint.
-    assertEquals(validateShape(journalOf(code).initial(), journal()), 'the state has no "attrs"');
-    grid.world.runFor(3000);
-    for (const box of boxes) grid.world.crash(box);
-    for (const box of boxes.slice(1)) grid.start(box, code);
-    assertEquals([write(4), grid.noted("replicas.differ")], [9, []]);
-  });
-
-  Deno.test(`${consensus}: in the old format, the handlers of one batch have an operation each`, () => {
-    const { grid, write, journal } = open();
-    for (const each of replicas) grid.ofEarlierRelease.add(each);
+  Deno.test(`${consensus}: a group with members of 0.1.0 takes long steps, in format 4`, () => {
+    const { grid, code, write, journal } = open();
+    for (const each of replicas) grid.ofFormat4.add(each);
     grid.ask("diary", { type: "write", key: "a", pages: 1, again: 3 });
-    assertEquals([write(0), journal().newFormat ?? journal().numbered], [4, undefined]);
+    assertEquals([write(4), journal().numbered], [8, undefined]);
+    // This is how a release before 0.1.0 judges a checkpoint.
+    assertEquals(validateShape(journalOf(code).initial(), journal()), 'the state has no "attrs"');
   });
 
   for (const [kind, more] of Object.entries({ plain: {}, keyed: { keyedBy: "key" } })) {

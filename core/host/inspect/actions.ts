@@ -9,7 +9,7 @@ import { askAnew } from "../work/durable_questions.ts";
 import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { readAnswer, readInput, readResult, validateWork } from "../work/stored_work.ts";
-import { endWork, findWork, oldFormatProblem, releaseWork } from "../work/work.ts";
+import { endWork, findWork, releaseWork } from "../work/work.ts";
 import { workRulesOf } from "../work_rules.ts";
 import { Refusal } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
@@ -25,7 +25,6 @@ export function actOnWork(
   if (ifFailing && (work.error === undefined || work.isGivenUp || replacesResult)) {
     return { work: viewOfWork(step, id, work), isSkipped: true };
   }
-  if (step.format < 4) throw new Refusal(oldFormatProblem);
   if (work.isGivenUp && action !== "cancel") {
     throw new Refusal("it has given up, and its handler was told so; cancel takes it off the list");
   }

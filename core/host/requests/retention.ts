@@ -120,7 +120,6 @@ function redate(step: Step, table: AnswerTable, kind: Rotated, confirmed: number
   const since = Math.ceil(confirmed - ageMs);
   const latest = kind === "keys" ? table.sessions.latest : latestAt(table, confirmed);
   if (Math.abs(since - before) < jumpMsMin && latest === table.sessions.latest) return;
-  if (step.format < 4) return;
   step.appendToLedger(
     kind === "keys" ? ["redated", kind, since] : ["redated", kind, since, latest],
   );

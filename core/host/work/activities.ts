@@ -26,7 +26,6 @@ import {
   isDue,
   isHeld,
   nextWorkNumber,
-  oldFormatProblem,
   postponement,
   releaseWork,
   scheduleWork,
@@ -116,7 +115,6 @@ export function cancelActivity(step: Step, id: string): boolean {
   if (work?.kind !== "activity" || hasOutcome(work) || work.origin.entity !== step.scope?.key) {
     return false;
   }
-  if (step.format < 4) throw new Error(`Cannot cancel ${work.name}: ${oldFormatProblem}`);
   releaseWork(step, id, work, cancelledResult);
   return true;
 }
@@ -174,7 +172,7 @@ function startAttempt(step: Step, id: string, work: Activity, earlier?: number):
     return scheduleWork(step, id);
   }
   const mayHaveCrashed = earlier === undefined && numberIn(id) <= inheritedOf(step);
-  if (mayHaveCrashed && step.format >= 4 && !admitAttempt(step, id, work)) return;
+  if (mayHaveCrashed && !admitAttempt(step, id, work)) return;
   const run = earlier ?? Math.floor(step.random() * 2 ** 50);
   laneOf(step, name).running.set(id, run);
   step.attempts.set(id, run);
@@ -246,7 +244,7 @@ function failAttempt(
     (1 + step.random() / 2);
   const at = Math.ceil(step.wallNow + waitMs);
   step.appendToLedger(["delayed", id, "failures", at, error]);
-  if ((work.starts !== undefined || isPostponed(work)) && step.format >= 4) {
+  if (work.starts !== undefined || isPostponed(work)) {
     step.appendToLedger(["amended", id, { starts: null, waitedAfter: null, throws: null }]);
   }
   scheduleWork(step, id);
@@ -290,7 +288,7 @@ function keepVisible(
   { name, since, failures = 0, origin: { entity } }: Activity,
   result: KeptResult & { ok: false },
 ): void {
-  if (step.format < 4 || (step.instance.ledger?.work.size ?? 0) >= visible.workMax) return;
+  if ((step.instance.ledger?.work.size ?? 0) >= visible.workMax) return;
   step.appendToLedger(["begun", id, {
     kind: "activity",
     name,

@@ -217,10 +217,7 @@ export class Agenda implements WorkAgenda {
       (key) => key.startsWith(prefix),
     );
     for (const key of keys) {
-      const [{ id }, at] = [parseQueueKey(key), Math.floor(step.wallNow)];
-      // Before format 4, replicas cannot amend work, but they can replace it.
-      const work = step.format < 4 ? this.#data.ledger.findWork(id) : undefined;
-      step.appendToLedger(work ? ["begun", id, { ...work, at }] : ["amended", id, { at }]);
+      step.appendToLedger(["amended", parseQueueKey(key).id, { at: Math.floor(step.wallNow) }]);
     }
     if (keys.length < changesAtOnce) this.#lastAt.set(queue, latest);
   }

@@ -40,7 +40,7 @@ export function failOrphans(step: Step): void {
   for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
     if (origin.caller === undefined || !isWaiting(step, origin.caller)) continue;
     holders.push(origin.caller);
-    if (!isOrphan && step.format >= 4) step.appendToLedger(["amended", id, { isOrphan: true }]);
+    if (!isOrphan) step.appendToLedger(["amended", id, { isOrphan: true }]);
   }
   if (waiting.length === 0) return;
   // The handler may have stored the entity again.

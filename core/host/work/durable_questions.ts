@@ -178,7 +178,7 @@ function endByResult(step: Step, question: DurableQuestion, result: KeptResult):
 function withinTimeout(step: Step, question: DurableQuestion): DurableQuestion {
   const { number, since, endsAt } = question;
   const now = Math.floor(step.wallNow);
-  if (endsAt === undefined || since <= now || step.format < 4) return question;
+  if (endsAt === undefined || since <= now) return question;
   const fields = { since: now, endsAt: now + endsAt - since };
   step.appendToLedger(["amended", questionId(number), fields]);
   return { ...question, ...fields };
@@ -238,7 +238,7 @@ export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
   step.disarmTimer(workTimer, questionId(number));
   step.instance.agenda?.tries.delete(number);
   // An earlier copy has failed.
-  if (question?.error !== undefined && step.format >= 4) {
+  if (question?.error !== undefined) {
     step.appendToLedger(["amended", questionId(number), { error: null, failures: null, at: 0 }]);
   }
 }

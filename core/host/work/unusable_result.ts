@@ -27,8 +27,7 @@ export function awaitRepair(
   const { name, throws = 0, origin: { entity: key } } = work;
   const error = (successPrefix + why).slice(0, errorLengthMax);
   step.note(unusableNote, { name, id, ...key !== undefined && { key }, error });
-  // The old format can neither hold work nor keep a result, so there the attempt is repeated.
-  if (result !== undefined || step.format < 4) {
+  if (result !== undefined) {
     step.appendToLedger(postponement(step, [id, work], error, result));
     return scheduleWork(step, id);
   }

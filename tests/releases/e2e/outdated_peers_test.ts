@@ -1,0 +1,82 @@
+// Real boxes of today beside those of releases before the previous one.
+
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { olderBuild } from "../../e2e/older.ts";
+import { ovidCommand, Workspace } from "../../e2e/support.ts";
+import { ThreeBoxes } from "../../e2e/three_boxes.ts";
+import { eventually } from "../../eventually.ts";
+
+const diary = `import { defineAgent } from "ovid";
+import { z } from "zod";
+export default defineAgent({
+  type: "diary",
+  protocol: { write: z.object({ length: z.int() }), has: z.object({ length: z.int() }) },
+  record: z.string(),
+  durable: () => ({ length: 0 }),
+  apply: (durable, text) => void (durable.length += text.length),
+  on: {
+    write({ durable }, { length }, ctx) {
+      ctx.append("x".repeat(length));
+      ctx.reply({ type: "has", length: durable.length });
+    },
+  },
+});`;
+
+/** Passes a write on to the agent `single`, and the reply back. */
+const relay = `import { defineAgent } from "ovid";
+import { z } from "zod";
+export default defineAgent({
+  type: "relay",
+  protocol: { write: z.object({ length: z.int() }), has: z.object({ length: z.int() }) },
+  state: () => ({ caller: "" }),
+  on: {
+    write(state, message, ctx) {
+      state.caller = ctx.from;
+      ctx.sendTo("single", message);
+    },
+    has: ({ caller }, message, ctx) => ctx.sendTo(caller, message),
+  },
+});`;
+
+for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] as const) {
+  const unpack = olderBuild(release);
+  Deno.test(`a box shares mail but no group with ${release}, and all boxes upgrade together`, {
+    ignore: unpack === undefined,
+  }, async () => {
+    using sources = new Workspace();
+    using project = new Workspace();
+    await unpack?.(sources.path);
+    await using boxes = new ThreeBoxes(project.file("grid.json"));
+    const { grid, addresses, addresses: [first, second] } = boxes;
+    const agents = {
+      diary: { type: "./diary.ts", boxes: addresses, consensus },
+      relay: { type: "./relay.ts", box: first },
+      single: { type: "./diary.ts", box: second },
+    };
+    Deno.writeTextFileSync(project.file("diary.ts"), diary);
+    Deno.writeTextFileSync(project.file("relay.ts"), relay);
+    Deno.writeTextFileSync(grid, JSON.stringify({ agents }));
+    const write = (agent: string, length: number) =>
+      boxes.ovid("send", grid, agent, JSON.stringify({ type: "write", length }));
+    boxes.build = (args) => ovidCommand(args, sources.path);
+    for (const box of addresses) boxes.start(box, "--new");
+    boxes.build = ovidCommand;
+    await boxes.whole();
+    assertEquals(await write("diary", 1), 'has {"length":1}\n');
+
+    await boxes.stop(first, "SIGTERM");
+    const upgraded = boxes.start(first);
+    const refusal = `refuses to share a group with ${second}`;
+    await eventually("the box logs its refusal", () => upgraded.stderr.includes(refusal));
+    const status = boxes.run("status", grid);
+    assertEquals((await status.end()).code, 1);
+    assertStringIncludes(status.stdout, `${first} ${refusal}`);
+    assertEquals((await boxes.run("status", grid, first, "--ready").end()).code, 1);
+    assertEquals(await write("relay", 7), 'has {"length":7}\n');
+
+    await boxes.stopAll("SIGKILL");
+    for (const box of addresses) boxes.start(box);
+    await boxes.whole();
+    assertEquals(await write("diary", 3_000_000), 'has {"length":3000001}\n');
+  });
+}
