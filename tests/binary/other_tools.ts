@@ -106,7 +106,8 @@ export async function tryTools(test: Deno.TestContext, archive: string): Promise
   await test.step("plain jest uses the client", async () => {
     await call("ovid", "new", "agent", "counter");
     await using _box = follow(bin("ovid"), ["box", "grid.json", "--new"], cwd);
-    await call("jest", "client.test.js");
+    // A test that fails leaves its client open, and jest would wait for that for ever.
+    await fine(bin("jest"), ["client.test.js"], { cwd, timeoutMs: 200_000 });
   });
   await test.step("the examples load in node_modules, also by the command's former name", async () => {
     const args = ["check", "node_modules/ovid/examples/service/grid.json", "--run-plugins"];

@@ -80,6 +80,8 @@ export interface RunOptions {
   readonly uid?: number;
   /** Whether it leads a session and a process group of its own. */
   readonly detached?: boolean;
+  /** The command gets SIGTERM after this time. Default: no limit. */
+  readonly timeoutMs?: number;
 }
 
 /** The result of a run. */
@@ -94,7 +96,7 @@ export const warm = { OVID_CACHE: join(scratch, "warm"), NO_COLOR: "1" };
 
 /** Starts a command with only the environment that `options` give. */
 export function start(command: string, args: readonly string[], options: RunOptions = {}) {
-  const { cwd = scratch, env = warm, uid, detached = false } = options;
+  const { cwd = scratch, env = warm, uid, detached = false, timeoutMs } = options;
   const [name = "", value = ""] = mark.split("=");
   return new Deno.Command(command, {
     args: [...args],
@@ -102,6 +104,7 @@ export function start(command: string, args: readonly string[], options: RunOpti
     detached,
     clearEnv: true,
     env: { ...env, [name]: value },
+    ...timeoutMs === undefined ? {} : { signal: AbortSignal.timeout(timeoutMs) },
     ...uid === undefined ? {} : { uid, gid: uid },
     stdin: "piped",
     stdout: "piped",

@@ -3,9 +3,12 @@
 
 import * as esbuild from "esbuild";
 import { basename, dirname, join, relative, resolve } from "@std/path";
+import type ts from "typescript";
 import { ifThere } from "../../box/if_there.ts";
 import { LICENSES } from "../../cli/shell/self.ts";
 import { config, ENTRY_POINTS, ROOT } from "../files.ts";
+import { openForDeclarations } from "../npm/declarations.ts";
+import { Lowering, PONYFILLS } from "../npm/lower.ts";
 import { BUNDLER, bundlerFiles } from "./bundler.ts";
 import { licensesText } from "./licenses.ts";
 import { packageFolders } from "./packages.ts";
@@ -65,9 +68,17 @@ function used(folders: ReadonlyMap<string, string>, inputs: readonly string[]): 
   });
 }
 
-/** The client library in one module, for any runtime with Node's library. */
-export function bundleClient(format: "esm" | "cjs" = "esm"): Promise<Uint8Array> {
-  return withPackages(async (packages) => {
+/**
+ * The client library in one module, for any runtime with Node's library.
+ *
+ * @param program The compiler's view of the client, if the caller has one already.
+ */
+export async function bundleClient(
+  format: "esm" | "cjs" = "esm",
+  program?: ts.Program,
+): Promise<Uint8Array> {
+  const lowering = new Lowering(program ?? await openForDeclarations(["client/mod.ts"]));
+  return await withPackages(async (packages) => {
     const { outputFiles: [module] } = await esbuild.build({
       entryPoints: [join(ROOT, "client/mod.ts")],
       bundle: true,
@@ -78,7 +89,8 @@ export function bundleClient(format: "esm" | "cjs" = "esm"): Promise<Uint8Array>
       alias: IMPORTS,
       nodePaths: [packages],
       absWorkingDir: dirname(packages),
-      plugins: [adaptSources(new Map()), zodInTwo(packages)],
+      inject: [join(ROOT, PONYFILLS)],
+      plugins: [adaptSources(new Map(), lowering), zodInTwo(packages)],
       // Node 18 has no such global.
       banner: {
         js: format === "esm"
@@ -194,14 +206,15 @@ function hideLazy(text: string): Uint8Array {
 
 // Sources refer to neighbouring files by `new URL("./x.ts", import.meta.url)`; in the bundle all files are in one
 // folder.
-function adaptSources(named: Map<string, string>): esbuild.Plugin {
+function adaptSources(named: Map<string, string>, lowering?: Lowering): esbuild.Plugin {
   return {
     name: "sources",
     setup(build) {
       build.onLoad({ filter: /\.ts$/ }, async ({ path, with: how }) => {
         // What is imported as text stays as it is.
         if (!path.startsWith(ROOT) || how["type"] === "text") return undefined;
-        const text = await Deno.readTextFile(path);
+        if (path === join(ROOT, PONYFILLS)) return undefined;
+        const text = lowering?.lower(path) ?? await Deno.readTextFile(path);
         const contents = text.replaceAll(
           /new URL\(\s*"(\.\.?\/[^"]*[^"/])",\s*import\.meta\.url,?\s*\)/g,
           (_, neighbour: string) => {

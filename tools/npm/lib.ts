@@ -31,9 +31,7 @@ export async function libFiles(bundledProgram: Files): Promise<Files> {
   files.delete(BUNDLER_EXECUTABLE);
   files.delete(BUNDLER_MAIN);
   files.set(BUNDLER, await Deno.readFile(join(ROOT, "tools/npm/esbuild.js")));
-  files.set("client.js", await bundleClient());
   files.set("commonjs/package.json", encode('{ "type": "commonjs" }\n'));
-  files.set("commonjs/client.js", await bundleClient("cjs"));
   files.set("launch.sh", encode(await launchScript()));
   const program = await openForDeclarations([...ENTRY_POINTS, ...IN_NODE.values()]);
   for (const [name, text] of declarationFiles(program, ENTRY_POINTS)) {
@@ -44,6 +42,8 @@ export async function libFiles(bundledProgram: Files): Promise<Files> {
   files.set("commonjs/client.d.ts", encode(types));
   // Last: the bundler asks the compiler in any order, which would change the order of unions in the types.
   for (const [name, bytes] of await bundleForNode(program)) files.set(`node/${name}`, bytes);
+  files.set("client.js", await bundleClient("esm", program));
+  files.set("commonjs/client.js", await bundleClient("cjs", program));
   return new Map(Array.from(files, ([name, bytes]) => [`lib/${name}`, bytes]))
     .set("ovid", encode(formerLauncher));
 }
