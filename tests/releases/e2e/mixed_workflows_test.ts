@@ -2,11 +2,9 @@
 // each build must continue runs that the other has begun.
 
 import { assertEquals } from "@std/assert";
-import { fromFileUrl } from "@std/path";
 import { AgentClient } from "../../../client/mod.ts";
 import { olderBuild } from "../../e2e/older.ts";
-import { freePorts, ovid, ovidCommand, Running, Workspace } from "../../e2e/support.ts";
-import { readFiles, writeFiles } from "../data_archive.ts";
+import { MixedGrid } from "../mixed_grid.ts";
 import { storedRuns } from "../workflows/stored_runs.ts";
 
 const release = "b633f0ce";
@@ -35,49 +33,22 @@ Deno.test({
   name: `runs pass between boxes of ${release} and of today, and end with the right outputs`,
   ignore: unpack === undefined,
   async fn() {
-    using sources = new Workspace();
-    using project = new Workspace();
-    await unpack?.(sources.path);
-    const [cwd, boxes] = [project.path, freePorts(3).map((port) => `127.0.0.1:${port}`)];
-    writeFiles(cwd, readFiles(fromFileUrl(new URL("../workflows/project", import.meta.url))));
-    const routes = { children: ["children"] };
-    const workflow = { type: "./runs.ts", activities: "./activities.ts", boxes, routes };
-    Deno.writeTextFileSync(
-      project.file("grid.json"),
-      JSON.stringify({ agents: { runs: workflow, children: workflow } }),
-    );
-
-    await using stack = new AsyncDisposableStack();
-    const start = (box: string, build: "old" | "new", ...flags: string[]): Running => {
-      const { command, args: line } = ovidCommand([
-        "box",
-        "grid.json",
-        box,
-        "--supervised",
-        ...flags,
-      ], build === "old" ? sources.path : undefined);
-      return stack.use(new Running([], { cwd, command, line }));
-    };
-    const awaitReady = async (box: string): Promise<void> => {
-      const { code, stdout, stderr } = await ovid([
-        "status",
-        "grid.json",
-        box,
-        "--ready",
-        "--wait",
-        "60000",
-      ], { cwd });
-      assertEquals(code, 0, stdout + stderr);
-    };
-    const running = boxes.map((box) => start(box, "old", "--new"));
-    for (const box of boxes) await awaitReady(box);
+    await using grid = new MixedGrid("workflows/project", (boxes) => {
+      const routes = { children: ["children"] };
+      const workflow = { type: "./runs.ts", activities: "./activities.ts", boxes, routes };
+      return { runs: workflow, children: workflow };
+    });
+    const { boxes } = grid;
+    await unpack?.(grid.release.path);
+    await grid.start(boxes, "old");
     await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 60_000 });
 
     for (const [round, [index, build]] of restarts.entries()) {
       for (const [name, { before }] of runs) {
         for (const message of before) await client.ask({ ...message, key: `${name} ${round}` });
       }
-      await running[index]?.[Symbol.asyncDispose]();
+      const box = boxes[index] ?? "";
+      await grid.stop([box], "SIGKILL");
       for (const [name, { after = [], end }] of runs) {
         const key = `${name} ${round}`;
         for (const message of after) {
@@ -85,8 +56,7 @@ Deno.test({
         }
         assertEquals((await client.ask({ type: "result", key })).output, end, `run "${key}"`);
       }
-      running[index] = start(boxes[index] ?? "", build);
-      await awaitReady(boxes[index] ?? "");
+      await grid.start([box], build);
     }
   },
 });

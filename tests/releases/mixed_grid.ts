@@ -1,0 +1,57 @@
+// Three boxes, each of which runs either a release or today's sources.
+
+import { assertEquals } from "@std/assert";
+import { fromFileUrl } from "@std/path";
+import { freePorts, ovid, ovidCommand, Running, Workspace } from "../e2e/support.ts";
+import { readFiles, writeFiles } from "./data_archive.ts";
+
+export class MixedGrid implements AsyncDisposable {
+  readonly boxes: string[] = freePorts(3).map((port) => `127.0.0.1:${port}`);
+  /** The folder into which the caller unpacks the release. */
+  readonly release: Workspace = new Workspace();
+  readonly project: Workspace = new Workspace();
+  readonly #running = new Map<string, Running>();
+
+  /** @param folder The files of the project, relative to this file. */
+  constructor(folder: string, agentsOn: (boxes: string[]) => object) {
+    writeFiles(this.project.path, readFiles(fromFileUrl(new URL(folder, import.meta.url))));
+    const grid = JSON.stringify({ agents: agentsOn(this.boxes) });
+    Deno.writeTextFileSync(this.project.file("grid.json"), grid);
+  }
+
+  /** Starts boxes, and waits until they are ready. */
+  async start(boxes: readonly string[], build: "old" | "new"): Promise<void> {
+    const cwd = this.project.path;
+    for (const box of boxes) {
+      const { command, args: line } = ovidCommand(
+        ["box", "grid.json", box, "--supervised", ...this.#running.has(box) ? [] : ["--new"]],
+        build === "old" ? this.release.path : undefined,
+      );
+      this.#running.set(box, new Running([], { cwd, command, line }));
+    }
+    for (const box of boxes) {
+      const args = ["status", "grid.json", box, "--ready", "--wait", "60000"];
+      const { code, stdout, stderr } = await ovid(args, { cwd });
+      assertEquals(code, 0, stdout + stderr + this.logs);
+    }
+  }
+
+  async stop(boxes: readonly string[], signal: Deno.Signal): Promise<void> {
+    for (const box of boxes) this.#running.get(box)?.kill(signal);
+    for (const box of boxes) await this.#running.get(box)?.end();
+  }
+
+  /** The end of what each box has printed since its latest start. */
+  get logs(): string {
+    return Array.from(
+      this.#running,
+      ([box, { stdout, stderr }]) => `\n${box}:\n${(stdout + stderr).slice(-4000)}`,
+    ).join("");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop(this.boxes, "SIGKILL");
+    this.project[Symbol.dispose]();
+    this.release[Symbol.dispose]();
+  }
+}

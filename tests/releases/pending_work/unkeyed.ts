@@ -1,0 +1,5 @@
+// The notebook without `keyedBy`.
+
+import { notebook } from "./notebook.ts";
+
+export default notebook(false);
