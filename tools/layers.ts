@@ -96,6 +96,7 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
     "host",
   ],
   "core/host": ["records", "journal", "store", "state", "requests", "work", "transfer", "inspect"],
+  "agents/gobby": ["machine", "legacy", "server", "client", "gateway"],
   "agents/replicated": ["handover", "log", "restore", "executor"],
 };
 

@@ -20,7 +20,7 @@ const client = clientName;
 
 /**
  * Which results today's client understands; it says so in each request. Clients that say nothing refuse fields that they
- * do not know: see server/older_clients.ts.
+ * do not know: see legacy/older_clients.ts.
  */
 export const clientVersion = 1;
 

@@ -9,7 +9,7 @@ import { applyGobby } from "./machine/machine.ts";
 import { passTime } from "./machine/ages.ts";
 import { type Deadline, deadlinesOf, isUntimed } from "./machine/deadlines.ts";
 import type { GobbyEvent } from "./machine/event.ts";
-import { applyFormat1, format1Limits } from "./machine/format1.ts";
+import { applyFormat1, format1Lengths, format1Limits } from "./legacy/format1.ts";
 import { firstKnown, jsonLengthAtMost } from "./machine/history.ts";
 import { type GobbyLimits, gobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
@@ -19,7 +19,7 @@ import {
   type Executors,
   isComparable,
   settleReadings,
-} from "./readings.ts";
+} from "./legacy/readings.ts";
 import { type GobbyRules, gobbyRules } from "./rules.ts";
 import {
   type Service,
@@ -93,8 +93,6 @@ function executorOf(options: ServiceOptions, operate: Made["operate"] = applyGob
   };
 }
 
-/** In format 1 an answer had at most 80,000 characters, and a batch was cut once its answers had 40,000. */
-const format1Lengths: Lengths = { ...lengthsDefault, answer: 80_000, operation: 80_000 + 39_999 };
 const executeFormat1 = executorOf({ lengths: format1Lengths, limits: format1Limits }, applyFormat1);
 
 const executors: Executors = {

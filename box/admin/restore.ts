@@ -269,7 +269,7 @@ async function restoreGobby(
     attrs["machine"] === "gobby_service"
   );
   if (replicas.length === 0) return [];
-  const { markedName } = await import("../../agents/gobby/readings.ts");
+  const { markedName } = await import("../../agents/gobby/legacy/readings.ts");
   const { restoredStore } = await import("../../agents/gobby/restored.ts");
   const groups = Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs["replicas"]));
   return [...groups.values()].filter((group) => group.some(({ id }) => images.has(id)))

@@ -4,10 +4,9 @@
 import { join } from "@std/path";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { checkedBody, type Content, readContent, writeChecked } from "./checked_file.ts";
-import { isLastRunByRelease } from "./manifest_file.ts";
-import { markerOf } from "./markers.ts";
+import { uncheckedHeard } from "./legacy/format3_files.ts";
 
 const fileName = "heard";
 
@@ -24,33 +23,10 @@ function read(folder: string): Content<AgentId[]> | undefined {
     format: "heard",
     advice: afterLossAdvice,
     checked: (text) => checkedBody("heard", text),
-    unchecked: (text) => uncheckedBody(text, isLastRunByRelease(folder)),
+    unchecked: (text) => uncheckedHeard(text, folder),
   });
   const lines = found?.value.split("\n").filter((line) => line !== "");
   return found && { ...found, value: lines as AgentId[] };
-}
-
-/**
- * The lines of a text without a valid checksum; undefined if no release could have written it.
- *
- * @param isAfterRelease Releases append without a sync, so a crash may have left an empty file or half a line. After a
- * downgrade they append to a file with a checksum. If no release has run since, all of these are damage.
- */
-function uncheckedBody(text: string, isAfterRelease: boolean): string | undefined {
-  const marker = markerOf("heard");
-  // A checked text whose only fault is a line break before its checksum.
-  if (checkedBody("heard", text.replace(`${marker}\n`, `${marker} `)) !== undefined) {
-    return undefined;
-  }
-  const lines = text.split("\n");
-  if (lines.at(-1) === "" && text !== "") lines.pop();
-  else if (!isAfterRelease) return undefined;
-  const isCheckedUpTo = (last: number) =>
-    checkedBody("heard", `${lines.slice(0, last + 1).join("\n")}\n`) !== undefined;
-  const hasHeader = lines[0] === marker ||
-    (isAfterRelease && lines.some((_, index) => isCheckedUpTo(index)));
-  const replicas = lines.slice(hasHeader ? 1 : 0);
-  return text === "" || replicas.every(isToken) ? replicas.join("\n") : undefined;
 }
 
 /** Replaces the file as a whole, since a crash during an append would leave a wrong checksum. */

@@ -3,9 +3,9 @@
 
 import { join } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
-import { isToken } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";
 import { checksumOf, damaged, jsonIfAny } from "./checked_file.ts";
+import { uncheckedWriters } from "./legacy/format3_files.ts";
 import { formatVersions, requireVersion } from "./markers.ts";
 
 /** Its name, beside the journal. */
@@ -61,21 +61,6 @@ export function encodeManifest(writers: object): string {
   return indented({ ...withVersion(writers), [checksumKey]: checksum });
 }
 
-function isWriter(value: unknown): boolean {
-  const { type, version, of = "", left = true, ...rest } = fieldsOf(value);
-  return typeof type === "string" && typeof version === "number" && typeof of === "string" &&
-    left === true && Object.keys(rest).length === 0;
-}
-
-/** The agents of a text that has no checksum; undefined if no release could have written it. */
-function uncheckedWriters(text: string): Manifest | undefined {
-  const whole = fieldsOf(jsonIfAny(text));
-  const entries = Object.entries(whole).filter(([key, value]) => key !== versionKey || value !== 1);
-  const isReleased = text === indented({ ...whole }) &&
-    entries.every(([id, writer]) => isToken(id) && isWriter(writer));
-  return isReleased ? Object.fromEntries(entries) as Manifest : undefined;
-}
-
 /**
  * The agents of the journal `folder`, by the names that they have there; empty if it has no such file.
  *
@@ -89,7 +74,7 @@ export function readWriters(folder: string): Manifest {
   const writers = typeof version === "object" ? { [versionKey]: version, ...rest } : rest;
   if (text === encodeManifest(writers)) return writers as Manifest;
   const unchecked = uncheckedWriters(text);
-  if (unchecked !== undefined) return unchecked;
+  if (unchecked !== undefined) return unchecked as Manifest;
   // The checksum covers the version. If it fits the present one, the digit is damaged, and the file is not newer.
   if (typeof version === "number" && fieldsOf(checksum).crc32c !== sumOf(writers)) {
     requireVersion("agents", version, path);
@@ -98,10 +83,4 @@ export function readWriters(folder: string): Manifest {
     path,
     "Delete it, and start its box with the grid file and the code that it ran last",
   );
-}
-
-/** Whether the last box in the journal `folder` was of a release without checksums. Every start rewrites this file. */
-export function isLastRunByRelease(folder: string): boolean {
-  const text = ifThere(() => Deno.readTextFileSync(join(folder, fileName)));
-  return text !== undefined && uncheckedWriters(text) !== undefined;
 }

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { wantedOf } from "../../agents/gobby/gateway/routes.ts";
 import { gobbyResult } from "../../agents/gobby/machine/result.ts";
 import { clientVersion, gobbyClientProtocol } from "../../agents/gobby/protocol.ts";
-import { resultsFor } from "../../agents/gobby/server/older_clients.ts";
+import { resultsFor } from "../../agents/gobby/legacy/older_clients.ts";
 import { readKvResult } from "../../agents/machine/kv.ts";
 import { ROOT } from "../../tools/files.ts";
 import { describeApi } from "./api.ts";

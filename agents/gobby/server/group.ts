@@ -3,12 +3,12 @@
 
 import { assert } from "../../../core/error.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { outcomesFor } from "./older_clients.ts";
+import { outcomesFor } from "../legacy/older_clients.ts";
 import { jsonLength } from "../../../core/data/lengths.ts";
 import type { GobbyOperation } from "../machine/operation.ts";
 import { beginDeadline, endDeadline, followEvent, newClock, prolong, putBack } from "./clock.ts";
 import type { ReplyOutcome, ServerMessage } from "../protocol.ts";
-import { markedName } from "../readings.ts";
+import { markedName } from "../legacy/readings.ts";
 import { tellSeekers } from "./forward.ts";
 import {
   type Asked,

@@ -19,7 +19,7 @@ import { passTo } from "../../../core/host/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isRead } from "../machine/machine.ts";
 import type { ServerMessage } from "../protocol.ts";
-import { outcomesFor, resultsFor } from "./older_clients.ts";
+import { outcomesFor, resultsFor } from "../legacy/older_clients.ts";
 import {
   type Asker,
   batchCallsMax,

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
-import { copyData, encodeData, type Json } from "../../core/data/data.ts";
+import { copyData, encodeData, type Json } from "../../../core/data/data.ts";
 import { markedName } from "./readings.ts";
-import { gobbyService, type ServiceState } from "./service.ts";
+import { gobbyService, type ServiceState } from "../service.ts";
 
 const terms = {
   dc2de9db: {},

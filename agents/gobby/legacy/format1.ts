@@ -3,15 +3,16 @@
 // Reads matter too: the length of an answer decides where a batch is cut, and the answer to a write is remembered.
 // Nothing here may ever change. tests/releases/ compares it with what that release computed.
 
-import { forgetBefore, indexOf, isOf, lengthOf, trimHistory } from "./history.ts";
-import type { GobbyEvent } from "./event.ts";
-import { carryOut, costOf, get, isTrue, refusalOfFence, refusalOfSteps } from "./keys.ts";
-import { entryOverhead, type GobbyLimits, gobbyLimits } from "./limits.ts";
-import { applyGobby } from "./machine.ts";
-import type { Gobby, GobbyOperation } from "./operation.ts";
-import { countKeys, keysIn } from "./order.ts";
-import { type GobbyOutcome, type GobbyResult, refusalByLimit } from "./result.ts";
-import type { GobbyState, GobbyView } from "./state.ts";
+import { type Lengths, lengths } from "../../../core/data/lengths.ts";
+import { forgetBefore, indexOf, isOf, lengthOf, trimHistory } from "../machine/history.ts";
+import type { GobbyEvent } from "../machine/event.ts";
+import { carryOut, costOf, get, isTrue, refusalOfFence, refusalOfSteps } from "../machine/keys.ts";
+import { entryOverhead, type GobbyLimits, gobbyLimits } from "../machine/limits.ts";
+import { applyGobby } from "../machine/machine.ts";
+import type { Gobby, GobbyOperation } from "../machine/operation.ts";
+import { countKeys, keysIn } from "../machine/order.ts";
+import { type GobbyOutcome, type GobbyResult, refusalByLimit } from "../machine/result.ts";
+import type { GobbyState, GobbyView } from "../machine/state.ts";
 
 /** A revision had any number of events, and no transaction was refused for the length of its answer. */
 export const format1Limits: GobbyLimits = {
@@ -19,6 +20,9 @@ export const format1Limits: GobbyLimits = {
   answerLength: Infinity,
   revisionLength: Infinity,
 };
+
+/** An answer had at most 80,000 characters, and a batch was cut once its answers had 40,000. */
+export const format1Lengths: Lengths = { ...lengths, answer: 80_000, operation: 80_000 + 39_999 };
 
 /** The characters of the keys and values in a page of entries or events, with their overhead. */
 const pageLength = 20_000;

@@ -12,13 +12,13 @@
 // raised its version. The state is the reading of the release that began the last term, unless that one has lost a write.
 // If a release has acknowledged further writes on top of such a loss, no reading is right, and the log is refused.
 
-import { copyData } from "../../core/data/data.ts";
-import { startLife } from "./machine/ages.ts";
-import { forgetBefore } from "./machine/history.ts";
-import { isRead } from "./machine/machine.ts";
-import type { GobbyView } from "./machine/state.ts";
-import type { Service, ServiceOperation, ServiceResult } from "./service_operation.ts";
-import type { Format, Readings, ServiceState } from "./service_state.ts";
+import { copyData } from "../../../core/data/data.ts";
+import { startLife } from "../machine/ages.ts";
+import { forgetBefore } from "../machine/history.ts";
+import { isRead } from "../machine/machine.ts";
+import type { GobbyView } from "../machine/state.ts";
+import type { Service, ServiceOperation, ServiceResult } from "../service_operation.ts";
+import type { Format, Readings, ServiceState } from "../service_state.ts";
 
 /** Executes an operation of the service, changing `state` in place. */
 export type Execute = (state: ServiceState, operation: ServiceOperation) => ServiceResult;

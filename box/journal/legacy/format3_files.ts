@@ -1,0 +1,54 @@
+// Reads `agents.json` and `heard` as formats 2 and 3 have them, without checksums. Only a text that those releases could
+// have written is accepted, so that damage to a file with a checksum is still noticed.
+
+import { join } from "@std/path";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { isToken } from "../../../core/id.ts";
+import { ifThere } from "../../if_there.ts";
+import { checkedBody, jsonIfAny } from "../checked_file.ts";
+import { markerOf } from "../markers.ts";
+
+function isWriter(value: unknown): boolean {
+  const { type, version, of = "", left = true, ...rest } = fieldsOf(value);
+  return typeof type === "string" && typeof version === "number" && typeof of === "string" &&
+    left === true && Object.keys(rest).length === 0;
+}
+
+/** The agents of a text that has no checksum; undefined if no release could have written it. */
+export function uncheckedWriters(text: string): object | undefined {
+  const whole = fieldsOf(jsonIfAny(text));
+  const entries = Object.entries(whole).filter(([key, value]) => key !== "$version" || value !== 1);
+  const isReleased = text === `${JSON.stringify({ ...whole }, undefined, 2)}\n` &&
+    entries.every(([id, writer]) => isToken(id) && isWriter(writer));
+  return isReleased ? Object.fromEntries(entries) : undefined;
+}
+
+/** Whether the last box in the journal `folder` was of a release without checksums. Every start rewrites this file. */
+function isLastRunByRelease(folder: string): boolean {
+  const text = ifThere(() => Deno.readTextFileSync(join(folder, "agents.json")));
+  return text !== undefined && uncheckedWriters(text) !== undefined;
+}
+
+/**
+ * The lines of a file `heard` without a valid checksum; undefined if no release could have written it.
+ *
+ * Those releases append without a sync, so a crash may have left an empty file or half a line. After a
+ * downgrade they append to a file with a checksum. If no release has run since, all of these are damage.
+ */
+export function uncheckedHeard(text: string, folder: string): string | undefined {
+  const isAfterRelease = isLastRunByRelease(folder);
+  const marker = markerOf("heard");
+  // A checked text whose only fault is a line break before its checksum.
+  if (checkedBody("heard", text.replace(`${marker}\n`, `${marker} `)) !== undefined) {
+    return undefined;
+  }
+  const lines = text.split("\n");
+  if (lines.at(-1) === "" && text !== "") lines.pop();
+  else if (!isAfterRelease) return undefined;
+  const isCheckedUpTo = (last: number) =>
+    checkedBody("heard", `${lines.slice(0, last + 1).join("\n")}\n`) !== undefined;
+  const hasHeader = lines[0] === marker ||
+    (isAfterRelease && lines.some((_, index) => isCheckedUpTo(index)));
+  const replicas = lines.slice(hasHeader ? 1 : 0);
+  return text === "" || replicas.every(isToken) ? replicas.join("\n") : undefined;
+}
