@@ -5,11 +5,9 @@
 //     each other box.
 //   - Its leader sends half as many. Members wait no longer for it than for a busy one, so failover is no slower.
 //   - Members answer only as often as the leader must hear a quorum, unless it needs its lease for reads.
-//   - With `idleMs`, the leader rests: it sends fewer still, and tells the members to wait longer. It does so only once
-//     each of them has said that it would.
+//   - With `idleMs`, the leader rests: it sends fewer still, and tells the members to wait longer.
 //
-// Each group keeps its own heartbeat, so a replica that is stuck in a live box is missed like any other. Members of
-// earlier releases ignore all this: they answer every heartbeat, and never let a leader rest.
+// Each group keeps its own heartbeat, so a replica that is stuck in a live box is missed like any other.
 
 import type { z } from "zod";
 import type { AgentId } from "../../core/id.ts";
@@ -49,7 +47,7 @@ export function sendHeartbeats(step: Step, send: (to: AgentId, stamp: Stamp) => 
   const needsLease = now < state.readAt + leaseKeptMs;
   const shortMs = idleIntervalMs(step, needsLease);
   const restMs = Math.min(attrs.idleMs ?? 0, answerMs(step));
-  state.rests = restMs > shortMs && !needsLease && others.every((each) => state.patient.has(each));
+  state.rests = restMs > shortMs && !needsLease;
   const answersAt = now + untilTick(now, answerMs(step)) - answerMs(step);
   const stamp = { ...needsLease && leaseStamp(step), ...audit, ...state.rests && { restMs } };
   for (const agent of others) {
@@ -81,18 +79,9 @@ export function takeIdleBeat(step: Step, { quiet, restMs }: Idle): boolean {
   return endsPatienceWithin(step, restMs ?? 2 * attrs.heartbeatMs);
 }
 
-/** What a member adds to its answer to a heartbeat. */
+/** What a member adds to its answer to a heartbeat. A leader of 0.1.0 rests only once all members have said this. */
 export function patientStamp({ quiet }: Idle): { readonly patient?: true } {
   return quiet === undefined ? {} : { patient: true };
-}
-
-/** The leader notes whether a member would wait for it while it rests. */
-export function takePatient(
-  { state, ctx }: Step,
-  { patient }: { readonly patient?: boolean | undefined },
-): void {
-  if (patient) state.patient.add(ctx.from);
-  else state.patient.delete(ctx.from);
 }
 
 /** How often an idle leader asks for an answer. It asks again until one has come. */

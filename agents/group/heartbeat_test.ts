@@ -51,16 +51,6 @@ for (const [name, { make, put, get, beat, answer, leader }] of Object.entries(pr
     group.runUntil(() => ![undefined, "r0"].includes(group[leader]()), 660, "a new leader");
   });
 
-  Deno.test(`${name}: a leader does not rest while a member has not said that it would wait`, () => {
-    const group = make(resting);
-    group.ask(put("a", "1"));
-    group.world.cut("br2", "br0", { oneWay: true });
-    group.runFor(3000);
-    const mail = vr.countMail(group);
-    group.runFor(1000);
-    assertEquals(mail.get(beat), 2 * 20);
-  });
-
   Deno.test(`${name}: a read brings the lease of an idle leader back, for the next reads`, () => {
     const group = idleGroup();
     for (let reads = 0; reads < 5; reads++) {

@@ -130,9 +130,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   readonly grants: Map<AgentId, Grant>;
   /** Until when this replica itself must help no other leader. */
   promisedUntil: number;
-  /** Only at a leader: whether its next heartbeat comes after `idleMs`, and the members that would wait for that. */
+  /** Only at a leader: whether its next heartbeat comes after `idleMs`. */
   rests: boolean;
-  readonly patient: Set<AgentId>;
   /** Only at a leader: when it last had a read while it was idle. */
   readAt: number;
   /** Only at a leader: since when its heartbeats have found it at this position, with nothing to do. */
@@ -200,7 +199,6 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     grants: new Map(),
     promisedUntil: 0,
     rests: false,
-    patient: new Set(),
     readAt: -Infinity,
     still: undefined,
     follower: undefined,

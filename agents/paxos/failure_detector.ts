@@ -9,7 +9,6 @@ import {
   patientStamp,
   sendHeartbeats,
   takeIdleBeat,
-  takePatient,
 } from "../group/heartbeat.ts";
 import { isIdle } from "../group/idle.ts";
 import {
@@ -92,7 +91,6 @@ export function onPong(step: Step, message: Paxos<"pong">): void {
   // The acceptor is alive even if it has not promised this ballot.
   state.heard.set(ctx.from, ctx.now);
   if (isSameBallot(leader.ballot, message.ballot)) takeGrant(step, message);
-  takePatient(step, message);
   takeReport(step, message.report);
 }
 

@@ -11,7 +11,6 @@ import {
   patientStamp,
   sendHeartbeats,
   takeIdleBeat,
-  takePatient,
 } from "../group/heartbeat.ts";
 import { isIdle } from "../group/idle.ts";
 import { onPatienceEnd } from "../group/leader.ts";
@@ -130,7 +129,6 @@ export function onPrepareOk(step: Step, message: Vr<"prepareOk">): void {
   const before = state.acknowledged.get(ctx.from) ?? 0;
   if (op > before) state.acknowledged.set(ctx.from, op);
   takeGrant(step, message);
-  takePatient(step, message);
   takeReport(step, message.report);
 }
 

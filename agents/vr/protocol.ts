@@ -43,7 +43,7 @@ export interface Viewstamp {
 /** How many views of its log a message describes. */
 export const viewstampsMax = 8;
 
-/** Where the latest views end in the sender's log: see viewstamps.ts. Earlier releases do not send this. */
+/** Where the latest views end in the sender's log: see viewstamps.ts. */
 const viewstamps = {
   viewstamps: z.array(z.object({ view: count, op: count })).max(viewstampsMax).readonly()
     .optional(),

@@ -36,7 +36,7 @@ export class ConfigAgentLink {
   report: Report | undefined;
   /** For this connection, since a box may have other files after a restart. */
   preparation: Preparation | undefined;
-  /** Where it listens, as other boxes would dial it. Undefined for a box of a release, which looks for no others. */
+  /** Where it listens, as other boxes would dial it. Undefined until it has answered; a box from before 0.1.0 never says it. */
   at: string | undefined;
   reach: Reach | undefined;
   readonly #client: AgentId = agentId(`apply-${crypto.randomUUID()}`);
@@ -56,12 +56,12 @@ export class ConfigAgentLink {
       hello: { steward: true },
       random: Math.random,
       receive: ({ message }) => this.#receive(message),
-      up: (name, { steward: configAgent, at }) => {
+      up: (name, { at }) => {
         this.at = typeof at === "string" ? at : undefined;
         this.refusal = name !== box
           ? `${address} is box ${name}`
-          : configAgent !== true
-          ? "it runs a version of Ovid that cannot change a running grid; upgrade it first"
+          : this.at === undefined
+          ? "it runs an Ovid from before 0.1.0 (b633f0ce); upgrade it first"
           : undefined;
         this.#isGreeted = true;
         this.#askedAt.clear();

@@ -306,7 +306,7 @@ export class ApplyRun implements AsyncDisposable {
     const addresses = Object.fromEntries(up.map(({ box, at = null }) => [box, at]));
     const broken: BrokenLink[] = [];
     let isKnown = true;
-    for (const link of up.filter(({ at }) => at !== undefined)) {
+    for (const link of up) {
       const { boxes = [], unreached = [] } = link.reach ?? {};
       const isCurrent = up.every(({ box }) => boxes.includes(box));
       if (!isCurrent || unreached.length > 0) link.askBox({ type: "ovid.reach", addresses });

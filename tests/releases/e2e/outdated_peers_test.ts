@@ -1,6 +1,6 @@
 // Real boxes of today beside those of releases before the previous one.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { olderBuild } from "../../e2e/older.ts";
 import { ovidCommand, Workspace } from "../../e2e/support.ts";
 import { ThreeBoxes } from "../../e2e/three_boxes.ts";
@@ -73,6 +73,9 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
     assertStringIncludes(status.stdout, `${first} ${refusal}`);
     assertEquals((await boxes.run("status", grid, first, "--ready").end()).code, 1);
     assertEquals(await write("relay", 7), 'has {"length":7}\n');
+    const next = project.file("next.json");
+    Deno.writeTextFileSync(next, JSON.stringify({ agents: { ...agents, more: agents.single } }));
+    await assertRejects(() => boxes.ovid("apply", grid, next), Error, "from before 0.1.0");
 
     await boxes.stopAll("SIGKILL");
     for (const box of addresses) boxes.start(box);
