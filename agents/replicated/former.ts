@@ -33,7 +33,7 @@ export function formerDataOf(inner: AgentDefinition): AgentDefinition {
   ): void {
     // Only the parts of the same agent may read it.
     if (!isPartOf(ctx.from, groupOf(ctx.self))) return;
-    if (takesRows && internalsOf(ctx).neighbour(ctx.self)?.ownData) {
+    if (takesRows && inner.keyedBy !== undefined && internalsOf(ctx).neighbour(ctx.self)?.ownData) {
       return ctx.reply({ type: "ovid.oldRows" });
     }
     state.text ||= textOf(state, ctx);

@@ -5,7 +5,14 @@ import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { checkpointOf, checkpointOfData, countRecords } from "../../core/host/records/image.ts";
+import {
+  checkpointOf,
+  countRecords,
+  piecesNaming,
+  recordsOf,
+  streamedImage,
+} from "../../core/host/records/image.ts";
+import { countForStore } from "../../core/host/store/open.ts";
 import type { AgentInstance } from "../../core/host/instance.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
@@ -54,12 +61,12 @@ export function storageToCheck(
   const view = viewOf(checkpoint.name);
   if (!isRunning) return { storage, image };
   const { name, position } = readMeta(view, checkpoint.name);
-  if (position <= checkpoint.position + countRecords(image)) return { storage, image };
-  const durable = [JSON.stringify(checkpointOfData({ store: { name }, position }))];
-  return {
-    storage,
-    image: { snapshot: { version: image.snapshot?.version ?? 1, durable }, records: [] },
-  };
+  // The box has written to the store since its journal was read.
+  const first = position - countForStore(image);
+  if (first <= checkpoint.position) return { storage, image };
+  const pieces = () => piecesNaming(image, name, first);
+  const stream = { count: countRecords(image), pieces, records: () => recordsOf(image) };
+  return { storage, image: streamedImage(image.snapshot?.version, stream) };
 }
 
 /** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */

@@ -519,6 +519,13 @@ export class RecordingContext implements HostingContext, Step {
     instance.requireStorable(checkingBudget, new Map([[this.key, this.scope?.entity?.durable]]));
   }
 
+  verify(result: unknown): void {
+    if (this.scope?.isVerified) return;
+    if (result !== undefined) refusePromise(result);
+    this.#effects.verify(this.instance);
+    if (this.scope !== undefined) this.scope.isVerified = true;
+  }
+
   /** The entity of a handler that has thrown starts again, as a whole agent would: without what is volatile. */
   restartEntity(key: string): void {
     for (const [name, own] of dropVolatile(this, key)) this.disarmTimer(name, own);
@@ -572,7 +579,7 @@ export class RecordingContext implements HostingContext, Step {
 }
 
 /** @throws {TypeError} if a handler has returned a promise. */
-export function refusePromise(result: unknown): void {
+function refusePromise(result: unknown): void {
   if (!(result instanceof Promise)) return;
   result.catch(() => {});
   throw new TypeError(

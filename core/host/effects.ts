@@ -6,6 +6,7 @@ import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { validateMessageBytes } from "../data/lengths.ts";
+import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import type { DeviceOutput } from "../contract/devices.ts";
 import type {
@@ -77,6 +78,7 @@ export interface EffectsOptions {
   readonly leavesBox: ((message: AnyMessage) => boolean) | undefined;
   /** See `HostOptions.checks`. */
   readonly checks: boolean;
+  readonly needsCopies: boolean;
   readonly holdsWork: boolean;
   readonly monitor: HostOptions["monitor"];
   readonly acting: HostOptions["acting"];
@@ -116,6 +118,7 @@ export function settingsOf(
     isGuest: options.isGuest ?? (() => false),
     leavesBox: options.leavesBox,
     checks: options.checks ?? false,
+    needsCopies: options.needsCopies ?? false,
     holdsWork: options.holdsWork ?? false,
     monitor: options.monitor,
     acting: options.acting,
@@ -184,6 +187,16 @@ export class Effects {
     throw new RangeError(
       `Cannot append ${length} characters in one step, expected at most ${stepRecordsLengthMax}. Spread the records over several steps`,
     );
+  }
+
+  /** @throws {Error} if a handler has appended too much, or has left a state that is refused. */
+  verify(instance: AgentInstance): void {
+    const { checks, needsCopies } = this.#options;
+    if (!instance.hasEntities) this.requireLength();
+    if (checks) instance.definition.check?.(instance.state);
+    if (instance.hasApplied && (checks || needsCopies)) {
+      instance.requireStorable(checks ? checkingBudget : servingBudget);
+    }
   }
 
   /** A handler of an agent has returned. What it asked for waits for the records that the agent may know of. */
@@ -467,11 +480,13 @@ export class Effects {
   }
 
   /** Stores the attrs with which the next records are applied, if a replay needs them. */
-  appendAttrs({ recordedAttrs, entry, definition, diskName, ownData }: AgentInstance): void {
+  appendAttrs(
+    { recordedAttrs, entry, definition, diskName, ownData, hasEntities }: AgentInstance,
+  ): void {
     const due = recordedAttrs.take(entry.attrs);
     if (!definition["~readsAttrs"] || !this.#options.recordsAttrs) return;
     for (const record of new Set(due.map(formatAttrsRecord))) {
-      ownData?.recordAttrs(record);
+      if (hasEntities) ownData?.recordAttrs(record);
       this.#appends.push({ agent: diskName, record });
     }
   }

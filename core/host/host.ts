@@ -4,12 +4,13 @@
 import type { AgentStatus } from "../contract/agent.ts";
 import { type Capture, finish, type Slicing } from "../data/capture.ts";
 import { AgentInstance } from "./instance.ts";
-import { RecordingContext, refusePromise } from "./context.ts";
+import { RecordingContext } from "./context.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import { Effects, type HostCounters, settingsOf } from "./effects.ts";
 import { takeFault } from "./faults.ts";
+import { resumeAttempts } from "./work/activities.ts";
 import { takeAttemptEvent } from "./work/attempt_calls.ts";
-import { resumeWork, workTimers } from "./work/pending.ts";
+import { workTimers } from "./work/pending.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, succession } from "./regrid.ts";
 import { Refusals } from "./refusals.ts";
@@ -22,7 +23,6 @@ import type { AgentId, BoxId } from "../id.ts";
 import { proxyOn, wholeType } from "../grid/parts.ts";
 import type { SnapshotContent } from "./journal/journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
-import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { cacheMbOf } from "./store/storage.ts";
@@ -469,7 +469,7 @@ export class Host {
     }
     const start: Handler = (state) => {
       if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
-      resumeWork(context);
+      if (definition.activities !== undefined) resumeAttempts(context);
       return definition.start?.(state, context, startReason);
     };
     this.#run(context, instance.entry.id, start, context, undefined);
@@ -480,9 +480,10 @@ export class Host {
 
   #fire(agent: AgentId, name: string, key: string | undefined): void {
     const context = this.#running(agent);
-    const handler = context?.instance.definition.onTimer?.[name] ?? workTimers.get(name);
-    if (context === undefined || handler === undefined) return;
-    const fire: Handler = (state, ctx) => handler(state, ctx, key);
+    const handler = context?.instance.definition.onTimer?.[name];
+    if (context === undefined || (handler === undefined && !workTimers.has(name))) return;
+    const fire: Handler = (state, ctx) =>
+      handler ? handler(state, ctx, key) : workTimers.get(name)?.(context, key ?? "");
     this.#run(context, agent, fire, context, undefined);
   }
 
@@ -527,7 +528,7 @@ export class Host {
   ): void {
     const { instance } = context;
     const { acting } = this.#options;
-    const { data, durable, durable: { reads } } = instance;
+    const { durable, reads } = instance;
     durable.begin();
     acting?.begin(instance.entry.id);
     this.#effects.mark();
@@ -536,14 +537,7 @@ export class Host {
     this.#actingAgent = instance;
     context.open(from);
     try {
-      const result = handler(instance.state, second, third);
-      if (result !== undefined) refusePromise(result);
-      const { checks, needsCopies } = this.#options;
-      if (data === undefined) this.#effects.requireLength();
-      if (checks) instance.definition.check?.(instance.state);
-      if (instance.hasApplied && (checks || needsCopies)) {
-        instance.requireStorable(checks ? checkingBudget : servingBudget);
-      }
+      context.verify(handler(instance.state, second, third));
       if (context.published !== undefined) context.sendPublished(this.#options.published);
       if (instance.stopping) {
         this.#end(instance);
@@ -559,7 +553,7 @@ export class Host {
       context.close();
       acting?.end();
     }
-    this.#reads += durable.reads - reads;
+    this.#reads += instance.reads - reads;
     if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }

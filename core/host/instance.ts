@@ -12,20 +12,21 @@ import type { AgentId } from "../id.ts";
 import { QuickChecks } from "../schemas/quick_check.ts";
 import type { Random } from "../random.ts";
 import { afterArrival } from "./transfer/arrival.ts";
-import { type Ledger, ownOf } from "./records/ledger.ts";
+import { type Ledger, ownOf, storedOf } from "./records/ledger.ts";
 import { deepFreeze, RecordedAttrs } from "./records/recorded_attrs.ts";
 import { withoutTags } from "../contract/tags.ts";
 import { requireType } from "../updates/updates.ts";
 import { describeRename, renameEvent, renameSampleSize } from "../updates/upgrade_errors.ts";
-import { replay } from "./records/replay.ts";
+import { type LedgerSink, replay } from "./records/replay.ts";
 import { Agenda } from "./work/agenda.ts";
 import { discardRecord } from "./records/discard.ts";
 import { releaseVolatile } from "./work/entities.ts";
 import { checkpointOf, checkpointOfReplica, countRecords, isEmpty } from "./records/image.ts";
 import { isArriving, partlyArrived } from "./records/row_records.ts";
-import { withoutStore } from "./store/export.ts";
+import { recordsOfRows, withoutStore } from "./store/export.ts";
 import { KeyedData } from "./store/keyed_data.ts";
-import { openData, replayInto, requireFit } from "./store/open.ts";
+import { newLedgerData, openLedger } from "./store/open_ledger.ts";
+import { openData, type OpenOptions, replayInto, requireFit } from "./store/open.ts";
 import { cacheMbDefault } from "./store/rules.ts";
 import {
   codeOf,
@@ -36,7 +37,7 @@ import {
   type Storage,
   withReplicaStore,
 } from "./store/storage.ts";
-import { type AgentData, Overlay } from "./store/overlay.ts";
+import { type AgentData, baseOf, Overlay } from "./store/overlay.ts";
 import { ReplicaStore } from "./store/replica_store.ts";
 import { findNaN, readRecord } from "./records/stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schemas/schema.ts";
@@ -113,13 +114,13 @@ export class AgentInstance {
   /** Whether the box was told of a field that no schema names; see unknown_fields.ts. */
   hasNotedUnknownField = false;
   readonly storage: Storage | undefined;
-  /** Set if its data are in a store. Its state has them too, as one value, but only for those who look at it. */
+  /** The store of its entities and its ledger; undefined while it has neither. */
   data: AgentData | undefined;
   /** Equals `data` if no disk has their store: see state/memory_data.ts. */
   memoryData: KeyedData | undefined;
   /** Set for a replica of an agent with `keyedBy`. */
   replicaStore: ReplicaStore | undefined;
-  /** Set while such an agent takes up its pending work. */
+  /** Set while it has `data`, and takes up its pending work. */
   agenda: Agenda | undefined;
   /** Is told when {@linkcode stores} has changed. */
   onData: () => void = () => {};
@@ -132,11 +133,12 @@ export class AgentInstance {
   #rename: Json | undefined;
   /** Empty for an agent with `keyedBy`. An importer has this beside its `data`. */
   #whole: WholeState = new WholeState(this);
-  /** Takes the records: into `data` if that is set, and otherwise into `#whole`. */
+  /** Takes the records: into `data` if that has entities, and otherwise into `#whole`. */
   durable: DurableState = this.#whole;
   /** By types of questions: whether their schemas want a number `id`. */
   readonly #numbered = new Map<string, boolean>();
   readonly #ownIds = new Map<string, boolean>();
+  #note: (event: string, detail: Json) => void = () => {};
   #storable: StorableCheck | undefined;
   readonly #quick: QuickChecks;
   intakes: Intakes;
@@ -155,9 +157,19 @@ export class AgentInstance {
     this.intakes = new Intakes(definition, this.#quick);
   }
 
-  /** See records/ledger.ts. Its state has it too, for tools that copy or compare states. */
+  /** The ledger without its idempotency keys and its work, which only `data` has. */
   get ledger(): Ledger | undefined {
-    return this.durable.ledger;
+    return this.data?.ledger.ledger;
+  }
+
+  /** How often a disk may have been read so far. */
+  get reads(): number {
+    return this.data === this.memoryData ? 0 : this.data?.reads ?? 0;
+  }
+
+  /** Whether `data` takes all of its records, and not only those of the ledger. */
+  get hasEntities(): boolean {
+    return this.durable !== this.#whole;
   }
 
   /** Its data, if it lives on a single box and has a store. */
@@ -175,7 +187,8 @@ export class AgentInstance {
     this.tainted = true;
     this.replicaStore?.endTerm();
     this.replicaStore = undefined;
-    this.#setData(undefined);
+    // A ledger has been rolled back.
+    this.#setData(this.hasEntities ? undefined : this.data);
   }
 
   /** Whether {@linkcode rebuild} needs nothing from the disk. */
@@ -192,7 +205,7 @@ export class AgentInstance {
   }
 
   *#restore(): Generator<void, void> {
-    this.#begin(yield* this.#named(this.#whole.restore(this.#quick)), undefined);
+    this.#begin(yield* this.#named(this.#whole.restore(this.#quick)), this.data);
     this.#whole.keepSavepoints(true);
     this.startReason = "recovered";
     // The record of the attrs may have been among those that were taken back.
@@ -211,9 +224,10 @@ export class AgentInstance {
       ? RecordedAttrs.ofBlank(entry.attrs)
       : RecordedAttrs.ofImage(definition, image);
     const isReplayed = definition.replica === undefined && countRecords(image) > 0;
-    const replayed = data?.entities.changedStates ?? ownOf(stored);
+    const entities = data?.hasEntities ? data.entities : undefined;
+    const replayed = entities?.changedStates ?? ownOf(stored);
     this.fieldWithNaN = isReplayed ? yield* findNaN(replayed) : undefined;
-    this.#isConverted = data === undefined && mayBeOlder(definition, image);
+    this.#isConverted = entities === undefined && mayBeOlder(definition, image);
     this.startReason = empty ? "new" : "recovered";
     if (data === undefined && definition["~entity"] !== undefined) {
       const options = openOptionsOf(this, this.#quick, { stores: new MapStores() });
@@ -224,17 +238,44 @@ export class AgentInstance {
       const states = (own instanceof Map ? own : [own]).values().take(renameSampleSize);
       this.#rename = states.map((state) => describeRename(definition, state)).find(Boolean);
     }
-    this.#begin(this.memoryData ? undefined : stored, data ?? this.memoryData);
+    this.#begin(definition["~entity"] ? undefined : stored, data ?? this.memoryData ?? this.data);
     // A sandbox and an executor make a new host after a throw. The state of a replica is mostly its log.
     if (this.storage && definition.replica === undefined && this.diskName === entry.id) {
       this.#whole.keepSavepoints(!empty);
     }
   }
 
-  /** In place of {@linkcode rebuild}, for an agent on several boxes. */
+  /** For an agent on several boxes: with `keyedBy` in place of {@linkcode rebuild}, and otherwise after it. */
   runOn(overlay: Overlay): void {
-    this.#begin(undefined, overlay);
+    assert(this.data === undefined, "an agent has one store");
+    if (this.tainted) this.#begin(undefined, overlay);
+    else this.#setLedger(overlay);
     this.tainted = false;
+  }
+
+  /** Makes the store for the first record of a ledger, within the running handler. */
+  beginLedger(): KeyedData {
+    const data = newLedgerData(this.#ledgerOptions);
+    if (!this.#hasDisk) this.memoryData = data;
+    this.#setLedger(data);
+    this.#startWork();
+    data.begin();
+    return data;
+  }
+
+  #setLedger(data: AgentData): void {
+    this.#setData(data);
+    this.#whole.attachTo(this.state);
+  }
+
+  /** Whether a snapshot can name a store of the agent itself. */
+  get #hasDisk(): boolean {
+    return this.storage !== undefined && this.definition.replica === undefined;
+  }
+
+  get #ledgerOptions(): OpenOptions {
+    const storage = this.#hasDisk ? this.storage : undefined;
+    return openOptionsOf(this, this.#quick, storage ?? { stores: new MapStores() });
   }
 
   /** What the disk holds: in a store, or as one value. */
@@ -244,6 +285,9 @@ export class AgentInstance {
     const isImporter = this.diskName !== entry.id;
     // Only an importer writes under another name, and the arrival is its own state.
     if (!isImporter) image = yield* afterArrival(image, definition, quick);
+    const isWhole = !isImporter && definition["~entity"] === undefined;
+    const isLedger = definition.replica === undefined && checkpointOf(image)?.isLedger === true;
+    if (isLedger && !(isWhole && storage)) image = withoutStore(image);
     if (
       storage !== undefined && (isImporter ? hasRows(image) : definition["~entity"] !== undefined)
     ) {
@@ -252,9 +296,12 @@ export class AgentInstance {
       return { image, data, stored: isImporter ? definition.durable?.(attrs) : undefined };
     }
     if (definition.replica === undefined) {
-      const stored = yield* replay(definition, quick, withoutStore(image), attrs, entry.attrs);
-      requireType(definition, ownOf(stored));
-      return { image, stored };
+      const read = isLedger ? image : withoutStore(image);
+      const found = isWhole
+        ? yield* this.#readWhole(read)
+        : { stored: yield* replay(definition, quick, read, attrs, entry.attrs), data: undefined };
+      requireType(definition, ownOf(found.stored));
+      return { image, ...found };
     }
     const options = replicaOptionsOf(this, storage);
     const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
@@ -262,8 +309,19 @@ export class AgentInstance {
     store?.requireFit(options?.code);
     if (store === undefined) requireNoStore(image, definition);
     const read = store === undefined ? image : yield* withReplicaStore(image, this, store);
-    const stored = yield* replay(definition, quick, read, attrs, entry.attrs);
-    return { image, stored };
+    return { image, ...yield* this.#readWhole(read) };
+  }
+
+  /** The value of an agent without `keyedBy`; and its ledger, unless that has outlasted a throw or another instance. */
+  *#readWhole(image: DurableImage | undefined) {
+    const replayWith = (sink: LedgerSink) =>
+      replay(this.definition, this.#quick, image, this.attrs, this.entry.attrs, sink);
+    if (this.data !== undefined) {
+      return { stored: yield* replayWith({ import: () => [], apply() {} }), data: undefined };
+    }
+    const { own, data } = yield* openLedger(image, this.#ledgerOptions, replayWith);
+    if (!this.#hasDisk) this.memoryData = data;
+    return { stored: own, data };
   }
 
   /** Makes fresh volatile state. */
@@ -280,7 +338,9 @@ export class AgentInstance {
   #setData(data: AgentData | undefined): void {
     this.data = data;
     this.agenda = undefined;
-    this.durable = data ? new EntityState(data, data === this.memoryData) : this.#whole;
+    this.durable = data && baseOf(data).hasEntities
+      ? new EntityState(data, data === this.memoryData)
+      : this.#whole;
     this.onData();
   }
 
@@ -291,14 +351,15 @@ export class AgentInstance {
     if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
     const options = replicaOptionsOf(this, this.storage);
     if (options !== undefined) this.replicaStore?.start(options, () => this.onData());
-    if (data === undefined || definition["~entity"] === undefined) return;
+    this.#note = note;
+    if (data === undefined || definition["~importerOf"] !== undefined) return;
+    if (definition["~entity"] === undefined) return this.#startWork();
     if (ownData !== undefined) {
       const { code } = ownData.entities;
       if (code.definition !== definition || code.attrs !== this.attrs) {
         ownData.recode(codeOf(this, this.#quick));
       }
       ownData.cacheMb = entry.cacheMb ?? cacheMbDefault;
-      ownData.entities.observer.damaged = (why) => note("store.damaged", why);
     }
     const { observer } = data.entities;
     const owner = { instance: this, self: entry.id };
@@ -306,8 +367,14 @@ export class AgentInstance {
     else observer.mustKeep = (key, state) => releaseVolatile(owner, key, state);
     observer.unwritable = (key, why) => note("entity.unwritable", { key, why });
     observer.unindexed = (key, why) => note("entity.unindexed", { key, why });
-    data.ledger.trackWork(undefined);
-    if (!definition["~isIdle"]) this.agenda = new Agenda(data);
+    this.#startWork();
+  }
+
+  #startWork(): void {
+    const { data, ownData, definition } = this;
+    if (ownData) ownData.entities.observer.damaged = (why) => this.#note("store.damaged", why);
+    data?.ledger.trackWork(undefined);
+    if (data !== undefined && !definition["~isIdle"]) this.agenda = new Agenda(data);
   }
 
   /** See `HostingContext.appendArrived`. */
@@ -390,9 +457,9 @@ export class AgentInstance {
     if (isBlank && entry !== this.entry && definition["~readsAttrs"]) {
       finish(instance.rebuild(undefined));
     } else {
-      if (!instance.#share(this.ownData, definition !== this.definition)) {
+      if (!instance.#share(this, definition !== this.definition)) {
         instance.replicaStore = this.replicaStore;
-        const snapshot = this.#encoded();
+        const snapshot = this.#encoded(this.#storedFor(instance));
         finish(instance.rebuild(snapshot && { snapshot, records: [] }));
       }
       instance.recordedAttrs = this.recordedAttrs.inherited();
@@ -407,8 +474,8 @@ export class AgentInstance {
    */
   renamed(definition: AgentDefinition, random: Random, entry: AgentEntry): AgentInstance {
     const instance = new AgentInstance(entry, definition, random, this.storage);
-    if (!instance.#share(this.ownData, false)) {
-      const stored = this.durable.whole();
+    if (!instance.#share(this, false)) {
+      const stored = this.#storedFor(instance);
       const copy = stored && { version: this.definition.version, durable: stored.data as Data };
       finish(instance.rebuild(copy && { copy, records: [] }));
     }
@@ -416,9 +483,16 @@ export class AgentInstance {
     return Object.assign(instance, { writes: this.writes, tap: this.tap });
   }
 
-  /** Goes on with the store of another instance, from {@linkcode start} on. Returns whether it can have one. */
-  #share(data: KeyedData | undefined, isOtherCode: boolean): boolean {
-    if (data === undefined || this.definition["~entity"] === undefined) return false;
+  /** What another instance is rebuilt from: without the rows of a ledger that it shares. */
+  #storedFor({ data }: Pick<AgentInstance, "data">): { readonly data: unknown } | undefined {
+    return data ? { data: storedOf(this.#whole.own, this.ledger) } : this.durable.whole();
+  }
+
+  /** Goes on with the store of another instance, from {@linkcode start} on. Returns whether that has all of its state. */
+  #share({ ownData: data, hasEntities }: AgentInstance, isOtherCode: boolean): boolean {
+    const isKeyed = this.definition["~entity"] !== undefined;
+    if (!hasEntities && !isKeyed) this.data = data;
+    if (data === undefined || !hasEntities || !isKeyed) return false;
     try {
       if (data.isArriving) throw partlyArrived();
       if (isOtherCode) requireFit(data, codeOf(this, this.#quick), "each", triedMax);
@@ -431,11 +505,13 @@ export class AgentInstance {
     return true;
   }
 
-  /** Begins to tap the agent anew. One with a store needs memory for all entities then. */
+  /** Begins to tap the agent anew. One with `keyedBy` needs memory for all entities then. */
   beginTap(): Tap {
-    const stored = this.durable.whole()?.data ?? null;
+    const { data } = this;
     this.tap?.state.release();
-    return this.tap = new Tap(this.data === undefined ? stored : copyData(stored));
+    if (this.hasEntities) return this.tap = new Tap(copyData(this.durable.whole()?.data));
+    const rows = data && recordsOfRows(data.rows, data.ledger);
+    return this.tap = new Tap(this.#storedFor(this)?.data ?? null, rows);
   }
 
   /** Goes on in another grid, under a definition of the same code. */
@@ -461,8 +537,7 @@ export class AgentInstance {
     return this.#encoded();
   }
 
-  #encoded(): NonNullable<DurableImage["snapshot"]> | undefined {
-    const stored = this.durable.whole();
+  #encoded(stored = this.durable.whole()): NonNullable<DurableImage["snapshot"]> | undefined {
     return stored && { version: this.definition.version, durable: [encodeData(stored.data)] };
   }
 

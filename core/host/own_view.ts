@@ -51,9 +51,10 @@ const sampleSize = 50;
 
 /** The state of an agent on a real box. Of a store it has only the first entities and the first pending work. */
 export function stateToShow({ state, data, ledger, definition }: AgentInstance): object {
-  if (data === undefined || definition["~entity"] === undefined) return state;
+  if (data === undefined || definition["~importerOf"] !== undefined) return state;
   const { entities, work } = sampleOf(data, sampleSize);
-  return { durable: entities, ...ledger && { [ledgerField]: { ...ledger, work } } };
+  const own = definition["~entity"] === undefined ? ownState(state) : { durable: entities };
+  return { ...own, ...ledger && { [ledgerField]: { ...ledger, work } } };
 }
 
 function describePending(work: Work): Pending {

@@ -36,7 +36,7 @@ function addedBy(step: EventStep): AgentStatus {
   const fault = damage ?? refusal;
   return {
     // An importer shows how many have come.
-    ...data && { entities: data.entities.size },
+    ...data && step.instance.hasEntities && { entities: data.entities.size },
     ...sweep?.status,
     ...index?.isBuilding && definition.index && { indexed: index.count },
     ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&

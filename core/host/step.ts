@@ -7,7 +7,6 @@ import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
 import type { Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./records/ledger.ts";
-import type { DurableState } from "./state/durable_state.ts";
 import type { AgentData } from "./store/overlay.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
@@ -31,6 +30,7 @@ export interface Scope {
   orphans?: Caller[];
   /** Set once the handler has read `ctx.request`, which it may pass on. */
   isNamed?: true;
+  isVerified?: true;
 }
 
 /** The attempts that a driver runs for an agent: the `run` of each by its id. They outlast a rebuild of the agent. */
@@ -46,6 +46,9 @@ export interface WorkAgenda {
   lowestTo(agent: AgentId): number | undefined;
   /** Lets the timer of some work go off at its time of day. */
   wait(step: Step, id: string, work: Work): void;
+  releaseDue(step: Step): void;
+  continueRound(step: Step): void;
+  sweepOn(step: Step): void;
 }
 
 /** The open context of an agent, as its host sees it. */
@@ -59,9 +62,9 @@ export interface Step {
     readonly attrs: unknown;
     readonly state: object;
     readonly ledger: Ledger | undefined;
-    /** Set if its entities, idempotency keys and pending work are in a store. The ledger lacks those then. */
+    /** Has its entities, idempotency keys and pending work, which `ledger` lacks. */
     readonly data?: AgentData | undefined;
-    readonly durable: Pick<DurableState, "findKey" | "findWork">;
+    readonly hasEntities: boolean;
     readonly agenda?: WorkAgenda | undefined;
     hasNotedUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
@@ -88,6 +91,8 @@ export interface Step {
   isClient(agent: AgentId): boolean;
   random(): number;
   note(event: string, detail?: Json): void;
+  /** Throws if the step of a handler that has returned `result` must not count. */
+  verify(result: unknown): void;
   /** Appends a record to the ledger. The answer in it must be a copy that nothing else has. */
   appendToLedger(record: LedgerRecord): void;
   /** Why a message is too large to reach an agent; undefined if it is not. */
@@ -123,8 +128,14 @@ export function originOf({ from, asked, scope }: Step, withSender: boolean): Ori
   };
 }
 
-/** The store of an agent with `keyedBy`. */
+/** The agenda of an agent that has pending work. */
+export function agendaOf({ instance: { agenda } }: Pick<Step, "instance">): WorkAgenda {
+  assert(agenda !== undefined, "an agent with pending work has an agenda");
+  return agenda;
+}
+
+/** The store of an agent with `keyedBy`, or with a ledger. */
 export function dataOf({ instance: { data } }: Pick<Step, "instance">): AgentData {
-  assert(data !== undefined, "an agent with keyedBy has a store");
+  assert(data !== undefined, "entities and ledgers are in stores");
   return data;
 }

@@ -105,7 +105,9 @@ export function agentIn(state: ExecutorState) {
  * state of its entity. For an executor, pass the state that {@linkcode agentIn} finds.
  */
 export function ownState(state: object): object {
-  const fields = Object.entries(state);
-  const own = fields.filter(([field]) => !field.startsWith("ovid."));
-  return own.length === fields.length ? state : Object.fromEntries(own);
+  // The ledger's field would read its whole store.
+  const fields = Object.keys(state);
+  const own = fields.filter((field) => !field.startsWith("ovid."));
+  if (own.length === fields.length) return state;
+  return Object.fromEntries(own.map((field) => [field, Reflect.get(state, field)]));
 }

@@ -9,7 +9,7 @@ import { isPlainObject } from "../../core/data/data.ts";
 import { readPieces } from "../../core/data/reader.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import type { Host } from "../../core/host/host.ts";
-import { storedIn } from "../../core/host/records/ledger.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 
@@ -17,7 +17,7 @@ import { roleOf } from "../../core/grid/parts.ts";
 const slicing = { entriesMin: 1, length: 256 };
 
 /**
- * The durable states, with their ledgers, of the running agents of a host, and of those that its executors run.
+ * The durable states of the running agents of a host, and of those that its executors run.
  * Replicas are left out.
  */
 export function durableStatesIn(host: Host): [AgentId, object][] {
@@ -25,9 +25,9 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
     const own = host.inspect(id);
     if (own?.status !== "running" || own.definition.replica !== undefined) return [];
     // Entities in a store are written and read all the time.
-    if (host.instanceOf(id)?.data !== undefined || host.declaredBy(id)?.keyedBy) return [];
+    if (host.instanceOf(id)?.hasEntities || host.declaredBy(id)?.keyedBy) return [];
     const agent = roleOf(own.definition.type) === "executor" ? agentIn(own.state) : { id, ...own };
-    const durable = agent && storedIn(agent.state);
+    const durable = agent && fieldsOf(agent.state).durable;
     return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];
   });
 }

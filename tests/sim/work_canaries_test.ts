@@ -8,7 +8,6 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { scheduleWork } from "../../core/host/work/work.ts";
 import { withWorkRules } from "../../core/host/work_rules.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
@@ -43,7 +42,6 @@ const till = defineAgent({
       if (ctx.attrs.staysPending && result.cancelled) {
         const [id, { result: _, ...work }] = ctx.scope.work;
         ctx.appendToLedger(["begun", id, work]);
-        scheduleWork(ctx, id);
       }
       if (ctx.random() < ctx.attrs.throwShare) throw new Error("out of paper");
     },

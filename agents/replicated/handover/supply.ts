@@ -66,7 +66,7 @@ export function answerPull(
   const format = Math.min(source.format ?? newestFormat, formatNeededBy(definition) ?? 0);
   if ((pull.format ?? 4) < format) return ctx.note("handover.old_format", { to: ctx.from, format });
   // Positions in a store in memory begin anew with each start, so no copy of rows could resume.
-  if (pull.rows !== undefined && instance.data !== undefined && !instance.memoryData) {
+  if (pull.rows !== undefined && instance.data && instance.hasEntities && !instance.memoryData) {
     const division = { from: handover.from, into: handover.into, shard: target };
     const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };
     const part = supplyRows(state.rows ??= new Map(), rows, pull, {
@@ -140,6 +140,7 @@ function* writeState(
     tap.room += piece.length;
     yield;
   }
+  yield* tap.addRows();
   let stored: unknown;
   for (const outbox of outboxes) {
     if (outbox.isMine === undefined) { for (const piece of pieces) write(outbox, piece); }

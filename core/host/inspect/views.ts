@@ -12,7 +12,7 @@ import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../
 import type { KeySource } from "../store/rows.ts";
 import { bodyOf, nameOf } from "../work/stored_work.ts";
 import { findWork, isHeld, workOfEntity } from "../work/work.ts";
-import { findItems, type Found, sourceOf, startOf } from "./pages.ts";
+import { findItems, type Found, startOf } from "./pages.ts";
 import { viewOfTimeline } from "./timeline.ts";
 
 /** How many characters a view has of an input, of a state with its timeline, and of all work; and how many pieces of work. */
@@ -91,17 +91,9 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
 
 /** The work that has an error, by {@linkcode entityOrderOf}. */
 function failingWork(step: Step): KeySource {
-  const { data, ledger } = step.instance;
-  if (data !== undefined) {
-    return (from, limit) =>
-      data.rows.keys("queue", failingPrefix + from, limit).filter((key) =>
-        key.startsWith(failingPrefix)
-      ).map((key) => key.slice(failingPrefix.length));
-  }
-  return sourceOf([...ledger?.work.keys() ?? []].flatMap((id) => {
-    const work = findWork(step, id);
-    return work?.error === undefined ? [] : entityOrderOf(work.origin.entity, id);
-  }));
+  return (from, limit) =>
+    (step.instance.data?.rows.keys("queue", failingPrefix + from, limit) ?? [])
+      .filter((key) => key.startsWith(failingPrefix)).map((key) => key.slice(failingPrefix.length));
 }
 
 function viewAt(step: Step, order: string): WorkView | undefined {

@@ -109,12 +109,24 @@ export function newAnswerTable(): AnswerTable {
   };
 }
 
+/** A copy of a table whose idempotency keys are in a store. It shares the answers, which never change. */
+export function forkTable({ sessions, keys, peers }: AnswerTable): AnswerTable {
+  const fork = (all: Map<string, Session>) =>
+    new Map(Array.from(all, ([name, each]) => [name, { ...each, answers: new Map(each.answers) }]));
+  const { recent, older, latest } = sessions;
+  return {
+    sessions: { ...sessions, recent: fork(recent), older: fork(older), latest: [...latest] },
+    keys: { ...keys },
+    peers: fork(peers),
+  };
+}
+
 export function findSession(table: AnswerTable, [kind, name]: Slot): Session | undefined {
   if (kind === "peers") return table.peers.get(name);
   return table.sessions.recent.get(name) ?? table.sessions.older.get(name);
 }
 
-export function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | undefined {
+function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | undefined {
   return keys.recent.get(name) ?? keys.older.get(name);
 }
 

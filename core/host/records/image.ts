@@ -36,10 +36,12 @@ export interface Checkpoint {
   readonly name: string;
   /** The store into which a replica copies the rows of another one. */
   readonly incoming?: string;
+  /** Set on a single box if the store has only the ledger. The agent's own state follows in the snapshot. */
+  readonly isLedger?: true;
   readonly position: number;
 }
 
-const checkpointField = "ovid.store";
+export const checkpointField = "ovid.store";
 
 /** What to write in a snapshot for the data as they are now. */
 export const checkpointOfData = (
@@ -75,10 +77,22 @@ export function checkpointOf(image: DurableImage | undefined): Checkpoint | unde
 }
 
 /** The text of a snapshot with a checkpoint, in which that names only this store. */
-export function* piecesNaming(image: DurableImage, name: string): Generator<string, void> {
-  const head = `{"${checkpointField}":${
-    JSON.stringify({ name, position: checkpointOf(image)?.position })
-  }`;
+export function piecesNaming(
+  image: DurableImage,
+  name: string,
+  position = checkpointOf(image)?.position,
+): Generator<string, void> {
+  const checkpoint = { name, isLedger: checkpointOf(image)?.isLedger, position };
+  return piecesWith(image, checkpointField, JSON.stringify(checkpoint));
+}
+
+/** The text of a snapshot, with this field in place of its checkpoint. */
+export function* piecesWith(
+  image: DurableImage | undefined,
+  field: string,
+  text: string,
+): Generator<string, void> {
+  const head = `{"${field}":${text}`;
   let isFirst = true;
   for (const piece of piecesOf(image)) {
     yield isFirst ? piece.replace(checkpointPattern, () => head) : piece;

@@ -1,5 +1,6 @@
 // Builds the durable state of an agent, as one value in memory, from what the disk holds.
 
+import { encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { readPieces } from "../../data/reader.ts";
 import { keepShared } from "../../data/sharing.ts";
@@ -7,12 +8,14 @@ import type { AgentDefinition } from "../../definitions/define.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { QuickChecks } from "../../schemas/quick_check.ts";
+import { isStoreError } from "../../store.ts";
 import { loadEntity } from "./entity_row.ts";
-import { countRecords, piecesOf, recordsOf } from "./image.ts";
+import { countRecords, piecesOf, piecesWith, recordsOf } from "./image.ts";
 import {
   applyToLedger,
   isLedgerRecord,
   type Ledger,
+  ledgerField,
   ledgerOf,
   newLedger,
   ownOf,
@@ -63,11 +66,18 @@ function withRowsOf({ answers: { keys }, work }: Ledger, last: Ledger): Ledger {
   return { ...last, answers: { ...last.answers, keys: { ...keys, since } }, work };
 }
 
+/** Takes the ledger out of a replay. */
+export interface LedgerSink {
+  import(ledger: Ledger): Iterable<void, void>;
+  apply(record: string): void;
+}
+
 /**
  * Builds what is stored of an agent: its durable state, with its ledger if it has one. Pauses, since that can take long.
  *
  * @param present The agent's attrs. They count only for records that an earlier release has stored without attrs.
  * @param given The same, before their schema has read them.
+ * @param sink With this, the result has no ledger.
  * @throws {Error} that says what cannot be read.
  */
 export function* replay(
@@ -76,6 +86,7 @@ export function* replay(
   image: DurableImage | undefined,
   present: unknown,
   given: unknown = present,
+  sink?: LedgerSink,
 ): Generator<void, unknown> {
   const { snapshot, copy } = image ?? {};
   // The first attrs also count for the records before them, which an earlier release has written.
@@ -86,9 +97,8 @@ export function* replay(
     present,
   );
   const version = snapshot?.version === anyVersion ? definition.version : snapshot?.version;
-  const base = version === undefined
-    ? copy
-    : { version, durable: yield* readPieces(piecesOf(image)) };
+  const pieces = sink ? piecesWith(image, ledgerField, encodeData(newLedger())) : piecesOf(image);
+  const base = version === undefined ? copy : { version, durable: yield* readPieces(pieces) };
   const isUpgrade = base !== undefined && base.version !== definition.version;
   // Before `upgrade`, which may change the old state.
   const hadNaN = isUpgrade &&
@@ -100,14 +110,20 @@ export function* replay(
     : definition.durable?.(attrs);
   const strange = isUpgrade && !hadNaN ? yield* findNaN(ownOf(durable)) : undefined;
   if (strange !== undefined) throw misread(strange, `upgrade() from version ${base?.version}`);
+  const ledger = ledgerOf(durable);
+  if (sink !== undefined && ledger !== undefined) {
+    durable = ownOf(durable);
+    yield* sink.import(ledger);
+  }
   let index = 0;
   for (const record of recordsOf(image)) {
     if (index++ % recordsAtOnce === 0) yield;
     try {
       if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, given, present);
+      else if (sink && isLedgerRecord(record) && !isEntityRow(record)) sink.apply(record);
       else durable = applyStored(definition, quick, durable, record, attrs);
     } catch (error) {
-      throw recordError(index, countRecords(image), error);
+      throw isStoreError(error) ? error : recordError(index, countRecords(image), error);
     }
   }
   completeWhole(definition, ownOf(durable));

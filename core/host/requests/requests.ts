@@ -66,6 +66,8 @@ export function guarded(
     if (!isNew(step, caller, caller.slot, tag)) return;
     scope.answer = null;
     const result = handler(state, message, step);
+    // The record of a request cannot be taken back.
+    step.verify(result);
     recordRequest(step, caller.slot, tag, scope.answer);
     if (scope.answer === null) sendReceipt(step, caller);
     return result;
@@ -136,7 +138,7 @@ function durableSlotOf(step: Step, name: string, number: number): Slot {
 function findAnswer(step: Step, slot: Slot): KeptAnswer | undefined {
   const { ledger } = step.instance;
   if (slot[0] !== "keys") return ledger && findSession(ledger.answers, slot)?.answers.get(slot[2]);
-  const found = step.instance.durable.findKey(slot[1]);
+  const found = step.instance.data?.ledger.findKey(slot[1]);
   return found?.[0] === slot[2] ? found[1] : undefined;
 }
 

@@ -19,8 +19,6 @@ import type { Step } from "../step.ts";
 export const requestLimits = {
   /** For how long a generation takes new entries. So an idempotency key lasts at least this long. */
   keepMs: 24 * 3_600_000,
-  /** With this many idempotency keys, further ones are refused, unless they are in a store. */
-  keys: 1_000_000,
   /** With this many answers, of which a session counts as ten, a generation of sessions ends early. */
   weight: 200_000,
   /** The answers that a session has not acknowledged. For durable questions, see `workRules`. */
@@ -74,22 +72,17 @@ export function refusalOf(
 
 function refusalOfKey(
   step: Step,
-  { keys: { since, recent } }: AnswerTable,
+  { keys: { since } }: AnswerTable,
   name: string,
   at: number,
 ): Refusal | undefined {
   const { wallNow } = step;
-  const { keepMs, keys, aheadMs } = requestLimits;
+  const { keepMs, aheadMs } = requestLimits;
   // Whatever the clock shows now, all forgotten keys are a generation older than `since`.
   if (since !== null && at <= Math.min(wallNow, since + aheadMs) - keepMs) return tooOld;
-  if (step.instance.durable.findKey(name) !== undefined) {
+  if (step.instance.data?.ledger.findKey(name) !== undefined) {
     return ["keyReused", "the idempotency key was used for a different request"];
   }
-  const isFull = since !== null && recent.size >= keys &&
-    ageOf(step, "keys", since, confirmedBy(at, wallNow)) < keepMs;
-  return isFull
-    ? ["keysFull", `the agent has had ${keys} idempotency keys within a day`]
-    : undefined;
 }
 
 function isFuture(at: number, wallNow: number): boolean {

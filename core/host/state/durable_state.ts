@@ -1,8 +1,7 @@
 // What a host needs of an agent's durable state and its ledger, wherever they are kept.
 
 import type { Capture, Slicing } from "../../data/capture.ts";
-import type { KeyedAnswer } from "../records/answer_table.ts";
-import type { Ledger, LedgerRecord, Work } from "../records/ledger.ts";
+import type { LedgerRecord } from "../records/ledger.ts";
 
 /**
  * `EntityState` has rows in a store, and `WholeState` is one value. Each handler runs between `begin` and either `commit`
@@ -11,12 +10,6 @@ import type { Ledger, LedgerRecord, Work } from "../records/ledger.ts";
  * @internal
  */
 export interface DurableState {
-  /** The ledger may lack its idempotency keys and its work. Use `findKey` and `findWork` for those. */
-  readonly ledger: Ledger | undefined;
-  /** How often a disk may have been read so far. */
-  readonly reads: number;
-  findKey(name: string): KeyedAnswer | undefined;
-  findWork(id: string): Work | undefined;
   /** Adds `durable` and the ledger to the agent's volatile state. */
   attachTo(state: object): void;
   begin(): void;

@@ -3,9 +3,8 @@
 import { Capture, type Slicing } from "../../data/capture.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { isStoreError } from "../../store.ts";
-import type { KeyedAnswer } from "../records/answer_table.ts";
 import { checkpointOfData } from "../records/image.ts";
-import { type Ledger, ledgerField, type LedgerRecord, type Work } from "../records/ledger.ts";
+import { ledgerField, type LedgerRecord } from "../records/ledger.ts";
 import { flushIfDue } from "../store/open.ts";
 import { type AgentData, baseOf } from "../store/overlay.ts";
 import { wholeOf, WholeView } from "../store/view.ts";
@@ -20,22 +19,6 @@ export class EntityState implements DurableState {
   constructor(data: AgentData, isInMemory: boolean) {
     this.#data = data;
     this.#isInMemory = isInMemory;
-  }
-
-  get ledger(): Ledger | undefined {
-    return this.#data.ledger.ledger;
-  }
-
-  get reads(): number {
-    return this.#isInMemory ? 0 : this.#data.reads;
-  }
-
-  findKey(name: string): KeyedAnswer | undefined {
-    return this.#data.ledger.findKey(name);
-  }
-
-  findWork(id: string): Work | undefined {
-    return this.#data.ledger.findWork(id);
   }
 
   attachTo(state: object): void {

@@ -1,72 +1,55 @@
-// The durable state of an agent without `keyedBy`: one value in memory, which `apply` changes in place. After a throw,
-// its ledger is rolled back, and the value is rebuilt from a savepoint. Without one, both are rebuilt from the journal.
+// The durable state of an agent without `keyedBy`: one value in memory, which `apply` changes in place, and a store for
+// its ledger. After a throw, the ledger is rolled back, and the value is rebuilt from a savepoint, or else from the journal.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { Capture, type Slicing } from "../../data/capture.ts";
 import { keepShared } from "../../data/sharing.ts";
 import { assert } from "../../error.ts";
 import type { QuickChecks } from "../../schemas/quick_check.ts";
-import { findKey, findSession, type KeyedAnswer } from "../records/answer_table.ts";
-import {
-  applyToLedger,
-  type Ledger,
-  ledgerField,
-  ledgerOf,
-  type LedgerRecord,
-  newLedger,
-  ownOf,
-  storedOf,
-  type Work,
-} from "../records/ledger.ts";
+import { isStoreError } from "../../store.ts";
+import { checkpointField } from "../records/image.ts";
+import { ledgerField, type LedgerRecord, ownField, storedOf } from "../records/ledger.ts";
+import type { KeyedData } from "../store/keyed_data.ts";
+import { flushIfDue } from "../store/open.ts";
+import type { AgentData } from "../store/overlay.ts";
+import { WholeView } from "../store/view.ts";
 import type { DurableState } from "./durable_state.ts";
 import { type Savepoint, savepointOf, stateAt } from "./savepoint.ts";
 
 /** A record weighs its length plus `record`. A savepoint lasts for a weight of `least`, plus `factor` times its own length. */
 const weights = { record: 32, least: 64_000, factor: 8 };
 
-/** The agent's code and attrs, which a new grid may replace. */
+/** See the fields of the same names in `AgentInstance`. */
 interface Owner {
   readonly definition: AgentDefinition;
   readonly attrs: unknown;
+  readonly data: AgentData | undefined;
+  readonly ownData: KeyedData | undefined;
+  readonly memoryData: KeyedData | undefined;
+  beginLedger(): AgentData;
 }
 
 export class WholeState implements DurableState {
   /** The agent's `state.durable`. */
   readonly own: unknown;
-  readonly reads: number = 0;
-  ledger: Ledger | undefined;
   readonly #owner: Owner;
-  #state: object = {};
   #savepoint: Savepoint | undefined;
   /** The weight of records until the next savepoint; Infinity if none is ever taken. */
   #weightLeft = Infinity;
   /** How many records the savepoint had when the running handler began. */
   #committed = 0;
-  /** What takes back each ledger record of the running handler; undefined for a record that cannot be taken back. */
-  readonly #undoes: ((() => void) | undefined)[] = [];
 
-  constructor(owner: Owner, stored?: unknown) {
+  constructor(owner: Owner, own?: unknown) {
     this.#owner = owner;
-    this.own = ownOf(stored);
-    this.ledger = ledgerOf(stored);
-  }
-
-  findKey(name: string): KeyedAnswer | undefined {
-    return this.ledger && findKey(this.ledger.answers, name);
-  }
-
-  findWork(id: string): Work | undefined {
-    return this.ledger?.work.get(id);
+    this.own = own;
   }
 
   attachTo(state: object): void {
-    this.#state = state;
-    Object.defineProperty(state, "durable", {
-      value: this.own,
-      enumerable: true,
-      configurable: true,
-    });
-    if (this.ledger !== undefined) Object.assign(state, { [ledgerField]: this.ledger });
+    const shown = { enumerable: true, configurable: true };
+    Object.defineProperty(state, "durable", { value: this.own, ...shown });
+    if (this.#owner.data === undefined) return;
+    const view = new WholeView(this.#owner.data);
+    Object.defineProperty(state, ledgerField, { get: () => view.ledger, ...shown });
   }
 
   /** Takes savepoints from now on: the first after the next handler if `isDue`, and otherwise after many records. */
@@ -82,10 +65,11 @@ export class WholeState implements DurableState {
   *restore(quick: QuickChecks): Generator<void, unknown> {
     assert(this.#savepoint !== undefined, "a state is restored from its savepoint");
     const own = yield* stateAt(this.#savepoint, this.#owner.definition, quick);
-    return keepShared(storedOf(own, this.ledger));
+    return keepShared(own);
   }
 
   begin(): void {
+    this.#owner.data?.begin();
     this.#committed = this.#savepoint?.records.length ?? 0;
   }
 
@@ -97,18 +81,13 @@ export class WholeState implements DurableState {
 
   applyToLedger(record: LedgerRecord, text: string): void {
     if (this.#savepoint === undefined) this.#weightLeft -= text.length + weights.record;
-    else if (this.ledger === undefined) this.#undoes.push(() => this.ledger = undefined);
-    else this.#undoes.push(undoOf(this.ledger, record));
-    if (this.ledger === undefined) {
-      this.ledger = newLedger();
-      Object.assign(this.#state, { [ledgerField]: this.ledger });
-    }
-    applyToLedger(this.ledger, record);
+    (this.#owner.data ?? this.#owner.beginLedger()).applyToLedger(record, text);
   }
 
   commit(): void {
-    while (this.#undoes.length > 0) this.#undoes.pop();
-    const { attrs, definition } = this.#owner;
+    const { attrs, definition, data, memoryData } = this.#owner;
+    data?.end();
+    if (memoryData !== undefined) flushIfDue(memoryData);
     if (
       this.#weightLeft > 0 && (this.#savepoint === undefined || this.#savepoint.attrs === attrs)
     ) return;
@@ -117,45 +96,32 @@ export class WholeState implements DurableState {
     this.#weightLeft = weights.least + weights.factor * (this.#savepoint?.text.length ?? Infinity);
   }
 
-  rollBack(): "agent" {
-    if (this.#undoes.includes(undefined)) this.#savepoint = undefined;
+  rollBack(error: unknown): "agent" {
     this.#savepoint?.records.splice(this.#committed);
-    while (this.#undoes.length > 0) this.#undoes.pop()?.();
+    this.#owner.data?.rollBack();
+    if (isStoreError(error)) this.#owner.data?.damaged(error);
     return "agent";
   }
 
   whole(): { readonly data: unknown } | undefined {
-    if (this.#owner.definition.durable === undefined && this.ledger === undefined) return undefined;
-    return { data: storedOf(this.own, this.ledger) };
+    const { definition, data } = this.#owner;
+    const ledger = data && new WholeView(data).ledger;
+    if (definition.durable === undefined && ledger === undefined) return undefined;
+    return { data: storedOf(this.own, ledger) };
   }
 
+  /** A snapshot has the value, and only names a store on a disk. */
   capture(slicing?: Slicing): Capture | undefined {
-    const whole = this.whole();
-    return whole && new Capture(whole.data, slicing);
-  }
-}
-
-/** What takes back a record that is about to be applied. The other kinds are appended once a handler has returned. */
-function undoOf(ledger: Ledger, record: LedgerRecord): (() => void) | undefined {
-  switch (record[0]) {
-    case "begun":
-    case "delayed":
-    case "amended":
-    case "ended": {
-      const [id, work, { last }] = [record[1], ledger.work.get(record[1]), ledger];
-      return () => {
-        ledger.last = last;
-        if (work === undefined) ledger.work.delete(id);
-        else ledger.work.set(id, work);
-      };
+    const data = this.#owner.ownData;
+    if (data === undefined || data.isBlank) {
+      const whole = this.whole();
+      return whole && new Capture(whole.data, slicing);
     }
-    case "answered": {
-      const [, table, name, number] = record;
-      return () => {
-        const keyed = table === "keys" ? findKey(ledger.answers, name) : undefined;
-        if (keyed !== undefined) keyed[1] = null;
-        else findSession(ledger.answers, [table, name, number])?.answers.set(number, null);
-      };
-    }
+    data.snapshot.markNamed();
+    const checkpoint = { name: data.store.name, isLedger: true, position: data.position };
+    return new Capture(
+      keepShared({ [checkpointField]: checkpoint, [ownField]: this.own }),
+      slicing,
+    );
   }
 }

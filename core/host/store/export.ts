@@ -6,8 +6,14 @@ import type { DurableImage } from "../../messages/envelope.ts";
 import { assert } from "../../error.ts";
 import { keysIn, type StoreReader, textOfRowKey } from "../../store.ts";
 import type { KeyedAnswer } from "../records/answer_table.ts";
-import { type Checkpoint, checkpointOf, firstOf, recordsOf } from "../records/image.ts";
-import { formatLedgerRecord, storedOf, type Work } from "../records/ledger.ts";
+import { type Checkpoint, checkpointOf, firstOf, piecesWith, recordsOf } from "../records/image.ts";
+import {
+  formatLedgerRecord,
+  ledgerField,
+  newLedger,
+  storedOf,
+  type Work,
+} from "../records/ledger.ts";
 import {
   arrivedRecord,
   formatEntityRow,
@@ -16,6 +22,7 @@ import {
   textOfArriving,
 } from "../records/row_records.ts";
 import { anyVersion } from "../records/stored_state.ts";
+import { changesLedger } from "./ledger_code.ts";
 import { readMeta } from "./meta.ts";
 import { Rows } from "./rows.ts";
 import { StoredLedger } from "./stored_ledger.ts";
@@ -45,6 +52,16 @@ export function recordOf(
   );
 }
 
+/** Each row as it is when the scan reaches it. */
+export function* recordsOfRows(rows: StoreReader, ledger: StoredLedger): Generator<string, void> {
+  for (const table of copiedTables) {
+    for (const key of keysIn(rows, table)) {
+      const record = recordOf(ledger, table, key, rows.get(table, key));
+      if (record !== undefined) yield record;
+    }
+  }
+}
+
 /** The same data without a store, all in memory, for a host that has none. No code of the agent is needed for that. */
 export function withoutStore(image: DurableImage | undefined): DurableImage | undefined {
   const checkpoint = checkpointOf(image);
@@ -62,7 +79,11 @@ export function withoutStore(image: DurableImage | undefined): DurableImage | un
   return whole(textOfArriving(first), [...recordsOf(image)].slice(1), true);
 }
 
-function fromCheckpoint(image: DurableImage, { name, position }: Checkpoint, view: StoreReader) {
+function fromCheckpoint(
+  image: DurableImage,
+  { name, position, isLedger }: Checkpoint,
+  view: StoreReader,
+) {
   const meta = readMeta(view, name);
   const ledger = new StoredLedger(new Rows(view), meta, {
     undo() {},
@@ -71,14 +92,15 @@ function fromCheckpoint(image: DurableImage, { name, position }: Checkpoint, vie
     },
   });
   const records = meta.attrs === undefined ? [] : [meta.attrs];
-  for (const table of copiedTables) {
-    for (const key of keysIn(view, table)) {
-      const record = recordOf(ledger, table, key, view.get(table, key));
-      if (record !== undefined) records.push(record);
-    }
+  for (const record of recordsOfRows(view, ledger)) records.push(record);
+  let skipped = meta.position - position;
+  for (const record of recordsOf(image)) {
+    if ((isLedger && !changesLedger(record)) || skipped-- <= 0) records.push(record);
   }
-  const later = recordsOf(image).drop(meta.position - position);
-  for (const record of later) records.push(record);
+  if (isLedger) {
+    const durable = [...piecesWith(image, ledgerField, encodeData(ledger.ledger ?? newLedger()))];
+    return { snapshot: { version: image.snapshot?.version ?? 1, durable }, records };
+  }
   return whole(encodeData(storedOf(new Map(), ledger.ledger)), records, meta.isArriving);
 }
 

@@ -23,7 +23,8 @@ import { hasOwnUpgrade } from "../records/upgrade_end.ts";
 import { unfinishedUpgrade } from "../../updates/upgrade_errors.ts";
 import { EntityCache } from "./entity_cache.ts";
 import { GroupVersion } from "./group_version.ts";
-import { type Meta, metaKey, storeVersion, type Versions } from "./meta.ts";
+import { ledgerCode } from "./ledger_code.ts";
+import { ledgerStoreVersion, type Meta, metaKey, storeVersion, type Versions } from "./meta.ts";
 import { SnapshotStatus } from "./snapshot_status.ts";
 import { RecordLog } from "./record_log.ts";
 import { Rows } from "./rows.ts";
@@ -204,6 +205,11 @@ export class KeyedData {
 
   set cacheMb(megabytes: number) {
     this.entities.setCapacity(megabytes * 1e6);
+  }
+
+  /** False for the store of an agent without `keyedBy`. */
+  get hasEntities(): boolean {
+    return this.entities.code.definition !== ledgerCode.definition;
   }
 
   /** Whether nothing was ever stored. */
@@ -507,7 +513,7 @@ export class KeyedData {
     const { entities, position, versions, attrs, isArriving, sources, group, bookmark } = this;
     const index = this.index.summary;
     return {
-      format: storeVersion,
+      format: this.hasEntities ? storeVersion : ledgerStoreVersion,
       name: this.store.name,
       position,
       entities: entities.size,

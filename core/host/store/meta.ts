@@ -9,6 +9,9 @@ import type { LedgerSummary } from "./stored_ledger.ts";
 /** The version of the tables and of what their rows mean. */
 export const storeVersion = 1;
 
+/** The version of a store that has only a ledger. Release 0.1.0 would take it for all data of its agent. */
+export const ledgerStoreVersion = 2;
+
 /** The metadata of a store. */
 export interface Meta extends LedgerSummary {
   readonly format: number;
@@ -65,8 +68,8 @@ export function readMeta(store: StoreReader, name: string): Meta {
   const text = store.get("meta", metaKey);
   if (text === undefined) throw storeError(name, "it is empty");
   const meta = decodeData(text) as unknown as Meta;
-  if (meta.format > storeVersion) {
-    const why = `its format has version ${meta.format}, expected ${storeVersion}`;
+  if (meta.format > ledgerStoreVersion) {
+    const why = `its format has version ${meta.format}, expected at most ${ledgerStoreVersion}`;
     throw storeError(name, `${why}. A newer version of Ovid wrote it; use that version`);
   }
   if (meta.name !== name) throw storeError(name, `it is a copy of "${meta.name}"`);

@@ -38,6 +38,7 @@ import { recordError, requireUpgradable, upgraded } from "../records/stored_stat
 import { mayBeOlder } from "../records/upgrade_end.ts";
 import { entityKeysIn } from "./entity_cache.ts";
 import { KeyedData, type KeyedDataOptions } from "./keyed_data.ts";
+import { changesLedger } from "./ledger_code.ts";
 import { readMeta } from "./meta.ts";
 
 export interface OpenOptions extends KeyedDataOptions {
@@ -102,8 +103,14 @@ export function replayInto(
   data.beginArrival();
 }
 
+/** How many records of an image advance the position of its store. */
+export function countForStore(image: DurableImage): number {
+  if (!checkpointOf(image)?.isLedger) return countRecords(image);
+  return recordsOf(image).reduce((count, record) => count + Number(changesLedger(record)), 0);
+}
+
 /** How many of the journal's records the store has. */
-function countStored({ name, position }: Checkpoint, stored: number, count: number): number {
+export function countStored({ name, position }: Checkpoint, stored: number, count: number): number {
   if (stored >= position && stored <= position + count) return stored - position;
   const why = stored < position ? "is older than the journal" : "is newer than the journal";
   const expected = `expected ${position} to ${position + count}`;
@@ -120,7 +127,7 @@ export function requireInStep(image: DurableImage, store: StoreReader, name?: st
   const checkpoint = { ...found, name: name ?? found.name };
   const { position, group } = readMeta(store, checkpoint.name);
   // The records of a replica are those of its protocol, and its store may be ahead of them.
-  countStored(checkpoint, position, group === undefined ? countRecords(image) : Infinity);
+  countStored(checkpoint, position, group === undefined ? countForStore(image) : Infinity);
 }
 
 /** Flushes synchronously, during a start: the journal is synced, and the box does not serve yet. */

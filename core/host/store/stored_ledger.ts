@@ -1,10 +1,15 @@
 // The ledger of an agent whose data are in a store. Its idempotency keys and its pending work are only in rows. Its
 // sessions are in memory too: see stored_sessions.ts.
 
-import { copyData } from "../../data/data.ts";
+import { finish } from "../../data/capture.ts";
 import { readJson } from "../../data/json.ts";
 import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
-import { applyToAnswers, findSession, type KeyedAnswer } from "../records/answer_table.ts";
+import {
+  applyToAnswers,
+  findSession,
+  forkTable,
+  type KeyedAnswer,
+} from "../records/answer_table.ts";
 import {
   applyToLedger,
   changedWork,
@@ -59,14 +64,14 @@ function keyed(id: string, work: Work): Keyed {
 /** How many activities are kept decoded, and how many characters each may have. */
 const decoded = { countMax: 1024, lengthMax: 4096 };
 
+const importedAtOnce = 256;
+
 export class StoredLedger {
-  /** The part of the ledger that is in memory. Its Maps of idempotency keys and of work are empty. */
-  ledger: Ledger | undefined;
-  readonly generations: LedgerSummary["generations"];
-  readonly queues: Map<string, number>;
+  #ledger: Ledger | undefined;
+  readonly #generations: LedgerSummary["generations"];
+  readonly #queues: Map<string, number>;
   #touched: Map<string, WorkChange> | undefined;
-  /** Counts the changes of idempotency keys and of work. */
-  revision = 0;
+  #revision = 0;
   readonly #rows: Rows;
   /** The latest activities, which are soon read again. */
   readonly #decoded = new Map<string, Keyed>();
@@ -79,24 +84,43 @@ export class StoredLedger {
   constructor(rows: Rows, summary: LedgerSummary | undefined, owner: LedgerOwner) {
     this.#rows = rows;
     this.#owner = owner;
-    this.ledger = summary?.ledger;
-    this.generations = summary?.generations ?? { keys: 1, sessions: 1 };
-    this.queues = summary?.queues ?? new Map();
+    this.#ledger = summary?.ledger;
+    this.#generations = summary?.generations ?? { keys: 1, sessions: 1 };
+    this.#queues = summary?.queues ?? new Map();
     this.#sessions = new StoredSessions(rows);
-    if (this.ledger !== undefined) {
-      this.#sessions.read(this.ledger.answers, this.generations.sessions);
+    if (this.#ledger !== undefined) {
+      this.#sessions.read(this.#ledger.answers, this.#generations.sessions);
     }
+  }
+
+  /** The part of the ledger that is in memory. Its Maps of idempotency keys and of work are empty. */
+  get ledger(): Ledger | undefined {
+    return this.#ledger;
+  }
+
+  get generations(): Readonly<LedgerSummary["generations"]> {
+    return this.#generations;
+  }
+
+  /** The size of each queue and counter, which is above 0. */
+  get queues(): ReadonlyMap<string, number> {
+    return this.#queues;
+  }
+
+  /** Counts the changes of idempotency keys and of work. */
+  get revision(): number {
+    return this.#revision;
   }
 
   /** A copy-on-write fork of this ledger, whose `rows` overlay this one's. */
   fork(rows: Rows, owner: LedgerOwner): StoredLedger {
     const summary = {
       ledger: undefined,
-      generations: { ...this.generations },
-      queues: new Map(this.queues),
+      generations: { ...this.#generations },
+      queues: new Map(this.#queues),
     };
     const fork = new StoredLedger(rows, summary, owner);
-    fork.ledger = copyData(this.ledger);
+    fork.#ledger = this.#ledger && { ...this.#ledger, answers: forkTable(this.#ledger.answers) };
     fork.#sessions = undefined;
     return fork;
   }
@@ -116,7 +140,7 @@ export class StoredLedger {
 
   #readWork(id: string): Work | undefined {
     try {
-      const text = this.queues.size === 0 ? undefined : this.#rows.get("work", rowKeyOf(id));
+      const text = this.#queues.size === 0 ? undefined : this.#rows.get("work", rowKeyOf(id));
       return text === undefined ? undefined : readJson(text) as Work;
     } catch (error) {
       // The work of other entities goes on.
@@ -126,7 +150,7 @@ export class StoredLedger {
 
   /** The ids of pending work with this prefix. */
   workIds(prefix: string): IteratorObject<string, void> {
-    const keys = this.queues.size === 0
+    const keys = this.#queues.size === 0
       ? [].values()
       : keysIn(this.#rows, "work", rowKeyOf(prefix));
     return keys.map(textOfRowKey);
@@ -135,14 +159,14 @@ export class StoredLedger {
   /** The ids of the work of an entity. */
   workIdsOf(key: string): IteratorObject<string, void> {
     const prefix = ownedPrefix + entityOrderOf(key, "");
-    const keys = this.queues.size === 0 ? [].values() : keysIn(this.#rows, "queue", prefix);
+    const keys = this.#queues.size === 0 ? [].values() : keysIn(this.#rows, "queue", prefix);
     return keys.map((each) => textOfRowKey(each.slice(prefix.length)));
   }
 
   /** The name of the idempotency key of a row, and whether it is recent; undefined if it is forgotten. */
   keyInRow(rowKey: string): { readonly name: string; readonly isRecent: boolean } | undefined {
     const space = rowKey.indexOf(" ");
-    const age = this.generations.keys - Number(rowKey.slice(0, space));
+    const age = this.#generations.keys - Number(rowKey.slice(0, space));
     return age > 1
       ? undefined
       : { name: textOfRowKey(rowKey.slice(space + 1)), isRecent: age === 0 };
@@ -153,8 +177,8 @@ export class StoredLedger {
    * handler of their request has returned.
    */
   apply(record: LedgerRecord): void {
-    if (this.ledger === undefined) this.#owner.undo(() => this.ledger = undefined);
-    const ledger = this.ledger ??= newLedger();
+    if (this.#ledger === undefined) this.#owner.undo(() => this.#ledger = undefined);
+    const ledger = this.#ledger ??= newLedger();
     const { answers } = ledger;
     switch (record[0]) {
       case "served": {
@@ -183,11 +207,12 @@ export class StoredLedger {
         return void this.#sessions?.changed[table].add(name);
       }
       case "rotate":
-        if (record[1] === "keys") [this.revision, this.#hasOlder] = [this.revision + 1, undefined];
-        else {for (const name of answers.sessions.older.keys()) {
+        if (record[1] === "keys") {
+          [this.#revision, this.#hasOlder] = [this.#revision + 1, undefined];
+        } else {for (const name of answers.sessions.older.keys()) {
             this.#sessions?.changed.sessions.add(name);
           }}
-        this.generations[record[1]]++;
+        this.#generations[record[1]]++;
         return applyToAnswers(answers, record);
       case "session":
       case "reported":
@@ -215,13 +240,24 @@ export class StoredLedger {
 
   /** Takes over a whole ledger. Its idempotency keys and its work may have come as records before. */
   import(whole: Ledger): void {
+    finish(this.importInSlices(whole));
+  }
+
+  *importInSlices(whole: Ledger): Generator<void, void> {
     const { answers: { keys, sessions, peers }, work } = whole;
     this.#hasOlder = undefined;
-    for (const [name, answer] of keys.older) this.#setKey(this.#keyRow(1, name), answer);
-    for (const [name, answer] of keys.recent) this.#setKey(this.#keyRow(0, name), answer);
-    for (const [id, each] of work) this.#setWork(id, () => each);
+    for (const age of [1, 0] as const) {
+      for (const [name, answer] of age === 0 ? keys.recent : keys.older) {
+        this.#setKey(this.#keyRow(age, name), answer);
+        if (this.#revision % importedAtOnce === 0) yield;
+      }
+    }
+    for (const [id, each] of work) {
+      this.#setWork(id, () => each);
+      if (this.#revision % importedAtOnce === 0) yield;
+    }
     const answers = { sessions, peers, keys: { ...keys, recent: new Map(), older: new Map() } };
-    this.ledger = { ...whole, answers, work: new Map() };
+    this.#ledger = { ...whole, answers, work: new Map() };
     for (const name of [...sessions.recent.keys(), ...sessions.older.keys()]) {
       this.#sessions?.changed.sessions.add(name);
     }
@@ -230,14 +266,14 @@ export class StoredLedger {
 
   /** Brings the rows of the sessions up to date, and returns the ledger's metadata. */
   write(): LedgerSummary {
-    const { ledger, generations, queues } = this;
+    const [ledger, generations, queues] = [this.#ledger, this.#generations, this.#queues];
     if (ledger === undefined) return { ledger, generations, queues };
     this.#sessions?.write(ledger.answers, generations.sessions);
     return { ledger: withoutSessions(ledger), generations, queues };
   }
 
   #keyRow(age: 0 | 1, name: string): string {
-    return `${sortable(this.generations.keys - age)} ${rowKeyOf(name)}`;
+    return `${sortable(this.#generations.keys - age)} ${rowKeyOf(name)}`;
   }
 
   #findKey(name: string): readonly [rowKey: string, answer: KeyedAnswer] | undefined {
@@ -252,7 +288,7 @@ export class StoredLedger {
   }
 
   #setKey(rowKey: string, answer: KeyedAnswer): void {
-    this.revision++;
+    this.#revision++;
     this.#set("answer", rowKey, JSON.stringify(answer));
   }
 
@@ -274,7 +310,7 @@ export class StoredLedger {
     if (before !== undefined) this.#count(before, -1);
     if (after !== undefined) this.#count(after, 1);
     this.#touched?.set(id, [last.work, after?.queueKey]);
-    this.revision++;
+    this.#revision++;
     // Most activities end before the next flush.
     if (before === undefined && isActivity && last.work.error === undefined && !this.#isFork) {
       this.#rows.defer(rowKey, () => this.#writeWork(id, undefined, after));
@@ -301,9 +337,9 @@ export class StoredLedger {
 
   #count({ work, queue }: Keyed, count: 1 | -1): void {
     for (const name of [queue, ...countersOf(work)]) {
-      const size = (this.queues.get(name) ?? 0) + count;
-      if (size === 0) this.queues.delete(name);
-      else this.queues.set(name, size);
+      const size = (this.#queues.get(name) ?? 0) + count;
+      if (size === 0) this.#queues.delete(name);
+      else this.#queues.set(name, size);
     }
   }
 

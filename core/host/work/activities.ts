@@ -18,7 +18,7 @@ import { digestOf } from "../../data/digest.ts";
 import { errorLengthMax } from "../../error.ts";
 import { describeMismatch } from "../../schemas/schema.ts";
 import { type Activity, isPostponed, type KeptResult } from "../records/ledger.ts";
-import { type Step, volatilePart } from "../step.ts";
+import { agendaOf, type Step, volatilePart } from "../step.ts";
 import {
   beginWork,
   completeWork,
@@ -28,8 +28,6 @@ import {
   nextWorkNumber,
   postponement,
   releaseWork,
-  scheduleWork,
-  waitForWork,
 } from "./work.ts";
 import { admitAttempt } from "./crash_loop.ts";
 import { readInput, readResult } from "./stored_work.ts";
@@ -101,8 +99,7 @@ export function runActivity(step: Step, name: string, given: unknown): string {
   const number = nextWorkNumber(step);
   const owner = digestOf([step.self, step.shard ?? null]);
   const id = [owner, number, Math.floor(step.random() * 2 ** 50)].map(base36).join("-");
-  const work = beginWork(step, id, { kind: "activity", name, input }, { number });
-  if (step.instance.agenda === undefined) queueAttempt(step, id, work);
+  beginWork(step, id, { kind: "activity", name, input }, { number });
   return id;
 }
 
@@ -140,11 +137,6 @@ export function startQueued(step: Step, name: string, ids: readonly string[]): v
   startAttempts(step, name, lane);
 }
 
-/** An attempt has made room. With an agenda, the next one starts when the handler has returned. */
-function startNext(step: Step, name: string): void {
-  if (step.instance.agenda === undefined) startAttempts(step, name, laneOf(step, name));
-}
-
 function startAttempts(step: Step, name: string, lane: Lane): void {
   const { running, waiting } = lane;
   const concurrency = optionOf(step.instance.definition, name, "concurrency");
@@ -156,7 +148,7 @@ function startAttempts(step: Step, name: string, lane: Lane): void {
       continue;
     }
     if (isDue(step, work)) startAttempt(step, id, work);
-    else waitForWork(step, id, work);
+    else agendaOf(step).wait(step, id, work);
   }
   if (lane.head * 2 < waiting.length) return;
   waiting.splice(0, lane.head);
@@ -169,7 +161,7 @@ function startAttempt(step: Step, id: string, work: Activity, earlier?: number):
   if (!read.ok) {
     step.note("activity.unfit", { name, id, error: read.why });
     step.appendToLedger(postponement(step, [id, work], read.why));
-    return scheduleWork(step, id);
+    return;
   }
   const mayHaveCrashed = earlier === undefined && numberIn(id) <= inheritedOf(step);
   if (mayHaveCrashed && !admitAttempt(step, id, work)) return;
@@ -210,7 +202,6 @@ export function onAttemptEnd(step: Step, event: ActivityEnd): unknown {
     return deliverResult(step, id, work, { ok: true, ...value !== undefined && { value } });
   }
   awaitRepair(step, [id, work], unstorable);
-  startNext(step, work.name);
 }
 
 export function onAttemptTimeout(step: Step, id: string): unknown {
@@ -247,8 +238,6 @@ function failAttempt(
   if (work.starts !== undefined || isPostponed(work)) {
     step.appendToLedger(["amended", id, { starts: null, waitedAfter: null, throws: null }]);
   }
-  scheduleWork(step, id);
-  startNext(step, name);
 }
 
 /** Runs the handler of a result. If that throws, the result is kept, and only the handler is repeated. */
@@ -264,7 +253,6 @@ export function deliverResult(
   if (read.ok) completeWork(step, id, work, result);
   else awaitRepair(step, [id, work], read.why, result);
   endAttempt(step, id, name, true);
-  startNext(step, name);
   if (!read.ok) return;
   const isCancelled = !result.ok && result.cancelled === true;
   if (!result.ok && !isCancelled) keepVisible(step, id, work, result);
@@ -279,8 +267,8 @@ export function deliverResult(
   return handler(state, read.value, step, input.ok ? input.value as Json : work.input);
 }
 
-/** For how long operators see an activity that has given up. Without a store, only beside so much other work. */
-const visible = { ms: 24 * 3_600_000, workMax: 10_000 };
+/** For how long operators see an activity that has given up. */
+const visibleMs = 24 * 3_600_000;
 
 function keepVisible(
   step: Step,
@@ -288,18 +276,16 @@ function keepVisible(
   { name, since, failures = 0, origin: { entity } }: Activity,
   result: KeptResult & { ok: false },
 ): void {
-  if ((step.instance.ledger?.work.size ?? 0) >= visible.workMax) return;
   step.appendToLedger(["begun", id, {
     kind: "activity",
     name,
     input: null,
     origin: entity === undefined ? {} : { entity },
     since,
-    at: Math.floor(step.wallNow) + visible.ms,
+    at: Math.floor(step.wallNow) + visibleMs,
     failures: failures + 1,
     error: result.error,
     result,
     isGivenUp: true,
   }]);
-  scheduleWork(step, id);
 }

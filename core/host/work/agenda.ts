@@ -1,4 +1,4 @@
-// Takes up the pending work of an agent whose data are in a store. There may be more of it than fits in memory, so it
+// Takes up the pending work of an agent. There may be more of it than fits in memory, so it
 // reads each queue (../store/queues.ts) only as far as that is due, and has room.
 //
 // It acts after a handler, by what the ledger has then. So a handler that throws leaves nothing here to take back.

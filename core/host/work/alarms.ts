@@ -2,7 +2,7 @@
 
 import type { Intent, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
-import { beginWork, completeWork, endWork, findWork, scheduleWork, throwMs } from "./work.ts";
+import { beginWork, completeWork, endWork, findWork, throwMs } from "./work.ts";
 
 export type Alarm = Work<Extract<Intent, { kind: "alarm" }>>;
 
@@ -30,7 +30,6 @@ export function setAlarm(
   }
   const id = idOf(name, key);
   beginWork(step, id, { kind: "alarm", name, ...key !== undefined && { key } }, { at, error });
-  scheduleWork(step, id);
 }
 
 /** Returns the alarm, if it was set. */

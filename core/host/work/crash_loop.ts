@@ -5,7 +5,6 @@
 
 import type { Activity } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
-import { scheduleWork } from "./work.ts";
 
 /** The range of the wait before the next attempt, by how many recorded ones were cut short. Beyond it, the activity is held. */
 const waitsMs = [null, null, [0, 2000], [30_000, 60_000], [120_000, 240_000], [
@@ -33,6 +32,5 @@ export function admitAttempt(step: Step, id: string, work: Activity): boolean {
     error,
     waitMs: waitMs ?? null,
   });
-  if (waitMs !== undefined) scheduleWork(step, id);
   return false;
 }

@@ -19,14 +19,9 @@ import {
   withReport,
 } from "../../messages/open_report.ts";
 import { sortable } from "../../store.ts";
-import {
-  type DurableQuestion,
-  type KeptResult,
-  type LedgerRecord,
-  workIn,
-} from "../records/ledger.ts";
+import type { DurableQuestion, KeptResult, LedgerRecord } from "../records/ledger.ts";
 import { parseQueueKey, prefixOf, questionQueue } from "../store/queues.ts";
-import { type Step, volatilePart } from "../step.ts";
+import { agendaOf, dataOf, type Step } from "../step.ts";
 import {
   beginWork,
   completeWork,
@@ -35,7 +30,6 @@ import {
   nextWorkNumber,
   postponement,
   questionId,
-  scheduleWork,
   waitAfterThrowMs,
   workTimer,
 } from "./work.ts";
@@ -46,12 +40,6 @@ import { forgetRepeat, mayRepeat } from "./repeats.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
-
-/** For each receiver its open questions by their numbers, lowest first, each with its tries since the agent has started. */
-function openTo(step: Pick<Step, "instance">, to: AgentId): Map<number, number> {
-  const all = volatilePart(step, "ovid.open", () => new Map<AgentId, Map<number, number>>());
-  return all.getOrInsertComputed(to, () => new Map());
-}
 
 /**
  * Begins a durable question, and returns its number.
@@ -84,14 +72,8 @@ export function askDurably(
     ...timeoutMs !== undefined && timeoutMs < Infinity && { endsAt: step.wallNow + timeoutMs },
   } as const;
   const work = beginWork(step, questionId(number), intent, { number });
-  resumeQuestion(step, work);
   if (!step.holdsWork) sendQuestion(step, work);
   return number;
-}
-
-/** Counts a question as open. All of them must be, before any is sent: each acknowledges those below the lowest. */
-export function resumeQuestion(step: Step, { to, number }: DurableQuestion): void {
-  if (step.instance.agenda === undefined) openTo(step, to).set(number, 0);
 }
 
 /**
@@ -126,7 +108,7 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
     step.appendToLedger(
       postponement(step, [id, question], `asks and onAnswer do not have ${type}`),
     );
-    return scheduleWork(step, id);
+    return;
   }
   if (failures > throws && definition.onFailure?.[type] !== undefined) {
     return takeDurableFailure(step, { asked: number, why: error });
@@ -151,7 +133,6 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
 /** An operator has acted on a question, so it is looked at as after a start. */
 export function askAnew(step: Step, question: DurableQuestion): void {
   forgetTaken(step, question.number);
-  resumeQuestion(step, question);
   step.instance.agenda?.tries.delete(question.number);
   step.armTimer(workTimer, 0, questionId(question.number));
 }
@@ -186,8 +167,8 @@ function withinTimeout(step: Step, question: DurableQuestion): DurableQuestion {
 
 function sendCopy(step: Step, question: DurableQuestion, report?: OpenReport): void {
   const { to, number, message, addedId, since } = question;
-  const { shard, instance: { agenda, ledger } } = step;
-  const [lowest = number] = agenda === undefined ? openTo(step, to).keys() : [agenda.lowestTo(to)];
+  const { shard, instance: { ledger } } = step;
+  const lowest = agendaOf(step).lowestTo(to) ?? number;
   const session = question.session ?? ledger?.session;
   const more = {
     durable: true as const,
@@ -208,15 +189,11 @@ function sendCopy(step: Step, question: DurableQuestion, report?: OpenReport): v
 /** Tells the receiver of a question which others are open. Of a session that has been divided, no shard knows that. */
 function sendReport(step: Step, question: DurableQuestion, wanted: WantedReport): void {
   if (question.session !== undefined || question.isHeld) return;
-  const { data, ledger } = step.instance;
+  const { ledger } = step.instance;
   const [after, , countMax] = wanted;
   const prefix = prefixOf(questionQueue(question.to));
-  const numbers = data === undefined
-    ? [...workIn(ledger)].flatMap((work) =>
-      work.kind === "question" && work.to === question.to ? work.number : []
-    )
-    : data.rows.keys("queue", prefix + sortable(after + 1), countMax)
-      .filter((key) => key.startsWith(prefix)).map((key) => parseQueueKey(key).order);
+  const numbers = dataOf(step).rows.keys("queue", prefix + sortable(after + 1), countMax)
+    .filter((key) => key.startsWith(prefix)).map((key) => parseQueueKey(key).order);
   sendCopy(step, question, reportFor(wanted, ledger?.last ?? 0, numbers));
 }
 
@@ -245,12 +222,11 @@ export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
 
 /** Asks, and sets the timer for the next time. */
 function sendQuestion(step: Step, question: DurableQuestion): void {
-  const { to, number, retryMs, endsAt = Infinity } = question;
-  const { agenda } = step.instance;
-  const open = agenda?.tries ?? openTo(step, to);
-  const tries = open.get(number) ?? 0;
-  const isTimed = agenda?.isTimed(number) ?? true;
-  if (isTimed) open.set(number, tries + 1);
+  const { number, retryMs, endsAt = Infinity } = question;
+  const agenda = agendaOf(step);
+  const tries = agenda.tries.get(number) ?? 0;
+  const isTimed = agenda.isTimed(number);
+  if (isTimed) agenda.tries.set(number, tries + 1);
   if (tries === 0 || retryMs !== null) sendCopy(step, question);
   const waitMs = retryMs === null
     ? Infinity
@@ -265,7 +241,6 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
 }
 
 function closeQuestion(step: Step, question: DurableQuestion): void {
-  if (step.instance.agenda === undefined) openTo(step, question.to).delete(question.number);
   forgetTaken(step, question.number);
   forgetRepeat(step, question.to, question.number);
   completeWork(step, questionId(question.number), question);

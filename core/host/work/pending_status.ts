@@ -2,17 +2,15 @@
 
 import type { Json } from "../../data/data.ts";
 import { firstIn } from "./agenda.ts";
-import { type Work, workIn } from "../records/ledger.ts";
+import type { Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import type { AgentData } from "../store/overlay.ts";
 import {
   alarmQueues,
-  countersOf,
   failingCounter,
   givenUpQueue,
   heldCounter,
   parseQueue,
-  queueOf,
 } from "../store/queues.ts";
 import { nameOf } from "./stored_work.ts";
 
@@ -43,8 +41,8 @@ export function pendingStatusOf(
   step: Pick<Step, "instance" | "wallNow">,
 ): PendingStatus | undefined {
   const { definition, data } = step.instance;
-  if (definition["~isIdle"]) return undefined;
-  const { sizes, work } = data === undefined ? sampleOfLedger(step) : sampleOfStore(data);
+  if (data === undefined || definition["~isIdle"]) return undefined;
+  const { sizes, work } = sampleOfStore(data);
   if (sizes.size === 0) return undefined;
   const counts = { alarm: 0, activity: 0, question: 0 };
   for (const [queue, size] of sizes) {
@@ -70,18 +68,6 @@ export function pendingStatusOf(
     ...nextAlarmAt < Infinity && { nextAlarmAt },
     oldest: Array.from(oldest, (each) => statusOfWork(each, step.wallNow)),
   };
-}
-
-function sampleOfLedger({ instance: { ledger } }: Pick<Step, "instance">): Sample {
-  const work = [...workIn(ledger)];
-  const sizes = new Map<string, number>();
-  for (const each of work) {
-    for (const name of [queueOf(each), ...countersOf(each)]) {
-      sizes.set(name, (sizes.get(name) ?? 0) + 1);
-    }
-  }
-  const givenUp = (ledger?.work.size ?? 0) - work.length;
-  return { sizes: givenUp > 0 ? sizes.set(givenUpQueue, givenUp) : sizes, work };
 }
 
 function sampleOfStore(data: AgentData): Sample {

@@ -4,7 +4,7 @@
 import { errorLengthMax } from "../../error.ts";
 import type { Activity, KeptResult, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
-import { postponement, scheduleWork } from "./work.ts";
+import { postponement } from "./work.ts";
 
 /** The note of such a result. It has `name`, `id`, `error`, and the `key` of an entity. */
 export const unusableNote = "activity.unusable";
@@ -29,7 +29,7 @@ export function awaitRepair(
   step.note(unusableNote, { name, id, ...key !== undefined && { key }, error });
   if (result !== undefined) {
     step.appendToLedger(postponement(step, [id, work], error, result));
-    return scheduleWork(step, id);
+    return;
   }
   step.appendToLedger(["amended", id, { isHeld: true, error, throws: throws + 1, starts: null }]);
 }
