@@ -113,8 +113,12 @@ function copyJsonAt(value: unknown, depth: number): unknown {
     throw new RangeError(`Cannot copy data nested deeper than ${dataDepthMax}`);
   }
   if (Array.isArray(value)) {
-    const copy = new Array(value.length);
-    for (let i = 0; i < value.length; i++) copy[i] = copyJsonAt(value[i], depth + 1);
+    // A spread has no holes. With `new Array`, V8 would meet too many kinds of arrays here to keep the loop fast.
+    const copy = [...value];
+    for (let i = 0; i < copy.length; i++) {
+      const copied = copyJsonAt(copy[i], depth + 1);
+      if (!Object.is(copied, copy[i])) copy[i] = copied;
+    }
     return copy;
   }
   if (!isPlainObject(value)) return refuse(value, "JSON");

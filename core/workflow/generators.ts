@@ -7,6 +7,7 @@
 // `Symbol.iterator`, which changes nothing unless a workflow's code is running.
 
 import { fieldsOf } from "../data/record.ts";
+import { weakField } from "../data/weak_field.ts";
 import type { Instruction } from "./flow.ts";
 
 export interface GeneratorObserver {
@@ -43,10 +44,10 @@ function setRunning(watch: GeneratorWatch | undefined): GeneratorWatch | undefin
   return outer;
 }
 
-export class GeneratorWatch {
-  /** The generators that have waited, thrown or returned a value. Any other one may only list values, and be read in several loops. */
-  readonly begun: WeakSet<Generator> = new WeakSet();
+/** The watch under which a generator has waited, thrown or returned a value. Any other one may only list values, and be read in several loops. */
+const begunIn = weakField<GeneratorWatch>();
 
+export class GeneratorWatch {
   constructor(readonly observer: GeneratorObserver) {}
 
   /** Runs some code of the workflow. */
@@ -70,7 +71,7 @@ class Delegation {
   constructor(generator: Generator, watch: GeneratorWatch) {
     this.#generator = generator;
     this.#watch = watch;
-    if (watch.begun.has(generator)) watch.observer.reused();
+    if (begunIn.get(generator) === watch) watch.observer.reused();
   }
 
   [Symbol.iterator](): this {
@@ -92,19 +93,19 @@ class Delegation {
   }
 
   #resume(method: "next" | "throw", argument: unknown): Result {
-    const { begun, observer } = this.#watch;
+    const { observer } = this.#watch;
     let result: Result;
     try {
       result = this.#generator[method](argument);
     } catch (error) {
-      begun.add(this.#generator);
+      begunIn.set(this.#generator, this.#watch);
       throw error;
     }
     if (!result.done) {
-      if (isInstruction(result.value)) begun.add(this.#generator);
+      if (isInstruction(result.value)) begunIn.set(this.#generator, this.#watch);
       return result;
     }
-    if (result.value !== undefined) begun.add(this.#generator);
+    if (result.value !== undefined) begunIn.set(this.#generator, this.#watch);
     const restart = observer.restartIn(result.value) ?? (this.#isReturning ? unwind : undefined);
     return restart === undefined ? result : { done: false, value: restart };
   }

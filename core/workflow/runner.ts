@@ -3,6 +3,7 @@
 import type { Json } from "../data/data.ts";
 import { digestOf } from "../data/digest.ts";
 import { jsonLength } from "../data/lengths.ts";
+import { weakField } from "../data/weak_field.ts";
 import { errorLengthMax } from "../error.ts";
 import { cancelChildren } from "./children.ts";
 import { atOnce, isFormat4, nowOf, type RunContext } from "./context.ts";
@@ -36,7 +37,7 @@ export class Runner {
    * Only a cache: each entry goes with its run's state, as when that leaves memory, or a handler's records are taken back.
    * `"stuck"` saves a replay for each event that a stuck run gets.
    */
-  readonly #executions = new WeakMap<Run, Execution | "stuck">();
+  readonly #executions = weakField<Execution | "stuck">();
 
   constructor(workflow: Workflow) {
     this.#workflow = workflow;
@@ -98,7 +99,7 @@ export class Runner {
 
   /** Ends a run without any more of its code. */
   end(run: Run, ctx: RunContext, ending: Ending): void {
-    this.#executions.delete(run);
+    this.#executions.set(run, undefined);
     if (run.status === "stuck") ctx.clearAlarm("resume");
     for (const step of run.steps.keys()) stopStep(run, ctx, step);
     cancelChildren(run.steps, ctx);
@@ -135,7 +136,7 @@ export class Runner {
 
   #advance(run: Run, ctx: RunContext, restarts = 0): void {
     const known = this.#executions.get(run);
-    this.#executions.delete(run);
+    this.#executions.set(run, undefined);
     const execution = known instanceof Execution && known.follows(run)
       ? known
       : new Execution(this.#workflow, run, ctx.key);

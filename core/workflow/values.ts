@@ -57,7 +57,7 @@ export function parseOnce(
 ): Parsed | undefined {
   const verdict = parseSent(workflow, source, sent);
   if (!verdict.ok) return undefined;
-  if (verdict.value === sent) return 0;
+  if (isUnchanged(verdict.value, sent)) return 0;
   try {
     const encoded = copyJson(toJsonValue(verdict.value, storedDepth)) as Json;
     const text = JSON.stringify(encoded);
@@ -65,6 +65,14 @@ export function parseOnce(
   } catch {
     return undefined;
   }
+}
+
+/** Whether a schema has left a primitive or a flat object as it was sent. That is usual, and needs no encoding to see. */
+function isUnchanged(parsed: unknown, sent: Json | undefined): boolean {
+  if (!isFields(parsed) || !isFields(sent)) return parsed === sent;
+  const [names, sentNames] = [Object.keys(parsed), Object.keys(sent)];
+  return names.length === sentNames.length &&
+    names.every((name, at) => name === sentNames[at] && parsed[name] === sent[name]);
 }
 
 /** How deep a parsed value may lie within the row of its run. */
