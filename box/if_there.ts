@@ -1,5 +1,7 @@
 // Files and folders that may be missing.
 
+import { unlessThrown } from "../core/error.ts";
+
 /** What `read` returns; undefined if what it reads is not there. */
 export function ifThere<T>(read: () => T): T | undefined {
   try {
@@ -24,9 +26,5 @@ export function exists(path: string): boolean {
 
 /** Whether there is a folder that this program can find. */
 export function isFolder(path: string): boolean {
-  try {
-    return Deno.statSync(path).isDirectory;
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => Deno.statSync(path).isDirectory) ?? false;
 }

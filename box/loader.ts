@@ -3,7 +3,7 @@
 
 import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import { messageOf } from "../core/error.ts";
+import { messageOf, unlessThrown } from "../core/error.ts";
 import type { Json } from "../core/data/data.ts";
 import { isGateway, isReserved } from "../core/grid/gateway.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
@@ -265,18 +265,11 @@ function isAllowed(file: string, gridFile: string, pluginFolders: readonly strin
   const folders = [dirname(gridFile), ...pluginFolders].map((folder) => resolve(folder));
   if (!folders.some((folder) => isBelow(folder, file))) return false;
   // A symbolic link may lead out of a folder, at the file or on the way to it.
-  const target = realPath(file);
+  const target = unlessThrown(() => Deno.realPathSync(file));
   return target === undefined ||
-    folders.some((folder) => isBelow(realPath(folder) ?? folder, target));
-}
-
-/** Where a path leads; undefined if nothing is there. */
-function realPath(path: string): string | undefined {
-  try {
-    return Deno.realPathSync(path);
-  } catch {
-    return undefined;
-  }
+    folders.some((folder) =>
+      isBelow(unlessThrown(() => Deno.realPathSync(folder)) ?? folder, target)
+    );
 }
 
 function isBelow(folder: string, file: string): boolean {

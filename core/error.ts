@@ -66,3 +66,12 @@ function readField(thrown: unknown, field: string): unknown {
     return undefined;
   }
 }
+
+/** What `compute` returns; undefined if it throws. Only for callers to whom the reason makes no difference. */
+export function unlessThrown<T>(compute: () => T): T | undefined {
+  try {
+    return compute();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,6 +1,7 @@
 // Ports for a script that runs beside others. All scripts name the same ports, so each gets a block of its own, and its
 // servers move there. The master does not notice: it launches and dials by the ports of the script.
 
+import { unlessThrown } from "../core/error.ts";
 import { type Platform, thisMachine } from "./platform.ts";
 import type { Launch, Launcher } from "./process.ts";
 
@@ -106,11 +107,7 @@ export class Move {
 }
 
 function listen(port: number): Deno.Listener | undefined {
-  try {
-    return Deno.listen({ hostname: "127.0.0.1", port });
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => Deno.listen({ hostname: "127.0.0.1", port }));
 }
 
 function isFree(port: number): boolean {

@@ -3,6 +3,7 @@
 // therefore need not carry or fetch entries that a replica holds and does not yet know to be committed, which after a
 // restart are all that follow its checkpoint.
 
+import { countBefore } from "../../core/data/binary_search.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { type Lengths, lengths } from "../../core/data/lengths.ts";
 import { type Viewstamp, viewstampsMax } from "./protocol.ts";
@@ -15,13 +16,9 @@ const firstAfter = ({ base, epochOp }: Log): number => Math.max(base, epochOp);
 
 /** The latest op-number whose entry is of `view` or an earlier one. Views grow along the log. */
 function endOfView(durable: Log, view: number): number {
-  let low = firstAfter(durable);
-  for (let high = opNumber(durable); low < high;) {
-    const middle = Math.ceil((low + high) / 2);
-    if ((entryAt(durable, middle)?.view ?? Infinity) <= view) low = middle;
-    else high = middle - 1;
-  }
-  return low;
+  const first = firstAfter(durable);
+  const isUpToView = (at: number) => (entryAt(durable, first + at + 1)?.view ?? Infinity) <= view;
+  return first + countBefore(opNumber(durable) - first, isUpToView);
 }
 
 /** The viewstamp of the last entry of each of the latest views in a log, the latest first; undefined for none. */

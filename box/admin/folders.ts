@@ -1,6 +1,7 @@
 // Where the boxes of a grid keep their data.
 
 import { basename, dirname, join, relative, resolve } from "@std/path";
+import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { exists, isFolder } from "../if_there.ts";
 import { gridError } from "./error.ts";
@@ -8,19 +9,10 @@ import { gridError } from "./error.ts";
 /** The usual name of the link to the release that runs, as in `current -> releases/2`. */
 const releaseLink = "current";
 
-/** What `look` finds in a place that this program may have no right to look at. */
-function ifVisible<T>(look: () => T): T | undefined {
-  try {
-    return look();
-  } catch {
-    return undefined;
-  }
-}
-
-const isLink = (path: string) => ifVisible(() => Deno.lstatSync(path).isSymlink) ?? false;
+const isLink = (path: string) => unlessThrown(() => Deno.lstatSync(path).isSymlink) ?? false;
 
 /** A box must keep its folder when a link in the path is turned elsewhere. */
-export const realOf = (path: string): string => ifVisible(() => Deno.realPathSync(path)) ?? path;
+export const realOf = (path: string): string => unlessThrown(() => Deno.realPathSync(path)) ?? path;
 
 const stemOf = (gridFile: string) => basename(gridFile).replace(/\.json$/, "");
 
@@ -54,7 +46,7 @@ function acrossReleases(gridFile: string): string | undefined {
 /** The default data folder of a grid's boxes. That of a later version is a link to that of the first. */
 export function gridFolder(gridFile: string): string {
   const named = namedAfter(gridFile);
-  let folder = ifVisible(() => exists(named)) ? named : acrossReleases(gridFile) ?? named;
+  let folder = unlessThrown(() => exists(named)) ? named : acrossReleases(gridFile) ?? named;
   // By hand, since the folder at the end may have been moved away.
   for (const seen = new Set<string>(); !seen.has(folder) && isLink(folder);) {
     seen.add(folder);
@@ -102,9 +94,9 @@ export function settleFolder(gridFile: string): void {
     );
   }
   // The folder of a release may be read-only, and so may the one above. Other boxes do the same at the same time.
-  ifVisible(() => Deno.mkdirSync(folder, { recursive: true }));
+  unlessThrown(() => Deno.mkdirSync(folder, { recursive: true }));
   if (!isFolder(folder)) return Deno.mkdirSync(named, { recursive: true });
-  for (const each of [named, shared]) ifVisible(() => exists(each) || linkFolder(each, folder));
+  for (const each of [named, shared]) unlessThrown(() => exists(each) || linkFolder(each, folder));
 }
 
 /** A box's address as a part of a file's name: without colons, which Windows and many archive tools do not accept. */

@@ -7,7 +7,7 @@
 
 import { crc32c } from "../../core/data/crc.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { OvidError } from "../../core/error.ts";
+import { OvidError, unlessThrown } from "../../core/error.ts";
 import { ifThere } from "../if_there.ts";
 import { afterMarker, type FormatName, markerOf } from "./markers.ts";
 import { replaceFile } from "./replace_file.ts";
@@ -25,11 +25,7 @@ export function damaged(path: string, advice: string): OvidError {
 
 /** The value of a JSON text; undefined if it is not JSON. */
 export function jsonIfAny(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => JSON.parse(text));
 }
 
 /** What a file has, and whether a checksum has confirmed that. */

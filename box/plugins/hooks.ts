@@ -3,7 +3,7 @@
 
 import Module, { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
 import { fromFileUrl } from "@std/path";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import { exists } from "../if_there.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isInstalled, isPath, positionIn, realPath } from "./project.ts";
@@ -170,10 +170,12 @@ function required(specifier: string, importer: string, byRuntime: () => string):
   if (isOvids(specifier)) return fromFileUrl(ownUrl(specifier, undefined));
   if (isPath(specifier)) return byRuntime();
   if (resolver.isLeftToRuntime(specifier, importer)) {
-    const file = attempt(byRuntime);
+    const file = unlessThrown(byRuntime);
     if (file !== undefined && isInstalled(file)) return file;
   }
-  const module = attempt(() => resolver.resolve(specifier, importer, ["node", "require"]).module);
+  const module = unlessThrown(() =>
+    resolver.resolve(specifier, importer, ["node", "require"]).module
+  );
   // Packages try optional dependencies, and expect the runtime's error.
   return module === undefined ? byRuntime() : realPath(module);
 }
@@ -181,7 +183,7 @@ function required(specifier: string, importer: string, byRuntime: () => string):
 function imported(specifier: string, importer: string, byRuntime: () => string): string {
   if (resolver.isLeftToRuntime(specifier, importer)) {
     // From Ovid's sources, the runtime knows only Ovid's own packages.
-    const file = attempt(() => fromFileUrl(byRuntime()));
+    const file = unlessThrown(() => fromFileUrl(byRuntime()));
     if (file !== undefined && isInstalled(file) && exists(file)) return admit(file);
   }
   try {
@@ -193,14 +195,6 @@ function imported(specifier: string, importer: string, byRuntime: () => string):
     return admit(module, isPath(specifier) ? /[?#].*/.exec(specifier)?.[0] : "");
   } catch (error) {
     throw new Error(withPlace(messageOf(error), placeOf(specifier, importer)));
-  }
-}
-
-function attempt<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
   }
 }
 

@@ -4,6 +4,8 @@
 // A resolve hook of the runtime makes the choice. The import map of the executable leads to essentials.ts, so there the
 // hook is only installed for a plugin that may need more.
 
+import { unlessThrown } from "../../core/error.ts";
+
 /** The URL of `ovid` with all its names. */
 export const whole: string = new URL("../../mod.ts", import.meta.url).href;
 /** The URL of `ovid` without its deprecated names. */
@@ -58,9 +60,5 @@ export function mapped(): string | undefined {
 
 /** The text of a file; undefined if it cannot be read, which the runtime reports with the place of its import. */
 export function textOf(file: string): string | undefined {
-  try {
-    return Deno.readTextFileSync(file);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => Deno.readTextFileSync(file));
 }

@@ -2,7 +2,7 @@
 
 import type { SourceMap } from "node:module";
 import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
-import { messageOf, stackOf } from "../../core/error.ts";
+import { messageOf, stackOf, unlessThrown } from "../../core/error.ts";
 import type { PluginBundle } from "./bundle.ts";
 import { isInstalled } from "./project.ts";
 
@@ -88,7 +88,7 @@ export class PluginSource {
   // The first frame in the plugin's folder: the plugin itself, or a file of its author that it imports.
   #placeIn(stack: string): string | undefined {
     for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
-      const file = pathOf(url);
+      const file = unlessThrown(() => fromFileUrl(url));
       if (!file?.startsWith(`${this.#folder}/`)) continue;
       if (!isInstalled(file.slice(this.#folder.length))) return file + position;
     }
@@ -102,10 +102,3 @@ function readMap(json: string): SourceMap {
 }
 
 // A plugin can put any text into its stacks, so the URL may be invalid.
-function pathOf(url: string): string | undefined {
-  try {
-    return fromFileUrl(url);
-  } catch {
-    return undefined;
-  }
-}

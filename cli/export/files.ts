@@ -3,6 +3,7 @@
 
 import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
+import { unlessThrown } from "../../core/error.ts";
 import { BadGridError } from "../shell/command.ts";
 
 /** The text of the grid's file, of its plugins and of what they import, by their absolute paths. */
@@ -25,7 +26,9 @@ export async function readGridFiles(
   const placeOf = containerPaths(files);
   for (const [file, text] of files) {
     for (const [, , written = ""] of text.matchAll(absolutePaths)) {
-      const path = written.startsWith("/") ? resolve(written) : pathOfUrl(written);
+      const path = written.startsWith("/")
+        ? resolve(written)
+        : unlessThrown(() => fromFileUrl(written)) ?? "";
       if (path === gridFile || !files.has(path) || placeOf(path) === path) continue;
       throw new BadGridError(
         `Cannot export ${JSON.stringify(file)}: it names ${JSON.stringify(written)}, which is ` +
@@ -55,12 +58,4 @@ export function commonFolder(files: GridFiles): string {
 export function isWithin(folder: string, path: string): boolean {
   const way = relative(folder, path);
   return !isAbsolute(way) && !/^\.\.([/\\]|$)/.test(way);
-}
-
-function pathOfUrl(url: string): string {
-  try {
-    return fromFileUrl(url);
-  } catch {
-    return "";
-  }
 }

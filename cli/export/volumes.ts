@@ -5,6 +5,7 @@ import { parse } from "@std/yaml";
 import { readBox } from "../../core/config/address.ts";
 import { quote } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { UsageError } from "../shell/command.ts";
 import { portOf } from "./deployment.ts";
@@ -117,11 +118,7 @@ export function runningIn(system: System, text: string): BoxId[] {
 }
 
 function documentsIn(text: string): unknown[] {
-  try {
-    return text.split(/^---\r?$/m).map((document) => parse(document));
-  } catch {
-    return [];
-  }
+  return unlessThrown(() => text.split(/^---\r?$/m).map((document) => parse(document))) ?? [];
 }
 
 function valueAt(document: unknown, path: readonly (string | number)[]): unknown {

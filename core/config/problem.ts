@@ -1,6 +1,7 @@
 // A problem of a grid: where, what was found, what is expected. All problems are collected, not just the first. Offsets
 // and paths in the text of a grid file are converted to lines and columns here.
 
+import { countBefore } from "../data/binary_search.ts";
 import { gridLimits } from "./form.ts";
 import type { JsonNode } from "./json.ts";
 import { count, type Path, showPath } from "./wording.ts";
@@ -155,14 +156,8 @@ export function placesOf(text: string, file: string): PlaceOf {
     }
   }
   return (path, offset) => {
-    let low = 0;
-    let high = starts.length;
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if ((starts[middle] ?? 0) <= offset) low = middle;
-      else high = middle;
-    }
-    return { file, path: showPath(path), line: low + 1, column: offset - (starts[low] ?? 0) + 1 };
+    const line = countBefore(starts.length, (at) => (starts[at] ?? 0) <= offset);
+    return { file, path: showPath(path), line, column: offset - (starts[line - 1] ?? 0) + 1 };
   };
 }
 

@@ -2,5 +2,5 @@
 
 /** Whether `defineWorkflow` has made a definition. Only then does it take `childTypes.start`. */
 export const isWorkflow = (
-  { protocol = {} }: { readonly protocol?: object | undefined },
+  { protocol = {} }: { readonly protocol?: object | undefined } = {},
 ): boolean => Object.hasOwn(protocol, "workflow.start");

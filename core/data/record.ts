@@ -2,6 +2,10 @@
 
 const noFields: Readonly<Record<string, unknown>> = Object.freeze({});
 
+/** Whether a value is an object of any class, or an array. */
+export const isObject = (value: unknown): value is object =>
+  typeof value === "object" && value !== null;
+
 /** The fields of an object or a function, each of unknown type; none for any other value. */
 export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
   const hasFields = (typeof value === "object" && value !== null) || typeof value === "function";

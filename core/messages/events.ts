@@ -10,6 +10,7 @@
 // it has lost.
 
 import type { AnyMessage } from "../contract/agent.ts";
+import { isCount } from "../contract/tags.ts";
 import { fieldsOf } from "../data/record.ts";
 import { plainSchema, type Schema } from "../schemas/schema.ts";
 import { shardsMax } from "../grid/shard.ts";
@@ -89,8 +90,6 @@ export function takesSubscribers(agent: { readonly fromClients?: readonly string
 export function areFewKeys(keys: readonly string[]): boolean {
   return keys.length <= eventLimits.keys && keys.join("").length <= eventLimits.keysLength;
 }
-
-const isCount = (value: unknown) => Number.isSafeInteger(value) && Number(value) >= 0;
 
 const isText = (value: unknown) => typeof value === "string";
 

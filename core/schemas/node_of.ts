@@ -2,6 +2,7 @@
 // may change. So a schema that a reader fails on is opaque, like one of an unknown library, and still validates.
 
 import { fieldsOf } from "../data/record.ts";
+import { unlessThrown } from "../error.ts";
 import { anything } from "./schema.ts";
 import type { SchemaNode } from "./node.ts";
 import { readArktype } from "./read_arktype.ts";
@@ -21,11 +22,7 @@ export function nodeOf(schema: unknown, ifEarly: SchemaNode = { kind: "opaque" }
 
 /** The schema that a getter gives; one for any value if the getter fails. */
 export function resolved(getter: () => unknown): unknown {
-  try {
-    return getter() ?? anything;
-  } catch {
-    return anything;
-  }
+  return unlessThrown(() => getter()) ?? anything;
 }
 
 function read(schema: unknown): SchemaNode {

@@ -3,6 +3,7 @@
 // of a changed collection itself, such as its greatest length, still run.
 
 import { copyData } from "../data/data.ts";
+import type { Parser } from "../schemas/node.ts";
 import type { SchemaIssue, Validation } from "../schemas/schema.ts";
 import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
 import { isSame, StoredParts } from "./stored_parts.ts";
@@ -14,7 +15,6 @@ import {
   isFields,
   type ObjectShape,
   ownField,
-  type Parser,
   type ValueType,
 } from "./value_type.ts";
 

@@ -2,6 +2,7 @@
 // recognised by their content. Each counts once: a second, equal value is a new one.
 
 import { encodeData } from "../data/data.ts";
+import { unlessThrown } from "../error.ts";
 import { isFields } from "./value_type.ts";
 
 export class StoredParts {
@@ -128,9 +129,5 @@ function entriesOf(value: unknown): Entry[] {
 
 /** Undefined for what is not plain data, of which a schema may still make some. */
 function textOf(value: unknown): string | undefined {
-  try {
-    return encodeData(value);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => encodeData(value));
 }

@@ -14,10 +14,8 @@ export function isFields(value: unknown): value is Fields {
 export const ownField = (fields: Fields, name: string): unknown =>
   Object.hasOwn(fields, name) ? fields[name] : undefined;
 
-export const isEqual = (one: unknown, other: unknown): boolean =>
+export const hasSameEncoding = (one: unknown, other: unknown): boolean =>
   one === other || encodeData(one) === encodeData(other);
-
-export type { Parser };
 
 export interface Field {
   readonly type: ValueType;
@@ -94,7 +92,7 @@ export function fieldOf(
   // A default that reads the clock differs only after some time, so each use compares it again.
   const makeDefault = (): unknown => {
     const again = parseMissing();
-    isConstant &&= again.ok && isEqual(again.value, first.value);
+    isConstant &&= again.ok && hasSameEncoding(again.value, first.value);
     return isConstant ? copyData(first.value) : undefined;
   };
   return { type, isOptional, parseMissing, makeDefault };

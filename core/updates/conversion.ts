@@ -7,7 +7,8 @@
 //   - Any other field keeps those changes until an older update replaces what it is made of.
 
 import { copyData, setProperty } from "../data/data.ts";
-import { type Fields, isEqual, isFields, ownField } from "../state/value_type.ts";
+import { unlessThrown } from "../error.ts";
+import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
 
 /** An old state, and what `upgrade` and the later records of `apply` have made of it. */
 export interface Conversion {
@@ -23,10 +24,11 @@ export function withApplied({ old, state }: Conversion, convert: Convert): Conve
   const before = convert(old);
   let after = before;
   for (const name of changedFields(before, state)) {
-    if (!Object.hasOwn(old, name) || !isEqual(old[name], ownField(before, name))) continue;
+    if (!Object.hasOwn(old, name) || !hasSameEncoding(old[name], ownField(before, name))) continue;
     const trial = withFields(old, { [name]: copyData(ownField(state, name)) });
-    const result = attempt(convert, trial);
-    if (result && isEqual(ownField(result, name), ownField(state, name))) {
+    // The trial has a value of the new shape, which `upgrade` may refuse.
+    const result = unlessThrown(() => convert(trial));
+    if (result && hasSameEncoding(ownField(result, name), ownField(state, name))) {
       [old, after] = [trial, result];
     }
   }
@@ -48,15 +50,15 @@ export function afterUpdate(
   // An update may reset a renamed field to the value that the old state still has. Then only another value shows the link.
   const isMadeOf = (name: string, source: string): boolean => {
     if (source === name) return true;
-    if (Object.hasOwn(after, source) || !isEqual(fields[source], ownField(old, source))) {
+    if (Object.hasOwn(after, source) || !hasSameEncoding(fields[source], ownField(old, source))) {
       return false;
     }
     for (const other of [state[name], [], {}, new Map(), new Set()]) {
-      if (isEqual(other, fields[source])) continue;
-      const result = attempt(converts.update, { ...updated, [source]: other });
-      if (result !== undefined) return !isEqual(result[name], after[name]);
+      if (hasSameEncoding(other, fields[source])) continue;
+      const result = unlessThrown(() => converts.update({ ...updated, [source]: other }));
+      if (result !== undefined) return !hasSameEncoding(result[name], after[name]);
     }
-    return isEqual(fields[source], after[name]);
+    return hasSameEncoding(fields[source], after[name]);
   };
   const replaced = changedFields(before, state)
     .filter((name) => Object.keys(fields).some((source) => isMadeOf(name, source)))
@@ -76,7 +78,7 @@ export function withFields(state: Fields, fields: Fields): Fields {
 
 export function changedFields(before: Fields, after: Fields): string[] {
   return Object.keys({ ...before, ...after })
-    .filter((name) => !isEqual(ownField(before, name), ownField(after, name)));
+    .filter((name) => !hasSameEncoding(ownField(before, name), ownField(after, name)));
 }
 
 /** A three-way merge: `own` with the changes from `before` to `after`. */
@@ -86,13 +88,4 @@ export function merge(before: unknown, after: unknown, own: unknown): unknown {
     name,
   ) => [name, merge(ownField(before, name), ownField(after, name), ownField(own, name))]);
   return withFields(own, Object.fromEntries(changes));
-}
-
-function attempt(convert: Convert, trial: Fields): Fields | undefined {
-  try {
-    return convert(trial);
-  } catch {
-    // The trial has a value of the new shape, which `upgrade` may refuse.
-    return undefined;
-  }
 }

@@ -4,6 +4,7 @@
 import { copyData, encodeData } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
+import type { Parser } from "../schemas/node.ts";
 import {
   describeIssues,
   type Schema,
@@ -19,7 +20,6 @@ import {
   isFields,
   type ObjectShape,
   ownField,
-  type Parser,
   type ValueType,
 } from "../state/value_type.ts";
 

@@ -21,7 +21,7 @@ import type { QuickChecks } from "../schemas/quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schemas/schema.ts";
 import type { Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
-import { type Fields, isEqual, isFields, ownField } from "../state/value_type.ts";
+import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
 
 const updateField = "ovid.update";
@@ -293,8 +293,9 @@ class StateUpdates implements Updates {
     else this.#nested.applying(state, () => this.#own.apply?.(state, record));
     for (const name of this.#implied.get(state) ?? []) {
       const value = ownField(state, name);
-      if (isFirst || !isEqual(value, defaults[name])) this.#assign(state, { [name]: value });
-      else if (missing.includes(name)) this.#assign(state, { [name]: undefined });
+      if (isFirst || !hasSameEncoding(value, defaults[name])) {
+        this.#assign(state, { [name]: value });
+      } else if (missing.includes(name)) this.#assign(state, { [name]: undefined });
     }
   }
 

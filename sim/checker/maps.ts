@@ -33,8 +33,8 @@ export function excerpt(text: string): string {
   return JSON.stringify(first.length > 60 ? `${first.slice(0, 60)}...` : first);
 }
 
-export function* readMaps(text: string, refuse: Refuse, firstLine = 1): Generator<Entry> {
-  let [line, counted] = [firstLine, 0];
+export function* readMaps(text: string, refuse: Refuse): Generator<Entry> {
+  let [line, counted] = [1, 0];
   const lineAt = (index: number) => {
     for (; counted < index; counted++) if (text[counted] === "\n") line++;
     return line;

@@ -1,6 +1,7 @@
 // The model of the key-value labs of MIT 6.824 and of Porcupine: each key holds a text, empty at first, with get, put
 // and append.
 
+import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { Call } from "./history.ts";
 import type { Model } from "./model.ts";
@@ -48,11 +49,6 @@ export function textModel(calls: readonly Call[]): Model<string | null> {
 }
 
 function beginsOne(sorted: readonly string[], start: string): boolean {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] ?? "") < start) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low]?.startsWith(start) === true;
+  const first = countBefore(sorted.length, (at) => (sorted[at] ?? "") < start);
+  return sorted[first]?.startsWith(start) === true;
 }

@@ -2,6 +2,7 @@
 
 import { withParts } from "../../agents/replicated/definitions.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { typeOfOpenQuestion } from "../../core/definitions/ask.ts";
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -12,7 +13,6 @@ import { ownAgentsOf } from "../world/activities.ts";
 import { offersIn } from "./generated.ts";
 import { waitingMark } from "./open_requests.ts";
 import { declaredSteps, reportingSteps } from "./workflow_coverage.ts";
-import { isWorkflow } from "../world/workflow_runs.ts";
 
 interface Simulated {
   readonly grid: Grid;

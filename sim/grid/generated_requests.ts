@@ -2,6 +2,7 @@
 // tend to stay with one, to send requests in the order of their declaration, and to use what they were told.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -12,7 +13,6 @@ import { pick } from "../values/pattern.ts";
 import { isTime, type Supply } from "../values/scalars.ts";
 import type { Aim } from "./rivals.ts";
 import { type OpenRuns, WorkflowRequests } from "./workflow_requests.ts";
-import { isWorkflow } from "../world/workflow_runs.ts";
 
 /** A type of request or query that clients may send to an agent. */
 export interface Offer {

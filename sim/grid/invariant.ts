@@ -10,7 +10,7 @@ import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { statesToShow } from "./shown_states.ts";
 import type { StandIn } from "../world/stand_in.ts";
@@ -462,8 +462,6 @@ const typeOf = ({ type, keyedBy }: AgentDefinition) => ({ type, isKeyed: keyedBy
 // Read-only views of data, for code that is shown the states of running agents. Types alone would not do, since a
 // plugin may be JavaScript.
 
-const wrapped = (value: unknown): value is object => typeof value === "object" && value !== null;
-
 /** The read-only methods of Maps and Sets, which return parts of them. */
 const readers: ReadonlySet<PropertyKey> = new Set([
   "get",
@@ -490,7 +488,7 @@ export class ReadOnly {
   /** A view of `data`: any change throws a TypeError. The same part always gives the same object. */
   show<T>(data: T): DeepReadonly<T>;
   show(data: unknown): unknown {
-    if (!wrapped(data)) return data;
+    if (!isObject(data)) return data;
     const known = this.#shown.get(data);
     if (known !== undefined) return known;
     const proxy = new Proxy(thawed(data), this.#traps());

@@ -3,6 +3,7 @@
 
 import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
@@ -13,7 +14,6 @@ import { ResultWatch } from "./result_watch.ts";
 import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
 import { StuckWatch } from "./workflow_checks.ts";
-import { isWorkflow } from "../world/workflow_runs.ts";
 import { requireUsableResults } from "./usable_results.ts";
 
 /** The agents that a grid file names, with their definitions. */

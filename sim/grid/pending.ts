@@ -1,6 +1,7 @@
 // What the agents of a grid still have to do, and the time that a run skips to get there. All clocks go forward at once,
 // as if every box and the network had paused. No agent may rely on that never happening.
 
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -16,7 +17,7 @@ import type { World } from "../world/world.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import { checkResultsKept, RetryWatch, type Runner } from "./work_checks.ts";
 import { awaitsRunAmong, hasLoop } from "./workflow_checks.ts";
-import { isRetention, isWorkflow } from "../world/workflow_runs.ts";
+import { isRetention } from "../world/workflow_runs.ts";
 
 /** How often it looks whether time can be skipped. */
 const lookMs = 50;

@@ -1,6 +1,7 @@
 // Follows the repetition of a failed run, and makes an entry of each step of the user's agents.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { entityKeyOf } from "../../core/definitions/entities.ts";
@@ -16,7 +17,6 @@ import { answeredNumberOf, withoutTags } from "../../core/contract/tags.ts";
 import { describeEvent, type WorldEvent } from "../world/event.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import type { World } from "../world/world.ts";
-import { isWorkflow } from "../world/workflow_runs.ts";
 import { asRun } from "../../core/workflow/views.ts";
 import { tellWorkflowCall } from "./workflow_words.ts";
 import { Attempts } from "./attempts.ts";

@@ -8,10 +8,11 @@
 // For the last one, some steps are repeated on copies of their states. That waits until the run is over, so that a handler
 // with effects on its module cannot change the run.
 
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { decodeData, encodePart } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
 import { Sharing } from "../../core/data/sharing.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { Step } from "../../core/host/step.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
 import type { HandlerCall, Monitor } from "../../core/definitions/monitor.ts";
@@ -30,7 +31,6 @@ import {
 import { fieldsOf } from "../../core/data/record.ts";
 import { nameOfStep } from "../../core/workflow/execution.ts";
 import type { RunRecord } from "../../core/workflow/run.ts";
-import { isWorkflow } from "../world/workflow_runs.ts";
 
 /** How many steps of each handler a run repeats. */
 const repeatedMax = 8;
@@ -55,11 +55,7 @@ interface Recorded {
 
 /** Undefined for what is not plain data. */
 function textOf(data: unknown): string | undefined {
-  try {
-    return encodePart(data, 0, new Sharing());
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => encodePart(data, 0, new Sharing()));
 }
 
 /** The checks of one run. */

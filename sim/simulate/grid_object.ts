@@ -1,7 +1,7 @@
 // A grid that a test gives as an object, with imported values where a file has paths. It is turned into the text of a
 // file, so that both are checked alike.
 
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
 import type { Model } from "../checker/model.ts";
 import type { Invariant } from "../grid/invariant.ts";
@@ -40,8 +40,6 @@ export interface GridSource {
   /** See `ModuleOptions.given`. */
   readonly given?: ReadonlyMap<string, unknown>;
 }
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** @throws {TypeError} if a type is neither a name nor a definition. */
 export function sourceOfObject(grid: GridObject): GridSource {

@@ -1,11 +1,11 @@
 // What the page says in words: the state of an agent, what can be done to its box, and the list of events.
 
 import { type ComponentChild, h } from "preact";
+import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { count } from "../../core/config/wording.ts";
 import { runningAt, shardCountOf } from "./own.ts";
 import { isObject } from "../checker/history.ts";
-import { firstIndex } from "./replay.ts";
 import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
 import { bandAt, chosenBoxOf } from "./stage.ts";
 import type { TraceEvent } from "./trace.ts";
@@ -223,7 +223,7 @@ export function eventList(view: View, chosen: ReadonlySet<number> | undefined): 
   const { run, cursor, traced, other, goTo } = view;
   const sorted = chosen ? [...chosen].sort((a, b) => a - b) : [...run.events.keys()];
   const [before, most] = chosen ? [30, 60] : [view.isLive ? 29 : 5, 30];
-  const at = firstIndex(sorted.length, (index) => (sorted[index] ?? 0) >= cursor);
+  const at = countBefore(sorted.length, (index) => (sorted[index] ?? 0) < cursor);
   const first = Math.max(0, Math.min(at - before, sorted.length - most));
   const indexes = sorted.slice(first, first + most);
   if (view.isLive && !chosen) indexes.reverse();

@@ -1,6 +1,7 @@
 // Reads from a trace what the states were, and when boxes were down. The page of a report does so in the browser, where
 // this module may import only types.
 
+import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Change } from "./changes.ts";
@@ -89,7 +90,7 @@ export class States {
     const followed = this.#agents.get(agent);
     if (followed === undefined) return undefined;
     const { steps } = followed;
-    const count = firstIndex(steps.length, (at) => (steps[at]?.index ?? 0) > cursor);
+    const count = countBefore(steps.length, (at) => (steps[at]?.index ?? 0) <= cursor);
     if (count < followed.count) [followed.state, followed.count] = [null, 0];
     for (; followed.count < count; followed.count++) {
       for (const change of steps[followed.count]?.changes ?? []) {
@@ -99,17 +100,6 @@ export class States {
     const last = steps[count - 1];
     return last && { ...last, state: followed.state };
   }
-}
-
-/** The first index that has what all later ones have. */
-export function firstIndex(count: number, has: (index: number) => boolean): number {
-  let [low, high] = [0, count];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (has(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /** A call and its answer without the names of fields: `get register → value1`. */

@@ -1,9 +1,10 @@
 // A run as the page looks at it: a trace, and what can be read from it.
 
+import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { isObject } from "../checker/history.ts";
 import { type Span, spansIn } from "../diagram/layout.ts";
-import { firstIndex, States } from "./replay.ts";
+import { States } from "./replay.ts";
 import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
 
 export interface Run extends Trace {
@@ -130,7 +131,7 @@ export function differenceOf({ events }: Trace, other: Trace): number {
 
 /** The first event at this time or after it. */
 export function eventAt({ events }: Run, us: number): number {
-  return firstIndex(events.length, (index) => (events[index]?.atUs ?? 0) >= us);
+  return countBefore(events.length, (index) => (events[index]?.atUs ?? 0) < us);
 }
 
 /** The event in which a message was sent; for all other events, the event itself. */

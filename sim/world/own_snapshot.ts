@@ -9,7 +9,7 @@ import { isPlainObject } from "../../core/data/data.ts";
 import { readPieces } from "../../core/data/reader.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import type { Host } from "../../core/host/host.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 
@@ -89,8 +89,6 @@ export function graft(state: object, read: unknown): string[] {
 }
 
 type Part = readonly [key: unknown, value: unknown];
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 const isSame = (a: Part, b: Part | undefined): boolean =>
   b !== undefined && Object.is(a[0], b[0]) && Object.is(a[1], b[1]);

@@ -1,12 +1,13 @@
 // Finds the runs of workflows in a simulated grid.
 
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/grid/parts.ts";
-import { childTypes, rewindType } from "../../core/workflow/protocol.ts";
+import { rewindType } from "../../core/workflow/protocol.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
 import type { World } from "./world.ts";
 
@@ -15,9 +16,6 @@ interface Running {
   readonly definition: AgentDefinition | undefined;
   readonly state: object;
 }
-
-export const isWorkflow = (definition: Running["definition"]): boolean =>
-  definition?.keyedBy !== undefined && definition.requests?.[childTypes.start] !== undefined;
 
 /** Whether a message that a workflow takes from clients is one of its signals. */
 export const isSignal = (type: string): boolean =>

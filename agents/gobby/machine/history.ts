@@ -1,12 +1,12 @@
 // The latest events, so that a watch can resume where it was, even at another replica or after a restart. Every replica
 // keeps the same ones.
 
+import { countBefore } from "../../../core/data/binary_search.ts";
 import { assert } from "../../../core/error.ts";
 import { jsonLength } from "../../../core/data/lengths.ts";
 import { type GobbyEvent, isKeyEvent, keyOfEvent } from "./event.ts";
 import { entryOverhead, type GobbyLimits } from "./limits.ts";
 import type { EventTarget } from "./operation.ts";
-import { countBefore } from "./order.ts";
 import type { GobbyOutcome, Refusal } from "./result.ts";
 import type { GobbyState, GobbyView } from "./state.ts";
 

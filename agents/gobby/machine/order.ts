@@ -1,6 +1,7 @@
 // Sorted keys, stored in blocks: lookup is a binary search, and an insertion moves at most one block. Texts are
 // compared by their UTF-16 code units, as `<` does on every machine.
 
+import { countBefore } from "../../../core/data/binary_search.ts";
 import type { KeyRange } from "./operation.ts";
 
 /** Blocks of keys, none empty, sorted within and among each other. */
@@ -16,18 +17,6 @@ interface Place {
 
 /** The most keys in a block; a larger one is split. */
 export const blockMax = 512;
-
-/** Binary search: how many numbers from 0 to `size - 1` satisfy `isBefore`, which must hold for the first ones only. */
-export function countBefore(size: number, isBefore: (index: number) => boolean): number {
-  let low = 0;
-  let high = size;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
 
 /** The place of the first key for which `isBefore` does not hold. */
 function seek(order: OrderView, isBefore: (key: string) => boolean): Place {

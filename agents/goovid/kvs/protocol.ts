@@ -37,8 +37,6 @@ export type Request =
   | Received<typeof kvsProtocol, "put">
   | Received<typeof kvsProtocol, "get">;
 
-export type Answer = Received<typeof kvsProtocol, "answer">;
-
 /** What identifies a request. */
 export type Mark = Pick<Request, "origin" | "session" | "request">;
 

@@ -10,6 +10,7 @@
 //   3. A copy arrives, and is in no table. Its stamp is below the horizon, so it is refused.
 
 import type { AnyMessage } from "../../contract/agent.ts";
+import { countBefore } from "../../data/binary_search.ts";
 import type { OpenReport } from "../../messages/open_report.ts";
 
 /** The answer to a request that has taken effect; null until it is given. */
@@ -139,13 +140,7 @@ export function isFinished({ floor, reported }: Session, number: number): boolea
 
 /** How many of some sorted numbers are at most `limit`. */
 function countUpTo(sorted: readonly number[], limit: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] ?? Infinity) <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(sorted.length, (at) => (sorted[at] ?? Infinity) <= limit);
 }
 
 export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {

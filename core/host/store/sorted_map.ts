@@ -1,5 +1,7 @@
 // A Map that can also list its keys in order. It sorts only when it is asked to.
 
+import { countBefore } from "../../data/binary_search.ts";
+
 /** With more new keys than this, sorting all is faster than inserting each. */
 const insertedMax = 64;
 
@@ -66,11 +68,5 @@ export class SortedMap<V> {
 
 /** Where the first key is that is not below `key`. */
 function indexOf(sorted: readonly string[], key: string): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? "") < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(sorted.length, (at) => (sorted[at] ?? "") < key);
 }

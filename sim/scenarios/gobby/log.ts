@@ -6,6 +6,7 @@ import { isOf } from "../../../agents/gobby/machine/history.ts";
 import type { EventTarget } from "../../../agents/gobby/machine/operation.ts";
 import { type GobbyView, initialState } from "../../../agents/gobby/machine/state.ts";
 import type { ServiceState } from "../../../agents/gobby/service.ts";
+import { countBefore } from "../../../core/data/binary_search.ts";
 import type { Stage } from "../../runs/scenario.ts";
 
 /** An event of Gobby, and when it happened: not before `sinceUs`, and not after `atUs`. */
@@ -76,13 +77,7 @@ export class GobbyLog {
 
   /** Where the events of a revision begin. */
   #indexOf(revision: number): number {
-    let [low, high] = [0, this.#events.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#events[middle]?.revision ?? 0) < revision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.#events.length, (at) => (this.#events[at]?.revision ?? 0) < revision);
   }
 
   #lookAtAll(atUs: number): void {
