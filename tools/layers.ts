@@ -95,7 +95,17 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
     "config",
     "host",
   ],
-  "core/host": ["records", "journal", "store", "state", "requests", "work", "transfer", "inspect"],
+  "core/host": [
+    "records",
+    "legacy",
+    "journal",
+    "store",
+    "state",
+    "requests",
+    "work",
+    "transfer",
+    "inspect",
+  ],
   "agents/gobby": ["machine", "legacy", "server", "client", "gateway"],
   "agents/replicated": ["handover", "log", "restore", "executor"],
 };

@@ -26,6 +26,7 @@ import {
 } from "../../contract/tags.ts";
 import { reportIn } from "../../messages/open_report.ts";
 import { askForReport, holdsBack, takeReport } from "./confirmation.ts";
+import { format3Spellings } from "../legacy/format3_keys.ts";
 import { findSession, isFinished, type KeptAnswer, type Slot } from "../records/answer_table.ts";
 import type { Caller } from "../records/ledger.ts";
 import { type Scope, type Step, volatilePart } from "../step.ts";
@@ -107,10 +108,7 @@ function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): S
     const entity = keyedBy === undefined ? null : entityKeyOf(message[keyedBy]);
     const digest = digestOf(message);
     const slotFor = (key: string): Slot => ["keys", JSON.stringify([entity, key]), digest];
-    if (!/["\\\x80-\uffff]/.test(more.key)) return slotFor(more.key);
-    // The gateway of 8cd9f530 has read the UTF-8 of a key as Latin-1, and has kept the escapes of a quoted one.
-    const misread = String.fromCharCode(...new TextEncoder().encode(more.key));
-    const earlier = [misread, misread.replace(/["\\]/g, "\\$&")].map(slotFor);
+    const earlier = format3Spellings(more.key).map(slotFor);
     return earlier.find((slot) => findAnswer(step, slot) !== undefined) ?? slotFor(more.key);
   }
   if (more.durable) {
