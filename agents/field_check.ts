@@ -156,7 +156,7 @@ function loadStates(
   const application = replayLog(instance);
   const logged = application && requireRunnable(agent, application);
   const entities = instance.stores[0]?.entities;
-  if (logged === undefined && entities !== undefined) {
+  if (agent.keyedBy !== undefined && logged === undefined && entities !== undefined) {
     const { size } = entities;
     return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
   }

@@ -11,7 +11,7 @@ import { findNaN, misread } from "../core/host/records/stored_state.ts";
 import { validate } from "../core/schemas/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
-import { type Journal, journalOf, layoutOf, termOf } from "./replicated/log/journal.ts";
+import { type Journal, journalOf, layoutOf, positionOf, termOf } from "./replicated/log/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
 import * as vr from "./vr/state.ts";
@@ -31,7 +31,7 @@ export function replayLog(instance: AgentInstance): GroupApplication | undefined
   executeWholeLog(durable, (each) => instance.durable.apply(each, ""));
   const { application } = durable.checkpoint;
   // A store that lacks records which the log no longer has counts as damaged.
-  instance.replicaStore?.apply(layoutOf(journalIn(application)).stored?.position ?? 0, []);
+  instance.replicaStore?.apply(positionOf(journalIn(application)) ?? 0, []);
   return application;
 }
 

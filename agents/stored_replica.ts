@@ -88,7 +88,7 @@ export function executeWholeLog(
 }
 
 export interface SurvivorOptions {
-  /** Without them, a replica of an agent with `keyedBy` only counts its records. */
+  /** Without them, a replica only counts the records for its store. */
   readonly stores?: Stores;
   /** See {@linkcode executeWholeLog}. */
   readonly until?: number | undefined;

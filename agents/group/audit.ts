@@ -6,7 +6,7 @@
 //   3. It acknowledges with the digest. Later heartbeats carry the digests of all members.
 //   4. A member notes each digest that differs from its own. If a quorum agrees on another one, the member ends.
 //
-// A replica with a store needs no checkpoint for that: see core/host/store/digests.ts. It ends only if it differs again
+// A replica with entities needs no checkpoint for that: see core/host/store/digests.ts. It ends only if it differs again
 // after it has fetched a copy.
 //
 // All of this travels in optional fields, which replicas of earlier releases ignore.
@@ -133,7 +133,7 @@ export function advanceAudit(step: Step, cost = 0): void {
   const { state: { audit, supply }, ctx, machine, consensus } = step;
   const { own } = audit;
   if (own === undefined || own.sum !== undefined) return;
-  if (storedPosition(step) !== undefined) return auditStore(step, own, cost);
+  if (hasStoredEntities(step)) return auditStore(step, own, cost);
   if (own.digest === undefined) {
     checkpointIfDue(step);
     const { position, application: { state, version = 1 } } = consensus.checkpointOf(step);
@@ -156,6 +156,10 @@ export function advanceAudit(step: Step, cost = 0): void {
   own.sum = own.digest.sum;
   own.digest = undefined;
 }
+
+/** A store with only a ledger is not audited: none of the agent's code applies its records, and its rows have checksums. */
+const hasStoredEntities = (step: Step): boolean =>
+  step.store?.isKeyed !== false && storedPosition(step) !== undefined;
 
 function auditStore(step: Step, own: NonNullable<Audit["own"]>, cost: number): void {
   const { state: { audit }, store, ctx, consensus } = step;
@@ -182,7 +186,7 @@ function auditStore(step: Step, own: NonNullable<Audit["own"]>, cost: number): v
 
 /** Lets a replica with a store fetch a copy from these members, once in its life. The simulator must report it instead. */
 function repairs(step: Step, sources: readonly AgentId[]): boolean {
-  if (storedPosition(step) === undefined || internalsOf(step.ctx).checks) return false;
+  if (!hasStoredEntities(step) || internalsOf(step.ctx).checks) return false;
   const upkeep = upkeepOf(step);
   if (upkeep.copying === undefined && upkeep.hasDiffered) return false;
   upkeep.hasDiffered = true;

@@ -1,5 +1,5 @@
 // A group that runs without its boxes, in virtual time, to read or write the data of its replicas. It opens no store, since a
-// replica that is behind would copy all entities: the replicas of an agent with `keyedBy` only agree on their log.
+// replica that is behind would copy all rows: the replicas of an agent with `boxes` only agree on their log.
 
 import { finish } from "../../core/data/capture.ts";
 import type { Data, Json } from "../../core/data/data.ts";
@@ -43,7 +43,7 @@ const answerMsMax = 60_000;
 /** How long replicas get to catch up with their leader. */
 const settleMs = 5000;
 
-/** The data of a replica without its entities, for a host without stores. Each host needs its own. */
+/** The data of a replica without its store, for a host without stores. Each host needs its own. */
 export function logOnly(image: DurableImage): DurableImage {
   if (image.snapshot === undefined || checkpointOf(image) === undefined) return image;
   const durable = replicaIn(finish(readPieces(piecesOf(image)))) as Data;
@@ -71,7 +71,7 @@ export class OfflineGroup {
   readonly #names: readonly AgentId[];
   readonly #host: Host;
   readonly #session: number;
-  /** What each replica of an agent with `keyedBy` began with, and has appended. A snapshot would lack its entities. */
+  /** What each replica of an agent with `boxes` began with, and has appended. A snapshot would lack its store. */
   readonly #journals = new Map<AgentId, { image: DurableImage | undefined; records: string[] }>();
   #requests = 0;
   #now = 0;
@@ -90,12 +90,12 @@ export class OfflineGroup {
     });
     const logs = new Map<AgentId, DurableImage>();
     for (const { id, type } of replicas) {
-      const [image, isKeyed] = [
+      const [image, hasStore] = [
         images.get(id),
         definitions.get(type)?.["~replicaOf"] !== undefined,
       ];
-      if (isKeyed) this.#journals.set(id, { image, records: [] });
-      if (image !== undefined) logs.set(id, isKeyed ? logOnly(image) : image);
+      if (hasStore) this.#journals.set(id, { image, records: [] });
+      if (image !== undefined) logs.set(id, hasStore ? logOnly(image) : image);
     }
     this.#keep(this.#host.boot(this.#now, logs));
     // The time of day distinguishes this session from earlier ones.

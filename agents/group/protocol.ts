@@ -187,7 +187,7 @@ export const memberReport = z.object({
   impaired: z.boolean().optional(),
   /** How many records its store has. The leader keeps the later ones, so that a short absence needs no copy. */
   records: count.optional(),
-  /** It could keep the entities of its agent in a store, which the group does not do yet. */
+  /** It could keep the entities or the ledger of its agent in a store, which the group does not do yet. */
   stores: z.boolean().optional(),
   /** It has no store, and could follow the entry `newFormat`, which its journal lacks. Only leaders of 0.1.0 wait for that. */
   newFormat: z.boolean().optional(),
@@ -251,7 +251,7 @@ export const groupProtocol = {
   follow: z.object({}),
   /**
    * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
-   * entities can move to stores. `format` is a stored format from 5 on that the journal can step to.
+   * entities or the ledger can move to stores. `format` is a stored format from 5 on that the journal can step to.
    */
   leading: z.object({
     leads: z.boolean(),

@@ -214,7 +214,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         const { state, ctx } = step;
         if (step.store === undefined && storedPosition(step) !== undefined) {
           ctx.fail(
-            "its group keeps its entities in stores, and the journal of this box has no stores",
+            "its group keeps its data in stores, and the journal of this box has no stores",
           );
         }
         state.follower = { agent: ctx.from, told: undefined };

@@ -324,7 +324,7 @@ export function applicationOf<A>(
   return state.application;
 }
 
-/** How many records the stores have after what was executed; undefined unless the group keeps its entities in stores. */
+/** How many records the stores have after what was executed; undefined unless the group has stores. */
 export function storedPosition(step: Step): number | undefined {
   return step.machine.journal?.position?.(applicationOf(step).state);
 }

@@ -209,7 +209,7 @@ export function onRows(step: Step, message: GroupMessage<"rows">): void {
   if (!copying.needsRows) return;
   // Its latest digest was that of the old data.
   step.state.audit.own = undefined;
-  ctx.note("store.copied", { entities: store.data.entities.size });
+  ctx.note("store.copied", store.isKeyed ? { entities: store.data.entities.size } : {});
 }
 
 function takeChunk(
@@ -226,8 +226,7 @@ function takeChunk(
   ctx.note("store.copying", {
     why,
     from: ctx.from,
-    entities: store.incoming?.entities.size ?? 0,
-    of,
+    ...store.isKeyed && { entities: store.incoming?.entities.size ?? 0, of },
   });
 }
 

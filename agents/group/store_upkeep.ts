@@ -29,7 +29,7 @@ export function keepUpStore(step: Step): void {
   const upkeep = upkeepOf(step);
   // It stops if it lacks records that the log no longer has.
   store.apply(storedPosition(step) ?? 0, []);
-  if (store.position > 0) step.state.supply.keptLength = keptLength;
+  if (store.isKeyed && store.position > 0) step.state.supply.keptLength = keptLength;
   const { damage, group } = store.data;
   if (damage !== undefined && upkeep.damage === undefined) ctx.note("store.damaged", damage);
   upkeep.damage = damage;
@@ -46,7 +46,7 @@ export function keepUpStore(step: Step): void {
     return beginCopy(step, "damaged", sourcesOf(step));
   }
   if (!store.canServe && hasRowsAhead(step, store)) beginCopy(step, "damaged", sourcesOf(step));
-  if (group === undefined || !hasGroupsCode(step, store)) return;
+  if (group === undefined || !hasGroupsCode(store)) return;
   if (!group.isSettled) upkeep.hasUpgraded = true;
   if (group.unsettled > 0) setTimer(step, "settle", settleMs.some);
   else if (!group.isSettled) setTimer(step, "settle", settleMs.none);
@@ -60,8 +60,8 @@ function hasRowsAhead(step: Step, { data }: ReplicaStore): boolean {
     consensus.follows(step) && !consensus.isBehind(step);
 }
 
-const hasGroupsCode = ({ machine }: Step, { canServe, data }: ReplicaStore): boolean =>
-  canServe && !data.isArriving && data.group?.version === (machine.version ?? 1);
+const hasGroupsCode = ({ canServe, data }: ReplicaStore): boolean =>
+  canServe && !data.isArriving && data.group?.version === data.entities.code.definition.version;
 
 function setTimer(step: Step, key: "settle" | "sweep" | "snapshot", ms: number): void {
   const { timers } = upkeepOf(step);
@@ -76,7 +76,7 @@ export function onStoreTimer(step: Step, key = ""): void {
   if (key === "readers") return forgetReaders(step, store);
   upkeepOf(step).timers.delete(key);
   if (key === "snapshot") return store.data.snapshot.request();
-  if (!hasGroupsCode(step, store)) return;
+  if (!hasGroupsCode(store)) return;
   if (key === "settle") return store.reading(() => nameUnsettled(step, store));
   const sweep = sweepOf(step, store);
   const waitMs = store.reading(() => sweep.advance((event, detail) => ctx.note(event, detail)));
@@ -122,7 +122,7 @@ export function onUnsettled(step: Step, message: GroupMessage<"unsettled">): voi
 }
 
 const noSnapshot =
-  "Its copy of the entities counts only after a snapshot, and the box cannot write one. Its log says why";
+  "Its copy of the store counts only after a snapshot, and the box cannot write one. Its log says why";
 
 /** What `ovid status` shows of the store. */
 export function storeStatus(step: Step): AgentStatus {
@@ -133,13 +133,15 @@ export function storeStatus(step: Step): AgentStatus {
   const missing = store.data.missingUpgrade();
   const fault = damage ?? missing?.message ?? refusal ?? store.incoming?.refusal ??
     (snapshot.requested === "failed" ? noSnapshot : undefined);
-  const copied = `${store.incoming?.entities.size ?? 0} of ${copying?.entities}`;
+  const copied = store.isKeyed
+    ? `the entities (${store.incoming?.entities.size ?? 0} of ${copying?.entities})`
+    : "the store";
   return {
     ...fault !== undefined && { [storeFaultField]: fault },
     ...(store.data.isStopped || missing !== undefined) && { ready: false },
     // Until then, a restart or a backup may find only the old store.
     ...snapshot.requested !== "none" && { ready: false, [awaitsField]: "a snapshot of its copy" },
-    ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of the entities (${copied})` },
+    ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of ${copied}` },
     ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
     ...sweep?.status,
   };

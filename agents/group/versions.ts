@@ -93,13 +93,17 @@ function groupFormat(step: Step): number {
 
 /** The part of format 4 that the group lacks, by its word on the wire. Stores include the records of that format. */
 function missingOfFormat4(step: Step): "stores" | "newFormat" | undefined {
-  if (step.store !== undefined) return storedPosition(step) === undefined ? "stores" : undefined;
+  if (step.store?.isKeyed) return storedPosition(step) === undefined ? "stores" : undefined;
   return groupFormat(step) < 4 ? "newFormat" : undefined;
 }
 
+/** Whether this replica has a store for a ledger that its group still keeps in memory. */
+const awaitsLedger = (step: Step): boolean =>
+  step.store?.isKeyed === false && storedPosition(step) === undefined;
+
 /** What this replica could follow, and its group does not have yet. */
 function formatOffer(step: Step): Report | undefined {
-  const part = missingOfFormat4(step);
+  const part = awaitsLedger(step) ? "stores" : missingOfFormat4(step);
   const offer = part && { [part]: true };
   return groupFormat(step) < newestFormat ? { ...offer, format: newestFormat } : offer;
 }
@@ -192,10 +196,10 @@ function noteIfOutdated(step: Step): void {
   ctx.note("replica.outdated", { version: codeVersion(machine), data });
 }
 
-/** Without a store, an upgrade ends when a snapshot has a checkpoint of the new version. */
+/** Without entities in a store, an upgrade ends when a snapshot has a checkpoint of the new version. */
 function noteIfConverted(step: Step): void {
   const { state: { versions }, ctx, machine, consensus, store } = step;
-  if (store !== undefined || versions.conversion === "ended") return;
+  if (store?.isKeyed || versions.conversion === "ended") return;
   const checkpoint = () => consensus.checkpointOf(step).application.state;
   if (groupVersion(step) < codeVersion(machine)) return void (versions.conversion = "begun");
   const { wasUpgraded, agreed } = machine.journal ?? {};
@@ -255,13 +259,16 @@ function giveWay(step: Step): void {
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
   const leading = leadingByStores(step);
-  if (!leading.leads || groupFormat(step) >= newestFormat) return leading;
+  if (!leading.leads || (groupFormat(step) >= newestFormat && !awaitsLedger(step))) return leading;
   const heard = recentCodes(step);
   const isNew = step.machine.journal?.agreed(applicationOf(step).state) === undefined &&
-    groupFormat(step) < 4;
+    groupFormat(step) !== 4;
   if (!isNew && heard.length < othersOf(step).length) return leading;
   const format = Math.min(newestFormat, ...heard.map((code) => code.format ?? 0));
-  return format > groupFormat(step) ? { ...leading, format } : leading;
+  // Release 0.1.0 has no store for a ledger, and neither has a box whose journal is a program's own.
+  const stores = awaitsLedger(step) && Math.max(format, groupFormat(step)) >= 5 &&
+    heard.every((code) => code.stores);
+  return { ...leading, ...format > groupFormat(step) && { format }, ...stores && { stores } };
 }
 
 /** What the other members have said of their code, as far as it still counts. */
@@ -280,7 +287,7 @@ function leadingByStores(step: Step): Omit<GroupMessage<"leading">, "type"> {
     const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
     if (isEarly || heard.length + 1 < quorumOf(step)) return { leads: false };
   }
-  const stores = step.store !== undefined && heard.every((code) => code.stores);
+  const stores = step.store?.isKeyed && heard.every((code) => code.stores);
   return stores ? { ...leading, stores } : leading;
 }
 

@@ -70,7 +70,7 @@ export interface JournalVersions<S, Op> {
   wasUpgraded?(state: S): boolean;
   /** Brings a state that was read from the disk to the version of the code, or throws. */
   open(state: S): void;
-  /** Only for an agent with `keyedBy`: how many records the stores have; undefined while its data are in the state. */
+  /** How many records the stores have; undefined while all data are in the state. */
   position?(state: S): number | undefined;
   /** The same machine for a replica with this store. */
   on?(store: ReplicaStore): AnyMachine;

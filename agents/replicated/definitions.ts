@@ -46,7 +46,7 @@ export function withParts(
         definition: inner,
         attrs: executors.find(({ id }) => groupOf(id) === groupOf(replica))?.attrs["agent"] ?? {},
       });
-      all.set(type, isKeyed ? Object.freeze({ ...replica, "~replicaOf": agentOf }) : replica);
+      all.set(type, Object.freeze({ ...replica, "~replicaOf": agentOf }));
     }
   }
   return all;

@@ -77,9 +77,15 @@ const version = count.optional();
 export const journalOperation = z.discriminatedUnion("kind", [
   /**
    * An executor begins to run the agent, and so ends the term of every other. `awaits` says that a handover brings the data:
-   * until then no executor may run the agent.
+   * until then no executor may run the agent. From format 5 on, `storesLedger` moves the ledger to the stores.
    */
-  z.object({ kind: z.literal("take"), attrs: json, version, awaits: z.boolean().optional() }),
+  z.object({
+    kind: z.literal("take"),
+    attrs: json,
+    version,
+    awaits: z.boolean().optional(),
+    storesLedger: z.literal(true).optional(),
+  }),
   /** Commits records, as JSON, unless another executor has taken over. */
   z.object({ kind: z.literal("append"), term: count, records: z.array(z.string()), version }),
   /** A part of the text of the state with which a new version begins. The last one raises the group's version. */
@@ -112,7 +118,7 @@ export const journalOperation = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("close"), term: count }),
   /** Asks for the current term. */
   z.object({ kind: z.literal("confirm") }),
-  /** Reads the durable state. */
+  /** Reads the durable state, without what is in stores. */
   z.object({ kind: z.literal("read") }),
   /** Reads one slice of the steps that copy the durable state, unless the term is another one. */
   z.object({ kind: z.literal("copy"), term: count, slice: count }),
@@ -139,6 +145,8 @@ export const journalResult = z.object({
   newFormat: z.boolean().optional(),
   /** In the answer to a read: its stored format, from 5 on. */
   format: count.optional(),
+  /** In the answer to a read: how many records the stores have, if they have only the ledger. */
+  ledger: count.optional(),
   closed: z.boolean().optional(),
   awaits: z.boolean().optional(),
 });

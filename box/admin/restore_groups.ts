@@ -3,8 +3,12 @@
 
 import { NoMajority, OfflineGroup, type OfflineOptions } from "../../agents/group/offline.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { agreedDonor, latestDonor, refounded } from "../../agents/replicated/restore/refounded.ts";
-import { formerReplicas, resizedJournal } from "../../agents/replicated/restore/resized.ts";
+import {
+  agreedDonor,
+  formerReplicas,
+  latestDonor,
+  refounded,
+} from "../../agents/replicated/restore/refounded.ts";
 import { foundedOn, hasTakenPart, latestOf, type Survivor } from "../../agents/stored_replica.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
@@ -107,7 +111,6 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
       replace(foundedOn(latest, foundersIn(replicas), definitions));
       warnings.push(describeLoss(next, latest));
     }
-    if (isResized) replace(resizedJournal({ ...options, next }));
   } else if (isMinority || isResized || replicas.some(({ id }) => minority.damaged.has(id))) {
     const { donor, remarks } = chooseDonor(next, { ...options, ...minority, isMinority });
     replace(refounded(donor, { ...options, replicas: foundersIn(next), nameStore: drawStoreName }));
@@ -149,7 +152,7 @@ function describeLoss(
     "and its last ones count, even if they were not";
 }
 
-/** The replica whose entities a group gets, and the warnings about that. */
+/** The replica whose data a group gets, and the warnings about that. */
 function chooseDonor(
   group: readonly AgentEntry[],
   options: OfflineOptions & Minority & { readonly isMinority: boolean },

@@ -118,7 +118,7 @@ export class AgentInstance {
   data: AgentData | undefined;
   /** Equals `data` if no disk has their store: see state/memory_data.ts. */
   memoryData: KeyedData | undefined;
-  /** Set for a replica of an agent with `keyedBy`. */
+  /** Set for a replica of an agent with `boxes`. */
   replicaStore: ReplicaStore | undefined;
   /** Set while it has `data`, and takes up its pending work. */
   agenda: Agenda | undefined;
@@ -307,7 +307,7 @@ export class AgentInstance {
     const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
     // First, since a replay would leave rows of this code in the store.
     store?.requireFit(options?.code);
-    if (store === undefined) requireNoStore(image, definition);
+    if (store === undefined) requireNoStore(image);
     const read = store === undefined ? image : yield* withReplicaStore(image, this, store);
     return { image, ...yield* this.#readWhole(read) };
   }

@@ -121,7 +121,7 @@ export function executorOf(
       },
     } as object,
     status(state: Executor, ctx) {
-      const store = state.phase.status === "arriving" &&
+      const store = state.phase.status === "arriving" && inner.keyedBy !== undefined &&
         storeOf(stepOf(state, ctx as ExecutorContext));
       return {
         ...statusOfAgent(state, ctx.now),

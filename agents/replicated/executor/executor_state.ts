@@ -142,6 +142,8 @@ export interface Executor {
     groupVersion: number;
     /** How many answers the local replica has given for the current slice. */
     reads: number;
+    /** The position of the ledger that belongs to the copied state; undefined if the state contains its ledger. */
+    ledger?: number | undefined;
     /** When this executor last sent `ovid.busy`. */
     busyAt?: number;
   };
@@ -151,7 +153,7 @@ export interface Executor {
   waitsUntil: number;
   /** When this executor started, or last asked for the lead as the preferred one. */
   ledAt: number;
-  /** For an agent with `keyedBy`: whether its entities are in stores, or the replica has said that they can move there. */
+  /** Whether entities are in stores, or the replica has said that entities or a ledger can move there. */
   stores?: "used" | "possible" | undefined;
   /** The stored format that the journal is known to have reached. It never decreases. */
   format: number;

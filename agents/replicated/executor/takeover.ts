@@ -5,11 +5,11 @@
 //   adopting    Only once: it gives the group the data that the agent had on a single box.
 //   arriving    Only once, in a handover: it gives the group the data of the agent's old place.
 //
-// takeover_store.ts continues if the entities are in stores, and takeover_whole.ts otherwise. Both end in term_start.ts.
+// takeover_whole.ts continues unless the entities are in stores. Every takeover ends in takeover_store.ts.
 
 import { untilTick } from "../../group/heartbeat.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
-import type { Json } from "../../../core/data/data.ts";
+import type { Data, Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import { storedAfter } from "../../../core/host/transfer/arrival.ts";
 import type { Infer } from "../../../core/schemas/schema.ts";
@@ -26,7 +26,9 @@ import {
 import { beginArrival, incoming, onPiecesCommitted } from "./handing_over.ts";
 import { versionOf } from "../log/journal.ts";
 import { type formerProtocol, type journalResult, parseResult } from "../protocol.ts";
-import { runOnStore, upgradeStore } from "./takeover_store.ts";
+import { ledgerOf, ownOf } from "../../../core/host/records/ledger.ts";
+import { newInnerHost } from "./inner_host.ts";
+import { runAgent, upgradeStore } from "./takeover_store.ts";
 import { beginBuilding, buildAgent, sendUpgrade, takeSlice } from "./takeover_whole.ts";
 import { stayClosed } from "./term_start.ts";
 
@@ -70,7 +72,7 @@ export function onLeading(
       : checkTerm(step);
   }
   if (state.phase.status !== "idle") return;
-  if (step.inner.keyedBy !== undefined) state.stores = stores ? "possible" : undefined;
+  state.stores = stores ? "possible" : undefined;
   state.phase.deferredSince = waits ? state.phase.deferredSince ?? ctx.now : undefined;
   if (ctx.now < state.waitsUntil) return ctx.setTimer("look", state.waitsUntil - ctx.now);
   if (!leads) return claimLead(step);
@@ -106,7 +108,13 @@ export function takeOver(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.phase.status === "idle", "a term begins without an agent");
   state.phase = { status: "taking" };
-  const take = { kind: "take", attrs: ctx.attrs.agent as Json, ...versionField(step) };
+  const storesLedger = state.stores === "possible" && step.inner.keyedBy === undefined;
+  const take = {
+    kind: "take",
+    attrs: ctx.attrs.agent as Json,
+    ...versionField(step),
+    ...storesLedger && { storesLedger },
+  };
   submitToGroup(step, incoming(step) === undefined ? take : { ...take, awaits: true });
 }
 
@@ -167,24 +175,26 @@ export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked"
   }
   if (id !== state.request || state.phase.status !== "reading") return;
   const found = parseResult(result);
-  const { term, slice, agreed = 1, closed, stored } = found;
+  const { term, slice, agreed = 1, closed, stored, ledger } = found;
   if (term > state.term || ++state.takeover.reads > readsMax) return resign(step);
   // The replica on this box has not executed the beginning of the term yet.
   if (term < state.term) return ctx.setTimer("look", readMs);
   // Old code never runs on newer data. The replica on this box hands over to one with the new code.
   if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
   state.takeover.groupVersion = agreed;
+  state.takeover.ledger = ledger;
   learnFormat(step, found);
   if (state.format < 4) return leaveFormat3(step);
   if (closed) state.isClosed = true;
-  const needsEntry = stored === undefined ? state.stores === "possible" : agreed < versionOf(inner);
+  const canMove = inner.keyedBy !== undefined && (state.stores === "possible" || ledger === 0);
+  const needsEntry = stored === undefined ? canMove : agreed < versionOf(inner);
   if (needsEntry && !closed) return upgradeStore(step);
   if (stored !== undefined) {
     if (!storeOf(step)?.canServe) return resign(step);
     state.stores = "used";
   }
   if (fetchesData(step, found)) return;
-  if (stored !== undefined) return runOnStore(step);
+  if (stored !== undefined) return runAgent(step, newInnerHost(step));
   takeSlice(step, state.phase, slice);
 }
 
@@ -232,7 +242,13 @@ function openIfArrived(step: ExecutorStep): void {
   const arrival = onPiecesCommitted(step);
   if (arrival === undefined) return;
   if (state.stores === "used") return readJournal(step);
-  beginBuilding(step, { version: inner.version, copy: [[storedAfter(arrival, inner)]] });
+  let stored = storedAfter(arrival, inner);
+  if (state.takeover.ledger !== undefined && ledgerOf(stored) !== undefined) {
+    // The journal has moved this ledger to the stores, as their first record.
+    state.takeover.ledger = 1;
+    stored = (ownOf(stored) ?? null) as Data;
+  }
+  beginBuilding(step, { version: inner.version, copy: [[stored]] });
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */

@@ -1,9 +1,9 @@
-// The takeover of an agent whose entities are in stores. Nothing is copied or built: it runs on the local replica's store.
+// The end of a takeover: the agent runs on the local replica's store. Nothing in a store is copied or built.
 
-import { assert } from "../../../core/error.ts";
+import type { Host } from "../../../core/host/host.ts";
+import { resign } from "./execution.ts";
 import { hasOwnUpgrade } from "../../../core/host/records/upgrade_end.ts";
 import { type ExecutorStep, storeOf, submitToGroup, versionField } from "./executor_state.ts";
-import { newInnerHost } from "./inner_host.ts";
 import { startAgent, stayClosed } from "./term_start.ts";
 
 /** Logs the entry that raises the group's version, and moves to the stores any entities that are still in memory. */
@@ -20,12 +20,14 @@ export function upgradeStore(step: ExecutorStep): void {
   });
 }
 
-export function runOnStore(step: ExecutorStep): void {
-  const { state, ctx, rules } = step;
-  const overlay = storeOf(step)?.beginTerm(state.term);
-  assert(overlay !== undefined, "the replica that has just answered has a store");
-  const host = newInnerHost(step);
-  host.instanceOf(ctx.attrs.name)?.runOn(overlay);
+/** Starts the agent, on the local replica's store if the group has stores. `host` has all that is not in them. */
+export function runAgent(step: ExecutorStep, host: Host): void {
+  const { state, state: { takeover: { ledger } }, ctx, rules } = step;
+  const store = ledger !== undefined || state.stores === "used" ? storeOf(step) : undefined;
+  // The store may have stopped since the state was copied, or have got the records of a later term.
+  if (ledger !== undefined && (store?.position !== ledger || !store.canServe)) return resign(step);
+  const overlay = store?.beginTerm(state.term);
+  if (overlay !== undefined) host.instanceOf(ctx.attrs.name)?.runOn(overlay);
   if (state.isClosed && !rules.mayWrite(true)) stayClosed(step, { host, overlay });
   else startAgent(step, { host, overlay });
 }

@@ -1,4 +1,4 @@
-// The takeover of an agent whose state is one value in memory:
+// The takeover of an agent whose state is one value in memory. A ledger that is in stores is no part of it.
 //
 //   reading     The executor copies the state from the local replica, slice by slice.
 //   building    It builds the agent from the copy.
@@ -19,7 +19,8 @@ import {
   type Upgrading,
 } from "./executor_state.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
-import { sayBusy, startAgent, stayClosed } from "./term_start.ts";
+import { runAgent } from "./takeover_store.ts";
+import { sayBusy } from "./term_start.ts";
 
 /** How often the rebuilding of the agent may pause before the executor lets its box do other work. */
 const pausesAtOnce = 4;
@@ -62,13 +63,14 @@ export function buildAgent(step: ExecutorStep, builder: Generator<void, Host>): 
   let next = builder.next();
   for (let pauses = 1; !next.done && pauses < pausesAtOnce; pauses++) next = builder.next();
   if (!next.done) return pauseTakeover(step);
-  const agent = { host: next.value, overlay: undefined };
+  const host = next.value;
   // The grid may have changed during the pauses.
-  rerouteAgent(step, agent.host);
-  if (state.isClosed && !step.rules.mayWrite(true)) return stayClosed(step, agent);
-  if (state.takeover.groupVersion >= versionOf(inner)) return startAgent(step, agent);
-  const parts = encodeInParts(agent.host.inspect(ctx.attrs.name)?.state);
-  state.phase = { status: "upgrading", host: agent.host, parts, offset: 0 };
+  rerouteAgent(step, host);
+  if (state.isClosed || state.takeover.groupVersion >= versionOf(inner)) {
+    return runAgent(step, host);
+  }
+  const parts = encodeInParts(host.inspect(ctx.attrs.name)?.state);
+  state.phase = { status: "upgrading", host, parts, offset: 0 };
   sendUpgrade(step, state.phase);
 }
 
@@ -89,7 +91,7 @@ export function sendUpgrade(step: ExecutorStep, phase: Upgrading): void {
   const part = phase.parts.next();
   if (part.done) {
     ctx.note("agent.upgraded", { version });
-    return startAgent(step, { host: phase.host, overlay: undefined });
+    return runAgent(step, phase.host);
   }
   submitToGroup(step, { kind: "upgrade", term, version, offset: phase.offset, ...part.value });
   phase.offset += part.value.text.length;

@@ -1,5 +1,6 @@
 // The journal of an agent that lives on several boxes, as a machine that a group replicates. Its state is what the
-// agent's own `apply` makes of the committed records, so it takes no more room than the agent's state.
+// agent's own `apply` makes of the committed records, so it takes no more room than the agent's state. From format 5 on,
+// the ledger is in each replica's store, and the journal only counts its records.
 //
 // During an upgrade the replicas have different code, and each holds the state in the form that its code allows:
 //
@@ -32,6 +33,8 @@ import { upgraded } from "../../../core/host/records/stored_state.ts";
 import { type Infer, validate } from "../../../core/schemas/schema.ts";
 import { type AnyMachine, defineMachine } from "../../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
+import { isLedgerRecord, ledgerOf, ownOf, storedOf } from "../../../core/host/records/ledger.ts";
+import type { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import { journalOperation, journalResult } from "../protocol.ts";
 import { type ExecutorRules, executorRules } from "../rules.ts";
 import { recordedWhole } from "../../../core/updates/updates.ts";
@@ -63,7 +66,11 @@ export interface Journal {
   /** Set in place of `durable` by stored_journal.ts: how many records the stores have, and the beginning of a bundle. */
   stored?: { position: number; rest: string; isArriving: boolean };
   /** From format 5 on, `newFormat` and `stored` are here, since release 0.1.0 refuses a checkpoint that has neither. */
-  numbered?: Layout & { format: number };
+  numbered?: Layout & {
+    format: number;
+    /** Set once the ledger of an agent without `keyedBy` is in the stores: how many records they have. */
+    ledger?: number;
+  };
   /** The state of the next version, as far as it has arrived. */
   next?: { length: number; readonly reader: DataReader };
 }
@@ -94,6 +101,10 @@ export const termOf = (state: Journal): { attrs: Json } => layoutOf(state).newFo
 /** What has the fields `newFormat` and `stored`. */
 export const layoutOf = (state: Journal): Layout => state.numbered ?? state;
 
+/** How many records the stores have; undefined while all data are in the journal. */
+export const positionOf = (state: Journal): number | undefined =>
+  layoutOf(state).stored?.position ?? state.numbered?.ledger;
+
 const formatOf = ({ numbered, newFormat, stored }: Journal): number =>
   numbered?.format ?? ((newFormat ?? stored) === undefined ? 3 : 4);
 
@@ -117,6 +128,8 @@ interface Code {
   /** The attrs of all agents of this type in the grid. */
   readonly present: readonly unknown[];
   readonly quick: QuickChecks;
+  /** The store for the ledger. Without one, its records are only counted. */
+  readonly store?: ReplicaStore;
   /** A cursor saves going through all earlier slices. It changes no result, so it is no part of the state. */
   readonly cursors: WeakMap<Journal, Cursor>;
   /** The states whose version the log has raised. */
@@ -132,19 +145,24 @@ interface Code {
  */
 export function journalOf(
   definition: AgentDefinition,
-  { isLatest, mayWrite = executorRules.mayWrite }: JournalRules = executorRules,
+  rules: JournalRules = executorRules,
   present: readonly unknown[] = [],
 ): AnyMachine {
-  const version = versionOf(definition);
-  const code: Code = {
+  return machineOf(rules, {
     definition,
-    version,
+    version: versionOf(definition),
     present,
     quick: new QuickChecks(),
     cursors: new WeakMap(),
     attrs: new WeakMap(),
     raised: new WeakSet(),
-  };
+  });
+}
+
+function machineOf(rules: JournalRules, code: Code): AnyMachine {
+  const { isLatest, mayWrite = executorRules.mayWrite } = rules;
+  const { definition, version } = code;
+  const bound = new WeakMap<ReplicaStore, AnyMachine>();
 
   /** Code without durable state counts as version 1, and so does all that its own version or an older one has written. */
   const counted = (written: number): number =>
@@ -165,7 +183,7 @@ export function journalOf(
       else if (operation.kind === "newFormat") beginFormat4(state);
       else if (operation.kind === "format") raiseFormat(state, operation.format);
       else if (operation.kind === "read") {
-        const { term, version, durable, adopted = false } = state;
+        const { term, version, durable = null, adopted = false } = state;
         if (version === 0) return { term };
         return { term, snapshot: { version, durable: [encodeData(durable)] }, adopted };
       } else if (operation.kind === "store" || operation.kind === "rows") {
@@ -173,6 +191,7 @@ export function journalOf(
       } else if (isLatest(operation.term, state.term)) {
         if (mayWrite(state.closed ?? false)) applyWrite(state, operation, code);
       }
+      if (operation.kind !== "append") moveLedger(state, code.store);
       return state.closed ? { term: state.term, closed: true } : { term: state.term };
     },
     isRead: ({ kind }) => kind === "confirm" || kind === "read" || kind === "copy",
@@ -191,6 +210,8 @@ export function journalOf(
       format: formatOf,
       wasUpgraded: (state) => code.raised.has(state),
       open: (state) => catchUp(state, code),
+      position: positionOf,
+      on: (store) => bound.getOrInsertComputed(store, () => machineOf(rules, { ...code, store })),
     },
   });
 }
@@ -199,6 +220,9 @@ export function journalOf(
 function catchUp(state: Journal, code: Code): void {
   const { version } = code;
   const { backlog } = state;
+  if (state.numbered?.ledger && code.definition["~entity"] !== undefined) {
+    throw new TypeError("its data were written without keyedBy");
+  }
   const isBehind = backlog !== undefined || (state.version > 0 && state.version < version);
   if (!isBehind || layoutOf(state).stored !== undefined || heldVersion(state) > version) return;
   delete state.backlog;
@@ -213,7 +237,7 @@ function catchUp(state: Journal, code: Code): void {
 
 function beginTerm(
   state: Journal,
-  { version, attrs, awaits }: Operation<"take">,
+  { version, attrs, awaits, storesLedger }: Operation<"take">,
   code: Code,
 ): void {
   code.cursors.delete(state);
@@ -223,6 +247,7 @@ function beginTerm(
   const { newFormat } = layoutOf(state);
   if (newFormat !== undefined) newFormat.rest = "";
   if (state.version === 0 && (awaits || state.arrival)) state.arrival = [];
+  if (storesLedger && state.numbered !== undefined) state.numbered.ledger ??= 0;
 }
 
 function beginFormat4(state: Journal): void {
@@ -236,7 +261,12 @@ function raiseFormat(state: Journal, format: number): void {
   if (format <= formatOf(state)) return;
   beginFormat4(state);
   const { newFormat, stored } = layoutOf(state);
-  state.numbered = { format, ...newFormat && { newFormat }, ...stored && { stored } };
+  state.numbered = {
+    ...state.numbered,
+    format,
+    ...newFormat && { newFormat },
+    ...stored && { stored },
+  };
   delete state.newFormat;
   delete state.stored;
 }
@@ -248,6 +278,7 @@ function summaryOf({ term, closed, newFormat, numbered }: Journal): Infer<typeof
     ...closed && { closed },
     ...newFormat && { newFormat: true },
     ...numbered && { format: numbered.format },
+    ...numbered?.ledger !== undefined && { ledger: numbered.ledger },
   };
 }
 
@@ -295,9 +326,47 @@ function applyWrite(
   raiseAgreed(state, operation.version);
   if (operation.kind === "arrive") return takePieces(state, operation, code);
   const { newFormat } = layoutOf(state);
-  const records = newFormat ? unbundle(newFormat, operation.records) : operation.records;
+  const all = newFormat ? unbundle(newFormat, operation.records) : operation.records;
+  const records = storeLedgerRecords(state, all, code.store);
   if (heldVersion(state) > version) keepForLater(state, records, version);
   else applyRecords(state, records, code);
+}
+
+const ownRecords = (records: readonly string[]): string[] =>
+  records.filter((record) => !isLedgerRecord(record));
+
+/** Moves the ledger out of the state and the backlog. That counts as one record, or as none if there is no ledger. */
+function moveLedger(state: Journal, store: ReplicaStore | undefined): void {
+  const { numbered, backlog } = state;
+  if (numbered?.ledger !== 0) return;
+  const ledger = ledgerOf(state.durable);
+  const later = backlog?.records.filter(isLedgerRecord) ?? [];
+  if (ledger === undefined && later.length === 0) return;
+  const stored = storedOf(undefined, ledger) as Data;
+  store?.begin(0, { version: 1, whole: { stored, version: 1, later } });
+  numbered.ledger = 1;
+  state.durable = ownOf(state.durable) as Data;
+  if (backlog === undefined) return;
+  state.backlog = {
+    records: ownRecords(backlog.records),
+    length: later.reduce((rest, { length }) => rest - length, backlog.length),
+    earlier: (backlog.earlier ?? []).map(({ attrs, end }) => (
+      { attrs, end: ownRecords(backlog.records.slice(0, end)).length }
+    )),
+  };
+}
+
+/** Gives the store the ledger's records, once the ledger has moved. Returns the records that are left for the state. */
+function storeLedgerRecords(
+  { numbered, term }: Journal,
+  records: readonly string[],
+  store: ReplicaStore | undefined,
+): readonly string[] {
+  if (numbered?.ledger === undefined || !records.some(isLedgerRecord)) return records;
+  const stored = records.filter(isLedgerRecord);
+  store?.apply(numbered.ledger, stored, term);
+  numbered.ledger += stored.length;
+  return ownRecords(records);
 }
 
 function copySlice(
@@ -309,7 +378,7 @@ function copySlice(
   const result = { ...summaryOf(state), ...agreed && { agreed } };
   if (state.arrival !== undefined) return { ...result, awaits: true };
   if (term !== state.term || version === 0) return result;
-  const cursor = moveTo(slice, state.durable, cursors.get(state));
+  const cursor = moveTo(slice, state.durable ?? null, cursors.get(state));
   cursors.set(state, cursor);
   const { steps } = cursor;
   return { ...result, slice: { version, steps, isLast: steps.length < stepsAtOnce }, adopted };
@@ -421,8 +490,11 @@ function bringUpToDate(state: Journal, code: Code): void {
   const { version } = definition;
   if (state.version === version) return;
   const candidates = candidatesOf(state, code);
+  const hasOnlyLedger = definition.durable === undefined && !!state.numbered?.ledger;
   state.durable =
-    (state.version === 0
+    (hasOnlyLedger
+      ? undefined
+      : state.version === 0
       ? initialState(definition, candidates)
       : upgraded(definition, state.durable, state.version, candidates[0] ?? {})) as Data;
   state.version = version;

@@ -68,7 +68,6 @@ export function storedJournalOf(
     },
     journal: {
       ...machine.journal,
-      position: (state) => layoutOf(journalIn(state)).stored?.position,
       on: (store) => bound.getOrInsertComputed(store, () => storedJournalOf(machine, rules, store)),
     },
   };
@@ -110,6 +109,7 @@ function beginVersion(
   if (layoutOf(state).stored === undefined) {
     state.attrs = termOf(state).attrs;
     delete layoutOf(state).newFormat;
+    delete state.numbered?.ledger;
     layoutOf(state).stored = { position: 0, rest: "", isArriving: false };
     moveToStore(execution);
   }

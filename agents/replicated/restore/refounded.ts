@@ -1,6 +1,6 @@
-// A new group for an agent with `keyedBy`, from the data of its old one: for other boxes, after the loss of a majority, or
+// A new group for an agent with `boxes`, from the data of its old one: for other boxes, after the loss of a majority, or
 // without a damaged store. One old replica, the donor, executes its log, and each founder gets a copy of its store. No
-// entity passes through a log.
+// row passes through a log.
 
 import { finish } from "../../../core/data/capture.ts";
 import { decodeData, encodeData } from "../../../core/data/data.ts";
@@ -11,6 +11,7 @@ import { checkpointOfReplica } from "../../../core/host/records/image.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../../core/id.ts";
+import { replicaName, type ReplicaPart, replicaPartOf } from "../../../core/grid/parts.ts";
 import { OfflineGroup, type OfflineOptions } from "../../group/offline.ts";
 import {
   foundedOn,
@@ -21,13 +22,13 @@ import {
   survivorOf,
 } from "../../stored_replica.ts";
 import { DraftStores } from "./draft_stores.ts";
-import { type Journal, layoutOf, termOf } from "../log/journal.ts";
+import { type Journal, positionOf, termOf } from "../log/journal.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 
 /** A replica whose store has all records of its log. */
 export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
   readonly journal: Journal;
-  /** Has its store under any name. Left out if the journal has the entities, as in earlier releases. */
+  /** Has its store under any name. Left out if the journal has all data. */
   readonly stores?: NonNullable<DurableImage["stores"]>;
   /** How many records its store has, if that is ahead of its log. They are all committed. */
   readonly aheadAt?: number;
@@ -62,9 +63,7 @@ export function latestDonor(options: DonorOptions): Donor | undefined {
     if (next !== undefined && isLater(next, latest)) latest = next;
     if ((next?.aheadAt ?? 0) > (ahead?.aheadAt ?? 0)) ahead = next;
   }
-  return (ahead?.aheadAt ?? 0) > ((latest && layoutOf(latest.journal).stored?.position) ?? 0)
-    ? ahead
-    : latest;
+  return (ahead?.aheadAt ?? 0) > ((latest && positionOf(latest.journal)) ?? 0) ? ahead : latest;
 }
 
 function donorOf(
@@ -77,14 +76,28 @@ function donorOf(
   using drafts = new DraftStores(image?.stores);
   const { durable, ...survivor } = survivorOf(entry, definitions, image, { stores: drafts, until });
   const journal = durable.checkpoint.application.state as unknown as Journal;
-  const data = replicaStoreOf(durable)?.data;
-  assert(data !== undefined, "a replica of an agent with keyedBy has a store");
-  const logged = layoutOf(journal).stored?.position ?? 0;
+  const store = replicaStoreOf(durable);
+  assert(store !== undefined, "a replica of an agent has a store");
+  const { data } = store;
+  const logged = positionOf(journal) ?? 0;
   if (data.damage !== undefined || data.position < logged) return undefined;
-  if (data.position === 0) return { ...survivor, journal };
+  const isLedgerAhead = !store.isKeyed && data.position > logged;
+  // With a count of 0, the journal has its own ledger, or none.
+  if (data.position === 0 || (isLedgerAhead && logged === 0)) return { ...survivor, journal };
   data.store.commit(finish(data.beginFlush()));
   const stores = drafts.copiesOf(data.store.name);
   if (data.position === logged) return { ...survivor, journal, stores };
+  if (isLedgerAhead) {
+    // The ledger knows of changes that the state lacks, so this donor is the last resort.
+    const numbered = { ...journal.numbered, format: newestFormat, ledger: data.position };
+    const last = {
+      ...survivor,
+      rank: [-1, ...survivor.rank],
+      journal: { ...journal, numbered },
+      stores,
+    };
+    return until === undefined ? last : undefined;
+  }
   return { ...survivor, journal: caughtUp(journal, data), stores, aheadAt: data.position };
 }
 
@@ -111,7 +124,7 @@ export interface FoundingOptions extends Omit<OfflineOptions, "images"> {
   readonly nameStore: (replica: AgentId) => string;
 }
 
-/** The data with which `replicas` found a group that has the entities of a donor. */
+/** The data with which `replicas` found a group that has the data of a donor. */
 export function refounded(
   { journal, stores }: Donor,
   { replicas, nameStore, ...options }: FoundingOptions,
@@ -128,11 +141,11 @@ export function refounded(
   const { closed: _closed, arrival: _arrival, ...state } = journal;
   Object.assign(blank.durable.checkpoint.application, { state });
   const images = foundedOn(blank, founders, definitions);
-  const { stored } = layoutOf(journal);
-  if (stores === undefined || stored === undefined) return images;
+  const position = positionOf(journal);
+  if (stores === undefined || position === undefined) return images;
   for (const [id, { snapshot }] of images) {
     assert(snapshot !== undefined, "a founder begins with a snapshot");
-    const checkpoint = { name: nameStore(id), position: stored.position };
+    const checkpoint = { name: nameStore(id), position };
     const named = checkpointOfReplica(checkpoint, decodeData(snapshot.durable.join("")));
     images.set(id, {
       snapshot: { ...snapshot, durable: [encodeData(named)] },
@@ -141,4 +154,18 @@ export function refounded(
     });
   }
   return images;
+}
+
+/**
+ * The replicas that a group had, by one of them and the agents that have data. If it has got more boxes since it was
+ * founded, a majority may consist mostly of later replicas.
+ */
+export function formerReplicas(
+  one: ReplicaPart,
+  withData: Iterable<AgentId>,
+): { founders: AgentId[]; all: AgentId[] } {
+  const nameAt = (index = -1) => replicaName({ ...one, index });
+  const founders = Array.from({ length: one.founders }, (_, index) => nameAt(index));
+  const present = [...withData].filter((id) => id === nameAt(replicaPartOf(id)?.index));
+  return { founders, all: [...new Set([...founders, ...present])] };
 }

@@ -1,7 +1,7 @@
-// The store of one replica of an agent with `keyedBy`. The group's own state only counts the committed records, and this
-// applies them. It skips those that it has, so it may be ahead of the log: after a start, or after a copy of another
-// replica's rows. It is never behind a snapshot of its box, and the journal since has all later entries. So a replica may
-// cut its log at any time.
+// The store of one replica: the agent's ledger, and its entities if it has `keyedBy`. The group's own state only counts
+// their records, and this applies them. It skips those that it has, so it may be ahead of the log: after a start, or after
+// a copy of another replica's rows. It is never behind a snapshot of its box, and the journal since has all later entries.
+// So a replica may cut its log at any time.
 //
 // A copy goes into a second store, and the first one serves until that is whole.
 
@@ -17,6 +17,7 @@ import { attrsInRecord } from "../records/recorded_attrs.ts";
 import type { ReceivedChunk } from "./chunk_parts.ts";
 import { KeyedData } from "./keyed_data.ts";
 import { blankMeta, type Meta, readMeta } from "./meta.ts";
+import { ledgerCode } from "./ledger_code.ts";
 import { MapStore } from "./map_store.ts";
 import { flushIfDue, type OpenOptions, requireDeterministicUpgrade, requireFit } from "./open.ts";
 import { Overlay } from "./overlay.ts";
@@ -25,9 +26,9 @@ import { parseBookmark } from "./stream.ts";
 
 /** What a store begins with. */
 export interface Beginning {
-  /** The group's version, and the record of its attrs. */
+  /** The group's version, and the record of its attrs. A store without entities has version 1, and no attrs. */
   readonly version: number;
-  readonly attrs: string;
+  readonly attrs?: string;
   /** What the replica has had in memory, and the records that its code was too old for. */
   readonly whole?: {
     readonly stored: Data;
@@ -39,16 +40,15 @@ export interface Beginning {
 
 const storeKey = Symbol.for("ovid.replicaStore");
 
-/** The store of the replica that has this durable state; undefined unless its agent has `keyedBy`, and its host stores. */
+/** The store of the replica that has this durable state; undefined for a machine, and in a host without stores. */
 export const replicaStoreOf = (durable: unknown): ReplicaStore | undefined =>
   Reflect.get(fieldsOf(durable), storeKey);
 
 /** @internal */
 export class ReplicaStore {
-  data: KeyedData;
-  /** The incomplete copy that is to replace `data`. */
-  incoming: KeyedData | undefined;
-  /** Called when `data` or `incoming` has been replaced. */
+  #data: KeyedData;
+  #incoming: KeyedData | undefined;
+  /** Called when `all` has changed. */
   #onChange: () => void = () => {};
   /** Whether the box is still reading its journal. No driver flushes then. */
   #isOpening = true;
@@ -60,9 +60,9 @@ export class ReplicaStore {
     this.#options = options;
     const copy = checkpoint?.incoming === undefined ? undefined : this.#open(checkpoint.incoming);
     const usable = copy?.isStopped ? undefined : copy;
-    if (usable?.bookmark !== undefined) this.incoming = usable;
-    if (usable !== undefined && usable !== this.incoming) this.data = usable;
-    else {this.data = checkpoint === undefined
+    if (usable?.bookmark !== undefined) this.#incoming = usable;
+    if (usable !== undefined && usable !== this.#incoming) this.#data = usable;
+    else {this.#data = checkpoint === undefined
         ? this.#create(blankMeta(1))
         : this.#open(checkpoint.name);}
   }
@@ -72,8 +72,22 @@ export class ReplicaStore {
     Object.defineProperty(durable, storeKey, { value: this, configurable: true });
   }
 
+  get data(): KeyedData {
+    return this.#data;
+  }
+
+  /** The incomplete copy that is to replace `data`. */
+  get incoming(): KeyedData | undefined {
+    return this.#incoming;
+  }
+
   get all(): KeyedData[] {
-    return this.incoming === undefined ? [this.data] : [this.data, this.incoming];
+    return this.#incoming === undefined ? [this.#data] : [this.#data, this.#incoming];
+  }
+
+  /** Whether the store is for entities too, and not only for a ledger. */
+  get isKeyed(): boolean {
+    return this.#data.hasEntities;
   }
 
   /** How many records the replica has received. Stopped data have not applied all of them. */
@@ -83,8 +97,8 @@ export class ReplicaStore {
 
   /** Whether the code of this box can run on the data. */
   get canServe(): boolean {
-    return !this.data.isStopped && this.data.missingUpgrade() === undefined &&
-      this.data.versions.newest <= this.#options.code.definition.version;
+    return !this.#data.isStopped && this.#data.missingUpgrade() === undefined &&
+      this.#data.versions.newest <= this.#options.code.definition.version;
   }
 
   /** The checkpoint for a snapshot; undefined if the store was never used. */
@@ -112,10 +126,19 @@ export class ReplicaStore {
   requireFit(starting?: OpenOptions["code"]): void {
     const { definition, quick } = starting ?? this.#options.code;
     const { data } = this;
+    if (definition === ledgerCode.definition) {
+      if (data.attrs === undefined) return;
+      throw new TypeError(
+        `its entities are in the store "${data.store.name}", and its code has no keyedBy`,
+      );
+    }
+    if (data.attrs === undefined && data.position > 0) {
+      throw new TypeError("its data were written without keyedBy");
+    }
     if (data.isStopped || data.isArriving || data.versions.newest > definition.version) return;
     const code = { ...data.entities.code, definition, quick };
     // The incoming copy may need no `upgrade`.
-    if (this.incoming !== undefined && data.missingUpgrade(code) !== undefined) return;
+    if (this.#incoming !== undefined && data.missingUpgrade(code) !== undefined) return;
     this.reading(() => {
       requireFit(data, code, "any");
       if (starting === undefined) requireDeterministicUpgrade(data, code);
@@ -139,14 +162,14 @@ export class ReplicaStore {
       return read();
     } catch (error) {
       if (!isStoreError(error)) throw error;
-      this.data.damaged(error);
+      this.#data.damaged(error);
     }
   }
 
   /** Begins a term in which the agent runs on this box. */
   beginTerm(term: number): Overlay {
     this.endTerm();
-    return this.#overlay = new Overlay(this.data, term);
+    return this.#overlay = new Overlay(this.#data, term);
   }
 
   endTerm(): void {
@@ -210,7 +233,7 @@ export class ReplicaStore {
     work: Generator<number, number> | undefined,
     rest: number,
   ): Generator<number, number | null> {
-    while (data === this.data && !data.isStopped) {
+    while (data === this.#data && !data.isStopped) {
       const next = this.reading(() => work?.next());
       if (next === undefined) break;
       if (next.done) return (next.value + rest) >>> 0;
@@ -233,7 +256,7 @@ export class ReplicaStore {
 
   /** Adds a chunk to the copy. Without a copy, it must be the first one. */
   takeChunk({ records, bookmark }: ReceivedChunk): void {
-    const data = this.incoming ?? this.#beginCopy(records.shift() ?? "");
+    const data = this.#incoming ?? this.#beginCopy(records.shift() ?? "");
     this.#change(data, records);
     data.copiedTo(parseBookmark(bookmark).position, bookmark);
     data.touch();
@@ -242,7 +265,7 @@ export class ReplicaStore {
 
   /** Lets a copy that has all rows replace the data, unless it lacks records that are gone here. Returns whether it has. */
   installCopy(): boolean {
-    const [data, log] = [this.incoming, this.#log];
+    const [data, log] = [this.#incoming, this.#log];
     if (data === undefined || data.position < log.base) return false;
     const { position } = data;
     data.copiedTo(position);
@@ -257,18 +280,18 @@ export class ReplicaStore {
   }
 
   dropCopy(): void {
-    this.incoming = undefined;
+    this.#incoming = undefined;
     this.#onChange();
   }
 
   get #log(): RecordLog {
-    return this.data.keepLog();
+    return this.#data.keepLog();
   }
 
   #replace(data: KeyedData): void {
     this.endTerm();
-    data.entities.setCapacity(this.data.entities.lengthMax);
-    this.data = data;
+    data.entities.setCapacity(this.#data.entities.lengthMax);
+    this.#data = data;
     this.dropCopy();
   }
 
@@ -294,7 +317,7 @@ export class ReplicaStore {
   #beginCopy(head: string): KeyedData {
     const { ledger, group, versions, ...meta } = decodeData(head) as unknown as Meta;
     const { version = 1, isSettled = true } = group ?? {};
-    const data = this.incoming = this.#create({
+    const data = this.#incoming = this.#create({
       ...blankMeta(version),
       ...meta,
       entities: 0,

@@ -20,6 +20,7 @@ import {
   replicaIn,
 } from "../records/image.ts";
 import { isArriving } from "../records/row_records.ts";
+import { ledgerCode } from "./ledger_code.ts";
 import type { OpenOptions } from "./open.ts";
 import {
   cacheMbDefault,
@@ -95,20 +96,22 @@ export function replicaOptionsOf(
   const agent = owner.definition["~replicaOf"]?.(owner.entry.id);
   if (agent === undefined || storage === undefined) return undefined;
   const { definition, attrs: given } = agent;
+  if (definition["~entity"] === undefined) {
+    return { ...openOptionsOf(owner, ledgerCode.quick, storage), code: ledgerCode };
+  }
   const read = validate(definition.attrs, given);
   const quick = definition["~quick"] ?? new QuickChecks();
   const attrs = read.ok ? read.value : given;
   return { ...openOptionsOf({ ...owner, definition, attrs }, quick, storage), given };
 }
 
-/** Refuses data that name a store, for a replica that has none. Its next snapshot would drop the name, and so the entities. */
-export function requireNoStore(image: DurableImage | undefined, definition: AgentDefinition): void {
+/** Refuses data that name a store, for a replica that has none. Its next snapshot would drop the name, and so the data. */
+export function requireNoStore(image: DurableImage | undefined): void {
   const name = checkpointOf(image)?.name;
   if (name === undefined) return;
-  const why = definition["~replicaOf"] === undefined
-    ? "its code has no keyedBy"
-    : "the journal of its box has no stores. Give the box the journal of openJournal(), not a wrapper";
-  throw new TypeError(`its entities are in the store "${name}", and ${why}`);
+  throw new TypeError(
+    `its data are in the store "${name}", and the journal of its box has no stores. Give the box the journal of openJournal(), not a wrapper`,
+  );
 }
 
 /** The image of a replica as one whose state is read, and has its store. Pauses. */

@@ -7,7 +7,7 @@ import { makeGrid } from "../../../tests/rigs/hosts.ts";
 import { OfflineGroup } from "../../group/offline.ts";
 import { withParts } from "../definitions.ts";
 import { journalResult } from "../protocol.ts";
-import { formerReplicas, resizedJournal } from "./resized.ts";
+import { agreedDonor, formerReplicas, refounded } from "./refounded.ts";
 
 const list = defineAgent({
   type: "list",
@@ -29,7 +29,7 @@ function replicasOf(size: number, part: "vr" | "paxos") {
   return { replicas: [...grid.agents.values()], definitions, ...{ wallNow: 1e12, seed: 1n } };
 }
 
-Deno.test("resizedJournal() takes the data along to more boxes, and to another protocol", () => {
+Deno.test("refounded() takes the data along to more boxes, and to another protocol", () => {
   const three = replicasOf(3, "vr");
   const five = replicasOf(5, "paxos");
   const before = new OfflineGroup({ ...three, images: new Map<AgentId, DurableImage>() });
@@ -41,7 +41,10 @@ Deno.test("resizedJournal() takes the data along to more boxes, and to another p
   const images = before.images();
   const definitions = new Map([...three.definitions, ...five.definitions]);
   const resize = (some: Map<AgentId, DurableImage>) =>
-    resizedJournal({ ...three, definitions, images: some, next: five.replicas });
+    refounded(agreedDonor({ ...three, images: some, damaged: new Set() }), {
+      ...five,
+      nameStore: String,
+    });
   const replicas = five.replicas.map((entry) => (
     { ...entry, attrs: { ...entry.attrs, bootstrap: false } }
   ));
@@ -56,12 +59,12 @@ Deno.test("resizedJournal() takes the data along to more boxes, and to another p
   const [one] = images;
   assertThrows(
     () =>
-      resizedJournal({
+      agreedDonor({
         ...three,
         definitions,
         replicas: strangers,
         images: new Map(one && [one]),
-        next: [],
+        damaged: new Set(),
       }),
     Error,
     "lacks the data of a majority",
