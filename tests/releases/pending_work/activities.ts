@@ -1,11 +1,10 @@
-// The activity of notebook.ts. For a held page, it runs until the test creates a file with the name of that page.
+// The activity of notebook.ts. For a held page, it fails until the test creates a file with the name of that page. If it
+// waited instead, each kill of its box would count towards a crash loop, and delay it by minutes.
 
 import { existsSync } from "node:fs";
-import { setTimeout } from "node:timers/promises";
-import type { ActivityContext } from "ovid";
 
-async function job({ key }: { key: string }, { signal }: ActivityContext): Promise<null> {
-  while (key.startsWith("held") && !existsSync(key)) await setTimeout(200, null, { signal });
+function job({ key }: { key: string }): null {
+  if (key.startsWith("held") && !existsSync(key)) throw new Error("not released yet");
   return null;
 }
 

@@ -34,7 +34,9 @@ const parts = {
   },
   queries: { read: "lines" },
   asks: { defer: "written" },
-  activities: { job: { input: entry, output: z.null(), timeoutMs: 600_000, retryMs: 10 } },
+  activities: {
+    job: { input: entry, output: z.null(), attempts: Infinity, retryMs: 2000, retryMsMax: 2000 },
+  },
   timers: ["ring"],
   record: z.union([entry.extend({ request: z.string().optional() }), z.string()]),
   durable: () => ({ pages: new Map<string, { lines: string[]; requests: string[] }>() }),
