@@ -15,7 +15,7 @@ import { entityKeysIn } from "../core/host/store/entity_cache.ts";
 import type { StoreLimits } from "../core/host/store/rules.ts";
 import type { Storage } from "../core/host/store/storage.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/grid/parts.ts";
-import { isFields } from "../core/updates/state_schema.ts";
+import { isFields } from "../core/state/value_type.ts";
 import { replayLog, requireRunnable } from "./replay_log.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";

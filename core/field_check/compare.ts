@@ -4,7 +4,7 @@ import { copyData, type Data } from "../data/data.ts";
 import { digestOf } from "../data/digest.ts";
 import type { AgentDefinition, Updates } from "../contract/definition.ts";
 import { assert } from "../error.ts";
-import { type Fields, isFields } from "../updates/state_schema.ts";
+import { type Fields, isFields } from "../state/value_type.ts";
 import {
   each,
   formatPath,

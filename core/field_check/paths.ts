@@ -1,6 +1,6 @@
 // Paths such as `lines[].units`. A path stands for a field in every element of the collections on its way.
 
-import { isFields, ownField } from "../updates/state_schema.ts";
+import { isFields, ownField } from "../state/value_type.ts";
 
 /** The step to each element of an array or a Set, and to each value of a Map or a record. */
 export const each: unique symbol = Symbol("each");

@@ -3,7 +3,7 @@
 
 import { copyData, dateAt, encodeData, setProperty } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
-import { type Fields, isFields } from "../updates/state_schema.ts";
+import { type Fields, isFields } from "../state/value_type.ts";
 import { type Path, valuesAt } from "./paths.ts";
 
 /**

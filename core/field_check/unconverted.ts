@@ -4,7 +4,8 @@
 import { copyData, type Data } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { Entities, EntityRecord } from "../definitions/entities.ts";
-import { type Fields, filterFields, isFields } from "../updates/state_schema.ts";
+import { type Fields, isFields } from "../state/value_type.ts";
+import { filterFields } from "../updates/state_schema.ts";
 import { isUpdateRecord } from "../updates/updates.ts";
 import type { StoredState } from "./compare.ts";
 

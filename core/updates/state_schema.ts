@@ -23,8 +23,6 @@ import {
   type ValueType,
 } from "../state/value_type.ts";
 
-export { type Fields, isFields, ownField };
-
 export function filterFields(
   fields: Fields,
   isKept: (name: string, value: unknown) => boolean,

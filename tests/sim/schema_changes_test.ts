@@ -9,7 +9,7 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { messageOf } from "../../core/error.ts";
 import { isRefused } from "../../core/field_check/tally.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
-import type { Fields } from "../../core/updates/state_schema.ts";
+import type { Fields } from "../../core/state/value_type.ts";
 import { checkFields } from "../../sim/rehearsal/fields.ts";
 import { boxes, ChangingCode } from "../rigs/changing_code.ts";
 import { type Conversion, drawEdit, type Edit } from "../rigs/schemas/edits.ts";

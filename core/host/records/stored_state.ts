@@ -7,9 +7,9 @@ import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
 import type { QuickChecks } from "../../schemas/quick_check.ts";
 import { describeIssues, validate } from "../../schemas/schema.ts";
+import { isFields } from "../../state/value_type.ts";
 import { wayBack } from "../../updates/upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
-import { isFields } from "../../updates/state_schema.ts";
 
 /** How many values are checked between two pauses. */
 const valuesAtOnce = 10_000;
