@@ -9,14 +9,13 @@ import type { DeviceEvent } from "../core/contract/devices.ts";
 import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
-import { type Answer, Membership } from "../core/messages/membership.ts";
+import type { Answer } from "../core/messages/membership.ts";
 import { deriveSeed, seededRandom } from "../core/random.ts";
 import { Backlog } from "../transport/backlog.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
-import { Mesh } from "../transport/mesh.ts";
+import type { Mesh } from "../transport/mesh.ts";
 import { tcp } from "../transport/tcp.ts";
 import { pause } from "../transport/pause.ts";
-import { type Dialect, wireVersion } from "../transport/wire.ts";
 import { activitiesOf, requireActivities } from "./activity_code.ts";
 import type { BoxEnd, BoxLog, BoxOptions, Guest, Regrid, Replacement } from "./box_options.ts";
 import { Clients } from "./clients.ts";
@@ -31,6 +30,7 @@ import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links_awaited.ts";
 import { MasterPort } from "./master_port.ts";
 import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
+import { Peers } from "./peers.ts";
 import { Post } from "./post.ts";
 import { hostGridOf, keepingCode, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
 import { memoryJournal } from "./journal/memory.ts";
@@ -39,7 +39,7 @@ import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, describeHold, statusOf } from "./status.ts";
 import { TimeOfDay } from "./time_of_day.ts";
-import { linksOf, type Network } from "./network.ts";
+import type { Network } from "./network.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
 const lastOutputMs = 1000;
@@ -84,7 +84,7 @@ export class Box {
   readonly #failures = new Map<AgentId, string>();
   readonly #driver: Driver;
   readonly #mesh: Mesh;
-  readonly #membership: Membership;
+  readonly #peers: Peers;
   readonly #devices: Devices;
   readonly #masterPort: MasterPort | undefined;
   readonly #clients: Clients;
@@ -108,7 +108,7 @@ export class Box {
 
   /** @param makeSandboxes Loaded only if a plugin is sandboxed. */
   private constructor(options: BoxOptions, makeSandboxes: typeof Sandboxes | undefined) {
-    const { box, grid, dialect = "grid", masterPort, log = silent, clock = systemClock } = options;
+    const { box, grid, masterPort, log = silent, clock = systemClock } = options;
     const { seed = crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n } = options;
     const { journal, images } = options.journal ?? memoryJournal();
     this.ended = this.#end.promise;
@@ -130,7 +130,6 @@ export class Box {
     const isUnsettled = () => options.stageDriver?.isUnsettled === true;
     const ofClients = { box, grid: whole, definitions, dropped, deliver, isUnsettled };
     const clientTable = this.#clientTable = new ClientTable(ofClients);
-    this.#membership = new Membership({ self: box, numeric: dialect === "numeric" });
     this.#garbage = new Garbage(options.collector, seededRandom(deriveSeed(seed, "garbage")));
     const network: Network = {
       transport: this.#garbage.counting(options.transport ?? tcp),
@@ -138,7 +137,21 @@ export class Box {
       clock,
       note: (event, detail) => log.info(`${event} ${detail}`),
     };
-    this.#mesh = this.#createMesh(network, dialect);
+    const { failed } = this.#driverEvents();
+    this.#peers = new Peers(network, {
+      options: () => this.#options,
+      seed,
+      log,
+      garbage: this.#garbage,
+      lineage: this.#lineage,
+      links: this.#links,
+      time: this.#time,
+      clients: () => this.#clients,
+      mail: (peer, envelope) => this.#post.receive(peer, envelope),
+      dropped,
+      failed,
+    });
+    this.#mesh = this.#peers.mesh;
     this.#sandboxes = makeSandboxes && this.#createSandboxes(makeSandboxes);
     this.host = new Host({
       ...this.#hostOptions(),
@@ -153,7 +166,6 @@ export class Box {
       options: () => this.#options,
       status: () => this.status(),
     });
-    const { failed } = this.#driverEvents();
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
     this.#devices = this.#createDevices(network);
     this.#driver = this.#createDriver();
@@ -162,47 +174,6 @@ export class Box {
       const command = (line: string) => this.command(line);
       this.#masterPort = new MasterPort({ ...network, port: masterPort, command });
     }
-  }
-
-  #createMesh({ transport, backlog, clock }: Network, dialect: Dialect): Mesh {
-    const { box, version, stageDriver, listener } = this.#options;
-    return new Mesh({
-      self: box,
-      boxes: wholeGridOf(this.#options).boxes,
-      dialect,
-      clock,
-      ...linksOf(this.#options, transport),
-      listener: listener && this.#garbage.counted(listener),
-      random: seededRandom(deriveSeed(this.seed, "mesh")),
-      hello: {
-        ovid: wireVersion,
-        ...version && { version },
-        spans: true, // It takes mail that names its span.
-        ...this.#lineage.origin.hello,
-      },
-      greeting: () => ({ ...this.#lineage.hello, ...stageDriver?.greeting }),
-      welcome: (hello) => ({ ...this.#lineage.origin.hello, ...this.#clients.welcome(hello) }),
-      limits: { backlog },
-      hasLeft: (peer) => !this.#options.grid.boxes.includes(peer),
-      events: {
-        up: (peer) => this.#onUp(peer),
-        heard: (peer) => this.#membership.heard(peer, this.#time.machineNow),
-        down: (peer, reason) => this.#onDown(peer, reason),
-        time: (peer, wallNow) => this.#time.heard(peer, wallNow),
-        mail: (peer, envelope) => this.#post.receive(peer, envelope),
-        broadcast: (peer, text) => this.#onBroadcast(peer, text),
-        clientCame: (client, caller) => this.#clients.admit(client, caller),
-        clientMail: (client, envelope) => this.#clients.hear(client, envelope),
-        clientLeft: (client) => this.#clients.leave(client),
-        note: (event, detail) => {
-          // A box that has not started yet is not worth a log line, nor one that does not know of this one yet.
-          const isUsual = event === "dial.failed" ||
-            (event === "link.closed" && stageDriver?.standsBy);
-          const level = isUsual ? "debug" : "info";
-          this.#log[level](`${event} ${JSON.stringify(detail)}`);
-        },
-      },
-    });
   }
 
   /** What the box's own host and those in sandboxes have in common. */
@@ -360,20 +331,14 @@ export class Box {
 
   /** Carries out a master's command, and returns the reply. */
   command(line: string): Answer {
-    this.#garbage.wasActive = true;
-    this.#noteBeats();
-    const answer = this.#membership.command(line, this.#time.machineNow);
-    if (answer.broadcast !== undefined) {
-      this.#mesh.broadcastTo(answer.broadcast.to, answer.broadcast.text);
-    }
+    const answer = this.#peers.command(line);
     if (answer.crash) this.#end.resolve({ why: "crash" });
     return answer;
   }
 
   /** The boxes that this box considers alive. */
   get alive(): BoxId[] {
-    this.#noteBeats();
-    return this.#membership.alive(this.#time.machineNow);
+    return this.#peers.alive;
   }
 
   /**
@@ -527,53 +492,8 @@ export class Box {
     if (this.#stop.handsOver) this.#takeInput({ kind: "stop", agent });
   }
 
-  #onBroadcast(peer: BoxId, text: string): void {
-    this.#garbage.wasActive = true;
-    if (this.#membership.received(text)) return;
-    this.#logger.often(`dropped a broadcast of ${peer}: the log is full`);
-  }
-
-  #onUp(peer: BoxId): void {
-    this.#garbage.wasActive = true;
-    this.#membership.up(peer, this.#time.machineNow);
-    this.#log.info(`linked to ${peer}`);
-    try {
-      const { hello } = this.#mesh.links().find((link) => link.peer === peer) ?? {};
-      const objection = this.#lineage.meetPeer(peer, hello);
-      if (objection !== undefined) this.#log.error(objection);
-      else this.#options.stageDriver?.linked(peer, hello);
-    } catch (error) {
-      return this.#end.resolve({ why: "failed", error });
-    }
-    this.#links.up(peer);
-  }
-
-  #onDown(peer: BoxId, reason: string): void {
-    this.#membership.down(peer);
-    this.#links.down(peer);
-    this.#time.down(peer);
-    this.#lineage.outdated.forget(peer);
-    this.#options.stageDriver?.lost(peer);
-    this.#log.info(`lost the link to ${peer}: ${reason}`);
-  }
-
-  // Beats arrive many at a time, so they are looked at together.
-  #noteBeats(): void {
-    if (this.#options.links?.beat === undefined) return;
-    const at = this.#time.machineNow;
-    for (const [peer, silentMs] of this.#mesh.silences()) {
-      this.#membership.heard(peer, at - silentMs);
-    }
-  }
-
   #tick(): void {
-    this.#noteBeats();
-    const { ping, drop, nextAt } = this.#membership.tick(
-      this.#time.machineNow,
-      !this.#garbage.wasActive,
-    );
-    for (const peer of drop) this.#mesh.drop(peer, "it has been silent for too long");
-    if (ping.length > 0) this.#mesh.ping(ping);
+    const nextAt = this.#peers.tick();
     this.#clients.tick();
     this.#post.tick();
     this.#time.tick(this.#mesh);
