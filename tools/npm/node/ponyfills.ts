@@ -83,6 +83,23 @@ function some<T>(items: Iterable<T>, test: Test<T>): boolean {
   return false;
 }
 
+function reduce<T>(
+  items: Iterable<T>,
+  add: (sum: T, item: T, index: number) => T,
+  ...initial: T[]
+): T {
+  let [sum] = initial;
+  let index = 0;
+  for (const item of items) {
+    sum = index === 0 && initial.length === 0 ? item : add(sum as T, item, index);
+    index++;
+  }
+  if (index + initial.length === 0) {
+    throw new TypeError("Cannot reduce an empty iterator without an initial value");
+  }
+  return sum as T;
+}
+
 const every = <T>(items: Iterable<T>, test: Test<T>): boolean =>
   !some(items, (item, index) => !test(item, index));
 const toArray = <T>(items: Iterable<T>): T[] => [...items];
@@ -133,6 +150,7 @@ export {
   isSubsetOf as "Set#isSubsetOf",
   isSupersetOf as "Set#isSupersetOf",
   map as "IteratorObject#map",
+  reduce as "IteratorObject#reduce",
   some as "IteratorObject#some",
   take as "IteratorObject#take",
   toArray as "IteratorObject#toArray",
