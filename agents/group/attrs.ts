@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { lengths } from "../../core/data/lengths.ts";
+import { replicaTimes } from "../../core/grid/timing.ts";
 import { agentIdAttr } from "../ids.ts";
 import type { Machines } from "../machine/machine.ts";
 import { replicasMax } from "./protocol.ts";
@@ -12,7 +13,7 @@ export const replicasAttr = z.array(agentIdAttr).min(1).max(replicasMax).refine(
   "expected each replica once",
 );
 
-export const viewChangeMsAttr = z.int().min(1).max(600_000).default(120)
+export const viewChangeMsAttr = z.int().min(1).max(600_000).default(replicaTimes.viewChangeMs)
   .describe(
     "How long to wait for a silent leader before replacing it; up to half as much is added at random",
   );
@@ -31,13 +32,13 @@ export function replicaAttrs(machines: Machines) {
         "Whether it may begin with an empty disk; Ovid sets it when it is told that the group is new",
       ),
     viewChangeMs: viewChangeMsAttr,
-    heartbeatMs: z.int().min(1).max(60_000).default(25)
+    heartbeatMs: z.int().min(1).max(60_000).default(replicaTimes.heartbeatMs)
       .describe("How often a leader shows that it is alive; an idle one does so half as often"),
     idleMs: z.int().min(0).max(600_000).optional()
       .describe(
         "Lets an idle leader wait this long between heartbeats, at most ten times heartbeatMs; it is then missed only after twice that",
       ),
-    resendMs: z.int().min(1).max(60_000).default(40)
+    resendMs: z.int().min(1).max(60_000).default(replicaTimes.resendMs)
       .describe("How long to wait for an answer before sending again"),
     batch: z.strictObject({
       operations: z.int().min(1).max(10_000).default(256)
@@ -56,7 +57,7 @@ export function replicaAttrs(machines: Machines) {
       ),
     partLength: z.int().min(100).max(lengths.part).default(lengths.part)
       .describe("How many characters of the log or of a checkpoint one message carries"),
-    leaseMs: z.int().min(0).max(60_000).default(100)
+    leaseMs: z.int().min(0).max(60_000).default(replicaTimes.leaseMs)
       .describe(
         "How long members promise not to replace their leader, so that it can read without the log; 0 turns that off",
       ),

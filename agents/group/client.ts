@@ -104,7 +104,10 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
         ctx.setTimer("renew", renewMs);
       },
     },
-    ...{ "~liveAttrs": ["replicas", "replica", "joins"], "~regrid": onRegrid } as object,
+    ...{
+      "~liveAttrs": ["replicas", "replica", "joins", "retryMs", "retryMsMax", "deadlineMs"],
+      "~regrid": onRegrid,
+    } as object,
     /** The next box must not be stopped before the group has as many replicas again as it should have. */
     status({ isSettled, request }) {
       if (!isSettled) return { ready: false, [awaitsField]: "its replica to be a member" };

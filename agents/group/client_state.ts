@@ -5,6 +5,7 @@ import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { lengths } from "../../core/data/lengths.ts";
+import { groupClientTimes } from "../../core/grid/timing.ts";
 import { agentIdAttr } from "../ids.ts";
 import { replicasAttr } from "./attrs.ts";
 import {
@@ -32,11 +33,11 @@ const attrsSchema = z.strictObject({
     .describe(
       "Whether the group takes in the replica on the same box even if it never was a member",
     ),
-  retryMs: z.int().min(1).max(60_000).default(60)
+  retryMs: z.int().min(1).max(60_000).default(groupClientTimes.retryMs)
     .describe("How long to wait for an answer before the first retry; later waits grow"),
-  retryMsMax: z.int().min(1).max(600_000).default(500)
+  retryMsMax: z.int().min(1).max(600_000).default(groupClientTimes.retryMsMax)
     .describe("The longest wait between two retries"),
-  deadlineMs: z.int().min(1).max(3_600_000).default(10_000)
+  deadlineMs: z.int().min(1).max(3_600_000).default(groupClientTimes.deadlineMs)
     .describe("Time limit for each operation, including the time in the queue"),
   requestLength: z.int().min(0).max(lengths.answer).default(100_000)
     .describe(

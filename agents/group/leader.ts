@@ -31,7 +31,7 @@ export function patienceOf(step: Step): number {
   return state.patienceMs + silenceMsMin(step) - ctx.attrs.viewChangeMs;
 }
 
-function waitFor({ state, ctx }: Step, ms: number): void {
+function waitFor({ state, ctx }: Pick<Step, "state" | "ctx">, ms: number): void {
   state.patienceEndsAt = ctx.now + ms;
   ctx.setTimer("patience", ms);
 }
@@ -40,6 +40,19 @@ function waitFor({ state, ctx }: Step, ms: number): void {
 export function drawPatience(step: Step): void {
   const ms = step.consensus.patienceMs(step);
   step.state.patienceMs = ms + Math.floor(step.ctx.random() * ms / 2);
+  step.state.patienceBaseMs = step.ctx.attrs.viewChangeMs;
+}
+
+/** Scales the current wait for a silent leader, if the grid has changed the election timeout. Returns whether it has. */
+export function followElectionTimeout(step: Pick<Step, "state" | "ctx">): boolean {
+  const { state, ctx: { now, attrs: { viewChangeMs } } } = step;
+  if (state.patienceBaseMs === undefined || state.patienceBaseMs === viewChangeMs) return false;
+  state.patienceMs = Math.ceil(state.patienceMs * viewChangeMs / state.patienceBaseMs);
+  state.patienceBaseMs = viewChangeMs;
+  // The leader's next heartbeat still comes after the old interval.
+  state.heardAt = Math.max(state.heardAt, now);
+  if (state.patienceEndsAt > now + state.patienceMs) waitFor(step, state.patienceMs);
+  return true;
 }
 
 /** The wait for a silent leader is over. */

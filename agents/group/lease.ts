@@ -4,12 +4,16 @@
 // A replica that answers its leader promises to help no other leader for `leaseMs`, and says which message it answers.
 // The leader counts from when it sent that message, by its own clock, and so from an earlier moment. It also counts
 // less, to allow for the errors of both clocks. No two clocks are ever compared.
+//
+// While the `leaseMs` of an agent's entry changes, its replicas have different values. So a promise of an unusual length
+// says how long it lasts, and that length is on the replica's disk before the promise leaves.
 
 import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
+import { replicaTimes } from "../../core/grid/timing.ts";
 import type { ReplicaAttrs } from "./attrs.ts";
 import { noteDelay } from "./delay.ts";
-import type { leaseClock } from "./protocol.ts";
+import type { leaseClock, leaseRecord } from "./protocol.ts";
 import { type Grant, type GroupState, quorumOf, type Step } from "./step.ts";
 
 const million = 1_000_000;
@@ -27,24 +31,38 @@ export function leaseStamp({ state, ctx }: Step): Stamp {
     : {};
 }
 
+/** The length of a promise that names none. The replicas of a bare machine must all have the same `leaseMs`. */
+function usualMs({ machine, ctx }: Step): number {
+  return machine.journal === undefined ? ctx.attrs.leaseMs : replicaTimes.leaseMs;
+}
+
+/** A step of a protocol that has the record of leases. */
+type RecordingStep = Step & { readonly ctx: { append(record: z.infer<typeof leaseRecord>): void } };
+
 /** A replica makes its promise by answering the message that carried `lease`. */
-export function promise({ state, ctx }: Step, { lease }: Stamp): Stamp {
-  const { leaseMs } = ctx.attrs;
+export function promise(step: RecordingStep, { lease }: Stamp): Stamp {
+  const { state, ctx, ctx: { attrs: { leaseMs } } } = step;
+  const { promiseMs = usualMs(step) } = state.durable;
+  // A shorter length is recorded only once it covers the promises that are still open.
+  if (leaseMs > promiseMs || (leaseMs < promiseMs && state.promisedUntil <= ctx.now + leaseMs)) {
+    ctx.append({ kind: "lease", ms: leaseMs });
+  }
   if (lease === undefined || leaseMs === 0) return {};
   state.promisedUntil = Math.max(state.promisedUntil, ctx.now + leaseMs);
-  return { lease };
+  return { lease: leaseMs === usualMs(step) ? lease : { ...lease, forMs: leaseMs } };
 }
 
 /**
- * Promises made before a crash are not on disk. None of them lasts longer than one made now, so the replica promises
+ * Promises made before a crash are not on disk. None of them lasts longer than `promiseMs`, so the replica promises
  * again at every start. Otherwise:
  *
  * 1. Replica R answers leader A, which counts R towards its lease.
  * 2. R restarts at once, and helps to elect B, which commits a write.
  * 3. A still has its lease, and answers a read without that write.
  */
-export function renewForgottenPromises({ state, ctx }: Step): void {
-  state.promisedUntil = ctx.now + ctx.attrs.leaseMs;
+export function renewForgottenPromises(step: Step): void {
+  const { state, ctx } = step;
+  state.promisedUntil = ctx.now + (state.durable.promiseMs ?? usualMs(step));
 }
 
 /** For how many more milliseconds this replica must help no other leader; 0 if it may. */
@@ -63,7 +81,8 @@ export function takeGrant(step: Step, { lease }: Stamp): void {
   // An earlier life of this replica had another clock.
   if (lease === undefined || lease.start !== state.durable.starts) return;
   noteDelay(step, ctx.now - lease.sentAt);
-  state.grants.set(ctx.from, laterGrant(state.grants.get(ctx.from), lease, ctx.attrs));
+  const terms = { leaseMs: lease.forMs ?? usualMs(step), clockDriftPpm: ctx.attrs.clockDriftPpm };
+  state.grants.set(ctx.from, laterGrant(state.grants.get(ctx.from), lease, terms));
 }
 
 /** Combines a new promise with the one before: the later end counts. */

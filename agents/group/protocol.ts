@@ -156,7 +156,12 @@ export const leaseClock = z.object({
   start: count,
   sentAt: z.number(),
   sentAtWall: z.number().optional(),
+  /** In an answer: how long the promise lasts, if that is not the usual length. */
+  forMs: count.optional(),
 });
+
+/** The record that no open or future promise of a replica lasts longer than `ms`. */
+export const leaseRecord = z.object({ kind: z.literal("lease"), ms: count });
 
 /** A part of the text of a checkpoint: see `CheckpointPart`. */
 export const checkpointPartSchema = z.object({

@@ -19,7 +19,7 @@ import { advanceAudit, auditStatus } from "./audit.ts";
 import { isSlow } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
-import { patienceOf } from "./leader.ts";
+import { followElectionTimeout, patienceOf } from "./leader.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
@@ -60,11 +60,18 @@ export interface ReplicaSetup<R extends GroupRules> extends ReplicaOptions<R> {
 }
 
 /** What a replica does when its grid changes. The founders count only in the first epoch, so other ones need no restart. */
-export const followsGrid = {
-  "~liveAttrs": ["replicas"],
-  // It would decide who leads after some later reconfiguration.
-  "~regrid": (state: GroupState) => void (state.succession = undefined),
-} as object;
+export function followsGrid<S extends GroupState>(
+  onNewTimeout?: (state: S, ms: number) => void,
+): object {
+  return {
+    "~liveAttrs": ["replicas", "viewChangeMs", "heartbeatMs", "resendMs", "leaseMs"],
+    "~regrid"(state: S, ctx: GroupContext): void {
+      // It would decide who leads after some later reconfiguration.
+      state.succession = undefined;
+      if (followElectionTimeout({ state, ctx })) onNewTimeout?.(state, ctx.attrs.viewChangeMs);
+    },
+  };
+}
 
 /** Makes the handlers of a type of replica from its protocol. */
 export function makeHandlers<S extends GroupState, C extends GroupContext, R extends GroupRules>(

@@ -112,6 +112,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   heardAt: number;
   /** How long to wait for the leader, drawn anew each time. */
   patienceMs: number;
+  /** The `viewChangeMs` from which `patienceMs` was drawn. */
+  patienceBaseMs?: number;
   /** When the timer of that wait is due. */
   patienceEndsAt: number;
   /** The longest recent delay, and when it ended: see delay.ts. */
@@ -173,6 +175,8 @@ export type GroupState = GroupVolatile & {
     readonly incarnation: number;
     /** How many starts there were. */
     readonly starts: number;
+    /** How long its promises to a leader last at most, once that has differed from the usual length. */
+    readonly promiseMs?: number;
     /** The position before the first one of the log. */
     readonly base: number;
   };

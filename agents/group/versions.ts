@@ -274,7 +274,9 @@ export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
 /** What the other members have said of their code, as far as it still counts. */
 function recentCodes(step: Step): MemberCode[] {
   return othersOf(step).flatMap((agent) => step.state.versions.codes.get(agent) ?? [])
-    .filter(({ heardAt }) => step.ctx.now < heardAt + formatValidMs);
+    .filter(({ heardAt }) =>
+      step.ctx.now < heardAt + Math.max(formatValidMs, 40 * step.ctx.attrs.heartbeatMs)
+    );
 }
 
 /** Adds the move to stores. A group that lacks format 4 has no leader until a majority has said which formats it reads. */

@@ -208,7 +208,7 @@ export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefin
     start: roles.start,
     on: { ...roles.onClient, ...roles.onMember },
     onTimer: roles.onTimer,
-    ...followsGrid,
+    ...followsGrid<Step["state"]>((state, ms) => state.backOffMs = ms),
     onStop: roles.onStop,
     status: roles.status,
     check: checkMember,

@@ -64,6 +64,9 @@ export function applyRecord(
   rules: PaxosRules,
 ): void {
   switch (record.kind) {
+    case "lease":
+      durable.promiseMs = record.ms;
+      return;
     case "start":
       requireMachine(durable.checkpoint.application, machine, record.machine);
       durable.incarnation = record.incarnation;

@@ -9,6 +9,7 @@ import type { Fetched, Inquiry } from "../group/transfer.ts";
 import {
   agentSchema,
   checkpointPartSchema,
+  leaseRecord,
   type Member,
   replicasMax,
   waitingMax,
@@ -62,6 +63,8 @@ export interface Durable {
   incarnation: number;
   /** How many starts there were. This tells clock readings from before and after a restart apart. */
   starts: number;
+  /** How long its promises to a leader last at most, once that has differed from the usual length. */
+  promiseMs?: number;
 
   /**
    * Section 2.2: the acceptor's ballot number in the configuration `epoch`; it has promised nothing in a later one.
@@ -94,6 +97,7 @@ export const recordSchema = z.discriminatedUnion("kind", [
     /** The machine that the grid wants; older journals do not have it. */
     machine: z.string().optional(),
   }),
+  leaseRecord,
   z.object({ kind: z.literal("promise"), epoch: count, ballot: ballotSchema }),
   z.object({
     kind: z.literal("accept"),

@@ -15,6 +15,7 @@ import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
 import { groupOf, partType, shardIn } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
+import { scaledIntervalMs, scaledMs } from "../../core/grid/timing.ts";
 import { askingShardOf, receiptType } from "../../core/contract/tags.ts";
 import { agentIdAttr } from "../ids.ts";
 import { proxyProtocol } from "./protocol.ts";
@@ -33,7 +34,7 @@ const heldMin = 1000;
 const extraLengthMax = 16 << 20;
 
 /** How long a proxy relies on what it has heard of an executor, and how often it asks while messages wait. */
-const askMs = 50;
+const askMs = ({ attrs }: ProxyContext): number => scaledIntervalMs(50, attrs.electionTimeoutMs);
 
 /** How long messages wait at first before another executor is asked to run the agent. Doubles each time in a row. */
 const patienceMsMin = 300;
@@ -49,6 +50,8 @@ export const proxyAttrs = z.strictObject({
   by: z.string().optional(),
   /** While the agent is handed over: the executors of its old place. They get no mail, but may answer or return some. */
   leaving: z.array(agentIdAttr).optional(),
+  /** The election timeout of the replicas, if the grid sets one. The proxy scales its waits by it. */
+  electionTimeoutMs: z.int().positive().optional(),
 });
 
 /** What a proxy knows of one shard. */
@@ -267,7 +270,7 @@ function onActing(state: ProxyState, { term }: { term: number }, ctx: ProxyConte
 
 function onBusy(state: ProxyState, { term }: { term: number }, ctx: ProxyContext): void {
   const proxy = proxyTo(state, ctx);
-  if (proxy !== undefined && term >= proxy.term) proxy.moveAt = ctx.now + patienceMs(proxy);
+  if (proxy !== undefined && term >= proxy.term) proxy.moveAt = ctx.now + patienceMs(proxy, ctx);
 }
 
 /** Nothing is passed on twice unless it certainly had no effect, since the agent may not expect duplicates. */
@@ -302,7 +305,7 @@ function onHanded(
 function askWhoActs(state: ProxyState, ctx: ProxyContext): void {
   for (const [shard, proxy] of state.entries()) {
     if (proxy.held.length === 0) continue;
-    ctx.setTimer("ask", askMs);
+    ctx.setTimer("ask", askMs(ctx));
     const executors = ctx.attrs.actors[shard] ?? [];
     for (const executor of executors) {
       ctx.sendTo(executor, { type: "ovid.who", door: ctx.self, term: proxy.term });
@@ -319,7 +322,7 @@ function admitMail(
 ): void {
   const mail = { from, message, number: ++proxy.count };
   const { executor, heardAt, held } = proxy;
-  const isSure = executor !== undefined && ctx.now - heardAt < askMs && held.length === 0;
+  const isSure = executor !== undefined && ctx.now - heardAt < askMs(ctx) && held.length === 0;
   if (isSure) passToExecutor(proxy, executor, mail, ctx);
   else holdMail(proxy, mail, ctx);
 }
@@ -387,7 +390,7 @@ function rememberAgent<T>(known: Map<AgentId, T>, agent: AgentId, value: T): T |
 function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void {
   if (proxy.held.length === 0) {
     ctx.setTimer("ask", 0);
-    proxy.moveAt = ctx.now + patienceMs(proxy);
+    proxy.moveAt = ctx.now + patienceMs(proxy, ctx);
     proxy.extraLength = 0;
   }
   if (proxy.held.length >= heldMin) proxy.extraLength += jsonLength(mail.message);
@@ -408,10 +411,11 @@ function askToLead(proxy: ShardProxy, executors: readonly AgentId[], ctx: ProxyC
   const others = executors.filter((executor) => executor !== proxy.executor);
   const next = others[proxy.moves++ % others.length];
   if (next !== undefined) ctx.sendTo(next, { type: "ovid.lead", door: ctx.self });
-  proxy.moveAt = ctx.now + patienceMs(proxy);
+  proxy.moveAt = ctx.now + patienceMs(proxy, ctx);
 }
 
-const patienceMs = ({ moves }: ShardProxy) => patienceMsMin * 2 ** Math.min(moves, 10);
+const patienceMs = ({ moves }: ShardProxy, { attrs }: ProxyContext): number =>
+  scaledMs(patienceMsMin, attrs.electionTimeoutMs) * 2 ** Math.min(moves, 10);
 
 function passToExecutor(
   proxy: ShardProxy,

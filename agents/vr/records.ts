@@ -31,6 +31,9 @@ export function applyRecord(
   rules: VrRules,
 ): void {
   switch (record.kind) {
+    case "lease":
+      durable.promiseMs = record.ms;
+      return;
     case "start":
       requireMachine(durable.checkpoint.application, machine, record.machine);
       durable.incarnation = record.incarnation;

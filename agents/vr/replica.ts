@@ -158,7 +158,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
       fetch: alone(onFetch),
       store: handlers.onStoreTimer,
     },
-    ...followsGrid,
+    ...followsGrid(),
     onStop,
     status,
     check: checkReplica,

@@ -9,6 +9,7 @@ import type { Fetched, Inquiry } from "../group/transfer.ts";
 import {
   agentSchema,
   checkpointPartSchema,
+  leaseRecord,
   type Member,
   memberSchema,
   replicasMax,
@@ -45,6 +46,8 @@ export interface Durable {
   incarnation: number;
   /** The number of starts: the nonce of recovery, which is the counter on disk of section 4.3. */
   starts: number;
+  /** How long its promises to a leader last at most, once that has differed from the usual length. */
+  promiseMs?: number;
 
   /** The epoch that this replica knows to have begun. Never falls. */
   epoch: number;
@@ -86,6 +89,7 @@ export const recordSchema = z.discriminatedUnion("kind", [
     /** The machine that the grid wants; older journals do not have it. */
     machine: z.string().optional(),
   }),
+  leaseRecord,
   /** Entries at the end of the log. */
   z.object({ kind: z.literal("log"), entries }),
   /** A vote for a view. */

@@ -31,6 +31,10 @@ export interface ServiceAgent {
   readonly consensus?: Consensus;
   /** The field that divides it, and the number of its shards. */
   readonly shard?: Sharding;
+  /** How long `boxes` wait for a silent leader; default 120. */
+  readonly electionTimeoutMs?: number;
+  /** How long the leader of `boxes` may answer queries alone; 0 turns that off. */
+  readonly leaseMs?: number;
   /** What its type wants to know. */
   readonly attrs?: { readonly [name: string]: Json };
   /** The module with the code of its activities, relative to the file of the composite. */

@@ -4,11 +4,12 @@ import type { Json } from "../data/data.ts";
 import type { GridLinks, GridSecurity, Target } from "../grid/grid.ts";
 import type { Sharding } from "../grid/shard.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
+import type { Timing } from "../grid/timing.ts";
 import type { Consensus } from "../grid/parts.ts";
 import type { Services } from "./composite.ts";
 
 /** An agent as far as it could be read; fields with errors are undefined. */
-export interface DraftEntry {
+export interface DraftEntry extends Timing {
   /** The key of its entry. */
   readonly id: AgentId;
   /** The name of its type. */

@@ -13,6 +13,7 @@ import {
   replicaName,
   shardName,
 } from "../grid/parts.ts";
+import { groupClientTimesOf, replicaTimesOf } from "../grid/timing.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { gridLimits } from "./form.ts";
 import { readJson } from "./json.ts";
@@ -126,8 +127,13 @@ function replicate(
     const id = executorName(group, index);
     const client = clientName(group, index);
     const replica = agentId(names[index] ?? "");
-    const journal = { replicas: founders, machine: "journal" };
-    const asker = { replicas, replica, ...count < boxes.length ? { joins: true } : {} };
+    const journal = { replicas: founders, machine: "journal", ...replicaTimesOf(entry) };
+    const asker = {
+      replicas,
+      replica,
+      ...count < boxes.length ? { joins: true } : {},
+      ...groupClientTimesOf(entry),
+    };
     // Otherwise all shards would gather on the box that has run longest.
     const preferred = first !== undefined && index === first % boxes.length;
     const executor = {

@@ -4,7 +4,7 @@ import type { Consensus } from "../grid/parts.ts";
 import { shardsMax } from "../grid/shard.ts";
 
 /**
- * The keys of an agent. `type` and either `box` or `boxes` are required. `founders`, `consensus` and `shard` go with
+ * The keys of an agent. `type` and either `box` or `boxes` are required. Those in `severalKeys` go with
  * `boxes`. `attrs` and `routes` default to empty, `sandbox` to false.
  */
 export const agentKeys = [
@@ -14,6 +14,8 @@ export const agentKeys = [
   "founders",
   "consensus",
   "shard",
+  "electionTimeoutMs",
+  "leaseMs",
   "attrs",
   "routes",
   "activities",
@@ -22,7 +24,13 @@ export const agentKeys = [
 ] as const;
 
 /** The keys that only an agent with `boxes` can have. */
-export const severalKeys = ["founders", "consensus", "shard"] as const;
+export const severalKeys = [
+  "founders",
+  "consensus",
+  "shard",
+  "electionTimeoutMs",
+  "leaseMs",
+] as const;
 
 /** Every {@linkcode Consensus}. */
 export const consensusNames: readonly Consensus[] = ["vr", "paxos"];

@@ -12,6 +12,7 @@ import {
   type VirtualId,
   virtualId,
 } from "../id.ts";
+import { type Timing, timingRanges } from "../grid/timing.ts";
 import { portMax } from "../contract/text.ts";
 import { readBox } from "./address.ts";
 import type { DraftEntry } from "./draft.ts";
@@ -53,6 +54,8 @@ const readers: {
     consensusNames.find((name) => node.kind === "scalar" && node.value === name) ??
       refuse(path, node, oneOf(consensusNames), reading),
   shard: readSharding,
+  electionTimeoutMs: timeReader("electionTimeoutMs"),
+  leaseMs: timeReader("leaseMs"),
   attrs: readAttrs,
   routes: readRoutes,
   activities: (path, node, reading) => readText(path, node, "the path of a module", reading),
@@ -134,6 +137,14 @@ function readFounders(
   return isInteger(node, 1, max)
     ? node.value
     : refuse(path, node, `the number of boxes that it began with, 1 to ${max}`, reading);
+}
+
+function timeReader(key: keyof Timing) {
+  const { minimum, maximum } = timingRanges[key];
+  return (path: Path, node: JsonNode, reading: Reading): number | undefined =>
+    isInteger(node, minimum, maximum)
+      ? node.value
+      : refuse(path, node, `a whole number of milliseconds, ${minimum} to ${maximum}`, reading);
 }
 
 function readSharding(path: Path, node: JsonNode, reading: Reading): DraftEntry["shard"] {

@@ -1,6 +1,7 @@
 // The JSON Schema of grid files, for completion and checks in editors. It is made from the names and limits that the
 // parser uses, and from the definitions of agents.
 
+import { timingRanges } from "../grid/timing.ts";
 import { type Schema, toJsonSchema, validate } from "../schemas/schema.ts";
 import type { Json } from "../data/data.ts";
 import { idLengthMax } from "../id.ts";
@@ -187,6 +188,18 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
             maximum: gridLimits.shardsMax,
           },
         }),
+      },
+      electionTimeoutMs: {
+        description:
+          "How long its boxes wait for a silent leader before they elect another. Heartbeats and retries follow it. Default: 120.",
+        type: "integer",
+        ...timingRanges.electionTimeoutMs,
+      },
+      leaseMs: {
+        description:
+          "How long its leader may answer queries without asking the other boxes; 0 turns that off. Default: 5/6 of the election timeout.",
+        type: "integer",
+        ...timingRanges.leaseMs,
       },
       attrs: { description: "The settings that its type takes.", type: "object" },
       routes: ref("routes"),

@@ -27,7 +27,13 @@ export function proxiesOf(
     const [shard = ""] = shards.keys();
     const by = fieldIn(shard, name);
     const executors = Array.from(shards.values(), (shard) => shard.map(({ id }) => id));
-    const attrs = { actors: executors, ...by === undefined ? {} : { by } };
+    const electionTimeoutMs = agents.get(agentId(String(all[0]?.attrs?.replica)))?.attrs
+      ?.viewChangeMs;
+    const attrs = {
+      actors: executors,
+      ...by === undefined ? {} : { by },
+      ...electionTimeoutMs === undefined ? {} : { electionTimeoutMs },
+    };
     return boxes.map((box): [AgentId, AgentEntry] => {
       const id = proxyOn(box, name);
       return [id, { id, type, box, attrs, routes: new Map() }];

@@ -79,6 +79,12 @@ export class ThreeBoxes implements AsyncDisposable {
     }
   }
 
+  /** The views that the replicas are in. Each election changes them. */
+  async views(): Promise<number[]> {
+    const status = await this.ovid("status", this.grid, "--json");
+    return Array.from(status.matchAll(/"view": ?(\d+)/g), ([, view]) => Number(view));
+  }
+
   /** The process id of a box; undefined while it is down. */
   pidOf(box: string): number | undefined {
     const running = this.#latest.get(box);

@@ -13,6 +13,7 @@ import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
+import type { NetworkOptions } from "../../sim/world/network.ts";
 import { World } from "../../sim/world/world.ts";
 
 export const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as const;
@@ -34,6 +35,7 @@ export class ChangingCode {
     types: { asks: string[]; answers: string[] },
     seed = 1n,
     snapshots?: "often" | "never",
+    network?: NetworkOptions,
   ) {
     const all = { ...agents, ann: { type: "asker", box: "127.0.0.1:4" } };
     const { grid, problems } = parseGrid(JSON.stringify({ agents: all }), "grid.json");
@@ -60,6 +62,7 @@ export class ChangingCode {
       laterGrid: grid,
       definitions,
       seed,
+      ...network && { network },
       allowFaults: true,
       ...snapshots && { disk: { compactBytes: snapshots === "often" ? 64 : Infinity } },
     });
@@ -102,6 +105,14 @@ export class ChangingCode {
     for (const [id, entry] of this.#agents) {
       if (!entry.type.endsWith("#actor")) continue;
       this.#agents.set(id, { ...entry, attrs: { ...entry.attrs, agent } });
+    }
+  }
+
+  /** Gives the replicas another `leaseMs`, from the next start of each box on. */
+  setLease(leaseMs: number): void {
+    for (const [id, entry] of this.#agents) {
+      if (roleOf(entry.type) !== "replica") continue;
+      this.#agents.set(id, { ...entry, attrs: { ...entry.attrs, leaseMs } });
     }
   }
 

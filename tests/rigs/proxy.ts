@@ -10,6 +10,20 @@ export interface ProxyOptions {
   readonly intercept?: (pass: Pass) => Pass;
 }
 
+/** Delays all bytes by `ms`, without limiting the rate. */
+export function delayedBy(ms: number): (pass: Pass) => Pass {
+  return (pass) => {
+    let last: Promise<unknown> = Promise.resolve();
+    return (bytes) => {
+      const copy = bytes.slice();
+      const due = new Promise((resolve) => setTimeout(resolve, ms));
+      // Bytes for a connection that has been closed are lost.
+      last = Promise.all([last, due]).then(() => pass(copy)).catch(() => {});
+      return Promise.resolve();
+    };
+  };
+}
+
 const hostname = "127.0.0.1";
 
 /** Forwards connections from its own port to that of a target. */
