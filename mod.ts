@@ -39,4 +39,4 @@
  */
 
 export * from "./entry/essentials.ts";
-export * from "./entry/deprecated.ts";
+export * from "./entry/legacy/deprecated.ts";

@@ -18,7 +18,7 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
   "the pages": ["sim/viewer/", "sim/diagram/svg.ts", "cli/graph/", "cli/operate/watch"],
   // These offer extras to users, as each mod.ts does, so to import one is to load extras.
   "the entry points": [
-    "entry/deprecated.ts",
+    "entry/legacy/deprecated.ts",
     "agents/built_in_replicas.ts",
     "agents/machines.ts",
     "agents/registry.ts",

@@ -7,7 +7,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { ifThere, isFolder, textIfThere } from "../if_there.ts";
 import { type Aliases, readAliases } from "./tsconfig.ts";
-import { filesForZod4 } from "./zod_4.ts";
+import { filesForZod4 } from "./legacy/zod_4.ts";
 
 /** The version of the zod that Ovid contains. */
 export const zodVersion = "4.6.7";

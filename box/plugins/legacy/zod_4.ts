@@ -3,7 +3,7 @@
 // bundles for sandboxes and exports are made without running anything.
 
 import { dirname, join } from "@std/path";
-import { importsIn, ownFiles } from "./own_files.ts";
+import { importsIn, ownFiles } from "../own_files.ts";
 
 /** The names of zod 3.25 that begin with a small letter, with those of types. */
 const namesOfZod3 = new Set(

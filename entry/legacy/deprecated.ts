@@ -198,7 +198,7 @@ export {
   validate,
   /** @ignore @deprecated Import it from `ovid/grid`. */
   type Validation,
-} from "../box/building_blocks.ts";
+} from "../../box/building_blocks.ts";
 
 export {
   /** @ignore @deprecated Import it from `ovid/sim`. */
@@ -345,7 +345,7 @@ export {
   type WorldEvent,
   /** @ignore @deprecated Import it from `ovid/sim`. */
   type Written,
-} from "../sim/mod.ts";
+} from "../../sim/mod.ts";
 
 export {
   /** @ignore @deprecated Import it from `ovid/replicate`. */
@@ -370,4 +370,4 @@ export {
   type VrRules,
   /** @ignore @deprecated Import it from `ovid/replicate`. */
   vrRules,
-} from "../agents/mod.ts";
+} from "../../agents/mod.ts";
