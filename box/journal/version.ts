@@ -4,10 +4,10 @@
 
 import { join } from "@std/path";
 import type { Progress } from "../../core/grid/change.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";
 import { type Content, readCheckedJson, writeCheckedJson } from "./checked_file.ts";
+import { isUncheckedVersion } from "./legacy/format3_files.ts";
 
 const fileName = "version";
 
@@ -19,22 +19,9 @@ export interface Entered {
   readonly founded: readonly AgentId[];
 }
 
-function isReleased(
-  { box, progress, founded, ...rest }: { readonly [key: string]: unknown },
-): boolean {
-  const { change, stage } = fieldsOf(progress);
-  const { number, from, to } = fieldsOf(change);
-  const isVersion = (version: unknown) => {
-    const { text, fingerprint, boxes } = fieldsOf(version);
-    return typeof text === "string" && typeof fingerprint === "string" && Array.isArray(boxes);
-  };
-  return typeof box === "string" && Array.isArray(founded) && Object.keys(rest).length === 0 &&
-    typeof stage === "number" && typeof number === "number" && isVersion(from) && isVersion(to);
-}
-
 function read(folder: string): Content<Entered> | undefined {
   const advice = "It is only a copy, so delete it";
-  const found = readCheckedJson("version", join(folder, fileName), advice, isReleased);
+  const found = readCheckedJson("version", join(folder, fileName), advice, isUncheckedVersion);
   return found as Content<Entered> | undefined;
 }
 

@@ -1,5 +1,5 @@
-// Reads `agents.json` and `heard` as formats 2 and 3 have them, without checksums. Only a text that those releases could
-// have written is accepted, so that damage to a file with a checksum is still noticed.
+// Reads `agents.json`, `heard` and `version` as formats 2 and 3 have them, without checksums. Only a text that those
+// releases could have written is accepted, so that damage to a file with a checksum is still noticed.
 
 import { join } from "@std/path";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -51,4 +51,18 @@ export function uncheckedHeard(text: string, folder: string): string | undefined
     (isAfterRelease && lines.some((_, index) => isCheckedUpTo(index)));
   const replicas = lines.slice(hasHeader ? 1 : 0);
   return text === "" || replicas.every(isToken) ? replicas.join("\n") : undefined;
+}
+
+/** Whether format 3 could have these fields in the file `version`. */
+export function isUncheckedVersion(
+  { box, progress, founded, ...rest }: { readonly [key: string]: unknown },
+): boolean {
+  const { change, stage } = fieldsOf(progress);
+  const { number, from, to } = fieldsOf(change);
+  const isVersion = (version: unknown) => {
+    const { text, fingerprint, boxes } = fieldsOf(version);
+    return typeof text === "string" && typeof fingerprint === "string" && Array.isArray(boxes);
+  };
+  return typeof box === "string" && Array.isArray(founded) && Object.keys(rest).length === 0 &&
+    typeof stage === "number" && typeof number === "number" && isVersion(from) && isVersion(to);
 }

@@ -10,13 +10,12 @@
 import { finish } from "../../data/capture.ts";
 import type { Data } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
-import { readPieces } from "../../data/reader.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
-import type { KeyedAnswer } from "../records/answer_table.ts";
+import { importRows } from "../legacy/format3_snapshot.ts";
 import {
   type EntityCode,
   formatRow,
@@ -24,14 +23,8 @@ import {
   parseRow,
   versionOfRow,
 } from "../records/entity_row.ts";
-import {
-  type Checkpoint,
-  checkpointOf,
-  countRecords,
-  piecesOf,
-  recordsOf,
-} from "../records/image.ts";
-import { ledgerField, ledgerOf, ownField, ownOf, type Work } from "../records/ledger.ts";
+import { type Checkpoint, checkpointOf, countRecords, recordsOf } from "../records/image.ts";
+import { ledgerOf, ownOf } from "../records/ledger.ts";
 import { attrsInRecord, firstAttrsRecord } from "../records/recorded_attrs.ts";
 import { isArriving, parseArriving } from "../records/row_records.ts";
 import { recordError, requireUpgradable, upgraded } from "../records/stored_state.ts";
@@ -144,57 +137,15 @@ function* importBase(data: KeyedData, image: DurableImage | undefined): Generato
   }
   const { version } = image.snapshot;
   requireUpgradable(data.entities.code.definition, version);
-  // An object that two entities share can be found only in the whole state.
-  const isTree = !(yield* hasText(piecesOf(image), '"same":['));
-  const take = (path: string, part: Map<Data, Data>) => {
-    if (!importPart(data, path, part, version)) return;
-    part.clear();
-    flushIfDue(data);
-  };
-  const rest = yield* readPieces(piecesOf(image), isTree ? take : undefined);
-  const own = ownOf(rest);
-  // Import one entity at a time, so that the rows are never all in memory.
-  for (const entry of own instanceof Map ? own : []) {
-    take("", new Map([entry]));
-    (own as Entities).delete(entry[0]);
-    yield;
-  }
+  const rest = yield* importRows(image, {
+    putEntity: (key, state) => data.put(key, formatRow({ version, state })),
+    applyToLedger: (record) => data.ledger.apply(record),
+    endBatch() {
+      data.snapshot.markImported();
+      flushIfDue(data);
+    },
+  });
   importState(data, rest, version);
-}
-
-function* hasText(pieces: Iterable<string>, text: string): Generator<void, boolean> {
-  let end = "";
-  for (const piece of pieces) {
-    if (piece.includes(text) || (end + piece.slice(0, text.length)).includes(text)) return true;
-    end = (end + piece.slice(-text.length)).slice(-text.length);
-    yield;
-  }
-  return false;
-}
-
-/** Takes the entries so far of a Map within a stored state. Returns whether they have rows of their own. */
-function importPart(
-  data: KeyedData,
-  path: string,
-  part: Map<Data, Data>,
-  version: number,
-): boolean {
-  const entries = part as Map<string, unknown>;
-  const apply = data.ledger.apply.bind(data.ledger);
-  if (path === "" || path === ownField) {
-    for (const [key, state] of entries) data.put(key, formatRow({ version, state }));
-  } else if (path === `${ledgerField} work`) {
-    for (const [id, work] of entries) apply(["begun", id, work as Work]);
-  } else if (path.startsWith(`${ledgerField} answers keys `)) {
-    for (const [name, [digest, answer]] of entries as Map<string, KeyedAnswer>) {
-      const isOlder = path.endsWith("older");
-      apply(
-        isOlder ? ["older", name, digest, answer] : ["served", "keys", name, digest, 0, 0, answer],
-      );
-    }
-  } else return false;
-  if (entries.size > 0) data.snapshot.markImported();
-  return true;
 }
 
 /** Takes over a whole stored state. */
