@@ -1,5 +1,6 @@
 // Files and folders that may be missing.
 
+import { dirname } from "@std/path";
 import { unlessThrown } from "../core/error.ts";
 
 /** What `read` returns; undefined if what it reads is not there. */
@@ -27,4 +28,10 @@ export function exists(path: string): boolean {
 /** Whether there is a folder that this program can find. */
 export function isFolder(path: string): boolean {
   return unlessThrown(() => Deno.statSync(path).isDirectory) ?? false;
+}
+
+/** The folder of a file, and each folder above it. */
+export function foldersAbove(file: string): string[] {
+  const folder = dirname(file);
+  return folder === file ? [] : [folder, ...foldersAbove(folder)];
 }

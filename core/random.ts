@@ -76,3 +76,8 @@ export function deriveSeed(seed: bigint, name: string): bigint {
 export function randomInteger(random: Random, min: number, max: number): number {
   return min + Math.floor(random() * (max - min + 1));
 }
+
+/** A random element of a list; undefined if the list is empty. */
+export function pick<T>(random: Random, among: readonly T[]): T | undefined {
+  return among[randomInteger(random, 0, among.length - 1)];
+}

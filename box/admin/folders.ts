@@ -3,7 +3,7 @@
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
-import { exists, isFolder } from "../if_there.ts";
+import { exists, foldersAbove, isFolder } from "../if_there.ts";
 import { gridError } from "./error.ts";
 
 /** The usual name of the link to the release that runs, as in `current -> releases/2`. */
@@ -19,10 +19,6 @@ const stemOf = (gridFile: string) => basename(gridFile).replace(/\.json$/, "");
 /** The folder beside a grid file that has its name. It may be a link, or missing. */
 export const namedAfter = (gridFile: string): string =>
   join(realOf(dirname(resolve(gridFile))), ".ovid", stemOf(gridFile));
-
-function* foldersAbove(path: string): Generator<string> {
-  for (let folder = path; folder !== dirname(folder);) yield folder = dirname(folder);
-}
 
 /**
  * The folder of a grid file that lies behind a link `current`. It is beside that link, since releases come and go. The

@@ -14,7 +14,7 @@ import type {
 } from "esbuild";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { ifThere } from "../if_there.ts";
+import { foldersAbove, ifThere } from "../if_there.ts";
 import { hostModules } from "./api.ts";
 import {
   included,
@@ -25,7 +25,6 @@ import {
   resolveImport,
 } from "./bundled_imports.ts";
 import { jsrUrl } from "./deno_cache.ts";
-import { foldersAbove } from "./project.ts";
 import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
 

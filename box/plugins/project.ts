@@ -5,7 +5,7 @@ import { dirname, join, toFileUrl } from "@std/path";
 import { parse, type ParseError, printParseErrorCode } from "jsonc-parser";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { ifThere, isFolder, textIfThere } from "../if_there.ts";
+import { foldersAbove, ifThere, isFolder, textIfThere } from "../if_there.ts";
 import { type Aliases, readAliases } from "./tsconfig.ts";
 import { filesForZod4 } from "./legacy/zod_4.ts";
 
@@ -23,12 +23,6 @@ export interface Mapping {
   readonly config: string;
   /** The file of the import map: the same, or the one that it names. */
   readonly file: string;
-}
-
-/** The folder of a file, and each folder above it. */
-export function foldersAbove(file: string): string[] {
-  const folder = dirname(file);
-  return folder === file ? [] : [folder, ...foldersAbove(folder)];
 }
 
 /** Whether a file belongs to an installed package. */

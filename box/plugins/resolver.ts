@@ -6,7 +6,7 @@ import { dirname, fromFileUrl, join, toFileUrl } from "@std/path";
 import { moduleResolve } from "import-meta-resolve";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
-import { exists, isFolder, textIfThere } from "../if_there.ts";
+import { exists, foldersAbove, isFolder, textIfThere } from "../if_there.ts";
 import {
   cachedJsrModule,
   cachedPackage,
@@ -19,15 +19,7 @@ import {
 } from "./deno_cache.ts";
 import { scriptAt } from "./own_files.ts";
 import { type Aliases, matchAlias } from "./tsconfig.ts";
-import {
-  type Fields,
-  foldersAbove,
-  isInstalled,
-  isPath,
-  Projects,
-  realPath,
-  zodVersion,
-} from "./project.ts";
+import { type Fields, isInstalled, isPath, Projects, realPath, zodVersion } from "./project.ts";
 
 /** What an import means. */
 export type Resolved =

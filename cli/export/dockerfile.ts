@@ -1,8 +1,7 @@
 // The Dockerfile of a Node project. Its packages are installed in the image, and Ovid is one of them.
 
 import { join, relative } from "@std/path";
-import { exists, textIfThere } from "../../box/if_there.ts";
-import { foldersAbove } from "../../box/plugins/project.ts";
+import { exists, foldersAbove, textIfThere } from "../../box/if_there.ts";
 import { UsageError } from "../shell/command.ts";
 import { installerOf, npmInstall } from "./installer.ts";
 

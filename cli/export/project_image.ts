@@ -3,8 +3,7 @@
 
 import { createHash } from "node:crypto";
 import { globToRegExp, join, normalize, relative } from "@std/path";
-import { exists } from "../../box/if_there.ts";
-import { foldersAbove } from "../../box/plugins/project.ts";
+import { exists, foldersAbove } from "../../box/if_there.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { BadGridError } from "../shell/command.ts";
 import type { ImageProject } from "./deployment.ts";

@@ -1,8 +1,7 @@
 // The file `.env` of a grid, which has the secrets and settings of its boxes.
 
 import { dirname, join, resolve } from "@std/path";
-import { exists, isFolder } from "../../box/if_there.ts";
-import { foldersAbove } from "../../box/plugins/project.ts";
+import { exists, foldersAbove, isFolder } from "../../box/if_there.ts";
 import { decodeSavedText, SavedTextError } from "../../core/config/saved_text.ts";
 import { printable } from "../../core/text/escape.ts";
 import { decodeUtf8 } from "../../core/contract/text.ts";

@@ -1,8 +1,8 @@
 // The configuration with which `ovid test --check` finds the types of a project's packages, beside those of Ovid.
 
 import { dirname, join, toFileUrl } from "@std/path";
-import { isFolder } from "../../box/if_there.ts";
-import { type Fields, foldersAbove, isPath, Projects } from "../../box/plugins/project.ts";
+import { foldersAbove, isFolder } from "../../box/if_there.ts";
+import { type Fields, isPath, Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 

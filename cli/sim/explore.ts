@@ -1,6 +1,6 @@
 // `ovid explore`: tries everything that can happen to a small grid, and shows the shortest path to a violation.
 
-import { formatCount } from "../../core/config/wording.ts";
+import { formatCount, plural } from "../../core/config/wording.ts";
 import {
   type Bounds,
   type Exploration,
@@ -180,10 +180,6 @@ function describeFaults({ losses, timers, crashes, draws = 0 }: Bounds): string 
     ...draws === 0 ? [] : [plural(draws, "unusual random number")],
   ]
     .join(", ");
-}
-
-function plural(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 function describe(

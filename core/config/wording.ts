@@ -54,8 +54,8 @@ export function count(amount: number, thing: string): string {
 }
 
 /** The same without commas, for output that programs read too. */
-export function plural(amount: number, thing: string): string {
-  return `${amount} ${thing}${amount === 1 ? "" : "s"}`;
+export function plural(amount: number, one: string, many: string = `${one}s`): string {
+  return `${amount} ${amount === 1 ? one : many}`;
 }
 
 /** Lists the allowed `choices`; a long list is shortened. */

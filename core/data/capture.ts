@@ -7,7 +7,8 @@
 // The elements of a large array, Set or object are copied at once, since nothing can guard them, and written in slices.
 // Strings are never copied.
 
-import { guardMap, isChangeable, isFreeMap, releaseMap } from "./capture_guard.ts";
+import { isObject } from "./record.ts";
+import { guardMap, isFreeMap, releaseMap } from "./capture_guard.ts";
 import { Past } from "./capture_past.ts";
 import { dataDepthMax, encodeData, encodePart, isPlainObject } from "./data.ts";
 import { isKeptShared } from "./sharing.ts";
@@ -90,7 +91,7 @@ export class Capture {
 
   #add(value: unknown, depth: number, slicing: Slicing): void {
     const { entriesMin, length } = slicing;
-    if (isChangeable(value) && isKeptShared(value)) {
+    if (isObject(value) && isKeptShared(value)) {
       this.#parts.push(new SharingState(value, depth, slicing));
       return;
     }
@@ -182,7 +183,7 @@ class SlicedItems {
     this.#names = names;
     this.#depth = depth;
     this.#slicing = slicing;
-    this.#values = values.map((value) => isChangeable(value) ? this.#keep(value) : value);
+    this.#values = values.map((value) => isObject(value) ? this.#keep(value) : value);
   }
 
   *pieces(): Generator<string, void> {
@@ -208,12 +209,12 @@ class SlicedItems {
 
 /** Like copyJson(), but keeps undefined properties, so that a state that is read back has the same fields. */
 function copyPlain(value: unknown): unknown {
-  if (!isChangeable(value)) return value;
+  if (!isObject(value)) return value;
   if (isKeptShared(value)) throw new TypeError("Not a tree");
   if (Array.isArray(value)) return value.map(copyPlain);
   if (!isPlainObject(value)) throw new TypeError("Not JSON");
   const copy = { ...value };
-  for (const key in copy) if (isChangeable(copy[key])) copy[key] = copyPlain(copy[key]);
+  for (const key in copy) if (isObject(copy[key])) copy[key] = copyPlain(copy[key]);
   return copy;
 }
 
@@ -284,7 +285,7 @@ class SharingState {
   *#partsOf(value: unknown, depth: number): Generator<Part, void> {
     const { sharing } = this.#past;
     const { entriesMin, length } = this.#slicing;
-    if (!isChangeable(value) || sharing.has(value) || depth >= dataDepthMax) {
+    if (!isObject(value) || sharing.has(value) || depth >= dataDepthMax) {
       return yield encodePart(value, depth, sharing);
     }
     const write = (part: unknown) => encodePart(part, depth + 1, sharing);

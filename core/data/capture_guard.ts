@@ -1,6 +1,8 @@
 // The guard of a large Map during a capture. It sits in the Map's prototype, so the owner's code is the same with and
 // without a capture.
 
+import { isObject } from "./record.ts";
+
 /**
  * Calls `save` before an entry changes, or is handed to code that could change it.
  *
@@ -10,12 +12,12 @@ export function guardMap(map: Map<unknown, unknown>, save: (key: unknown) => voi
   const own = Map.prototype;
   const keys = Array.from(map.keys());
   const saveObjects = () => {
-    for (const key of keys) if (isChangeable(own.get.call(map, key))) save(key);
+    for (const key of keys) if (isObject(own.get.call(map, key))) save(key);
   };
   const guard: ThisType<Map<unknown, unknown>> = {
     get(key: unknown) {
       const value = own.get.call(this, key);
-      if (isChangeable(value)) save(key);
+      if (isObject(value)) save(key);
       return value;
     },
     set(key: unknown, value: unknown) {
@@ -69,10 +71,6 @@ export function releaseMap(map: Map<unknown, unknown>): void {
 /** Whether a value is a Map that has no guard yet. */
 export function isFreeMap(value: unknown): value is Map<unknown, unknown> {
   return value instanceof Map && Object.getPrototypeOf(value) === Map.prototype;
-}
-
-export function isChangeable(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
 }
 
 // Node 20 has no `getOrInsert` that a guard could call.

@@ -3,7 +3,8 @@
 // Every object that the owner can reach without passing a large Map is copied, one level deep. So is every object that
 // the guard of such a Map hands out later. Whichever way the owner takes to an object, it is copied before it changes.
 
-import { guardMap, isChangeable, isFreeMap, releaseMap } from "./capture_guard.ts";
+import { isObject } from "./record.ts";
+import { guardMap, isFreeMap, releaseMap } from "./capture_guard.ts";
 import { dateAt, isPlainObject } from "./data.ts";
 import { Sharing } from "./sharing.ts";
 
@@ -46,7 +47,7 @@ export class Past {
 
   #keep(first: unknown): void {
     const rest: object[] = [];
-    const add = (part: unknown) => void (isChangeable(part) && rest.push(part));
+    const add = (part: unknown) => void (isObject(part) && rest.push(part));
     add(first);
     for (let value = rest.pop(); value !== undefined; value = rest.pop()) {
       // An object that was not kept is written in one go, with all that it holds.

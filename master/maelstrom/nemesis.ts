@@ -1,5 +1,6 @@
 // The nemesis: it partitions the network, and kills or pauses nodes. Each kind of fault comes and goes on its own.
 
+import { drawSome } from "../../sim/world/chance.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Cluster } from "./cluster.ts";
@@ -96,7 +97,7 @@ export async function runNemesis(
 
 /** A partition of two nodes or more: two sides of any size, or, one time in three, a ring. */
 export function drawCuts(nodes: readonly string[], random: Random): Cut[] {
-  const order = shuffled(nodes, random);
+  const order = drawSome(random, nodes, nodes.length);
   // In a ring of three, each node is next to all others.
   if (nodes.length > 3 && random() < 1 / 3) return ringCuts(order);
   const side = order.splice(0, randomInteger(random, 1, nodes.length - 1));
@@ -114,10 +115,5 @@ export function ringCuts(ring: readonly string[]): Cut[] {
 
 /** One node, some or all. */
 function drawVictims(nodes: readonly string[], random: Random): string[] {
-  return shuffled(nodes, random).slice(0, randomInteger(random, 1, nodes.length));
-}
-
-function shuffled(nodes: readonly string[], random: Random): string[] {
-  const rest = [...nodes];
-  return nodes.flatMap(() => rest.splice(randomInteger(random, 0, rest.length - 1), 1));
+  return drawSome(random, nodes, nodes.length).slice(0, randomInteger(random, 1, nodes.length));
 }

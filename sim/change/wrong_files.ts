@@ -1,6 +1,7 @@
 // An operator's mistakes in the run of a change: a box restarts from the new file although that is not applied yet, or
 // from an older one afterwards, with or without its disk. It decides what to run by the rules of real boxes.
 
+import { pick } from "../../core/random.ts";
 import { nameOfData, withData } from "../../agents/config_agent/displaced.ts";
 import { relationOf } from "../../agents/config_agent/on_box.ts";
 import {
@@ -15,7 +16,7 @@ import { assert } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { formerOf } from "../../core/grid/parts.ts";
-import { describeAct, isWithoutDisk, pick, type WrongFile } from "../faults/schedule.ts";
+import { describeAct, isWithoutDisk, type WrongFile } from "../faults/schedule.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { Staging } from "../world/staging.ts";
 import type { Plans, StartingRules } from "./course.ts";

@@ -1,12 +1,12 @@
 // Crashes that are aimed at the moments of a change. Chance alone would seldom hit a stage that lasts a millisecond. They
 // go on when the other faults are over, for as long as the change does.
 
-import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
+import { deriveSeed, pick, randomInteger, seededRandom } from "../../core/random.ts";
 import { drawDelay } from "../world/chance.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
 import type { Count } from "./injector.ts";
-import { drawLength, type FaultStep, pick } from "./schedule.ts";
+import { drawLength, type FaultStep } from "./schedule.ts";
 
 /** A moment at which boxes may crash. */
 export interface Aim {

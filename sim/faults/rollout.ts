@@ -2,12 +2,12 @@
 // fault, so no change of a run leaves it out, and it goes on when the faults are over.
 
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
-import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
+import { deriveSeed, pick, randomInteger, seededRandom } from "../../core/random.ts";
 import { drawSome } from "../world/chance.ts";
 import { formatMs, type WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
 import type { Count } from "./injector.ts";
-import { describeAct, drawLength, type FaultScene, pick } from "./schedule.ts";
+import { describeAct, drawLength, type FaultScene } from "./schedule.ts";
 
 /** The upgrade of one box. */
 export interface UpgradeStep {

@@ -12,7 +12,7 @@ import {
   type WorkFault,
   workFaults,
 } from "../../core/config/fault_kinds.ts";
-import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { formatOffset } from "../../core/text/span.ts";
 import type { ActivityFaults } from "../world/activities.ts";
 import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
@@ -472,10 +472,6 @@ function at(
 ): FaultAct | undefined {
   const box = pick(random, victims);
   return box === undefined ? undefined : act(box);
-}
-
-export function pick<T>(random: Random, among: readonly T[]): T | undefined {
-  return among[randomInteger(random, 0, among.length - 1)];
 }
 
 /** Some but not all of the boxes; each number of them is equally likely. */

@@ -1,10 +1,10 @@
 // Mail within a group that arrives several leaders late. After a random delay nearly all of it would find a replica that
 // awaits nothing of its kind. So a message arrives just ahead of a later one of its type, for which it may be taken.
 
-import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import type { Mail } from "../world/event.ts";
 import type { World } from "../world/world.ts";
-import { type FaultAct, type Groups, pick } from "./schedule.ts";
+import type { FaultAct, Groups } from "./schedule.ts";
 
 type Stall = Extract<FaultAct, { kind: "straggler" }>;
 

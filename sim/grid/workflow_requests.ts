@@ -1,10 +1,9 @@
 // Chooses what generated clients ask of a workflow. A key runs once, and a cancellation ends it, so the usual choice would
 // mostly meet ended runs. These clients start new ones, and tend to send the signals that runs, also children, wait for.
 
-import { type Random, randomInteger } from "../../core/random.ts";
+import { pick, type Random, randomInteger } from "../../core/random.ts";
 import { rewindType } from "../../core/workflow/protocol.ts";
 import type { Run } from "../../core/workflow/run.ts";
-import { pick } from "../values/pattern.ts";
 import type { Aim } from "./rivals.ts";
 
 export type OpenRuns = (agent: string) => readonly (readonly [key: string, run: Run])[];

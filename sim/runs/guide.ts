@@ -2,8 +2,8 @@
 // a run up to a moment that few runs had, and adds a fault right there. That may lead to a rarer moment, which a later
 // run aims at. Each run is still a seed with a script, which one command repeats.
 
-import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { drawLength, type FaultAct, pick } from "../faults/schedule.ts";
+import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { drawLength, type FaultAct } from "../faults/schedule.ts";
 import { calmMsDefault, type Changes, climateOf, exposureOf, makePlan } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
 import type { WorldEvent } from "../world/event.ts";

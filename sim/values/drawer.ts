@@ -3,7 +3,7 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { randomInteger } from "../../core/random.ts";
+import { pick, randomInteger } from "../../core/random.ts";
 import {
   type Schema,
   type SchemaIssue,
@@ -11,7 +11,6 @@ import {
   toJsonSchema,
   validate,
 } from "../../core/schemas/schema.ts";
-import { pick } from "./pattern.ts";
 import { drawNumber, drawText, type ScalarRule, type Supply } from "./scalars.ts";
 import { bodyFor } from "../../core/fields/message.ts";
 

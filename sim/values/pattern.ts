@@ -1,6 +1,6 @@
 // Draws a text for a regular expression. Lookarounds and back references are ignored, so the caller must check the text.
 
-import { type Random, randomInteger } from "../../core/random.ts";
+import { pick, type Random, randomInteger } from "../../core/random.ts";
 
 const token =
   /\[(?:\\.|[^\]\\])*\]|\\[pPu]\{[^}]*\}|\\u\w{4}|\\x\w{2}|\\.|\((?:\?(?:<?[=!]|:|<\w+>))?|(?:[*+?]|\{\d+,?\d*\})\??|./gsu;
@@ -11,11 +11,6 @@ const printable = Array.from({ length: 95 }, (_, index) => String.fromCharCode(3
 const extraMax = 4;
 
 type Part = (random: Random) => string;
-
-/** One of a list; undefined if it is empty. */
-export function pick<T>(random: Random, all: readonly T[]): T | undefined {
-  return all[Math.floor(random() * all.length)];
-}
 
 export function textMatching(pattern: string, random: Random): string {
   return readGroup(Array.from(pattern.match(token) ?? []).reverse())(random);

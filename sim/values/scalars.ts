@@ -1,7 +1,7 @@
 // Draws numbers and texts for a JSON Schema. Most are from a few, so that requests meet; some are at its bounds.
 
-import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { pick, textMatching } from "./pattern.ts";
+import { pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { textMatching } from "./pattern.ts";
 
 /** The keywords of JSON Schema 2020-12 for numbers and texts. */
 export interface ScalarRule {
