@@ -27,7 +27,7 @@ import { requireWhole } from "../../box/admin/checksums.ts";
 import { readOwner } from "../../box/admin/data_owner.ts";
 import { readSecret } from "../../box/admin/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
-import { countRecords, piecesOf, recordsOf } from "../../core/host/records/image.ts";
+import { checkpointOf, countRecords, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { checkRows, storageToCheck } from "./check_store.ts";
@@ -136,7 +136,7 @@ function requireVersion(grid: Grid, progress: Progress | undefined): void {
 
 /** Whether an agent without durable state has stored answers or pending work. */
 function hasLedger(image: DurableImage): boolean {
-  return recordsOf(image).some(isLedgerRecord) ||
+  return checkpointOf(image) !== undefined || recordsOf(image).some(isLedgerRecord) ||
     [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
 }
 
