@@ -162,7 +162,7 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    */
   readonly "~importerOf"?: AgentDefinition;
   /**
-   * Set for the replicas of an agent with `keyedBy`, which have a store each: that agent, and its attrs in the grid.
+   * Set for the replicas of an agent with `boxes`, which have a store each: that agent, and its attrs in the grid.
    *
    * @internal
    */

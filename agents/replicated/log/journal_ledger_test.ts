@@ -5,7 +5,7 @@ import { z } from "zod";
 import { fitGroups } from "../../../box/admin/restore_groups.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
-import { checkpointOf } from "../../../core/host/records/image.ts";
+import { checkpointOf, piecesOf } from "../../../core/host/records/image.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../../core/host/store/view.ts";
 import { storeError } from "../../../core/store.ts";
@@ -103,12 +103,18 @@ for (const consensus of ["vr", "paxos"]) {
   });
 
   Deno.test(`${consensus}: answers and alarms move to the stores after the last member of 0.1.0`, () => {
-    const { grid, replicas, add, sum, journalOf, dataOf, requireAlike } = open(consensus);
+    const { grid, replicas, add, sum, journalOf, dataOf, requireAlike } = open(
+      consensus,
+      counterOf(),
+      "never",
+    );
     for (const each of replicas) grid.ofFormat4.add(each);
     assertEquals([add("a", { ringMs: 20_000 }), add("b"), dataOf(0).position], [1, 2, 0]);
     grid.ofFormat4.clear();
     requireAlike();
     assertEquals(journalOf(0).durable, { sum: 2 });
+    const snapshot = [...piecesOf(grid.world.dataOn(boxes[0]).images().get(replicas[0]))].join("");
+    assertMatch(snapshot, /"durable":\{"sum":2\}/, "a start reads no ledger");
     for (const box of boxes) grid.world.crash(box);
     for (const box of boxes) grid.start(box, counterOf(2));
     assertEquals([add("a", { ringMs: 20_000 }), add("c")], [1, 3]);

@@ -179,7 +179,11 @@ export class ReplicaStore {
 
   /** Replaces all data. That counts as the record after the position `after`. */
   begin(after: number, { version, attrs, whole, isArriving = false }: Beginning): void {
-    if (after < this.position) return;
+    if (after < this.position) {
+      // The replica's checkpoint drops its ledger only now. Until the next snapshot, each start would read that ledger.
+      if (!this.isKeyed) this.#data.snapshot.request();
+      return;
+    }
     const data = this.#create({ ...blankMeta(version), attrs, isArriving });
     if (whole !== undefined) this.#import(data, whole);
     data.copiedTo(after + 1);
