@@ -9,6 +9,7 @@ import {
   CommitPath,
   compactBytesDefault,
 } from "../core/host/commit.ts";
+import { Budget, budgetMs } from "../core/host/budget.ts";
 import { isConfigAgent } from "../core/grid/change.ts";
 import type { Capture } from "../core/data/capture.ts";
 import { fieldsOf } from "../core/data/record.ts";
@@ -86,6 +87,9 @@ function isIdleConfigAgent(host: Host, agent: AgentId): boolean {
 export class Driver {
   readonly #options: DriverOptions;
   readonly #commit: CommitPath;
+  readonly #budget: Budget;
+  /** Set while the budget is about to be renewed. */
+  #renewal: ClockTimer | undefined;
   #inputs: Input[] = [];
   #scheduled = false;
   #timer: ClockTimer | undefined;
@@ -107,6 +111,7 @@ export class Driver {
   constructor(options: DriverOptions) {
     this.#options = options;
     const { journal, journal: { stores }, host, clock } = options;
+    host.limitBy(this.#budget = new Budget(clock));
     this.#commit = new CommitPath({
       ...options,
       ...stores && {
@@ -287,6 +292,7 @@ export class Driver {
 
   #stop(): void {
     this.#closed = true;
+    this.#renewal?.stop();
     this.#timer?.stop();
     this.#reclaim?.stop();
     for (const timer of this.#flushTimers) timer.stop();
@@ -343,6 +349,21 @@ export class Driver {
     } catch (error) {
       this.#fail(error);
     }
+    if (this.#budget.leftMs < budgetMs * 0.75) this.#renewSoon();
+  }
+
+  /**
+   * Renews the budget once sockets have been read, which only a timer proves: see transport/pause.ts. The timer runs while
+   * the rest of the budget is used, so a box that keeps up never waits for it.
+   */
+  #renewSoon(): void {
+    if (this.#closed || this.#renewal !== undefined) return;
+    this.#renewal = this.#options.clock.startTimer(0, async () => {
+      await turn();
+      this.#renewal = this.#busySince = undefined;
+      this.#budget.renew();
+      if (this.#options.host.queued > 0) this.#stepInputs();
+    });
   }
 
   async #rebuild(agent: AgentId): Promise<void> {

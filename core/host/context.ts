@@ -54,6 +54,8 @@ export interface HostingContext {
   readonly monitor: Monitor | undefined;
   /** See `HostOptions.acting`. */
   readonly acting: Effects["acting"];
+  /** The time that the box has for agents; undefined if it has no limit. */
+  readonly budget: Effects["budget"];
   /** Whether the next thing that the box delivers in this step is mail for the same agent. */
   readonly hasMoreMail: boolean;
   /** See {@linkcode passTo}. */
@@ -368,6 +370,10 @@ export class RecordingContext implements HostingContext, Step {
 
   get acting(): Effects["acting"] {
     return this.#effects.acting;
+  }
+
+  get budget(): Effects["budget"] {
+    return this.#effects.budget;
   }
 
   get holdsWork(): boolean {

@@ -34,6 +34,7 @@ import {
 import { formatAttrsRecord } from "./records/recorded_attrs.ts";
 import { discardRecord } from "./records/discard.ts";
 import { isArriving } from "./records/row_records.ts";
+import type { Budget } from "./budget.ts";
 import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
 import type { HostOptions } from "./options.ts";
@@ -89,8 +90,8 @@ export interface EffectsOptions {
   readonly wallNow: (() => number) | undefined;
   /** Queues mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
-  /** The first item of that queue. */
-  readonly next: () => { readonly kind: string; readonly envelope?: Envelope } | undefined;
+  /** The receiver of the mail that is next in line. */
+  readonly nextReceiver: () => AgentId | undefined;
 }
 
 /** Those that follow from the options of the host alone. */
@@ -105,7 +106,7 @@ export function settingsOf(
   | "declaredBy"
   | "instanceOf"
   | "deliver"
-  | "next"
+  | "nextReceiver"
 > {
   return {
     box: options.box,
@@ -141,6 +142,8 @@ export class Effects {
   now = 0;
   /** What the mail of the current handler gets as its `trace`. */
   trace: string | undefined;
+  /** See `Host.limitBy`. */
+  budget: Budget | undefined;
   readonly timers: Timers;
   readonly #options: EffectsOptions;
   readonly #random: Random;
@@ -360,7 +363,7 @@ export class Effects {
   }
 
   nextReceiver(): AgentId | undefined {
-    return this.#options.next()?.envelope?.to;
+    return this.#options.nextReceiver();
   }
 
   targets(agent: AgentId, route: string): readonly Target[] {

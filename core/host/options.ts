@@ -7,6 +7,7 @@ import type { AgentId, BoxId } from "../id.ts";
 import type { Random } from "../random.ts";
 import type { Published, SubscriberTable } from "./subscriber_table.ts";
 import type { Storage } from "./store/storage.ts";
+import type { Budget } from "./budget.ts";
 import type { Attempts } from "./step.ts";
 import type { Monitor } from "../definitions/monitor.ts";
 
@@ -101,6 +102,12 @@ export interface HostOptions {
   readonly reuseBatch?: boolean;
   /** How many messages a step delivers before its driver gets its turn; default 1024. */
   readonly stepMailMax?: number;
+  /**
+   * For the host in an executor: the budget of the executor's own host.
+   *
+   * @internal
+   */
+  readonly outerBudget?: Budget | undefined;
   /** How many messages may wait inside the host; default 100,000. Further ones are dropped and counted. */
   readonly queueMax?: number;
   /**

@@ -16,6 +16,8 @@ interface Entry extends Timer {
   readonly sequence: number;
   /** False once it has been replaced or cleared. */
   armed: boolean;
+  /** Whether it is due, and has left the heap to wait for its turn. */
+  isDeferred: boolean;
 }
 
 /** A binary heap of timers by due time. A replaced or cleared timer stays in the heap until it surfaces. */
@@ -25,6 +27,8 @@ export class Timers {
   #armed = new Map<AgentId, Map<string, Map<string | undefined, Entry>>>();
   #count = 0;
   #sequence = 0;
+  /** The time of the latest look for due timers. */
+  #now = -Infinity;
 
   /** How many timers are armed. */
   get size(): number {
@@ -33,12 +37,22 @@ export class Timers {
 
   /** Arms a timer; one of the same agent, name and key is replaced. */
   set(agent: AgentId, name: string, key: string | undefined, at: number): void {
-    const entry: Entry = { agent, name, key, at, sequence: this.#sequence++, armed: true };
+    const entry: Entry = {
+      agent,
+      name,
+      key,
+      at,
+      sequence: this.#sequence++,
+      armed: true,
+      isDeferred: false,
+    };
     let names = this.#armed.get(agent);
     if (names === undefined) this.#armed.set(agent, names = new Map());
     let armed = names.get(name);
     if (armed === undefined) names.set(name, armed = new Map());
     const replaced = armed.get(textOf(key));
+    // A due timer keeps its place in line. Otherwise one that each message sets again would never fire.
+    if (replaced?.isDeferred && at <= this.#now) return;
     if (replaced === undefined) this.#count++;
     else replaced.armed = false;
     armed.set(textOf(key), entry);
@@ -79,22 +93,34 @@ export class Timers {
     return this.#peek()?.at;
   }
 
-  /** Separates the timers armed so far from later ones, for {@linkcode popDue}. */
+  /** Separates the timers armed so far from later ones, for {@linkcode nextDue}. */
   get sequence(): number {
     return this.#sequence;
   }
 
   /**
-   * Removes and returns the next timer that is due at `now` and was armed before `sequence`: a timer of 0 ms that
+   * The next timer that is due at `now` and was armed before `sequence`: a timer of 0 ms that
    * re-arms itself must not keep a step from ending.
    */
-  popDue(now: number, sequence: number): Timer | undefined {
+  nextDue(now: number, sequence: number): Timer | undefined {
+    this.#now = now;
     const next = this.#peek();
-    if (next === undefined || next.at > now || next.sequence >= sequence) return undefined;
+    return next === undefined || next.at > now || next.sequence >= sequence ? undefined : next;
+  }
+
+  /** Sets the next timer aside until its agent's turn. It stays armed, so it can still be cleared or replaced. */
+  deferNext(): void {
+    const next = this.#peek();
+    if (next === undefined) return;
     popHeap(this.#heap, isBefore);
-    this.#armed.get(next.agent)?.get(next.name)?.delete(textOf(next.key));
-    this.#count--;
-    return next;
+    next.isDeferred = true;
+  }
+
+  /** Disarms a timer that is about to fire. Returns false if it has been cleared or replaced. */
+  take(timer: Timer): boolean {
+    const { armed, agent, name, key } = timer as Entry;
+    if (armed) this.clear(agent, name, key);
+    return armed;
   }
 
   #peek(): Entry | undefined {

@@ -14,7 +14,7 @@ function fire(timers: Timers, now: number): string[] {
   const fired: string[] = [];
   const { sequence } = timers;
   for (;;) {
-    const timer = timers.popDue(now, sequence);
+    const timer = popDue(timers, now, sequence);
     if (timer === undefined) return fired;
     fired.push(show(timer));
   }
@@ -24,7 +24,13 @@ function show({ agent, name, key }: Pick<Timer, "agent" | "name" | "key">): stri
   return [agent, name, ...key === undefined ? [] : [key]].join(" ");
 }
 
-Deno.test("timers.popDue() goes by due time, and then by when each was armed", () => {
+function popDue(timers: Timers, now: number, sequence: number): ReturnType<Timers["nextDue"]> {
+  const timer = timers.nextDue(now, sequence);
+  if (timer !== undefined) timers.take(timer);
+  return timer;
+}
+
+Deno.test("timers.nextDue() goes by due time, and then by when each was armed", () => {
   const timers = new Timers();
   timers.set(a, "late", undefined, 30);
   timers.set(b, "second", undefined, 10);
@@ -37,7 +43,7 @@ Deno.test("timers.popDue() goes by due time, and then by when each was armed", (
   assertEquals(timers.nextAt(), 30);
 });
 
-Deno.test("timers.popDue() fires at the very moment, and not before", () => {
+Deno.test("timers.nextDue() fires at the very moment, and not before", () => {
   const timers = new Timers();
   timers.set(a, "x", undefined, 10);
   assertEquals(fire(timers, 9.999), []);
@@ -46,14 +52,14 @@ Deno.test("timers.popDue() fires at the very moment, and not before", () => {
   assertEquals(timers.nextAt(), undefined);
 });
 
-Deno.test("timers.popDue() leaves what was armed at or after the given sequence", () => {
+Deno.test("timers.nextDue() leaves what was armed at or after the given sequence", () => {
   const timers = new Timers();
   timers.set(a, "x", undefined, 0);
   const { sequence } = timers;
   timers.set(a, "y", undefined, 0);
-  assertEquals(timers.popDue(0, sequence)?.name, "x");
-  assertEquals(timers.popDue(0, sequence), undefined);
-  assertEquals(timers.popDue(0, timers.sequence)?.name, "y");
+  assertEquals(popDue(timers, 0, sequence)?.name, "x");
+  assertEquals(popDue(timers, 0, sequence), undefined);
+  assertEquals(popDue(timers, 0, timers.sequence)?.name, "y");
 });
 
 Deno.test("timers.set() keeps apart a name with a blank, and a name with a key", () => {
@@ -162,7 +168,7 @@ Deno.test("timers do as a sorted list does", () => {
           timers.clearAll(timer.agent);
           twin.list = twin.list.filter((each) => each.agent !== timer.agent);
         } else {
-          const popped = timers.popDue(timer.at, timers.sequence);
+          const popped = popDue(timers, timer.at, timers.sequence);
           const due = twin.list.find((each) => each.at <= timer.at);
           assertEquals(popped && show(popped), due && show(due));
           twin.list = twin.list.filter((each) => each !== due);

@@ -64,7 +64,8 @@ export function resumeMail(step: ExecutorStep): void {
   const { state, ctx } = step;
   for (let count = 0; state.phase.status === "acting"; count++) {
     if (state.phase.overlay?.isBehind) return ctx.setTimer("resume", behindMs);
-    if (count === resumedAtOnce) return ctx.setTimer("resume", 0);
+    const isOutOfTime = count > 0 && internalsOf(ctx).budget?.hasTime() === false;
+    if (count === resumedAtOnce || isOutOfTime) return ctx.setTimer("resume", 0);
     const mail = state.waiting?.shift();
     if (mail === undefined) return state.waiting = undefined;
     stepAgent(step, mail);

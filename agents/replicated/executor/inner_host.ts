@@ -53,6 +53,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
     acting: internalsOf(ctx).acting?.inner?.(),
+    outerBudget: internalsOf(ctx).budget,
     subscriberTables: state.subscriberTables,
     needsCopies: true,
     recordsAttrs: false,

@@ -1,0 +1,86 @@
+// The work that waits for one agent because its box is out of time. It is of three kinds, which take turns: due timers,
+// the mail of callers, and the rest, which is the mail of agents and the events of devices.
+
+import type { Grid } from "../grid/grid.ts";
+import type { MailInput } from "../messages/envelope.ts";
+import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
+import type { Hosted, QueuedInput } from "./dispatcher.ts";
+import type { Effects } from "./effects.ts";
+import { isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
+import { Queue } from "./queue.ts";
+import type { Timer } from "./timers.ts";
+
+type Kind = "timers" | "callers" | "others";
+
+export class Backlog {
+  readonly agent: Hosted;
+  readonly timers = new Queue<Timer>();
+  readonly callers: CallerQueues<MailInput>;
+  readonly others = new Queue<QueuedInput>();
+  /** The kind of the current or last turn, and whether callers have had one since the others. */
+  #kind: Kind = "callers";
+  #wereCallersLast = true;
+
+  constructor(agent: Hosted, effects: Effects) {
+    this.agent = agent;
+    const { context: { self }, priority, overload } = agent;
+    this.callers = new CallerQueues({
+      reply: ({ envelope }, message) =>
+        effects.mail(self, envelope.from, wrapReply(priority, envelope, message), undefined),
+      overloaded() {
+        if (overload.set(effects.now)) effects.note(self, overloadedEvent);
+      },
+    });
+  }
+
+  get size(): number {
+    return this.timers.size + this.callers.size + this.others.size;
+  }
+
+  /** Whether any of its work can run. */
+  get isReady(): boolean {
+    return this.timers.size > 0 || this.others.size > 0 || this.#hasCallers;
+  }
+
+  /** Whether the current turn has further mail. */
+  get hasMoreMail(): boolean {
+    return this.#kind !== "timers" && this[this.#kind].size > 0;
+  }
+
+  get #hasCallers(): boolean {
+    return this.callers.size > 0 && !isBlocked(this.agent.priority, this.agent.context.instance);
+  }
+
+  /** Returns false if there is no room. `othersMax` is the room for what comes from agents and devices. */
+  add(input: QueuedInput, grid: Grid, now: number, othersMax: number): boolean {
+    if (input.kind === "mail") {
+      const { from, message } = unwrap(this.agent.priority, input.envelope);
+      if (isCaller(from, grid)) return this.callers.add(input, from, message, now);
+    }
+    if (this.others.size >= othersMax) return false;
+    this.others.push(input);
+    return true;
+  }
+
+  /** Picks the kind of work for a turn. Timers get every other one, so that a few are never far behind the mail. */
+  beginTurn(): void {
+    const [hasCallers, hasOthers] = [this.#hasCallers, this.others.size > 0];
+    if (this.timers.size > 0 && (this.#kind !== "timers" || !(hasCallers || hasOthers))) {
+      this.#kind = "timers";
+      return;
+    }
+    this.#wereCallersLast = hasCallers && !(hasOthers && this.#wereCallersLast);
+    this.#kind = this.#wereCallersLast ? "callers" : "others";
+  }
+
+  /** The next work of the current turn. */
+  next(now: number): Timer | QueuedInput | undefined {
+    if (this.#kind !== "callers") return this[this.#kind].shift();
+    return this.#hasCallers ? this.callers.shift(now) : undefined;
+  }
+
+  /** Takes out all inputs, for the agent's successor. */
+  *drain(now: number): Generator<QueuedInput, void> {
+    for (let input; (input = this.others.shift() ?? this.callers.shift(now));) yield input;
+  }
+}

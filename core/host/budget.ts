@@ -1,0 +1,52 @@
+// The time that agents may use before their box must serve its sockets and its disk again. It spans steps, since a box
+// can take many without waiting in between. The driver supplies the clock and renews the budget, so the host stays pure.
+
+/** How long the handlers of agents may run between two renewals. The last one may run over. */
+export const budgetMs = 8;
+
+/** How long one agent goes on while others wait. */
+export const turnMs = 2;
+
+/** The budget of a box, which its host shares with the hosts of its executors. @internal */
+export class Budget {
+  readonly #clock: { now(): number };
+  #leftMs = budgetMs;
+  /** When the current step first asked for time. A step of the protocols alone never reads the clock. */
+  #begunAt: number | undefined;
+  #endsAt = 0;
+
+  constructor(clock: { now(): number }) {
+    this.#clock = clock;
+  }
+
+  /** What the steps since the last renewal have left. */
+  get leftMs(): number {
+    return this.#leftMs;
+  }
+
+  /** Whether another handler of an agent may begin in this step. */
+  hasTime(): boolean {
+    if (this.#leftMs <= 0) return false;
+    if (this.#begunAt !== undefined) return this.#clock.now() < this.#endsAt;
+    this.#begunAt = this.#clock.now();
+    this.#endsAt = this.#begunAt + this.#leftMs;
+    return true;
+  }
+
+  /** Limits the rest of the step to one turn. */
+  beginTurn(): void {
+    this.#endsAt = Math.min(this.#endsAt, this.#clock.now() + turnMs);
+  }
+
+  endStep(): void {
+    if (this.#begunAt === undefined) return;
+    this.#leftMs -= this.#clock.now() - this.#begunAt;
+    this.#begunAt = undefined;
+  }
+
+  /** The box has served its sockets and its disk. */
+  renew(): void {
+    this.#leftMs = budgetMs;
+    this.#begunAt = undefined;
+  }
+}

@@ -1,0 +1,213 @@
+// The mail of clients and gateways that waits for one agent. Each caller has a queue, and the queues take turns, so a
+// caller that sends too much delays mostly itself. A request with a deadline (../messages/deadline.ts) is refused:
+//
+//   when it arrives    if there is no room, or if the wait in its queue has stayed above what its sender accepts;
+//   at its turn        if its answer would come too late.
+//
+// A refusal says only that this copy did not run. Its sender knows whether there were others.
+
+import type { AnyMessage } from "../contract/agent.ts";
+import { requestTagOf } from "../contract/tags.ts";
+import { jsonLength } from "../data/lengths.ts";
+import type { AgentId } from "../id.ts";
+import { type Deadline, deadlineIn, queuedReceipt } from "../messages/deadline.ts";
+import { Queue } from "./queue.ts";
+import { failureTo } from "./requests/requests.ts";
+
+/** The note that an agent cannot keep up with its callers. */
+export const overloadedEvent = "agent.overloaded";
+
+export const callerLimits = {
+  /** How many messages may wait for an agent, and how many characters its requests with deadlines may have. */
+  count: 200_000,
+  length: 128 << 20,
+  /** For how long a wait may be too high before requests are refused. */
+  burstMs: 1000,
+  /** A shorter queue is never too slow: its handlers are. */
+  queuedMin: 16,
+  /** The most time that is set aside for a request's commit and the way back. */
+  reserveMs: 500,
+  /** A longer wait counts as overload even if nothing is refused. */
+  overloadedMs: 5000,
+} as const;
+
+/** How often callers hear that their requests are queued. They would repeat them after 250 ms. */
+const receiptMs = 80;
+
+/** Over how long the pace of a queue is measured. */
+const paceMs = 250;
+
+interface Entry<T> {
+  readonly item: T;
+  readonly since: number;
+  /** The number of a request with a deadline. Other mail has none, never expires, and has the length 0. */
+  readonly number: number | undefined;
+  readonly endsAt: number;
+  readonly length: number;
+}
+
+interface CallerQueue<T> {
+  readonly caller: AgentId;
+  readonly entries: Queue<Entry<T>>;
+  /** The highest number of its requests. */
+  last: number;
+  /** The time between two of its messages when last measured, and how many have run since. */
+  eachMs: number;
+  measuredAt: number;
+  served: number;
+  /** Since when its wait has been too high. */
+  highSince: number | undefined;
+}
+
+/** What the queues ask of their owner. */
+export interface CallerEvents<T> {
+  /** Sends a message to the caller of an item. */
+  reply(item: T, message: AnyMessage): void;
+  /** A request was refused, or the wait is very long. */
+  overloaded(): void;
+}
+
+export class CallerQueues<T> {
+  readonly #events: CallerEvents<T>;
+  readonly #queues = new Map<AgentId, CallerQueue<T>>();
+  /** The same queues, in the order of their turns. */
+  readonly #turns = new Queue<CallerQueue<T>>();
+  #size = 0;
+  #length = 0;
+  #reviewAt = 0;
+
+  constructor(events: CallerEvents<T>) {
+    this.#events = events;
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Queues or refuses the item that carries a message. Returns false if it is dropped without a word, for lack of room. */
+  add(item: T, caller: AgentId, message: AnyMessage, now: number): boolean {
+    const tag = requestTagOf(message);
+    const deadline = deadlineIn(tag);
+    const number = deadline && tag?.[0];
+    const known = this.#queues.get(caller);
+    const isFull = this.#size >= callerLimits.count;
+    if (deadline === undefined) {
+      if (isFull) return false;
+    } else if (isFull || this.#length >= callerLimits.length || isTooSlow(known, deadline, now)) {
+      this.#refuse(item, number, "it is overloaded; try again later");
+      return true;
+    }
+    const queue = known ?? this.#open(caller, now);
+    const length = deadline === undefined ? 0 : jsonLength(message);
+    const endsAt = now + (deadline?.leftMs ?? Infinity);
+    queue.entries.push({ item, since: now, number, endsAt, length });
+    queue.last = Math.max(queue.last, number ?? 0);
+    this.#size++;
+    this.#length += length;
+    return true;
+  }
+
+  /** The next item that is still worth running. */
+  shift(now: number): T | undefined {
+    for (let queue; (queue = this.#turns.shift()) !== undefined;) {
+      this.#expire(queue, now);
+      const entry = this.#remove(queue);
+      queue.served++;
+      if (queue.entries.size > 0) this.#turns.push(queue);
+      else this.#queues.delete(queue.caller);
+      if (entry !== undefined) return entry.item;
+    }
+  }
+
+  /** Now and then: refuses what has expired, and tells callers what still waits. */
+  review(now: number): void {
+    if (now < this.#reviewAt) return;
+    this.#reviewAt = now + receiptMs;
+    for (const queue of this.#queues.values()) {
+      this.#expire(queue, now);
+      const { first } = queue.entries;
+      if (first === undefined || now - first.since < receiptMs) continue;
+      if (now - first.since >= callerLimits.overloadedMs) this.#events.overloaded();
+      if (first.number === undefined) continue;
+      this.#events.reply(first.item, queuedReceipt([first.number, queue.last]));
+    }
+  }
+
+  #open(caller: AgentId, now: number): CallerQueue<T> {
+    const queue: CallerQueue<T> = {
+      caller,
+      entries: new Queue(),
+      last: 0,
+      eachMs: 0,
+      measuredAt: now,
+      served: 0,
+      highSince: undefined,
+    };
+    this.#queues.set(caller, queue);
+    this.#turns.push(queue);
+    return queue;
+  }
+
+  // Without a reserve, each request of a long queue would run at its last moment, and every answer be late.
+  #expire(queue: CallerQueue<T>, now: number): void {
+    for (let entry; (entry = queue.entries.first) !== undefined;) {
+      const reserveMs = this.#size > callerLimits.queuedMin
+        ? Math.min((now - entry.since) / 2, callerLimits.reserveMs)
+        : 0;
+      if (now + reserveMs <= entry.endsAt) return;
+      this.#remove(queue);
+      this.#refuse(entry.item, entry.number, "it is overloaded, and could not answer in time");
+    }
+  }
+
+  #remove({ entries }: CallerQueue<T>): Entry<T> | undefined {
+    const entry = entries.shift();
+    if (entry === undefined) return undefined;
+    this.#size--;
+    this.#length -= entry.length;
+    return entry;
+  }
+
+  #refuse(item: T, number: number | undefined, why: string): void {
+    this.#events.reply(item, failureTo({ number }, why, { code: "overloaded" }));
+    this.#events.overloaded();
+  }
+}
+
+/** Whether a new request would wait longer than its sender accepts, and that has been so for longer than a burst. */
+function isTooSlow<T>(
+  queue: CallerQueue<T> | undefined,
+  { leftMs, queueMs }: Deadline,
+  now: number,
+): boolean {
+  const first = queue?.entries.first;
+  if (queue === undefined || first === undefined) return false;
+  if (now - queue.measuredAt >= paceMs) {
+    queue.eachMs = (now - queue.measuredAt) / Math.max(1, queue.served);
+    queue.measuredAt = now;
+    queue.served = 0;
+  }
+  const expectedMs = queue.entries.size * queue.eachMs;
+  // A client repeats what is refused, which changes the order of its requests. So an estimate alone is not enough.
+  const waitMs = queueMs === undefined ? Math.min(expectedMs, now - first.since) : expectedMs;
+  const limitMs = Math.min(leftMs, queueMs ?? leftMs);
+  if (waitMs < limitMs / 4) queue.highSince = undefined;
+  if (waitMs <= limitMs || queue.entries.size < callerLimits.queuedMin) return false;
+  return now - (queue.highSince ??= now) >= callerLimits.burstMs;
+}
+
+/** Remembers that an agent was overloaded, for its status and the log. */
+export class OverloadMark {
+  #markedAt = -Infinity;
+
+  /** Returns whether that is worth a note: once a second. */
+  set(now: number): boolean {
+    if (now < this.#markedAt + 1000) return false;
+    this.#markedAt = now;
+    return true;
+  }
+
+  isSet(now: number): boolean {
+    return now < this.#markedAt + 4000;
+  }
+}
