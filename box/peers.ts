@@ -58,6 +58,7 @@ export class Peers {
         ovid: wireVersion,
         ...version && { version },
         spans: true, // It takes mail that names its span.
+        flowControl: true,
         ...this.#parts.lineage.origin.hello,
       },
       greeting: () => ({ ...this.#parts.lineage.hello, ...stageDriver?.greeting }),

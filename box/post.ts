@@ -8,12 +8,13 @@ import { LateMail } from "../agents/config_agent/late_mail.ts";
 import type { Envelope, Outgoing } from "../core/messages/envelope.ts";
 import { type Grid, isOn } from "../core/grid/grid.ts";
 import type { Host } from "../core/host/host.ts";
-import type { BoxId } from "../core/id.ts";
+import type { AgentId, BoxId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
 import type { ClientTable } from "./client_table.ts";
 import type { Lineage } from "./lineage.ts";
+import { isUrgent } from "./urgent_mail.ts";
 
 /** How many early messages wait; further ones push out the oldest. */
 export const earlyMailMax = 256;
@@ -21,10 +22,13 @@ export const earlyMailMax = 256;
 /** How long an early message waits. */
 export const earlyMsMax = 2000;
 
+/** A link is congested while it queues this many characters. */
+const congestedLength = 2 << 20;
+
 /** The parts of a box that carry its mail. */
 export interface PostParts extends Pick<BoxOptions, "box" | "debug" | "log" | "stageDriver"> {
-  readonly host: Pick<Host, "observer">;
-  readonly mesh: Pick<Mesh, "send">;
+  readonly host: Pick<Host, "observer" | "instanceOf">;
+  readonly mesh: Pick<Mesh, "send" | "queuedFor" | "queuedForClient">;
   readonly clientTable: Pick<ClientTable, "has" | "tell">;
   readonly lineage: Pick<Lineage, "objections" | "heard" | "outdated">;
   readonly clock: Clock;
@@ -52,7 +56,8 @@ export class Post {
   send(outgoing: Outgoing): void {
     const { box: here, host, clientTable, mesh, lineage, deliver, debug, log } = this.#parts;
     const { box, from, to, message } = outgoing;
-    const home = this.#grid.agents.get(to)?.box ?? box;
+    const receiver = this.#grid.agents.get(to);
+    const home = receiver?.box ?? box;
     if (home === here) {
       if (!clientTable.has(to)) return deliver(outgoing);
       host.observer?.(outgoing);
@@ -61,8 +66,18 @@ export class Post {
     // Its receiver may have left the grid while it waited for the disk.
     if (lineage.objections.has(home) || (home === box && !this.#grid.agents.has(to))) return;
     if (lineage.outdated.refuses(home, outgoing)) return;
-    const outcome = mesh.send(home, outgoing);
+    const sender = host.instanceOf(from);
+    const isToSameType = sender?.entry.type === receiver?.type;
+    const outcome = mesh.send(home, outgoing, isUrgent(outgoing, sender?.definition, isToSameType));
     if (outcome !== "sent" && debug) log?.debug(`mail.${outcome} ${from} -> ${to} ${message.type}`);
+  }
+
+  /** Whether the link that leads to an agent or a client has much to write. */
+  isCongested(receiver: AgentId): boolean {
+    const { mesh } = this.#parts;
+    const box = this.#grid.agents.get(receiver)?.box;
+    return (box === undefined ? mesh.queuedForClient(receiver) : mesh.queuedFor(box)) >=
+      congestedLength;
   }
 
   /** Takes what has come by the link to `peer`. */

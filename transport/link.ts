@@ -1,10 +1,15 @@
 // One connection between two boxes: lines go out through a bounded queue, and come in through a bounded decoder. It
 // knows neither frames nor boxes.
+//
+// Lines leave in order until the link is congested. Ordinary lines then wait, and urgent ones overtake them. The system's
+// buffers hold megabytes, where nothing can overtake, so two boxes also tell each other how much they have read.
 
 import { assert } from "../core/error.ts";
 import { Backlog, type Share } from "./backlog.ts";
 import type { Clock } from "./clock.ts";
+import { blockCharacters, LineQueue } from "./line_queue.ts";
 import { LineDecoder } from "./lines.ts";
+import type { Pace } from "./read_pacer.ts";
 import type { Connection } from "./transport.ts";
 
 export interface LinkLimits {
@@ -12,7 +17,7 @@ export interface LinkLimits {
   readonly lineBytesMax: number;
   /**
    * How many characters may wait to be written. When the queue is full, the newest line is refused, so accepted lines
-   * stay in order, and a protocol that resends loses nothing.
+   * stay in order, and a protocol that resends loses nothing. Ordinary lines that wait take no room from urgent ones.
    */
   readonly queueCharactersMax: number;
   /** A limit shared with other queues. Default: only the limit above. */
@@ -31,8 +36,10 @@ export interface LinkEvents {
 /** Why a line was refused. */
 export type LinkRefusal = "the queue is full" | "the line is too long" | "the link is closed";
 
-// A heartbeat waits for the current write, so writes must be small; larger ones are hardly faster.
-const blockCharacters = 1 << 16;
+/** With flow control: how many bytes may be unacknowledged before ordinary lines wait. */
+export const windowBytes = 512 << 10;
+const acknowledgedEveryBytes = windowBytes / 4;
+
 // Three records of TLS. Each write costs Deno's TLS much, and a larger one takes several slow steps; TCP does not care.
 const writeBytes = 3 << 14;
 // Up to this length, a text is encoded here; the encoder is faster for longer ones.
@@ -47,6 +54,8 @@ const nothing = new Uint8Array(0);
 export class Link {
   /** Where the other end is, for logs only. */
   readonly remote: string;
+  /** Set if the reader takes turns with others. */
+  pace: Pace | undefined;
   readonly #connection: Connection;
   readonly #limits: LinkLimits;
   readonly #events: LinkEvents;
@@ -57,11 +66,17 @@ export class Link {
   #bytesIn = 0;
   #bytesOut = 0;
 
-  // The queue: full blocks of joined lines, which take one byte per character, then single lines.
-  #blocks: string[] = [];
-  #lines: string[] = [];
-  #lineCharacters = 0;
-  #queuedCharacters = 0;
+  /** The lines whose order is settled. */
+  readonly #ready = new LineQueue();
+  /** The ordinary lines that came while the link was congested. They are newer than all ordinary ones in `#ready`. */
+  readonly #waiting = new LineQueue();
+  /** Formats an acknowledgement; undefined without flow control. */
+  #formatAcknowledgement: ((bytesIn: number) => string) | undefined;
+  /** How many bytes this end has acknowledged, and how many the peer has. */
+  #acknowledgedIn = 0;
+  #acknowledgedOut = Infinity;
+  /** About where in the output the last block ends that had to wait. */
+  #admittedUntil = 0;
   #beat: string | undefined;
   #buffer = nothing;
   #writing = false;
@@ -91,7 +106,7 @@ export class Link {
   }
 
   get queuedCharacters(): number {
-    return this.#queuedCharacters;
+    return this.#ready.characters + this.#waiting.characters;
   }
 
   get bytesIn(): number {
@@ -110,22 +125,34 @@ export class Link {
     await this.#writer;
   }
 
+  /** Turns on flow control. The peer must do the same, and pass the number in each such line to `acknowledged`. */
+  controlFlow(formatAcknowledgement: (bytesIn: number) => string): void {
+    this.#formatAcknowledgement = formatAcknowledgement;
+    this.#acknowledgedOut = 0;
+  }
+
+  /** The peer has read this many bytes. */
+  acknowledged(bytes: number): void {
+    this.#acknowledgedOut = Math.max(this.#acknowledgedOut, bytes);
+    if (this.#waiting.characters > 0) this.#wake();
+  }
+
   /** Queues a line. Returns the reason if it was refused. */
-  send(line: string): LinkRefusal | undefined {
+  send(line: string, isUrgent = false): LinkRefusal | undefined {
     if (this.#closed) return "the link is closed";
     // A character takes at most three bytes, so most lines need no exact count.
     const { lineBytesMax, queueCharactersMax } = this.#limits;
     if (3 * line.length > lineBytesMax && encoder.encode(line).length > lineBytesMax) {
       return "the line is too long";
     }
-    if (
-      this.#queuedCharacters + line.length >= queueCharactersMax ||
-      !this.#backlog.reserve(this.#share, line.length + 1)
-    ) return "the queue is full";
-    this.#lines.push(line);
-    this.#lineCharacters += line.length + 1;
-    this.#queuedCharacters += line.length + 1;
-    if (this.#lineCharacters >= blockCharacters) this.#closeBlock();
+    const ahead = isUrgent ? this.#ready.characters : this.queuedCharacters;
+    if (ahead + line.length >= queueCharactersMax) return "the queue is full";
+    while (!this.#backlog.reserve(this.#share, line.length + 1)) {
+      if (!isUrgent || this.#waiting.characters === 0) return "the queue is full";
+      this.#dropNewest();
+    }
+    const mustWait = !isUrgent && (this.#waiting.characters > 0 || !this.#hasRoom);
+    (mustWait ? this.#waiting : this.#ready).push(line);
     this.#wake();
     return undefined;
   }
@@ -142,9 +169,8 @@ export class Link {
     if (this.#closed) return;
     this.#closed = true;
     this.#connection.close();
-    this.#blocks = [];
-    this.#lines = [];
-    this.#queuedCharacters = 0;
+    this.#ready.clear();
+    this.#waiting.clear();
     this.#backlog.leave(this.#share);
     this.#events.closed(reason);
   }
@@ -152,6 +178,7 @@ export class Link {
   /** Closes the link once all queued lines have been written, or after `ms`. */
   async closeGently(reason: string, ms: number): Promise<void> {
     const timer = this.#clock.startTimer(ms, () => this.close(reason));
+    this.acknowledged(Infinity);
     while (!this.#closed && this.#writing) await this.#writer;
     timer.stop();
     this.close(reason);
@@ -172,13 +199,27 @@ export class Link {
       }
       this.#bytesIn += bytes.length;
       this.#heardAt = this.#clock.now();
+      const turn = this.pace?.(bytes.length);
+      if (turn !== undefined) await turn;
+      if (this.#closed) return;
       const { lines, problem } = decoder.push(bytes);
       this.#events.lines(lines);
       if (problem !== undefined) return this.close(problem);
+      if (this.#owesAcknowledgement) this.#wake();
       // What these lines have caused is written in the second microtask from now. The next read would hold it up.
       await undefined;
       await undefined;
     }
+  }
+
+  get #hasRoom(): boolean {
+    return this.#ready.characters < blockCharacters &&
+      this.#bytesOut - this.#acknowledgedOut < windowBytes;
+  }
+
+  get #owesAcknowledgement(): boolean {
+    return this.#formatAcknowledgement !== undefined &&
+      this.#bytesIn - this.#acknowledgedIn >= acknowledgedEveryBytes;
   }
 
   #wake(): void {
@@ -192,16 +233,17 @@ export class Link {
     await undefined;
     try {
       while (!this.#closed) {
-        const beat = this.#beat;
-        this.#beat = undefined;
+        const beat = this.#takeBeat();
         if (beat !== undefined) {
           await this.#writeText(`${beat}\n`);
           continue;
         }
         const block = this.#takeBlock();
         if (block === undefined) {
-          assert(this.#queuedCharacters === 0, "an empty queue counts no characters");
-          assert(this.#share.size === 0, "a link that has written everything holds no room");
+          assert(
+            this.#share.size === this.#waiting.characters,
+            "a link holds room only for lines that wait",
+          );
           break;
         }
         await this.#writeText(block);
@@ -226,29 +268,32 @@ export class Link {
     }
   }
 
-  // Takes the next block to write.
+  // Takes the acknowledgement or the heartbeat that goes ahead of the queue.
+  #takeBeat(): string | undefined {
+    if (this.#owesAcknowledgement) {
+      return this.#formatAcknowledgement?.(this.#acknowledgedIn = this.#bytesIn);
+    }
+    const beat = this.#beat;
+    this.#beat = undefined;
+    return beat;
+  }
+
+  // Takes the next block to write. One block of ordinary lines may always be under way, so urgent ones cannot starve them.
   #takeBlock(): string | undefined {
-    if (this.#blocks.length === 0 && this.#lines.length > 0) this.#closeBlock();
-    const block = this.#blocks.shift();
-    this.#queuedCharacters -= block?.length ?? 0;
-    return block;
+    const isOwed = this.#admittedUntil <= Math.min(this.#acknowledgedOut, this.#bytesOut);
+    const admitted = isOwed || this.#hasRoom ? this.#waiting.shift() : undefined;
+    if (admitted !== undefined) {
+      this.#ready.pushBlock(admitted);
+      this.#admittedUntil = this.#bytesOut + this.#ready.characters;
+    }
+    return this.#ready.shift();
   }
 
   #dropNewest(): void {
-    if (this.#lines.length > 0) this.#closeBlock();
-    const block = this.#blocks.pop();
+    const block = this.#waiting.pop() ?? this.#ready.pop();
     if (block === undefined) return this.close("it does not read, and other readers need the room");
-    this.#queuedCharacters -= block.length;
     this.#backlog.release(this.#share, block.length);
     this.#events.dropped?.(block.split("\n").length - 1);
-  }
-
-  #closeBlock(): void {
-    // One join makes a flat text. A line feed appended to it would make a pair of texts, which is slower to encode.
-    this.#lines.push("");
-    this.#blocks.push(this.#lines.join("\n"));
-    this.#lines = [];
-    this.#lineCharacters = 0;
   }
 }
 

@@ -245,3 +245,39 @@ Deno.test("Link.close(): bytes that were read just before are not delivered", as
   await ended;
   assertEquals(told, ["closed: enough"]);
 });
+
+const long = (name: number) => `${name}`.padEnd(100_000, " ");
+
+for (
+  const [whose, limit] of [["its own", {}], ["the shared", {
+    backlog: new Backlog(600_000),
+  }]] as const
+) {
+  Deno.test(`Link.send(): urgent lines overtake in order, though ordinary ones have reached ${whose} limit`, async () => {
+    await wired(limit, async ({ link, far }) => {
+      for (let name = 0; link.send(long(name)) === undefined; name++);
+      assertEquals([link.send(long(-1), true), link.send("-2", true)], [undefined, undefined]);
+      assertEquals((await readLines(far, 5)).map(Number), [0, -1, -2, 1, 2]);
+    });
+  });
+}
+
+Deno.test("Link.controlFlow(): ordinary lines wait for the peer to read, and urgent ones do not", async () => {
+  await wired({ pipeBytesMax: 1 << 24 }, async ({ link, far }) => {
+    link.controlFlow(String);
+    for (let name = 0; name < 9; name++) link.send(long(name));
+    await settle();
+    link.send("-1", true);
+    await settle();
+    link.acknowledged(link.bytesOut);
+    assertEquals((await readLines(far, 10)).map(Number), [0, 1, 2, 3, 4, 5, -1, 6, 7, 8]);
+  });
+});
+
+Deno.test("Link.controlFlow(): acknowledges what has arrived, also inside a line", async () => {
+  await wired({}, async ({ link, far }) => {
+    link.controlFlow(String);
+    await far.write(new Uint8Array(128 << 10).fill(65));
+    assertEquals(await readLines(far, 1), [`${128 << 10}`]);
+  });
+});

@@ -20,6 +20,7 @@ import {
 import { pause } from "./pause.ts";
 import { type Claim, type Content, Session, type SessionOwner } from "./session.ts";
 import { newPeer, type Peer, statusOf } from "./peer.ts";
+import { ReadPacer } from "./read_pacer.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
 import { NoteThrottle } from "./throttle.ts";
 import { formatFrame, type Frame, validateForeignMail } from "./wire.ts";
@@ -57,6 +58,7 @@ export class Mesh {
   readonly #entered = new WeakSet<Session>();
   readonly #tasks = new Set<Promise<void>>();
   readonly #end = new AbortController();
+  readonly #clientReads = new ReadPacer();
   readonly #turns: DialTurns;
   readonly #notes: NoteThrottle;
   readonly #pingLine: string;
@@ -87,12 +89,16 @@ export class Mesh {
       admit: (session, box, by) => this.#admit(session, box, by),
       knows: (box) => box === self || this.#peers.has(box),
       admitClient: (session, client) => this.#admitClient(session, client),
-      echo: ({ link }, echoed) => void link.send(this.#hello({ echoed, ...this.#time() })),
+      echo: ({ link }, echoed) => void link.send(this.#hello({ echoed, ...this.#time() }), true),
       time: (session, wallNow) => {
         const peer = this.#peerOf(session);
         if (peer?.session === session && !this.#end.signal.aborted) {
           events.time?.(peer.box, wallNow);
         }
+      },
+      greeted: ({ link, hello }) => {
+        if (options.hello["flowControl"] !== true || fieldsOf(hello).flowControl !== true) return;
+        link.controlFlow((read) => this.#hello({ read }));
       },
       pingedByClient: ({ link }) => link.beat(this.#pingLine),
       up: (session) => this.#up(session),
@@ -159,9 +165,10 @@ export class Mesh {
 
   /**
    * Sends mail. "sent" means that it is queued, not that it will arrive. "down" means that there is no link. "refused"
-   * means that the peer cannot read it or its queue is full; this is noted and counted.
+   * means that the peer cannot read it or its queue is full; this is noted and counted. Urgent mail overtakes
+   * other mail on a congested link.
    */
-  send(box: BoxId, envelope: Envelope): "sent" | "down" | "refused" {
+  send(box: BoxId, envelope: Envelope, isUrgent = false): "sent" | "down" | "refused" {
     const peer = this.#peer(box);
     if (peer.session?.up !== true) return "down";
     const { trace } = envelope;
@@ -170,7 +177,7 @@ export class Mesh {
     const before = isTraced
       ? `${formatFrame({ kind: "trace", trace }, this.#options.dialect)}\n`
       : "";
-    const problem = this.#sendTo(peer, peer.session, { kind: "mail", envelope }, before);
+    const problem = this.#sendTo(peer, peer.session, { kind: "mail", envelope }, before, isUrgent);
     if (problem === undefined) {
       peer.counts.mailOut++;
       return "sent";
@@ -195,6 +202,11 @@ export class Mesh {
   /** How much is queued for a client outside the grid, in UTF-16 units. */
   queuedForClient(client: AgentId): number {
     return this.#clients.get(client)?.link.queuedCharacters ?? 0;
+  }
+
+  /** How much is queued for another box, in UTF-16 units. */
+  queuedFor(box: BoxId): number {
+    return this.#peers.get(box)?.session?.link.queuedCharacters ?? 0;
   }
 
   /** Sends `text` to those of `boxes` that are up, except this box itself. */
@@ -233,7 +245,9 @@ export class Mesh {
   /** Tells each linked box the time of day. */
   tellTime(): void {
     for (const { session } of this.#peers.values()) {
-      if (session?.up && session.kind === "ovid") session.link.send(this.#hello(this.#time()));
+      if (session?.up && session.kind === "ovid") {
+        session.link.send(this.#hello(this.#time()), true);
+      }
     }
   }
 
@@ -251,7 +265,7 @@ export class Mesh {
     );
     for (const session of waiting) {
       session.roundTripMs = undefined;
-      session.link.send(this.#hello({ echo: this.#clock.now() }));
+      session.link.send(this.#hello({ echo: this.#clock.now() }), true);
     }
     const until = this.#clock.now() + ms;
     while (
@@ -284,6 +298,7 @@ export class Mesh {
   /** Closes everything, without further events. Queued lines still go out to peers that read them at once. */
   async close(): Promise<void> {
     this.#end.abort();
+    this.#clientReads.close();
     for (const { end } of this.#peers.values()) end.abort();
     for (const listener of this.#listeners) listener.close();
     const { closeMs } = this.#limits;
@@ -452,6 +467,7 @@ export class Mesh {
     this.#clients.set(client, session);
     this.#strangers.delete(session);
     session.client = client;
+    session.link.pace = this.#clientReads.join();
     session.link.send(this.#hello(this.#options.welcome?.(hello)));
     return undefined;
   }
@@ -536,11 +552,17 @@ export class Mesh {
   }
 
   // Returns why the frame was refused; undefined if it was sent.
-  #sendTo(peer: Peer, session: Session, frame: Frame, before = ""): string | undefined {
+  #sendTo(
+    peer: Peer,
+    session: Session,
+    frame: Frame,
+    before = "",
+    isUrgent = false,
+  ): string | undefined {
     const { dialect } = this.#options;
     const problem =
       (session.kind === "foreign" ? validateForeignMail(frame, dialect) : undefined) ??
-        session.link.send(before + formatFrame(frame, dialect));
+        session.link.send(before + formatFrame(frame, dialect), isUrgent);
     if (problem !== undefined) peer.counts.refused++;
     return problem;
   }

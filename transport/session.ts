@@ -61,6 +61,8 @@ export interface SessionOwner {
   knows(box: string): boolean;
   /** A program outside the grid claims to be `client`. Either sets `session.client`, or returns why not. */
   admitClient(session: Session, client: string): string | undefined;
+  /** A box has said its first hello. */
+  greeted(session: Session): void;
   /** The peer measures the round trip: answer with this time. */
   echo(session: Session, sentAt: number): void;
   /** The peer says what time of day its clock shows. */
@@ -263,10 +265,14 @@ export class Session {
     } else if (this.box === undefined) {
       return this.link.close("its hello names neither a box nor a client");
     }
-    this.#hello ??= hello;
+    if (this.#hello === undefined) {
+      this.#hello = hello;
+      this.#owner.greeted(this);
+    }
     this.#decide("ovid");
     const { time } = hello;
     if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
+    if (typeof hello["read"] === "number") this.link.acknowledged(hello["read"]);
     if (typeof hello["echo"] === "number") this.#owner.echo(this, hello["echo"]);
     if (typeof hello["echoed"] === "number") this.roundTripMs = this.#clock.now() - hello["echoed"];
   }

@@ -79,6 +79,7 @@ export class HttpServers {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#capacity?.reads.close();
     await Promise.all([...this.#servers.keys()].map((agent) => this.stop(agent)));
     await Promise.all(this.#closing);
   }

@@ -4,6 +4,7 @@
 import type { HttpLimits } from "../../core/contract/devices.ts";
 import { assert } from "../../core/error.ts";
 import { type HttpProblem, httpProblems } from "../../core/contract/http_rules.ts";
+import { ReadPacer } from "../../transport/read_pacer.ts";
 
 /** The most open files that are kept for the rest of the box. */
 const filesKept = 512;
@@ -50,6 +51,7 @@ export class HttpCapacity {
   readonly bodies: Quota;
   /** The connections for which no agent works, oldest first. They make room for new ones. */
   readonly spare = new Set<{ cut(): void }>();
+  readonly reads = new ReadPacer();
   /** Makes the quota of one agent's requests. */
   readonly requests: () => Quota;
 

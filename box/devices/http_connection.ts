@@ -16,6 +16,7 @@ import type { Backlog } from "../../transport/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Deadline } from "../../transport/deadline.ts";
 import { validateRight } from "../../transport/identity.ts";
+import type { Pace } from "../../transport/read_pacer.ts";
 import type { Connection } from "../../transport/transport.ts";
 import type { HttpCapacity, Quota } from "./http_capacity.ts";
 import { formatChunk, formatHead, lastChunk } from "./http_format.ts";
@@ -54,6 +55,7 @@ export class HttpConnection {
   readonly #parser: RequestParser;
   readonly #writer: HttpWriter;
   readonly #deadline: Deadline;
+  readonly #pace: Pace;
   #phase: Phase = "reading";
   /** What follows the current answer. */
   #then: "idle" | "lingering" | "closed" = "idle";
@@ -76,6 +78,7 @@ export class HttpConnection {
   constructor(connection: Connection, port: HttpPort) {
     this.#connection = connection;
     this.#port = port;
+    this.#pace = port.capacity.reads.join();
     this.#deadline = new Deadline(() => this.#late(), port.clock);
     this.#parser = new RequestParser(port.limits);
     this.#writer = new HttpWriter(connection, {
@@ -157,7 +160,11 @@ export class HttpConnection {
   #read(): void {
     if (this.#isReading || this.#phase === "closed" || this.#next < this.#parts.length) return;
     this.#isReading = true;
-    this.#connection.read().then((bytes) => this.#receive(bytes), () => this.cut());
+    this.#connection.read().then((bytes) => {
+      const turn = this.#pace(bytes?.length ?? 0);
+      if (turn === undefined) this.#receive(bytes);
+      else void turn.then(() => this.#receive(bytes));
+    }, () => this.cut());
   }
 
   #receive(bytes: Uint8Array | undefined): void {
