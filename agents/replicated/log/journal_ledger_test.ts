@@ -6,6 +6,7 @@ import { fitGroups } from "../../../box/admin/restore_groups.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { checkpointOf, piecesOf } from "../../../core/host/records/image.ts";
+import { readMeta } from "../../../core/host/store/meta.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../../core/host/store/view.ts";
 import { storeError } from "../../../core/store.ts";
@@ -13,6 +14,7 @@ import { boxes, ChangingCode } from "../../../tests/rigs/changing_code.ts";
 import { makeGrid } from "../../../tests/rigs/hosts.ts";
 import { survivorOf } from "../../stored_replica.ts";
 import { withParts } from "../definitions.ts";
+import { latestDonor } from "../restore/refounded.ts";
 import { DraftStores } from "../restore/draft_stores.ts";
 
 const counterOf = (version = 1, more = {}) =>
@@ -215,4 +217,35 @@ Deno.test("a replica with a store refuses code that has gained or lost keyedBy",
     grid.world.runFor(3000);
     assertThrows(() => grid.start(boxes[0], next), Error, "keyedBy");
   }
+});
+
+Deno.test("a replica whose ledger is ahead of its state is the last choice of a restore", () => {
+  const { grid, replicas, add, dataOf } = open("vr");
+  const imageAfter = (prefix: string, at: number) => {
+    for (let key = 0; key < 20; key++) add(`${prefix}${key}`);
+    grid.world.runFor(3000);
+    return [replicas[at], grid.world.dataOn(boxes[at]).images().get(replicas[at])] as const;
+  };
+  const earlier = imageAfter("a", 2);
+  grid.stop(boxes[2]);
+  // The store of this image goes on changing.
+  const ahead = imageAfter("b", 1);
+  imageAfter("c", 1);
+  const line = { type: "code#vr", attrs: { replicas, machine: "journal" } };
+  const three = makeGrid(Object.fromEntries(replicas.map((id) => [id, line])));
+  const definitions = withParts(new Map([["code", counterOf()]]), three);
+  const options = {
+    replicas: [...three.agents.values()],
+    definitions,
+    damaged: new Set(),
+    wallNow: 0,
+    seed: 1n,
+  };
+  assertEquals(latestDonor({ ...options, images: new Map([ahead, earlier]) })?.id, replicas[2]);
+  const { journal } = latestDonor({ ...options, images: new Map([ahead]) });
+  const { store } = dataOf(1);
+  assertEquals([journal.durable, journal.numbered.ledger], [
+    { sum: 40 },
+    readMeta(store, store.name).position,
+  ]);
 });
