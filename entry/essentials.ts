@@ -16,6 +16,7 @@ export {
   type ActivityContext,
   type ActivityDeclaration,
   type ActivityDeclarations,
+  type ActivityQueue,
   type ActivityResult,
   NonRetryableError,
 } from "../core/contract/activity.ts";

@@ -34,14 +34,23 @@ function schemaOf(json: SandboxShape["attrs"], judge: (value: unknown) => Issues
   return { "~standard": { version: 1, vendor: "ovid", validate, ...given } };
 }
 
+function byInSandbox(): never {
+  throw new TypeError("Cannot call queue.by outside its sandbox");
+}
+
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
   const { type, version, doc, ports, routes, timers, devices, messages } = shape;
   const { activities, requests, queries, fromClients, asks, keyedBy, indexed } = shape;
   const declared = activities &&
-    Object.entries(activities).map(([name, { input, output, options }]) => [
+    Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
-      { ...options, input: schemaOf(input, () => []), output: schemaOf(output, () => []) },
+      {
+        ...options,
+        ...queue && { queue: { ...queue, by: byInSandbox } },
+        input: schemaOf(input, () => []),
+        output: schemaOf(output, () => []),
+      },
     ]);
   const taken = Object.keys(messages).filter((name) => messages[name]?.taken);
   return {

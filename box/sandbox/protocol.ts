@@ -89,10 +89,14 @@ const issue = z.object({
 });
 
 /** The options of an activity are null where they are `Infinity`. */
+/** JSON has null for Infinity. */
+const limit = z.number().nullable().transform((value) => value ?? Infinity);
+
 const activity = z.object({
   input: schema,
   output: schema,
-  options: z.record(name, z.number().nullable().transform((value) => value ?? Infinity)),
+  options: z.record(name, limit),
+  queue: z.object({ concurrency: limit }).optional(),
 });
 
 /** A plugin's description, as far as others need it. */

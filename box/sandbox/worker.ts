@@ -123,9 +123,14 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     { taken: Object.hasOwn(definition.on, name), body: toJsonSchema(schema) ?? null },
   ]);
   const activities = Object.entries(definition.activities ?? {}).map(
-    ([name, { input, output, ...options }]) => [
+    ([name, { input, output, queue, ...options }]) => [
       name,
-      { input: toJsonSchema(input) ?? null, output: toJsonSchema(output) ?? null, options },
+      {
+        input: toJsonSchema(input) ?? null,
+        output: toJsonSchema(output) ?? null,
+        options,
+        queue: queue && { concurrency: queue.concurrency ?? 1 },
+      },
     ],
   );
   return {

@@ -22,6 +22,8 @@ const pendingSchema = z.object({
     key: z.string().optional(),
     ageMs: z.number(),
     attempt: z.number().optional(),
+    queue: z.string().optional(),
+    isQueued: z.boolean().optional(),
     error: z.string().optional(),
   })),
 });
@@ -54,14 +56,23 @@ export function countPending(says: AgentStatus): string[] {
   ];
 }
 
+function describePlace(queue: string | undefined, isQueued = false): string {
+  if (queue === undefined) return "";
+  return `, ${isQueued ? "waiting in" : "at the front of"} queue ${JSON.stringify(queue)}`;
+}
+
 /** A table of the oldest pending work of each agent; empty if no agent has any. */
 export function listPending(
   statuses: readonly { readonly agent: string; readonly says: AgentStatus }[],
 ): string[] {
   const rows = statuses.flatMap(({ agent, says }) =>
-    (pendingIn(says)?.oldest ?? []).map(({ kind, name, to, key, ageMs, attempt, error = "-" }) => [
+    (pendingIn(says)?.oldest ?? []).map((
+      { kind, name, to, key, ageMs, attempt, error = "-", ...place },
+    ) => [
       agent,
-      `${kind} ${name}${to === undefined ? "" : ` to ${to}`}`,
+      `${kind} ${name}${to === undefined ? "" : ` to ${to}`}${
+        describePlace(place.queue, place.isQueued)
+      }`,
       key ?? "-",
       inSeconds(ageMs),
       `${attempt ?? "-"}`,

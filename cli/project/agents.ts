@@ -116,12 +116,13 @@ function describe({ name, definition, file }: KnownAgent): string {
 }
 
 function describeActivity([name, declared]: [string, ActivityDeclaration]): string[] {
-  const { input, output, ...options } = { ...activityDefaults, ...declared };
+  const { input, output, queue, ...options } = { ...activityDefaults, ...declared };
   const part = (title: string, schema: Schema<unknown>) => [
     `  ${title}`,
     ...fieldRows(schema).map((row) => `    ${row}`),
   ];
   const limits = Object.entries(options).map(([option, value]) => `${option} ${value}`);
+  if (queue !== undefined) limits.push(`queue.concurrency ${queue.concurrency ?? 1}`);
   return [`${name}  ${limits.join(", ")}`, ...part("input", input), ...part("output", output)];
 }
 
@@ -177,7 +178,8 @@ function asJson({ name, definition, file }: KnownAgent) {
           input: toJsonSchema(input) ?? null,
           output: toJsonSchema(output) ?? null,
         };
-        return [name, { ...schemas, ...activityDefaults, ...options }];
+        const queue = options.queue && { queue: { concurrency: options.queue.concurrency ?? 1 } };
+        return [name, { ...schemas, ...activityDefaults, ...options, ...queue }];
       }),
     ),
     messages: Object.fromEntries(

@@ -40,12 +40,14 @@ export function tableOfWork(all: readonly WorkView[]): string[] {
 
 /** All that is known of it. */
 export function describeWork(work: WorkView): string[] {
-  const { id, status, since, nextAt, input, attempts, error } = work;
+  const { id, status, since, nextAt, input, attempts, error, queue, waitsFor } = work;
   return inColumns([
     ["work", `${nameWork(work)}, ${statusWords[status]}`],
     ["  id", pastable(id)],
     ...input === undefined ? [] : [["  input", JSON.stringify(input)]],
     ["  since", timeOf(since)],
+    ...queue === undefined ? [] : [["  queue", JSON.stringify(queue)]],
+    ...waitsFor === undefined ? [] : [["  waits for", waitsFor]],
     ...nextAt === undefined ? [] : [["  next at", timeOf(nextAt)]],
     ...error === undefined ? [] : [["  failures", `${attempts}`], ["  last error", error]],
   ]);

@@ -2,7 +2,7 @@
 
 import { decodeData, type Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import type { Schema } from "../schemas/schema.ts";
+import type { Infer, Schema } from "../schemas/schema.ts";
 
 /** How an agent declares an activity. */
 export interface ActivityDeclaration {
@@ -20,7 +20,34 @@ export interface ActivityDeclaration {
   readonly retryMsMax?: number;
   /** How many attempts of this activity may run at once, in one agent or shard; default 100. */
   readonly concurrency?: number;
+  /** Runs the activities of each value in order, and lets the values take turns. */
+  readonly queue?: ActivityQueue;
 }
+
+/** Puts the activities of one name in a queue for each value, such as an entity or a tenant. */
+export interface ActivityQueue<Input = never> {
+  /** The value of an activity. `key` is that of its entity or run, and empty without `keyedBy`. */
+  readonly by: (input: Input, key: string) => string | number;
+  /** How many activities of one value may be under way, in one agent or shard: up to 1,000, or `Infinity`; default 1. */
+  readonly concurrency?: number;
+}
+
+/**
+ * Gives each `queue.by` the type of its activity's input. TypeScript infers `Act` backwards through these mapped types,
+ * since it cannot infer it directly before `by` has its types.
+ *
+ * @internal
+ */
+export type TypedQueues<Act> = {
+  readonly [Name in keyof Act]:
+    & { readonly [Part in keyof Act[Name] & ("input" | "output")]: Act[Name][Part] }
+    & Omit<ActivityDeclaration, "input" | "output" | "queue">
+    & {
+      readonly queue?: ActivityQueue<
+        Act[Name] extends { readonly input: infer S extends Schema<unknown> } ? Infer<S> : never
+      >;
+    };
+};
 
 /** The activities of an agent, by their names. */
 export type ActivityDeclarations = { readonly [name: string]: ActivityDeclaration };

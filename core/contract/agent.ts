@@ -2,7 +2,7 @@
 // recording context. A step is a function of state, message and context, so that the same agent runs in a
 // real box, in process, and in the simulator.
 
-import type { ActivityDeclarations, ActivityResult } from "./activity.ts";
+import type { ActivityDeclarations, ActivityResult, TypedQueues } from "./activity.ts";
 import type { Data, DeepReadonly, Json } from "../data/data.ts";
 import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
 import type { AgentId, VirtualId } from "../id.ts";
@@ -423,7 +423,7 @@ export interface Agent<
   /** Says why this code cannot go on with a stored entity; undefined if it can. `ovid check --data` asks for each. */
   verify?(durable: DeepReadonly<NoInfer<Durable<D, F>>>, key: string, attrs: A): string | undefined;
   /** The activities that `ctx.run` can run. Their code is in the module that the grid names under `activities`. */
-  readonly activities?: Act;
+  readonly activities?: Act | TypedQueues<Act>;
   /**
    * The schema of the durable state, for `ctx.update`; its defaults are the initial state. Or a function of the attrs that
    * makes the initial state, with `record` and `apply`. Once the agent or the entity has stored something, other defaults
@@ -491,7 +491,7 @@ export interface Agent<
   };
   /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. */
   readonly onResult?: {
-    readonly [K in keyof Act]: (
+    readonly [K in keyof NoInfer<Act>]: (
       state: State<Durable<D, F>, V>,
       result: ActivityResult<Infer<Act[K]["output"]>>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,

@@ -6,7 +6,10 @@ import type { AgentDefinition } from "./definition.ts";
 export const newestFormat = 5;
 
 /** The newest format whose records an agent of this type may write; undefined if format 4 has them all. */
-export function formatNeededBy({ asks, requests }: AgentDefinition): number | undefined {
+export function formatNeededBy(
+  { asks, requests, activities = {} }: AgentDefinition,
+): number | undefined {
+  if (Object.values(activities).some(({ queue }) => queue !== undefined)) return 5;
   // Both sides of a durable question have such records. Every workflow has requests.
   return (asks ?? requests) !== undefined ? 5 : undefined;
 }

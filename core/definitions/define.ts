@@ -188,16 +188,19 @@ function validateActivities(
   { activities = {}, onResult = {} }: AgentDefinition,
 ): string | undefined {
   for (const [name, declared] of Object.entries(activities)) {
-    const { input, output, ...options } = fieldsOf(declared);
+    const { input, output, queue, ...options } = fieldsOf(declared);
     if (!isToken(name)) return `activities names ${JSON.stringify(name)}, expected no white space`;
     if (!isSchema(input) || !isSchema(output)) {
       return `activities.${name} needs the schemas input and output`;
     }
     if (typeof onResult[name] !== "function") return `activity ${name} has no handler in onResult`;
+    const problem = validateQueue(queue);
+    if (problem !== undefined) return `activities.${name}.${problem}`;
     for (const [option, value] of Object.entries(options)) {
       const place = `activities.${name}.${option}`;
       if (!Object.hasOwn(activityDefaults, option)) {
-        return `${place} is unknown, expected one of ${Object.keys(activityDefaults).join(", ")}`;
+        const known = [...Object.keys(activityDefaults), "queue"];
+        return `${place} is unknown, expected one of ${known.join(", ")}`;
       }
       const most = option.includes("Ms") ? timerMsMax : Infinity;
       if (value === undefined || (typeof value === "number" && value >= 1 && value <= most)) {
@@ -206,6 +209,22 @@ function validateActivities(
       return `${place} is ${value}, expected a number from 1 to ${most}`;
     }
   }
+}
+
+/** Each admission to a queue counts up to this many rows. */
+const queueConcurrencyMax = 1000;
+
+function validateQueue(queue: unknown): string | undefined {
+  if (queue === undefined) return undefined;
+  const { by, concurrency = 1, ...others } = fieldsOf(queue);
+  if (typeof by !== "function") {
+    return "queue.by is not a function; write queue: { by: (input, key) => key }";
+  }
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) return `queue.${unknown} is unknown, expected by or concurrency`;
+  const count = Number.isInteger(concurrency) ? Number(concurrency) : 0;
+  if (concurrency === Infinity || (count >= 1 && count <= queueConcurrencyMax)) return undefined;
+  return `queue.concurrency is ${concurrency}, expected a whole number from 1 to ${queueConcurrencyMax}, or Infinity`;
 }
 
 /** These parts are about an agent as a whole, which has no state of its own beside its entities. */

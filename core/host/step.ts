@@ -6,7 +6,15 @@ import type { ActivityOutput } from "../contract/activity.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
-import type { Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./records/ledger.ts";
+import type {
+  Activity,
+  Caller,
+  KeptResult,
+  Ledger,
+  LedgerRecord,
+  Origin,
+  Work,
+} from "./records/ledger.ts";
 import type { AgentData } from "./store/overlay.ts";
 
 /** What a handler acts for, if that is more than a plain message or timer. */
@@ -47,6 +55,9 @@ export interface WorkAgenda {
   /** Lets the timer of some work go off at its time of day. */
   wait(step: Step, id: string, work: Work): void;
   releaseDue(step: Step): void;
+  /** Looks again at the queue of this activity's value, after the handler. */
+  followQueue(work: Activity): void;
+  scanQueues(step: Step): void;
   continueRound(step: Step): void;
   sweepOn(step: Step): void;
 }

@@ -2,6 +2,7 @@
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import { fieldsOf } from "../data/record.ts";
+import type { Work } from "./records/ledger.ts";
 
 /** The note by which a host with checks tells the simulator that a handler takes the result of an activity. */
 export const resultNote = "activity.result";
@@ -13,6 +14,8 @@ export const workRules = {
   keepsResult: (): boolean => true,
   /** The latest time of day for which a wait can have been set. One that ends later was set by a clock that was ahead. */
   latestEnd: (now: number, waitMsMax: number): number => Math.ceil(now + waitMsMax) + 1,
+  /** Whether the window of a value admits another activity. One that waits for a retry counts like any other. */
+  hasRoom: (size: number, concurrency: number, _latest: Work): boolean => size < concurrency,
   /** With this many answers in a session, its sender is asked which requests are still open: see requests/confirmation.ts. */
   unconfirmedMax: 1000,
   /** How many open requests one report lists. */

@@ -148,6 +148,10 @@ export type WorkView = {
   /** The times of day at which it began, and at which it is tried next. */
   readonly since: number;
   readonly nextAt?: number;
+  /** The value of an activity with `queue`. */
+  readonly queue?: string;
+  /** Why such an activity has not started, in words. */
+  readonly waitsFor?: string;
   /** The receiver of a question. */
   readonly to?: string;
   /** That of an activity, or the question; missing if it is long. */

@@ -1,7 +1,7 @@
 // The contract of a workflow: a generator that waits only through its `flow`, so that a replay of what it has waited for
 // brings it back to the same line.
 
-import type { ActivityDeclarations } from "../contract/activity.ts";
+import type { ActivityDeclarations, TypedQueues } from "../contract/activity.ts";
 import type {
   Asks,
   DirectMessage,
@@ -184,7 +184,7 @@ export interface Workflow<
   /** The schema of what `run` returns, which must be JSON. */
   readonly output: O;
   /** The activities that `flow.run` can run, declared as for any agent. */
-  readonly activities?: Act;
+  readonly activities?: Act | TypedQueues<Act>;
   /** For each signal the schema of its fields, without `key`. */
   readonly signals?: Sig;
   /** The schemas of its questions, their answers, and its events. */

@@ -11,6 +11,7 @@ import type { StandIns } from "../world/stand_in.ts";
 import { ListWatch } from "./list_watch.ts";
 import type { PendingWatch } from "./pending.ts";
 import { ResultWatch } from "./result_watch.ts";
+import { checkQueues } from "./work_checks.ts";
 import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
 import { StuckWatch } from "./workflow_checks.ts";
@@ -63,6 +64,13 @@ export function operated(
   );
   const results = new ResultWatch(stage);
   requireUsableResults(stage);
+  if (own.some(([, { activities = {} }]) => Object.values(activities).some(({ queue }) => queue))) {
+    stage.world.observe((event) => {
+      if (event.kind === "note" && event.note.event === "activity.acts") {
+        runners().forEach(checkQueues);
+      }
+    });
+  }
   const stuck = own.some(([, definition]) => isWorkflow(definition))
     ? new StuckWatch(stage)
     : undefined;

@@ -1,11 +1,18 @@
-// Two promises of the host about activities, which no invariant of a user could state: a retry waits no longer than its
-// limit, and an activity that has a result does not run again.
+// Promises of the host about activities, which no invariant of a user could state: a retry waits no longer than its
+// limit, an activity that has a result does not run again, and a queue keeps its order and its concurrency.
 
 import { activityDefaults } from "../../core/contract/activity.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
-import { type Activity, isPostponed, ledgerOf, type Work } from "../../core/host/records/ledger.ts";
+import {
+  type Activity,
+  isPostponed,
+  isQueued,
+  ledgerOf,
+  numberIn,
+  type Work,
+} from "../../core/host/records/ledger.ts";
 import type { Timer } from "../../core/host/timers.ts";
 import { waitAfterThrowMs } from "../../core/host/work/work.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
@@ -70,6 +77,25 @@ export function checkResultsKept(runner: Runner): void {
   }
 }
 
+/** @throws {OvidError} if an attempt runs although its activity is not among the first of its value. */
+export function checkQueues(runner: Runner): void {
+  for (const [name, { queue }] of Object.entries(runner.definition?.activities ?? {})) {
+    if (queue === undefined) continue;
+    const { concurrency = 1 } = queue;
+    const running = new Set(attemptsOf(runner).map(({ key }) => key));
+    const all = activitiesOf(runner).filter(([, work]) => work.name === name && work.queue)
+      .sort(([a], [b]) => numberIn(a) - numberIn(b));
+    for (const [value, line] of Map.groupBy(all, ([, work]) => work.queue?.value)) {
+      const [, early] = line.slice(concurrency).find(([id]) => running.has(id)) ?? [];
+      if (early === undefined) continue;
+      const what = line.filter(([id]) => running.has(id)).length > concurrency
+        ? `exceeds the concurrency of ${concurrency}`
+        : "overtakes an earlier activity";
+      throw broken(runner, early, `${what} in the queue ${JSON.stringify(value)}`);
+    }
+  }
+}
+
 /** With the random half by which a retry may wait longer. */
 function limitOf({ definition }: Runner, work: Activity): number {
   if (isPostponed(work)) return waitAfterThrowMs(Infinity);
@@ -107,6 +133,7 @@ export class RetryWatch {
           work.at - world.timeOfDay(runner.box).agreed,
           limitOf(runner, work),
         ];
+        if (isQueued(work)) continue;
         if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };
         this.#waits.set(key, wait);

@@ -102,6 +102,9 @@ export function describeRecord(text: string): string {
 
 function describeAmendment(fields: Amendment): string {
   const { error, isHeld, result } = fields;
+  if (fields.turn) return "has its turn";
+  if (fields.queue) return `joins the queue ${JSON.stringify(fields.queue.value)}`;
+  if (fields.queue === null) return "leaves its queue";
   if (isHeld) return error ? `is on hold: ${error}` : "is on hold";
   if (error) return `is put off: ${error}`;
   if (result?.ok) return `is resolved with ${JSON.stringify(result.value) ?? "nothing"}`;

@@ -9,6 +9,7 @@ import bank from "../../examples/shop/stand_in.ts";
 import stock from "../../examples/shop/stock.ts";
 import { withSmallLimits } from "../rigs/small_limits.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { defineStandIn } from "../../sim/world/stand_in.ts";
 import { a, b, c, counterOn, d, e, type Trial } from "../rigs/change.ts";
 import { dice, listening } from "../rigs/dice.ts";
 
@@ -77,6 +78,41 @@ const balanced = defineInvariant({
   },
 });
 
+/** All documents of a shard share one queue, so each change splits or merges it. */
+const documents = defineAgent({
+  type: "document",
+  keyedBy: "key",
+  protocol: { edit: z.object({ key: z.string() }), done: z.object({}) },
+  requests: { edit: "done" },
+  activities: { reindex: { input: z.int(), output: z.null(), queue: { by: () => "index" } } },
+  durable: z.object({ edits: z.int().default(0), indexed: z.array(z.int()).default([]) }),
+  on: {
+    edit({ durable: { edits } }, _message, ctx) {
+      ctx.run("reindex", edits);
+      ctx.update({ edits: edits + 1 });
+      ctx.answer({ type: "done" });
+    },
+  },
+  onResult: {
+    reindex: ({ durable }, _result, ctx, edit) =>
+      ctx.update({ indexed: [...durable.indexed, edit] }),
+  },
+});
+
+const inOrder = defineInvariant({
+  doc: "Each edit of a document is indexed, in order.",
+  eventually: (view) =>
+    view.entities(documents).values().every(({ edits, indexed }) =>
+      indexed.length === edits && indexed.every((edit, index) => edit === index)
+    ),
+});
+
+const search = defineStandIn({
+  name: "search",
+  state: () => ({}),
+  activities: { reindex: () => null },
+});
+
 const shopping = shopGrid.simulation.workload;
 const answeredByState = (each: object) => ({ ...each, answers: ["state"] });
 
@@ -118,6 +154,20 @@ export const trials = {
     types: { "./dice.ts": dice },
     simulation: { workload: "./events.ts" },
     workload: listening(),
+  }),
+  "an agent with a queue": (way: Placing[]) => ({
+    grids: way.map((placing) => ({ documents: { type: "./document.ts", ...placing("key") } })),
+    types: { "./document.ts": withSmallLimits(documents) },
+    simulation: {
+      workload: {
+        type: "mail",
+        to: "documents",
+        messages: [{ message: { type: "edit", key: "{key}" }, answers: ["done"] }],
+        keys: [3, 10],
+      },
+    },
+    invariants: [{ name: "inOrder", invariant: inOrder }],
+    standIns: { documents: search },
   }),
 };
 

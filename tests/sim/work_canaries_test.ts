@@ -76,14 +76,16 @@ function scenarioOf(
     needsTime = false,
     faults = {},
     rules = {},
+    queue = undefined,
   },
 ): Scenario {
   const place = isReplicated ? { boxes } : { box: boxes[0] };
   const it = { type: "./it.ts", attrs: { throwShare, staysPending }, ...place };
   const { grid } = parseGrid(JSON.stringify({ agents: { it } }), "");
   assert(grid !== undefined);
+  const base = { ...till, activities: { charge: { ...till.activities.charge, queue } } };
   const own = withWorkRules(
-    isKeyed ? defineAgent({ ...till, keyedBy: "bill" } as never) : till,
+    isKeyed ? defineAgent({ ...base, keyedBy: "bill" } as never) : base,
     rules,
   );
   const types = new Map<string, AgentDefinition>([["./it.ts", own], [vrClient.type, vrClient]]);
@@ -123,7 +125,31 @@ const wrongResults = {
   "has reached onResult twice": { staysPending: true },
 };
 
+const wrongQueues = {
+  "exceeds the concurrency of 1": (size, concurrency) => size <= concurrency,
+  "overtakes an earlier activity": (size, concurrency, { error }) =>
+    size < concurrency || error !== undefined,
+};
+
 for (const [where, place] of Object.entries(places)) {
+  for (const [what, hasRoom] of Object.entries(wrongQueues)) {
+    Deno.test(`canary: a queue that ${what} ${where} is noticed within 200 seeds`, () => {
+      const parts = { ...place, queue: { by: () => "all" } };
+      const broken = scenarioOf({ ...parts, rules: { hasRoom } });
+      const seed = seeds.find((each) => firstCaught(broken, [each])?.failure.includes(what));
+      assert(seed !== undefined);
+      assertEquals(firstCaught(scenarioOf(parts), [seed])?.failure, undefined);
+    });
+  }
+
+  slow.test(`a queue keeps its order ${where}, under all faults`, () => {
+    for (const concurrency of [1, 2]) {
+      const queue = { by: (bill: string) => bill.charCodeAt(bill.length - 1) % 2, concurrency };
+      const scenario = scenarioOf({ ...place, queue, throwShare: 0.05, faults: { adds } });
+      assertEquals(firstCaught(scenario, seeds.slice(0, 4))?.failure, undefined);
+    }
+  });
+
   Deno.test(`canary: a result that is not kept ${where} is noticed within 200 seeds`, () => {
     const parts = { ...place, throwShare: 0.2 };
     const broken = scenarioOf({ ...parts, rules: { keepsResult: () => false } });

@@ -6,12 +6,14 @@ import { jsonLength, lengths, validateSize } from "../../data/lengths.ts";
 import { messageOf } from "../../error.ts";
 import { indexFieldsOf } from "../../contract/index_fields.ts";
 import type { EntityView, Inspections, WorkView } from "../../messages/inspection.ts";
-import type { Work } from "../records/ledger.ts";
+import type { Activity, Work } from "../records/ledger.ts";
 import { dataOf, type Step } from "../step.ts";
 import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../store/queues.ts";
 import type { KeySource } from "../store/rows.ts";
 import { bodyOf, nameOf } from "../work/stored_work.ts";
 import { findWork, isHeld, workOfEntity } from "../work/work.ts";
+import { queueFormat, queueRuleOf } from "../work/queue_value.ts";
+import { windowOf } from "../work/value_queues.ts";
 import { findItems, type Found, startOf } from "./pages.ts";
 import { viewOfTimeline } from "./timeline.ts";
 
@@ -26,6 +28,9 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
     : kind === "activity"
     ? work.input
     : null;
+  const waitsFor = kind === "activity" && status === "waiting"
+    ? describeWait(step, work)
+    : undefined;
   return {
     id,
     kind,
@@ -35,10 +40,31 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
     attempts: failures + throws,
     ...error !== undefined && { error },
     since,
-    ...at > 0 && (status === "waiting" || status === "ending") && { nextAt: at },
+    ...at > 0 && waitsFor === undefined && (status === "waiting" || status === "ending") &&
+      { nextAt: at },
+    ...work.queue && { queue: work.queue.value },
+    ...waitsFor !== undefined && { waitsFor },
     ...kind === "question" && { to: work.to },
     ...input !== null && validateSize([[[input]]], most.input) === undefined && { input },
   };
+}
+
+/** What an activity with `queue` waits for, other than the time of its retry. */
+function describeWait(step: Step, { name, queue, turn, at }: Activity): string | undefined {
+  const rule = queueRuleOf(step, name);
+  if (rule === undefined) return undefined;
+  if (step.format < queueFormat) return "all boxes of its group to run Ovid 0.2.0 or later";
+  if (queue?.rule !== rule) return "pending activities to be sorted into their queues";
+  if (turn !== undefined) return at > step.wallNow ? undefined : "its turn";
+  const [id = ""] = windowOf(dataOf(step), name, queue.value);
+  const ahead = findWork(step, id);
+  if (ahead === undefined) return "its turn";
+  const { entity } = ahead.origin;
+  const status = statusOf(step, id, ahead);
+  const state = ahead.error === undefined || status === "held" ? status : "failing";
+  return `activity ${id}${
+    entity === undefined ? "" : ` of ${JSON.stringify(entity)}`
+  }, which is ${state}`;
 }
 
 function statusOf(step: Step, id: string, work: Work): WorkView["status"] {

@@ -99,6 +99,10 @@ export type Progress = {
   isGivenUp?: true;
   /** Set if its entity was deleted while it served a request. */
   isOrphan?: true;
+  /** For an activity with `queue`, since format 5: its value, and the rule that gave it. See ../work/queue_value.ts. */
+  queue?: { readonly value: string; readonly rule: number };
+  /** Set once such an activity is admitted: its place among the admitted activities of its name. */
+  turn?: number;
 };
 
 /** New values for some of these fields; null removes one. */
@@ -240,3 +244,10 @@ export function changedWork(
 /** Whether some work waits for another reason than the failure of an attempt. */
 export const isPostponed = ({ throws, waitedAfter, result }: Work): boolean =>
   (throws ?? waitedAfter ?? result) !== undefined;
+
+/** Whether an activity waits to be admitted from the queue of its value. */
+export const isQueued = ({ queue, turn, result }: Work): boolean =>
+  queue !== undefined && turn === undefined && result === undefined;
+
+/** The number in the id of an activity. It rises with each `ctx.run`. */
+export const numberIn = (id: string): number => parseInt(id.slice(id.indexOf("-") + 1), 36);

@@ -2,7 +2,8 @@
 //
 //   alarm set       alarms, by the time at which they are due
 //   alarm failed    those whose handlers have thrown, so that they delay no others
-//   new NAME        activities that have not failed, by the time at which they began
+//   new NAME        activities that have not failed, by the time at which they began, or by their turns
+//   behind NAME     activities with `queue` that have no turn yet
 //   failed NAME     the other activities, by the time of their next attempt
 //   activity postponed   those that wait for their handlers, for other code, or after crashes, by the time
 //   KIND held       alarms and activities that wait for an operator
@@ -11,13 +12,20 @@
 //
 // So no queue waits for another, and nothing reads further than the work that is due. Under `of ENTITY ID` each
 // is also found by its entity, and under `failing ENTITY ID` if it has an error.
+//
+// An activity with `queue` also has a place under its value: `waiting NAME VALUE ORDER ID`, earliest first, until it has a
+// turn, and then `window NAME VALUE ORDER ID`, latest first. See ../work/value_queues.ts.
 
 import { rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
-import { isPostponed, type Work } from "../records/ledger.ts";
+import { isPostponed, isQueued, numberIn, type Work } from "../records/ledger.ts";
 
 export const alarmQueues = ["alarm set", "alarm failed"] as const;
 
 export const postponedQueue = "activity postponed";
+
+export const heldQueue = "activity held";
+
+export const behindQueue = (name: string): string => `behind ${name}`;
 
 export const givenUpQueue = "given up";
 
@@ -25,11 +33,24 @@ export const givenUpQueue = "given up";
 export const failingCounter = "count failing";
 export const heldCounter = "count held";
 
-export function countersOf({ error, isHeld, isGivenUp }: Work): string[] {
-  return [
+/** The counter of the activities in a queue whose values a rule has given. */
+export const ruleCounter = (name: string, rule: number, queue: string): string =>
+  `count rule ${name} ${rule} ${queue}`;
+
+/** The name of the activity, if this is such a counter. */
+export const nameInRuleCounter = (counter: string): string | undefined =>
+  counter.startsWith("count rule ") ? counter.split(" ")[2] : undefined;
+
+export function countersOf(work: Work): string[] {
+  const { error, isHeld, isGivenUp, queue } = work;
+  const counters = [
     ...error === undefined || isGivenUp ? [] : [failingCounter],
     ...isHeld ? [heldCounter] : [],
   ];
+  if (queue !== undefined && work.kind === "activity") {
+    counters.push(ruleCounter(work.name, queue.rule, queueOf(work)));
+  }
+  return counters;
 }
 
 export const activityQueues = (name: string): readonly [fresh: string, failed: string] => [
@@ -43,6 +64,7 @@ export function queueOf(work: Work): string {
   if (work.kind === "question") return questionQueue(work.to);
   if (work.isGivenUp) return givenUpQueue;
   if (work.isHeld) return `${work.kind} held`;
+  if (isQueued(work)) return behindQueue(work.name);
   if (work.kind === "activity" && isPostponed(work)) return postponedQueue;
   const queues = work.kind === "alarm" ? alarmQueues : activityQueues(work.name);
   return queues[work.error === undefined ? 0 : 1];
@@ -61,7 +83,7 @@ export const prefixOf = (queue: string): string => rowKeyOf(`${queue} `);
 function orderOf(work: Work): number {
   if (work.kind === "question") return work.number;
   const at = work.kind === "activity" && work.error === undefined && !isPostponed(work)
-    ? work.since
+    ? work.turn ?? work.since
     : work.at;
   return Math.min(Math.max(0, Math.floor(at)), Number.MAX_SAFE_INTEGER);
 }
@@ -96,3 +118,26 @@ export function parseEntityOrder(order: string): { readonly rowKey: string; read
   const [rowKey = "", id = ""] = order.split("\x02");
   return { rowKey, id: textOfRowKey(id) };
 }
+
+/** What the places of the activities of one name begin with, or those of one of its values. */
+export function placePrefixOf(part: "waiting" | "window", name: string, value?: string): string {
+  return `${part} ${rowKeyOf(name)}\x02${value === undefined ? "" : `${rowKeyOf(value)}\x02`}`;
+}
+
+/** The key of an activity under its value; undefined for other work. */
+export function placeKeyOf(id: string, work: Work | undefined): string | undefined {
+  if (work?.queue === undefined || work.kind !== "activity") return undefined;
+  const isWaiting = work.turn === undefined;
+  const prefix = placePrefixOf(isWaiting ? "waiting" : "window", work.name, work.queue.value);
+  const order = isWaiting ? numberIn(id) : Number.MAX_SAFE_INTEGER - numberIn(id);
+  return `${prefix}${sortable(order)}\x02${rowKeyOf(id)}`;
+}
+
+export function parsePlaceKey(key: string): { readonly value: string; readonly id: string } {
+  const [, value = "", , id = ""] = key.split("\x02");
+  return { value: textOfRowKey(value), id: textOfRowKey(id) };
+}
+
+/** A key that sorts after all places with the value of this one. */
+export const afterValue = (placeKey: string): string =>
+  `${placeKey.split("\x02", 2).join("\x02")}\x03`;

@@ -23,6 +23,7 @@ import {
   entityOrderOf,
   failingPrefix,
   ownedPrefix,
+  placeKeyOf,
   queueKeyOf,
   queueOf,
 } from "./queues.ts";
@@ -325,6 +326,12 @@ export class StoredLedger {
     this.#set("work", rowKeyOf(id), text, before === undefined);
     if (before !== undefined) this.#set("queue", before.queueKey, null);
     if (after !== undefined) this.#set("queue", after.queueKey, "", true);
+    const oldPlace = placeKeyOf(id, before?.work);
+    const newPlace = placeKeyOf(id, after?.work);
+    if (oldPlace !== newPlace) {
+      if (oldPlace !== undefined) this.#set("queue", oldPlace, null);
+      if (newPlace !== undefined) this.#set("queue", newPlace, "", true);
+    }
     const order = entityOrderOf(last.work.origin.entity, id);
     const isFailing = after?.work.error !== undefined;
     if (before === undefined || after === undefined) {

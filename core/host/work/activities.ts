@@ -17,7 +17,7 @@ import { copyJson, type Json } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
 import { errorLengthMax } from "../../error.ts";
 import { describeMismatch } from "../../schemas/schema.ts";
-import { type Activity, isPostponed, type KeptResult } from "../records/ledger.ts";
+import { type Activity, isPostponed, type KeptResult, numberIn } from "../records/ledger.ts";
 import { agendaOf, type Step, volatilePart } from "../step.ts";
 import {
   beginWork,
@@ -30,6 +30,7 @@ import {
   releaseWork,
 } from "./work.ts";
 import { admitAttempt } from "./crash_loop.ts";
+import { isAdmitted, queueFormat, queueRuleOf, queueValueOf } from "./queue_value.ts";
 import { readInput, readResult } from "./stored_work.ts";
 import { resultNote } from "../work_rules.ts";
 import { activityInputFor } from "../../schemas/absent.ts";
@@ -55,8 +56,6 @@ function laneOf(step: Step, name: string): Lane {
 const inheritedOf = (step: Step): number =>
   volatilePart(step, "ovid.inherited", () => step.instance.ledger?.last ?? 0);
 
-const numberIn = (id: string): number => parseInt(id.slice(id.indexOf("-") + 1), 36);
-
 /** As `toString(36)`, which is slow beyond 31 bits. */
 function base36(number: number): string {
   const low = number % 36 ** 5;
@@ -80,7 +79,7 @@ export function resumeAttempts(step: Step): void {
 /**
  * Begins an activity, and returns its idempotency key.
  *
- * @throws {TypeError} if the definition does not declare it, or its schema refuses the input.
+ * @throws {TypeError} if the definition does not declare it, its schema refuses the input, or `queue.by` gives no value.
  */
 export function runActivity(step: Step, name: string, given: unknown): string {
   const declared = declarationOf(step.instance.definition, name);
@@ -96,10 +95,18 @@ export function runActivity(step: Step, name: string, given: unknown): string {
     "input",
   );
   if (problem !== undefined) throw new TypeError(`Cannot run ${name}: ${problem}`);
+  const intent = { kind: "activity", name, input } as const;
+  const rule = queueRuleOf(step, name);
+  const queue = rule === undefined
+    ? undefined
+    : { value: queueValueOf(step.instance.definition, intent, step.scope?.key), rule };
   const number = nextWorkNumber(step);
   const owner = digestOf([step.self, step.shard ?? null]);
   const id = [owner, number, Math.floor(step.random() * 2 ** 50)].map(base36).join("-");
-  beginWork(step, id, { kind: "activity", name, input }, { number });
+  // A replica of an earlier release would not index the value. The activity gets it once the format has risen.
+  beginWork(step, id, queue && step.format >= queueFormat ? { ...intent, queue } : intent, {
+    number,
+  });
   return id;
 }
 
@@ -147,6 +154,7 @@ function startAttempts(step: Step, name: string, lane: Lane): void {
     if (work?.kind !== "activity" || running.has(id) || isHeld(step, id, work) || work.result) {
       continue;
     }
+    if (!isAdmitted(step, work)) continue;
     if (isDue(step, work)) startAttempt(step, id, work);
     else agendaOf(step).wait(step, id, work);
   }
@@ -168,6 +176,7 @@ function startAttempt(step: Step, id: string, work: Activity, earlier?: number):
   const run = earlier ?? Math.floor(step.random() * 2 ** 50);
   laneOf(step, name).running.set(id, run);
   step.attempts.set(id, run);
+  if (work.queue !== undefined) agendaOf(step).followQueue(work);
   const timeoutMs = optionOf(step.instance.definition, name, "timeoutMs");
   step.armTimer(attemptTimer, timeoutMs, id);
   const input = read.value as Json;
@@ -176,7 +185,7 @@ function startAttempt(step: Step, id: string, work: Activity, earlier?: number):
 }
 
 /** Frees the room of an attempt, if one runs. */
-function endAttempt(step: Step, id: string, name: string, cancels: boolean): void {
+export function endAttempt(step: Step, id: string, name: string, cancels: boolean): void {
   if (!laneOf(step, name).running.delete(id)) return;
   step.attempts.delete(id);
   step.disarmTimer(attemptTimer, id);
@@ -254,6 +263,8 @@ export function deliverResult(
   else awaitRepair(step, [id, work], read.why, result);
   endAttempt(step, id, name, true);
   if (!read.ok) return;
+  // What is kept of an activity that gives up has no value, so the agenda would miss its end.
+  if (work.queue !== undefined) agendaOf(step).followQueue(work);
   const isCancelled = !result.ok && result.cancelled === true;
   if (!result.ok && !isCancelled) keepVisible(step, id, work, result);
   const handler = definition.onResult?.[name];

@@ -6,13 +6,14 @@
 import { timerMsMax } from "../../contract/agent.ts";
 import { keyAfter, keysIn, sortable } from "../../store.ts";
 import { attemptsWanted, startQueued } from "./activities.ts";
-import type { Work } from "../records/ledger.ts";
+import type { Activity, Work } from "../records/ledger.ts";
 import type { Step, WorkAgenda } from "../step.ts";
 import { type AgentData, Overlay } from "../store/overlay.ts";
 import {
   activityQueues,
   alarmQueues,
   givenUpQueue,
+  nameInRuleCounter,
   parseQueue,
   parseQueueKey,
   postponedQueue,
@@ -25,10 +26,21 @@ import { Sweep } from "../store/sweep.ts";
 import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
 import { isTaken } from "./probes.ts";
 import { pace } from "./repeats.ts";
+import { queueFormat } from "./queue_value.ts";
+import { ValueQueues } from "./value_queues.ts";
 
 /** The timers on which more open questions are looked at, and on which the store is swept. */
 export const roundTimer = "ovid.round";
 export const sweepTimer = "ovid.sweep";
+
+/** The timer on which the queues of values go on with what one step had no room for. */
+export const queuesTimer = "ovid.queues";
+
+/** How many values or stale activities of one name are looked at together. */
+const valuesAtOnce = 128;
+
+/** How soon it looks again whether the group's format allows queues. */
+const formatMs = 1000;
 
 /** How many open questions have a timer each. The others are repeated in rounds. */
 export const timedQuestionsMax = 50_000;
@@ -73,6 +85,9 @@ export class Agenda implements WorkAgenda {
   readonly #activities = new Set<string>();
   /** The ids of the open questions that are left in this round; undefined between two. */
   #round: IteratorObject<string, void> | undefined;
+  /** By name, for the activities that have `queue`, or pending work from when they had. Made by the first `settle`. */
+  #queues: Map<string, ValueQueues> | undefined;
+  #isScanSet = false;
   #rounds = 0;
   /** Whether an open question may have no timer. */
   #needsRound = false;
@@ -100,9 +115,64 @@ export class Agenda implements WorkAgenda {
 
   /** Follows the changes of the ledger, starts the attempts that have room, and sets the timers. */
   settle(step: Step): void {
+    const queues = this.#queues ?? this.#openQueues(step);
     this.#hasNews = false;
+    this.#followChanges(step);
+    if (queues.size === 0) return this.#takeUp(step);
+    for (const [name, each] of queues) this.#admit(step, name, each);
+    this.#takeUp(step);
+    if (this.#isScanSet || !queues.values().some(({ hasMore }) => hasMore)) return;
+    this.#isScanSet = true;
+    step.armTimer(queuesTimer, this.#queuesWaitMs(step));
+  }
+
+  followQueue(work: Activity): void {
+    const queues = this.#queues?.get(work.name);
+    if (queues === undefined) return;
+    queues.follow(work);
+    this.#hasNews = true;
+  }
+
+  scanQueues(step: Step): void {
+    this.#isScanSet = false;
+    this.#hasNews = true;
+    if (this.#queuesWaitMs(step) > 0) return;
+    this.#queues?.forEach((each) => each.scan(step, valuesAtOnce));
+  }
+
+  #openQueues(step: Step): Map<string, ValueQueues> {
+    const declared = Object.entries(step.instance.definition.activities ?? {});
+    const names = new Set([
+      ...declared.flatMap(([name, { queue }]) => queue === undefined ? [] : name),
+      ...[...this.#data.ledger.queues.keys()].flatMap((each) => nameInRuleCounter(each) ?? []),
+    ]);
+    const queues = new Map(names.values().map((name) => [name, new ValueQueues(step, name)]));
+    this.#queues = queues;
+    this.scanQueues(step);
+    return queues;
+  }
+
+  #queuesWaitMs(step: Step): number {
+    return step.format < queueFormat ? formatMs : this.#data.isBehind ? behindMs : 0;
+  }
+
+  /** Admits and starts by turns, since each start may let its value admit another activity. */
+  #admit(step: Step, name: string, queues: ValueQueues): void {
+    for (let left = valuesAtOnce; left > 0 && this.#queuesWaitMs(step) === 0;) {
+      if (!step.holdsWork) this.#startAttempts(step, name);
+      const count = queues.admit(step, left);
+      if (count === 0) return;
+      left -= count;
+      this.#followChanges(step);
+    }
+  }
+
+  #followChanges(step: Step): void {
     for (const [id, change] of this.#touched) this.#follow(step, id, change);
     this.#touched.clear();
+  }
+
+  #takeUp(step: Step): void {
     if (!this.#isSweepSet && this.#sweep?.hasMore === true) this.sweepOn(step);
     if (step.holdsWork) return this.#activities.forEach((name) => attemptsWanted(step, name));
     if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
@@ -186,6 +256,7 @@ export class Agenda implements WorkAgenda {
   }
 
   #follow(step: Step, id: string, [work, key]: WorkChange): void {
+    if (work.kind === "activity") this.#queues?.get(work.name)?.follow(work);
     if (key === undefined || work.kind !== "question") step.disarmTimer(workTimer, id);
     if (key === undefined) return work.kind === "question" ? this.#forget(work) : undefined;
     // No queue is read while the box holds its work.
@@ -231,6 +302,7 @@ export class Agenda implements WorkAgenda {
 
   /** Returns the time of day at which it has to look again, if no attempt ends before that. */
   #startAttempts(step: Step, name: string): number {
+    if (this.#queues?.get(name)?.isPaused) return Infinity;
     const [fresh, failed] = activityQueues(name);
     this.#limitWaits(step, failed, name);
     for (let room = attemptsWanted(step, name); room > 0; room = attemptsWanted(step, name)) {

@@ -1,7 +1,7 @@
 // The timers of pending work.
 
 import { attemptTimer, deliverResult, onAttemptTimeout, queueAttempt } from "./activities.ts";
-import { roundTimer, sweepTimer } from "./agenda.ts";
+import { queuesTimer, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm } from "./alarms.ts";
 import { repeatQuestion, sendProbe } from "./durable_questions.ts";
 import { agendaOf, type Step } from "../step.ts";
@@ -14,6 +14,7 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
   [workTimer, continueWork],
   [dueTimer, (step) => agendaOf(step).releaseDue(step)],
   [roundTimer, (step) => agendaOf(step).continueRound(step)],
+  [queuesTimer, (step) => agendaOf(step).scanQueues(step)],
   [sweepTimer, (step) => agendaOf(step).sweepOn(step)],
   [probeTimer, sendProbe],
   [repeatTimer, repeatSome],

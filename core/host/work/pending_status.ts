@@ -2,7 +2,7 @@
 
 import type { Json } from "../../data/data.ts";
 import { firstIn } from "./agenda.ts";
-import type { Work } from "../records/ledger.ts";
+import { isQueued, type Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import type { AgentData } from "../store/overlay.ts";
 import {
@@ -86,6 +86,7 @@ function statusOfWork(work: Work, now: number): Json {
     ...entity !== undefined && { key: entity },
     ageMs: Math.max(0, Math.round(now - since)),
     ...kind === "activity" && { attempt: failures + 1 },
+    ...work.queue && { queue: work.queue.value, isQueued: isQueued(work) },
     ...error !== undefined && { error },
   };
 }

@@ -16,7 +16,10 @@ type Read<T> = { readonly ok: true; readonly value: T } | {
 };
 
 /** A copy of the input of an activity, as its schema reads it. */
-export function readInput(definition: AgentDefinition, { name, input }: Activity): Read<unknown> {
+export function readInput(
+  definition: AgentDefinition,
+  { name, input }: Pick<Activity, "name" | "input">,
+): Read<unknown> {
   const schema = declarationOf(definition, name)?.input;
   if (schema === undefined) {
     return { ok: false, why: `activities and onResult do not have ${name}` };

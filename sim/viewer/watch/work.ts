@@ -66,24 +66,26 @@ export function workTable(
   );
 }
 
-function detailsOf({ id, kind, name, to, since, input }: WorkView): ComponentChild {
+function detailsOf({ id, kind, name, to, since, input, queue }: WorkView): ComponentChild {
   return h(
     "details",
     null,
     h("summary", null, userText(name), to !== undefined && [" to ", userText(to)]),
     quiet(`${kind} `, h("code", null, userText(id, Infinity))),
+    queue !== undefined && quiet("queue ", h("code", null, userText(queue))),
     quiet("began ", moment(since)),
     input !== undefined && h("pre", null, printableLines(JSON.stringify(input, null, 2))),
   );
 }
 
-function nextOf({ status, nextAt }: WorkView): ComponentChild {
+function nextOf({ status, nextAt, waitsFor }: WorkView): ComponentChild {
   if (status === "running") return "running now";
   if (status === "held" || status === "givenUp") {
     return h("span", { class: "warned" }, status === "held" ? "held" : "given up");
   }
   return [
     nextAt === undefined ? "waiting" : moment(nextAt),
+    waitsFor !== undefined && h("small", null, "for ", userText(waitsFor, Infinity)),
     status === "ending" && h("small", null, "its result waits for the handler"),
   ];
 }
