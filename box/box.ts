@@ -442,6 +442,7 @@ export class Box {
       founders: this.#lineage.founders.names,
       objections: [...this.#lineage.objections.values(), ...this.#lineage.outdated.objections],
       failures: this.#failures,
+      overloadedSandboxes: this.#sandboxes?.overloaded(this.#clock.now()) ?? [],
       clock: this.#time.offset,
       isLinked: this.#links.isOver,
     });

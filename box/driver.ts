@@ -9,7 +9,7 @@ import {
   CommitPath,
   compactBytesDefault,
 } from "../core/host/commit.ts";
-import { Budget, budgetMs } from "../core/host/budget.ts";
+import { Budget } from "../core/host/budget.ts";
 import { isConfigAgent } from "../core/grid/change.ts";
 import type { Capture } from "../core/data/capture.ts";
 import { fieldsOf } from "../core/data/record.ts";
@@ -349,7 +349,7 @@ export class Driver {
     } catch (error) {
       this.#fail(error);
     }
-    if (this.#budget.leftMs < budgetMs * 0.75) this.#renewSoon();
+    if (this.#budget.needsRenewal) this.#renewSoon();
   }
 
   /**

@@ -2,6 +2,7 @@
 // message type that the receiver does not take, a body with invalid fields, a route without a target, or an agent that
 // is not in the grid.
 
+import { overloadedEvent } from "../core/host/caller_queues.ts";
 import { messageWithCause } from "../core/activities/attempt_outcome.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import { AgentFailure } from "../core/host/instance.ts";
@@ -70,6 +71,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "request.held_back",
     "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
   ],
+  [
+    overloadedEvent,
+    "it gets more calls than it can answer, so they wait or are refused. See docs/overload.md",
+  ],
   ["answer.too_large", "its caller gets an error"],
   [
     "state.likely_rename",
@@ -104,6 +109,7 @@ const frequent: ReadonlySet<string> = new Set([
   "activity.unusable",
   "answer.too_large",
   "request.held_back",
+  overloadedEvent,
 ]);
 
 const quiet: ReadonlySet<string> = new Set(["agent.faulted", "agent.stopped"]);

@@ -94,6 +94,7 @@ interface BoxParts {
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
   readonly clock: ClockOffset | undefined;
+  readonly overloadedSandboxes: readonly AgentId[];
   /** Why agents were stopped. */
   readonly failures: ReadonlyMap<string, string>;
   /** Whether the box has linked to the others, or has waited long enough for them. */
@@ -141,6 +142,9 @@ export function statusOf(
     const cause = isExecutor ? failures.get(agentOfGroup(groupOf(each.agent))) : undefined;
     return { ...each, failure: cause ?? failures.get(each.agent) };
   });
+  for (const agent of parts.overloadedSandboxes) {
+    conditions.push({ agent, life: "running", says: { overloaded: true }, failure: undefined });
+  }
   // Boxes that have left stay linked, but are not expected.
   const links = mesh.links().filter(({ peer }) => grid.boxes.includes(peer));
   const down = new Set(links.filter(({ up }) => !up).map(({ peer }) => peer));

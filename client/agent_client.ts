@@ -2,18 +2,7 @@
 // repeated until its answer arrives. lane.ts decides when, and through which box.
 
 import type { Emitted } from "../core/activities/emitted.ts";
-import type {
-  answerTypes,
-  AnyMessage,
-  Complete,
-  DirectMessage,
-  Nothing,
-  Numbered,
-  Protocol,
-  Question as Worded,
-  Received,
-  Written,
-} from "../core/contract/agent.ts";
+import type { AnyMessage, Protocol } from "../core/contract/agent.ts";
 import { copyJson } from "../core/data/data.ts";
 import { type Whereabouts, whereaboutsType } from "../core/grid/proxies.ts";
 import { failureSender } from "../core/messages/failure.ts";
@@ -42,9 +31,11 @@ import { Lane, type Links } from "./lane.ts";
 import { OperationError } from "./operation_error.ts";
 import {
   errorOfFailure,
+  errorOfOverload,
   formatPlain,
   formatReport,
   formatTagged,
+  isRefused,
   isUnsent,
   kindOf,
   type Question,
@@ -62,55 +53,18 @@ import {
   validateInspection,
 } from "../core/messages/inspection.ts";
 import { fillPage } from "./pages.ts";
+import type {
+  AgentAnswer,
+  AgentEvent,
+  AgentOrProtocol,
+  AgentQuestion,
+  Askable,
+  IndexOf,
+  ProtocolOf,
+} from "./agent_types.ts";
+import { queuedIn, reserveMsMax } from "../core/messages/deadline.ts";
 
-/**
- * A type of agent, or its protocol.
- *
- * @internal
- */
-type AgentOrProtocol = Protocol | { readonly type: string; readonly protocol: Protocol };
-
-/** @internal */
-type ProtocolOf<A> = A extends
-  { readonly type: string; readonly protocol: infer P extends Protocol } ? P
-  : A extends Protocol ? A
-  : never;
-
-/**
- * The types of the answers to the requests and queries of a protocol.
- *
- * @internal
- */
-type Declared<P> = typeof answerTypes extends keyof P ? NonNullable<P[typeof answerTypes]>
-  : Nothing;
-
-/**
- * The types of messages that a client can ask.
- *
- * @internal
- */
-type Askable<P extends Protocol> = string extends keyof P ? string
-  : Numbered<P> | (keyof Declared<P> & string);
-
-/** A question of type `K` for an agent with protocol `P`, without the `id` that the client fills in. */
-export type AgentQuestion<P extends Protocol, K extends string> = string extends keyof P
-  ? AnyMessage
-  : K extends keyof Declared<P> ? Worded<P, K>
-  : Omit<Written<P, K>, "id">;
-
-/**
- * What an agent with protocol `P` answers to a question of type `K`: the type that it declares for a request or a query,
- * or else any other numbered message.
- */
-export type AgentAnswer<P extends Protocol, K extends string> = string extends keyof P ? AnyMessage
-  : K extends keyof Declared<P> ? Complete<P, Declared<P>[K] & keyof P>
-  : { [A in Exclude<Numbered<P>, K>]: Received<P, A> }[Exclude<Numbered<P>, K>];
-
-/** An event of an agent with protocol `P`: any of its messages. */
-export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage : DirectMessage<P>;
-
-/** @internal */
-type IndexOf<A> = "~index" extends keyof A ? NonNullable<A["~index"]> : IndexFields;
+export type { AgentAnswer, AgentEvent, AgentQuestion };
 
 /** The options of a client. */
 export interface AgentClientOptions {
@@ -157,7 +111,7 @@ const hurry = { forMs: 2000, retryMs: 60 } as const;
 
 /**
  * A client of one agent of a grid, which may have a `box` or several `boxes`. Questions are asked concurrently.
- * They reach the agent in the order in which they were asked, unless one is lost and has to be repeated.
+ * They reach the agent in the order in which they were asked, unless one is lost or refused, and has to be repeated.
  *
  * The client repeats a question until its answer arrives. One that the agent declares in `requests` takes effect once all
  * the same. A question that is in neither `requests` nor `queries` needs a number `id` in the agent's protocol, and so does
@@ -397,6 +351,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       idempotencyKey,
       kind: undefined,
       stamp: 0,
+      refused: 0,
       endsAt: now + (possibleMs(options?.deadlineMs ?? deadlineMs) || 1),
       shard: this.#shardOf(message, this.#lanes.length),
       answer,
@@ -443,7 +398,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (kind !== question.kind) return true;
     if (this.#uninspectable.has(place) && isInspection(question.type)) return true;
     const acked = acknowledge(this.#session, question.id);
-    return link.sendLine(this.#head + formatTagged(question, served, acked));
+    const leftMs = question.endsAt - this.#clock.now();
+    return link.sendLine(this.#head + formatTagged(question, served, acked, leftMs));
   }
 
   #listen(question: Question, signal: AbortSignal): void {
@@ -482,6 +438,10 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (number !== undefined) return this.#answered(number, place)?.answer(withoutTags(message));
     if (this.#subscriptions.hear(message)) return;
     const isReceipt = message.type === receiptType;
+    // The first question of the range may have ended, or the last.
+    for (const queued of (isReceipt && queuedIn(message)) || []) {
+      this.#lanes[this.#questions.get(queued)?.shard ?? -1]?.queued(place, this.#clock.now());
+    }
     const id = isReceipt ? message.asked : message.id;
     const question = typeof id === "number" ? this.#questions.get(id) : undefined;
     if (question === undefined) return;
@@ -501,8 +461,21 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   #takeFailure(failure: AnyMessage, place: number): void {
+    if (failure.code === "overloaded") return this.#takeRefusal(failure, place);
     const question = this.#answered(failure.asked, place);
     question?.fail(errorOfFailure(this.#options.agent, question, failure));
+  }
+
+  /** The agent had no time for one copy. The question is asked again, if an answer can still come in time. */
+  #takeRefusal({ asked }: AnyMessage, place: number): void {
+    const question = typeof asked === "number" ? this.#questions.get(asked) : undefined;
+    if (question === undefined) return;
+    const now = this.#clock.now();
+    question.refused++;
+    this.#lanes[question.shard]?.refused(question, place, now);
+    if (isRefused(question) && question.dueAt + reserveMsMax >= question.endsAt) {
+      this.#fail(question, errorOfOverload(this.#options.agent, question));
+    } else this.#wake(question.dueAt);
   }
 
   /** A box says where the agent runs. It knows best about the shards that it passes this client's questions to. */
@@ -589,6 +562,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #late(question: Question): OperationError {
     const { type, kind, sent, isDeferred } = question;
     const { agent } = this.#options;
+    if (isRefused(question)) return errorOfOverload(agent, question);
     const fate = isDeferred
       ? `${agent} has taken ${type}, and not answered yet`
       : `if ${agent} dropped ${type}, the log of its box says why`;

@@ -6,6 +6,8 @@
 //                                             each time. The lane moves only if an answer then comes from there.
 //   the agent will answer later               Nothing waits for the question. Now and then it is repeated alone, through
 //                                             the same box, in case its answer was lost.
+//   the agent says that questions are queued  The box is not silent, so nothing is repeated.
+//   the agent is overloaded, and refuses one  It is repeated alone, through the same box, after a wait that grows.
 //   the link breaks                           All questions are repeated through the next box, at once.
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
@@ -101,8 +103,25 @@ export class Lane<Q extends Asked> {
 
   /** An answer has come through a box. Call this before {@linkcode end}. */
   answered({ id }: Q, place: number, now: number): void {
-    this.#heardAt = now;
     if (id > this.#lastAnswered) this.#lastAnswered = id;
+    this.#hear(place, now);
+  }
+
+  /** The agent has said through a box that questions wait for their turn. */
+  queued(place: number, now: number): void {
+    if (place === this.#place) this.#heardAt = now;
+  }
+
+  /** The agent has refused a copy of a question. Earlier questions may still be queued, so they are not overtaken. */
+  refused(question: Q, place: number, now: number): void {
+    question.dueAt = now + backoffMs(this.#links.backoff(), question.sent - 1);
+    this.#setAside(question);
+    this.#hear(place, now);
+    this.#moveIfSettled(now);
+  }
+
+  #hear(place: number, now: number): void {
+    this.#heardAt = now;
     if (this.#probing === undefined) return;
     const { isPartial } = this.#probing;
     this.#probing = undefined;
@@ -112,11 +131,7 @@ export class Lane<Q extends Asked> {
 
   /** The agent has said through a box that it will answer later. */
   defer(question: Q, place: number, now: number): void {
-    const isUnderWay = question.id <= this.#lastSent;
-    if (isUnderWay && !question.isDeferred) {
-      question.isDeferred = true;
-      this.#deferred++;
-    }
+    this.#setAside(question);
     this.answered(question, place, now);
     this.#moveIfSettled(now);
   }
@@ -190,6 +205,13 @@ export class Lane<Q extends Asked> {
     question.dueAt = now + backoffMs(this.#links.backoff(), question.sent++);
     this.#resume(question);
     return true;
+  }
+
+  /** Defers a question, if it is under way. */
+  #setAside(question: Q): void {
+    if (question.id > this.#lastSent || question.isDeferred) return;
+    question.isDeferred = true;
+    this.#deferred++;
   }
 
   /** The question is no longer deferred. */

@@ -4,6 +4,7 @@
  * Why an operation has failed. Only requests and queries have other codes than `timeout`.
  *
  * - `timeout`: no answer came in time.
+ * - `overloaded`: the agent has more to do than it can, and has not run the call.
  * - `invalid`: the agent's schema refuses the message.
  * - `indexing`: the index of the agent is being built, so it cannot list yet.
  * - `forbidden`: the client lacks the right.
@@ -17,6 +18,7 @@
  */
 export type OperationErrorCode =
   | "timeout"
+  | "overloaded"
   | "invalid"
   | "indexing"
   | "forbidden"

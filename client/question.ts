@@ -3,6 +3,7 @@
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { readFailure } from "../core/messages/failure.ts";
+import { wholeMs } from "../core/messages/deadline.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";
 import { type OpenReport, withReport } from "../core/messages/open_report.ts";
@@ -26,6 +27,8 @@ export interface Question extends Asked {
   kind: "request" | "query" | "plain" | undefined;
   /** The time of day when it was first sent. */
   stamp: number;
+  /** How many of its copies the agent has refused as overloaded. */
+  refused: number;
   shard: number;
   readonly answer: (message: AnyMessage) => void;
   readonly fail: (why: unknown) => void;
@@ -45,11 +48,18 @@ export function formatPlain({ json, id, hasId }: Question): string {
 }
 
 /** The message of a request or a query. The client has finished with all questions up to `acked`. */
-export function formatTagged(question: Question, { numbered }: Served, acked: number): string {
+export function formatTagged(
+  question: Question,
+  { numbered }: Served,
+  acked: number,
+  leftMs: number,
+): string {
   const { type, json, id, hasId, stamp, idempotencyKey: key } = question;
   // All requests with one key must have the same content.
   const filled = !hasId && numbered.includes(type) ? `,"id":${key === undefined ? id : 1}` : "";
-  const more = key === undefined ? "" : `,${JSON.stringify({ key })}`;
+  const left = `"leftMs":${wholeMs(leftMs)}`;
+  // See `deadlineIn` for the place of the time left.
+  const more = key === undefined ? `,{},{${left}}` : `,{"key":${JSON.stringify(key)},${left}}`;
   return `${json.slice(0, -1)}${filled},"${requestField}":[${id},${stamp},${acked}${more}]}`;
 }
 
@@ -59,19 +69,33 @@ export function formatReport(
   served: Served,
   report: OpenReport,
 ): string | undefined {
-  const copy = withReport(readJson(formatTagged(question, served, 0)) as AnyMessage, report);
+  const copy = withReport(
+    readJson(formatTagged(question, served, 0, Infinity)) as AnyMessage,
+    report,
+  );
   return validateMessageBytes(copy) === undefined ? JSON.stringify(copy) : undefined;
 }
 
-/** Whether a question cannot have reached its agent. With an idempotency key, an earlier call may have. */
-export function isUnsent({ sent, idempotencyKey }: Question): boolean {
-  return sent === 0 && idempotencyKey === undefined;
+/** Whether a question cannot have reached a handler. With an idempotency key, an earlier call may have. */
+export function isUnsent({ sent, refused, idempotencyKey }: Question): boolean {
+  return sent === refused && idempotencyKey === undefined;
+}
+
+/** Whether the agent has refused every copy of a question as overloaded. */
+export function isRefused({ sent, refused }: Question): boolean {
+  return refused > 0 && refused === sent;
+}
+
+/** The error for a question of which `agent` has refused every copy. */
+export function errorOfOverload(agent: string, question: Question): OperationError {
+  const why = `${agent} is overloaded, and had no time for ${question.type}; try again later`;
+  return new OperationError(isUnsent(question) || question.kind === "query", why, "overloaded");
 }
 
 /** The error for the failure (core/messages/failure.ts) of a question to `agent`. */
 export function errorOfFailure(
   agent: string,
-  question: Pick<Question, "type" | "kind" | "sent">,
+  question: Pick<Question, "type" | "kind" | "sent"> & { readonly refused?: number },
   failure: AnyMessage,
 ): OperationError {
   const { certain, why, code } = readFailure(agent, question, failure);

@@ -24,6 +24,8 @@ import { answerField, receiptType, requestField, withoutTags } from "../../core/
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import type { Question } from "./routes.ts";
 import type { Call, Gateway, GatewayContext } from "./state.ts";
+import { queuedIn } from "../../core/messages/deadline.ts";
+import { copyOf, crowdsOutOthers, noteQueued, overloadedAnswer } from "./overload.ts";
 import { listBodyOf } from "./lists.ts";
 
 /** How often the gateway looks for calls that are late. */
@@ -39,6 +41,7 @@ const statuses: Readonly<Record<FailureCode, number>> = {
   forbidden: 403,
   keysFull: 503,
   clockAhead: 503,
+  overloaded: 503,
   tooOld: 503,
   later: 500,
   tooLarge: 500,
@@ -89,9 +92,13 @@ export function openCall(
     exchange,
     origin,
     sent: 0,
+    refused: 0,
     repeatAt: 0,
     endsAt: ctx.now + ctx.attrs.timeoutMs,
   };
+  if (crowdsOutOthers(state, ctx, agent)) {
+    return respond(ctx, exchange, overloadedAnswer(call), origin);
+  }
   session.open.set(number, call);
   state.calls.set(exchange, call);
   sendCopy(call, ctx);
@@ -101,9 +108,17 @@ export function openCall(
 
 /** Takes a message from any agent. One that answers no open call is late, and is dropped. */
 export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMessage): void {
-  if (message.type === receiptType) return sendReport(state, ctx, message);
+  if (message.type === receiptType) {
+    const range = queuedIn(message);
+    return range ? noteQueued(state, ctx, range) : sendReport(state, ctx, message);
+  }
   const call = state.sessions.get(ctx.from)?.open.get(Number(message[answerField]));
   if (call === undefined) return;
+  if (message.type === failureType && message.code === "overloaded") {
+    // Another copy may be queued, or may have taken effect and be answered later.
+    if (++call.refused === call.sent) endCall(state, ctx, call, overloadedAnswer(call));
+    return;
+  }
   if (message.type === failureType) return endCall(state, ctx, call, failureAnswer(call, message));
   // The path names the type of the answer, as it does that of the question.
   const { type: _, ...fields } = withoutTags(message);
@@ -152,7 +167,7 @@ export function sessionWith({ sessions }: Gateway, agent: AgentId): Session<Map<
 
 function sendCopy(call: Call, ctx: GatewayContext): void {
   call.repeatAt = ctx.now + backoffMs(backoff, call.sent++);
-  internalsOf(ctx).sendUnchecked(call.agent, call.message);
+  internalsOf(ctx).sendUnchecked(call.agent, copyOf(call, ctx));
 }
 
 function endCall(

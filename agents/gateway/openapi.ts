@@ -45,7 +45,7 @@ const errors = {
   415: "The body is not application/json",
   422: "The idempotency key was used for a different request",
   500: "The handler threw an error, or its answer is too large",
-  503: "There was no answer in time, or no room for the request",
+  503: "The agent is overloaded, there was no answer in time, or no room for the request",
 };
 
 const idempotencyKey = {
@@ -119,7 +119,7 @@ function operationOf(
     .filter(([status]) =>
       (status !== "401" || hasToken) && (isRequest || !["410", "422"].includes(status))
     )
-    .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
+    .map(failureResponse);
   return {
     summary: type,
     description: isRequest ? "A request: it takes effect once." : "A query: it changes nothing.",
@@ -145,10 +145,19 @@ function eventSchemaOf(definition: AgentDefinition, nameOf: (type: string) => st
   return { oneOf: [...own, typed(started.type), typed(missed.type)] };
 }
 
+function failureResponse([status, description]: [string, string]): [string, Fields] {
+  const retryAfter = {
+    description: "With the code overloaded: how many seconds to wait",
+    schema: { type: "integer" },
+  };
+  const more = status === "503" && { headers: { "Retry-After": retryAfter } };
+  return [status, { description, ...more, ...jsonContent("Error") }];
+}
+
 function failuresOfGet(hasToken: boolean): Fields {
   const failures = Object.entries({ ...errors, 400: "The query is invalid" })
     .filter(([status]) => ["400", "403", "503"].includes(status) || (status === "401" && hasToken))
-    .map(([status, description]) => [status, { description, ...jsonContent("Error") }]);
+    .map(failureResponse);
   return Object.fromEntries(failures);
 }
 

@@ -25,6 +25,9 @@ const attrs = z.strictObject({
   // The gateway must answer before the device does.
   timeoutMs: z.int().min(1).max(httpLimits.answerMs - 5000).default(answerMs)
     .describe("How long to wait for the answer of an agent, in milliseconds"),
+  queueMs: z.int().min(1).default(750).describe(
+    "New calls get 503 while the wait for an agent stays above this, in milliseconds",
+  ),
 }).check(loopbackUnlessPublic);
 
 /** A request or a query whose HTTP client waits for the answer. */
@@ -32,7 +35,7 @@ export interface Call extends Exposed {
   readonly agent: AgentId;
   /** Its number in the session with that agent. */
   readonly number: number;
-  /** With its tag. All copies are the same. */
+  /** With its tag. Copies differ only in the time left. */
   readonly message: AnyMessage;
   /** The answer if the agent finds it invalid, as the gateway does. */
   readonly refusal: GatewayAnswer | undefined;
@@ -40,6 +43,8 @@ export interface Call extends Exposed {
   readonly origin: string | undefined;
   /** How many copies have been sent. */
   sent: number;
+  /** How many of them the agent has refused as overloaded. */
+  refused: number;
   repeatAt: number;
   endsAt: number;
 }
@@ -101,6 +106,8 @@ export interface Gateway {
   readonly sessions: Map<AgentId, Session<Map<number, Call>>>;
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
   readonly calls: Map<number, Call>;
+  /** For each agent that has said that calls are queued: since when, and when it last did. */
+  readonly queued: Map<AgentId, { readonly since: number; at: number }>;
   readonly streams: Streams;
   readonly health: {
     /** The Origin of each probe that waits, by its exchange. */
@@ -124,6 +131,7 @@ export const parts = {
     life: "",
     sessions: new Map(),
     calls: new Map(),
+    queued: new Map(),
     streams: {
       publishers: new Map(),
       channels: new Map(),

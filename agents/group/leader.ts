@@ -9,12 +9,16 @@
 // With this step, a leader is replaced only when a quorum misses it. A leader that hears no quorum resigns by itself,
 // so one that can decide nothing soon falls silent and is missed. Safety does not depend on any of this.
 
+import { internalsOf } from "../../core/host/context.ts";
 import { noteDelay, silenceMsMin } from "./delay.ts";
 import { promisedMs } from "./lease.ts";
 import { othersOf, quorumOf, type Step } from "./step.ts";
 
 /** A leader waits this many times longer for its quorum. Its resignation helps only if links fail in one direction. */
 const leaderPatience = 6;
+
+/** How long a box needs to read the mail that came while its thread was held up. */
+const readMs = 10;
 
 /** Restarts the wait for a silent leader. */
 export function beginPatience(step: Step): void {
@@ -70,8 +74,20 @@ export function onPatienceEnd(step: Step): void {
   const endsAt = heardAt + patienceOf(step) * (leads ? leaderPatience : 1);
   const restMs = Math.max(endsAt - ctx.now, promisedMs(step));
   if (restMs > 0) waitFor(step, restMs);
+  else if (mayHaveUnreadMail(step)) waitFor(step, readMs);
   else if (leads) consensus.resign(step);
   else askForPreVotes(step);
+}
+
+/**
+ * Whether a handler on this box has held up its thread until just now. The timer may be on time all the same, and go off
+ * before the sockets are read. Each wait is extended once, or a busy box would never miss its leader.
+ */
+function mayHaveUnreadMail({ state, ctx }: Step): boolean {
+  if (!internalsOf(ctx).budget?.wasOverrunSince(ctx.now - readMs)) return false;
+  if (state.extendedUntil === state.patienceEndsAt) return false;
+  state.extendedUntil = ctx.now + readMs;
+  return true;
 }
 
 /** The timer is late, so this box has stood still. It could hear nothing meanwhile, and that is no silence of others. */

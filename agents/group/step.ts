@@ -116,6 +116,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   patienceBaseMs?: number;
   /** When the timer of that wait is due. */
   patienceEndsAt: number;
+  /** The end of the last wait that was extended to read mail. */
+  extendedUntil?: number;
   /** The longest recent delay, and when it ended: see delay.ts. */
   delay: { readonly ms: number; readonly at: number };
   /** When each other replica was last heard as a leader, and of which view. */

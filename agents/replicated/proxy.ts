@@ -16,7 +16,8 @@ import { jsonLength } from "../../core/data/lengths.ts";
 import { groupOf, partType, shardIn } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { scaledIntervalMs, scaledMs } from "../../core/grid/timing.ts";
-import { askingShardOf, receiptType } from "../../core/contract/tags.ts";
+import { askingShardOf, receiptType, requestTagOf } from "../../core/contract/tags.ts";
+import { deadlineIn, withDeadline } from "../../core/messages/deadline.ts";
 import { agentIdAttr } from "../ids.ts";
 import { proxyProtocol } from "./protocol.ts";
 import {
@@ -84,6 +85,8 @@ interface Mail {
   readonly from: AgentId;
   readonly message: AnyMessage;
   readonly number: number;
+  /** For a request with a deadline that is held: when its sender gives up. */
+  readonly endsAt?: number;
 }
 
 const parts = { attrs: proxyAttrs, protocol: proxyProtocol, timers: ["ask"] } as const;
@@ -343,7 +346,12 @@ function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext): void
   proxy.heardAt = ctx.now;
   proxy.moves = 0;
   if (proxy.held.length === 0) return;
-  for (const mail of proxy.held.splice(0)) passToExecutor(proxy, ctx.from, mail, ctx);
+  for (const mail of proxy.held.splice(0)) {
+    const leftMs = (mail.endsAt ?? Infinity) - ctx.now;
+    if (leftMs < 0) continue;
+    const message = leftMs === Infinity ? mail.message : withDeadline(mail.message, { leftMs });
+    passToExecutor(proxy, ctx.from, { ...mail, message }, ctx);
+  }
 }
 
 /**
@@ -396,7 +404,8 @@ function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void {
   if (proxy.held.length >= heldMin) proxy.extraLength += jsonLength(mail.message);
   if (proxy.held.length >= heldMax || proxy.extraLength > extraLengthMax) return;
   const place = proxy.held.findLastIndex(({ number }) => number < mail.number) + 1;
-  proxy.held.splice(place, 0, mail);
+  const deadline = deadlineIn(requestTagOf(mail.message));
+  proxy.held.splice(place, 0, deadline ? { endsAt: ctx.now + deadline.leftMs, ...mail } : mail);
   assert(proxy.held.length <= heldMax, "the mail that waits at a proxy is bounded");
 }
 

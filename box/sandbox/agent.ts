@@ -10,6 +10,8 @@ import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
 import { withoutStore } from "../../core/host/store/export.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Clock } from "../../transport/clock.ts";
+import { overloadedEvent, OverloadMark } from "../../core/host/caller_queues.ts";
+import { SandboxInputs } from "./inputs.ts";
 import { Sandbox } from "./sandbox.ts";
 import { outputsOf, sendsOf } from "./batch.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
@@ -43,12 +45,6 @@ export interface Held {
   release(): void;
 }
 
-/** How many inputs may wait for a sandbox; further ones are dropped, as mail may be. */
-export const sandboxQueueMax = 10_000;
-
-/** How many inputs one step takes. */
-const inputsMax = 256;
-
 /** Ends an agent, with the error of the agent or its sandbox. */
 class AgentFault extends Error {
   constructor(text: string, readonly final: boolean, readonly isOfSender = false) {
@@ -67,6 +63,7 @@ interface Errand {
 
 /** One agent and its sandboxes, one at a time. */
 export class SandboxAgent {
+  readonly overload: OverloadMark = new OverloadMark();
   readonly #options: SandboxAgentOptions;
   #running: Promise<void>;
   readonly #faultsAt: number[] = [];
@@ -74,7 +71,7 @@ export class SandboxAgent {
   /** Whether this life has had mail. Only then is its word taken that it failed for a sender: each life costs a process. */
   #hasHadMail = false;
   #type: SandboxedType;
-  #inputs: Input[] = [];
+  #inputs = this.#newInputs();
   #dropped = 0;
   #errands: Errand[] = [];
   #wake = Promise.withResolvers<void>();
@@ -90,10 +87,23 @@ export class SandboxAgent {
     this.#running = this.#begun(image);
   }
 
-  take(input: Input): void {
+  #newInputs(): SandboxInputs {
+    return new SandboxInputs({
+      reply: ({ envelope: { from, to } }, message) => {
+        const { box, carry } = this.#options;
+        const sends = [{ box, from: to, to: from, message }];
+        carry({ appends: [], sends, outputs: [], notes: [], faults: [], endings: [] });
+      },
+      overloaded: () => {
+        const { clock, note, entry } = this.#options;
+        if (this.overload.set(clock.now())) note({ agent: entry.id, event: overloadedEvent });
+      },
+    });
+  }
+
+  take(input: Input, isFromCaller = false): void {
     if (this.#over || this.#closed) return;
-    if (this.#inputs.length < sandboxQueueMax) this.#inputs.push(input);
-    else this.#dropped++;
+    if (!this.#inputs.add(input, isFromCaller, this.#options.clock.now())) this.#dropped++;
     this.#wake.resolve();
   }
 
@@ -191,7 +201,7 @@ export class SandboxAgent {
       if (!this.#closed) this.#options.failed(error);
     } finally {
       this.#over = true;
-      this.#inputs = [];
+      this.#inputs = this.#newInputs();
       for (const errand of this.#errands.splice(0)) errand.drop();
     }
   }
@@ -267,13 +277,13 @@ export class SandboxAgent {
     const { limits, clock, surroundings, note, entry } = this.#options;
     sandbox.check();
     // Removed from the queue before the step runs, so an input that kills the agent does so only once.
-    const inputs = this.#inputs.splice(0, inputsMax);
+    const inputs = this.#inputs.forStep(clock.now());
     this.#hasHadMail ||= inputs.some(({ kind }) => kind === "mail");
     const { untyped } = surroundings();
     const batch = batchOf(
       await sandbox.ask({ do: "step", now: clock.now(), inputs, untyped }, limits.stepMs),
     );
-    this.#inputs.unshift(...inputs.slice(batch.taken));
+    this.#inputs.stepped(inputs, batch.taken);
     if (this.#dropped > 0) {
       note({ agent: entry.id, event: "mail.overflow", detail: this.#dropped });
       this.#dropped = 0;
@@ -322,7 +332,7 @@ export class SandboxAgent {
   /** Resolves when there is work: an input, an errand, a due timer, or the end. */
   async #something({ busy, wakeAt }: SandboxBatch, sandbox: Sandbox): Promise<void> {
     if (
-      busy || sandbox.isOver || this.#closed || this.#inputs.length > 0 || this.#errands.length > 0
+      busy || sandbox.isOver || this.#closed || this.#inputs.size > 0 || this.#errands.length > 0
     ) return;
     this.#wake = Promise.withResolvers();
     const { clock } = this.#options;

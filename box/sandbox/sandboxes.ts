@@ -1,6 +1,7 @@
 // The sandboxed agents of a box. The host of the other agents sees them on a box of their own, so mail for them is
 // released like any other: once the records that it follows from are on disk.
 
+import { isCaller } from "../../core/host/priority.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import type { DurableImage, Input } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
@@ -89,7 +90,12 @@ export class Sandboxes implements Elsewhere {
     // A sandbox takes each sender that it does not know for a client, also an agent with `boxes`.
     const mail = input.kind === "mail" ? input.envelope : undefined;
     if (mail && needsControl(mail.message.type) && !this.#options.isGuest(mail.from)) return;
-    this.#agents.get(agent)?.take(input);
+    this.#agents.get(agent)?.take(input, mail && isCaller(mail.from, this.#options.grid));
+  }
+
+  /** The agents that have lately had more calls than they could answer. */
+  overloaded(now: number): AgentId[] {
+    return [...this.#agents].filter(([, { overload }]) => overload.isSet(now)).map(([id]) => id);
   }
 
   /**

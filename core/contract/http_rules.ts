@@ -118,6 +118,9 @@ export function accessHeaders(
     : headers;
 }
 
+/** The header of a refusal for overload. */
+export const retryAfter: HttpHeaders = { "retry-after": "1" };
+
 /** Without the charset, Python's `requests` reads events as Latin-1. */
 export const eventsContentType = "text/event-stream; charset=utf-8";
 

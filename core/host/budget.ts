@@ -14,6 +14,7 @@ export class Budget {
   /** When the current step first asked for time. A step of the protocols alone never reads the clock. */
   #begunAt: number | undefined;
   #endsAt = 0;
+  #overrunAt = -Infinity;
 
   constructor(clock: { now(): number }) {
     this.#clock = clock;
@@ -22,6 +23,16 @@ export class Budget {
   /** What the steps since the last renewal have left. */
   get leftMs(): number {
     return this.#leftMs;
+  }
+
+  /** Whether the driver should renew it. It begins early, so that a box which keeps up never waits for that. */
+  get needsRenewal(): boolean {
+    return this.#leftMs < budgetMs * 0.75;
+  }
+
+  /** Whether a step that took far more than the budget has ended since that time. */
+  wasOverrunSince(at: number): boolean {
+    return this.#overrunAt >= at;
   }
 
   /** Whether another handler of an agent may begin in this step. */
@@ -40,7 +51,9 @@ export class Budget {
 
   endStep(): void {
     if (this.#begunAt === undefined) return;
-    this.#leftMs -= this.#clock.now() - this.#begunAt;
+    const now = this.#clock.now();
+    this.#leftMs -= now - this.#begunAt;
+    if (this.#leftMs < -budgetMs) this.#overrunAt = now;
     this.#begunAt = undefined;
   }
 

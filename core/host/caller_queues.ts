@@ -10,7 +10,13 @@ import type { AnyMessage } from "../contract/agent.ts";
 import { requestTagOf } from "../contract/tags.ts";
 import { jsonLength } from "../data/lengths.ts";
 import type { AgentId } from "../id.ts";
-import { type Deadline, deadlineIn, queuedReceipt } from "../messages/deadline.ts";
+import {
+  burstMs,
+  type Deadline,
+  deadlineIn,
+  queuedReceipt,
+  reserveMsMax,
+} from "../messages/deadline.ts";
 import { Queue } from "./queue.ts";
 import { failureTo } from "./requests/requests.ts";
 
@@ -21,12 +27,8 @@ export const callerLimits = {
   /** How many messages may wait for an agent, and how many characters its requests with deadlines may have. */
   count: 200_000,
   length: 128 << 20,
-  /** For how long a wait may be too high before requests are refused. */
-  burstMs: 1000,
   /** A shorter queue is never too slow: its handlers are. */
   queuedMin: 16,
-  /** The most time that is set aside for a request's commit and the way back. */
-  reserveMs: 500,
   /** A longer wait counts as overload even if nothing is refused. */
   overloadedMs: 5000,
 } as const;
@@ -152,7 +154,7 @@ export class CallerQueues<T> {
   #expire(queue: CallerQueue<T>, now: number): void {
     for (let entry; (entry = queue.entries.first) !== undefined;) {
       const reserveMs = this.#size > callerLimits.queuedMin
-        ? Math.min((now - entry.since) / 2, callerLimits.reserveMs)
+        ? Math.min((now - entry.since) / 2, reserveMsMax)
         : 0;
       if (now + reserveMs <= entry.endsAt) return;
       this.#remove(queue);
@@ -193,7 +195,7 @@ function isTooSlow<T>(
   const limitMs = Math.min(leftMs, queueMs ?? leftMs);
   if (waitMs < limitMs / 4) queue.highSince = undefined;
   if (waitMs <= limitMs || queue.entries.size < callerLimits.queuedMin) return false;
-  return now - (queue.highSince ??= now) >= callerLimits.burstMs;
+  return now - (queue.highSince ??= now) >= burstMs;
 }
 
 /** Remembers that an agent was overloaded, for its status and the log. */

@@ -13,14 +13,21 @@ export interface Deadline {
   readonly queueMs?: number | undefined;
 }
 
+/** The most time that is set aside for a request's commit and the way back of its answer. */
+export const reserveMsMax = 500;
+
+/** For how long a wait may be too high before requests are refused. */
+export const burstMs = 1000;
+
 /** The numbers of the first and the last request of a sender that wait for their turn. */
 export type QueuedRange = readonly [first: number, last: number];
 
 /** The limits in a tag. They are its last element: its options, or a fifth one, since options are part of a session's name. */
 export function deadlineIn(tag: RequestTag | undefined): Deadline | undefined {
   if (tag === undefined || tag.length === 3) return undefined;
-  const { leftMs, queueMs } = fieldsOf(tag.at(-1));
-  if (!isCount(leftMs)) return undefined;
+  const { leftMs, queueMs, report } = fieldsOf(tag.at(-1));
+  // A sender does not count a copy that carries a report, so it would take its refusal for that of another copy.
+  if (!isCount(leftMs) || report !== undefined) return undefined;
   return { leftMs: Number(leftMs), queueMs: isCount(queueMs) ? Number(queueMs) : undefined };
 }
 
@@ -29,10 +36,10 @@ export function wholeMs(ms: number): number {
   return Math.min(Math.max(0, Math.ceil(ms)), Number.MAX_SAFE_INTEGER);
 }
 
-/** A copy of a request that has a deadline, with another time left. */
-export function withLeftMs(message: AnyMessage, leftMs: number): AnyMessage {
+/** A copy of a request with these limits. Its tag must have options or limits already. */
+export function withDeadline(message: AnyMessage, deadline: Deadline): AnyMessage {
   const tag = message[requestField] as RequestTag;
-  const last = { ...fieldsOf(tag.at(-1)), leftMs: wholeMs(leftMs) };
+  const last = { ...fieldsOf(tag.at(-1)), ...deadline, leftMs: wholeMs(deadline.leftMs) };
   return { ...message, [requestField]: [...tag.slice(0, -1), last] };
 }
 

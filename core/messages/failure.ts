@@ -26,8 +26,8 @@ export interface Failure {
   readonly asked: number;
   readonly why: string;
   /**
-   * Why a request was refused, if no handler has thrown for it: `tooOld`, `keyReused`, `keysFull`, `clockAhead` or
-   * `invalid`. With `tooOld` it may have taken effect. Or why one that has taken effect gets no answer: `later` (a
+   * Why a request was refused, if no handler has thrown for it: `tooOld`, `keyReused`, `keysFull`, `clockAhead`,
+   * `overloaded` or `invalid`. With `tooOld` it may have taken effect. Or why one that has taken effect gets no answer: `later` (a
    * handler has thrown in a later step), `tooLarge` (the answer is) or `deleted` (its entity was).
    */
   readonly code?: string;
@@ -42,6 +42,8 @@ const withoutEffect = {
   forbidden: "this",
   keysFull: "this",
   clockAhead: "this",
+  // An earlier call with the same idempotency key may have had one, which only the caller can rule out.
+  overloaded: "unknown",
   tooOld: "unknown",
   later: "unknown",
   tooLarge: "unknown",
@@ -54,10 +56,12 @@ export type FailureCode = keyof typeof withoutEffect;
 /** What a failure means to a caller who has sent `sent` copies of its question. `certain`: none has had an effect. */
 export function readFailure(
   agent: string,
-  { type, kind, sent }: {
+  { type, kind, sent, refused = 0 }: {
     readonly type: string;
     readonly kind: string | undefined;
     readonly sent: number;
+    /** How many of the copies were refused as `overloaded`. */
+    readonly refused?: number;
   },
   { why, code: given }: AnyMessage,
 ): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
@@ -65,7 +69,8 @@ export function readFailure(
     ? given as FailureCode
     : undefined;
   const copies = given === undefined ? "this" : code && withoutEffect[code];
-  const certain = kind === "query" || copies === "all" || (copies === "this" && sent === 1);
+  const certain = kind === "query" || copies === "all" ||
+    (copies === "this" && sent - refused === 1);
   return { certain, why: `${agent} ${verbOf(given)} ${type}: ${why}`, code };
 }
 

@@ -8,6 +8,8 @@ import type { BoxId } from "../../core/id.ts";
 export interface Load {
   /** How long a box is busy with a step that has taken this message, if any, and has just given this batch. */
   stepUs(box: BoxId, taken: Envelope | undefined, batch: Batch): number;
+  /** What the handlers of the running step have cost so far. A box that starts with this keeps a budget of time. */
+  spentUs?(): number;
   /** How long a message occupies its link. */
   transmitUs(envelope: Envelope): number;
   /** How long a link needs for a full queue. Like a real one, it then drops the newest message. */

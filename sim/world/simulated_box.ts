@@ -28,6 +28,7 @@ import { Inbox } from "./inbox.ts";
 import { operatorName } from "./inspections.ts";
 import type { Operator } from "./operator.ts";
 import type { Load } from "./load.ts";
+import { keepBudget } from "./simulated_budget.ts";
 import type { Network } from "./network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import { enteredNote } from "./service_words.ts";
@@ -127,6 +128,8 @@ export class SimulatedBox {
     wallNow: () => this.#clock.wallNow(this.#time.nowUs),
   });
   load: Load | undefined;
+  /** Renews the budget of this life when needed; undefined if handlers have no cost. */
+  #keepBudget: (() => void) | undefined;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
   readonly #inbox: Inbox;
@@ -247,6 +250,11 @@ export class SimulatedBox {
       this.upgrade();
       return this.start(loss);
     }
+    this.#keepBudget = this.load?.spentUs && keepBudget(host, {
+      now: () => this.#now + (this.load?.spentUs?.() ?? 0) / 1000,
+      after: (us, act) => this.#at(this.#time.nowUs + us, act),
+      step: () => this.#step([]),
+    });
     const commit = this.#drive(host);
     this.#life = { host, commit, setting };
     if (setting !== undefined) staging?.runs(box, setting, atUs, true);
@@ -480,6 +488,7 @@ export class SimulatedBox {
   #carryOut(batch: Batch, taken?: Envelope): void {
     this.#inbox.beginStep(batch.appends);
     if (this.load !== undefined) this.#inbox.prolong(this.load.stepUs(this.id, taken, batch));
+    this.#keepBudget?.();
     this.#life?.commit.take(batch);
   }
 

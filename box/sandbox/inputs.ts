@@ -1,0 +1,56 @@
+// The inputs that wait for a sandbox. Callers take turns and are refused as on any box: see core/host/caller_queues.ts.
+
+import { type CallerEvents, CallerQueues } from "../../core/host/caller_queues.ts";
+import { Queue } from "../../core/host/queue.ts";
+import type { Input, MailInput } from "../../core/messages/envelope.ts";
+
+/** How many inputs from agents and devices may wait; further ones are dropped, as mail may be. */
+const othersMax = 10_000;
+
+/** How many inputs one step takes. */
+const stepInputsMax = 256;
+
+export class SandboxInputs {
+  readonly #callers: CallerQueues<MailInput>;
+  readonly #others = new Queue<Input>();
+  /** The inputs that the last step had no time for. They can no longer expire, so they are kept few. */
+  #untaken: Input[] = [];
+  #stepInputs = 1;
+  #isCallersTurn = false;
+
+  constructor(events: CallerEvents<MailInput>) {
+    this.#callers = new CallerQueues(events);
+  }
+
+  get size(): number {
+    return this.#callers.size + this.#others.size + this.#untaken.length;
+  }
+
+  /** Returns false if the input is dropped. */
+  add(input: Input, isFromCaller: boolean, now: number): boolean {
+    if (isFromCaller && input.kind === "mail") {
+      return this.#callers.add(input, input.envelope.from, input.envelope.message, now);
+    }
+    if (this.#others.size >= othersMax) return false;
+    this.#others.push(input);
+    return true;
+  }
+
+  /** Removes the inputs for the next step. */
+  forStep(now: number): Input[] {
+    const inputs = this.#untaken.splice(0);
+    while (inputs.length < this.#stepInputs && this.size > 0) {
+      this.#isCallersTurn = !this.#isCallersTurn;
+      const input = this.#isCallersTurn ? this.#callers.shift(now) : this.#others.shift();
+      if (input !== undefined) inputs.push(input);
+    }
+    this.#callers.review(now);
+    return inputs;
+  }
+
+  /** The step has taken the first `taken` of its inputs. */
+  stepped(inputs: readonly Input[], taken: number): void {
+    this.#untaken = inputs.slice(taken);
+    this.#stepInputs = Math.min(stepInputsMax, 2 * Math.max(1, taken));
+  }
+}

@@ -1,0 +1,64 @@
+// The types of the questions, answers and events of an `AgentClient`, as they follow from the type of its agent.
+
+import type {
+  answerTypes,
+  AnyMessage,
+  Complete,
+  DirectMessage,
+  Nothing,
+  Numbered,
+  Protocol,
+  Question as Worded,
+  Received,
+  Written,
+} from "../core/contract/agent.ts";
+import type { IndexFields } from "../core/contract/index_fields.ts";
+
+/**
+ * A type of agent, or its protocol.
+ *
+ * @internal
+ */
+export type AgentOrProtocol = Protocol | { readonly type: string; readonly protocol: Protocol };
+
+/** @internal */
+export type ProtocolOf<A> = A extends
+  { readonly type: string; readonly protocol: infer P extends Protocol } ? P
+  : A extends Protocol ? A
+  : never;
+
+/**
+ * The types of the answers to the requests and queries of a protocol.
+ *
+ * @internal
+ */
+type Declared<P> = typeof answerTypes extends keyof P ? NonNullable<P[typeof answerTypes]>
+  : Nothing;
+
+/**
+ * The types of messages that a client can ask.
+ *
+ * @internal
+ */
+export type Askable<P extends Protocol> = string extends keyof P ? string
+  : Numbered<P> | (keyof Declared<P> & string);
+
+/** A question of type `K` for an agent with protocol `P`, without the `id` that the client fills in. */
+export type AgentQuestion<P extends Protocol, K extends string> = string extends keyof P
+  ? AnyMessage
+  : K extends keyof Declared<P> ? Worded<P, K>
+  : Omit<Written<P, K>, "id">;
+
+/**
+ * What an agent with protocol `P` answers to a question of type `K`: the type that it declares for a request or a query,
+ * or else any other numbered message.
+ */
+export type AgentAnswer<P extends Protocol, K extends string> = string extends keyof P ? AnyMessage
+  : K extends keyof Declared<P> ? Complete<P, Declared<P>[K] & keyof P>
+  : { [A in Exclude<Numbered<P>, K>]: Received<P, A> }[Exclude<Numbered<P>, K>];
+
+/** An event of an agent with protocol `P`: any of its messages. */
+export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage : DirectMessage<P>;
+
+/** @internal */
+export type IndexOf<A> = "~index" extends keyof A ? NonNullable<A["~index"]> : IndexFields;
