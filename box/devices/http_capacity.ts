@@ -27,8 +27,8 @@ export class Quota {
 
   constructor(max: number, what: string, advice = "") {
     this.#max = max;
-    const { status, error } = httpProblems.full(max, what);
-    this.problem = { status, error: error + advice };
+    const problem = httpProblems.full(max, what);
+    this.problem = { ...problem, error: problem.error + advice };
   }
 
   /** Returns whether there was enough. */

@@ -86,6 +86,8 @@ export function finalStatus(status: number): number {
 export interface HttpProblem {
   readonly status: number;
   readonly error: string;
+  /** Set if there is no room just now. */
+  readonly code?: "overloaded";
 }
 
 /** The driver's refusals that do not depend on how a request was framed. */
@@ -94,7 +96,11 @@ export const httpProblems = {
   longBody: (max: number) => ({ status: 413, error: `The body has more than ${max} bytes` }),
   longHead: (max: number) => ({ status: 431, error: `The head has more than ${max} bytes` }),
   manyHeaders: (max: number) => ({ status: 431, error: `There are more than ${max} headers` }),
-  full: (max: number, what: string) => ({ status: 503, error: `There are ${max} ${what} already` }),
+  full: (max: number, what: string): HttpProblem => ({
+    status: 503,
+    error: `There are ${max} ${what} already`,
+    code: "overloaded",
+  }),
 };
 
 /** What the driver knows of a port from its `listen`. Only the gateways give more than `origins`. */
@@ -143,7 +149,7 @@ export interface RefusedRequest {
 
 /** The answer by which the driver refuses a request. */
 export function refusalOf(
-  { status, error }: HttpProblem,
+  { status, error, code }: HttpProblem,
   { headers: given, origin, isSeen }: RefusedRequest,
   rules: PortRules,
 ): { status: number; contentType: string; headers: HttpHeaders; body: string } {
@@ -157,7 +163,7 @@ export function refusalOf(
   return {
     status,
     contentType: "application/json",
-    headers,
-    body: JSON.stringify({ error, certain }),
+    headers: code === undefined ? headers : { ...headers, ...retryAfter },
+    body: JSON.stringify({ error, certain, code }),
   };
 }

@@ -1,0 +1,44 @@
+import { assertEquals } from "@std/assert";
+import { requestField } from "../contract/tags.ts";
+import { agentId } from "../id.ts";
+import { callerLimits, CallerQueues } from "./caller_queues.ts";
+
+function start() {
+  const refused: number[] = [];
+  const queues = new CallerQueues<number>({
+    reply: (number, { code }) => void (code === "overloaded" && refused.push(number)),
+    overloaded() {},
+  });
+  const add = (number: number, more: object, text = "") =>
+    queues.add(number, agentId("ann"), {
+      type: "put",
+      text,
+      [requestField]: [number, 0, 0, { ...more }],
+    }, 0);
+  return { queues, refused, add };
+}
+
+Deno.test("CallerQueues lets only requests with a deadline expire, and no report", () => {
+  const { queues, refused, add } = start();
+  add(1, { leftMs: 99 });
+  add(2, { leftMs: 100 });
+  add(3, { durable: true });
+  add(4, { leftMs: 1, report: [0, 1, []] });
+  assertEquals([queues.shift(100), queues.shift(1e9), queues.shift(1e9), refused], [2, 3, 4, [1]]);
+});
+
+Deno.test("CallerQueues refuses requests while too many bytes wait", () => {
+  const { queues, refused, add } = start();
+  const text = "x".repeat(callerLimits.length / 128);
+  for (let number = 1; number <= 129; number++) add(number, { leftMs: 100 }, text);
+  add(130, {}, text);
+  queues.shift(0);
+  add(131, { leftMs: 100 }, text);
+  assertEquals([refused, queues.size], [[129], 129]);
+});
+
+Deno.test("CallerQueues holds a limited number of messages", () => {
+  const { refused, add } = start();
+  for (let count = 1; count < callerLimits.count; count++) add(1, {});
+  assertEquals([add(2, {}), add(3, {}), add(4, { leftMs: 1 }), refused], [true, false, true, [4]]);
+});

@@ -1,0 +1,59 @@
+import { assertEquals } from "@std/assert";
+import { bootPuppets, go, mail, puppet, type PuppetActs } from "../../tests/rigs/hosts.ts";
+import { agentId } from "../id.ts";
+import { Budget, budgetMs } from "./budget.ts";
+
+/** Two puppets, each of whose handlers spends the whole budget. */
+function start(onMail?: PuppetActs["go"]) {
+  const ran: string[] = [];
+  const acts: PuppetActs = {
+    go(state, ctx, act) {
+      ran.push(act);
+      onMail?.(state, ctx, act);
+    },
+    timer: (_state, _ctx, timer, key) => void ran.push(key ?? timer),
+  };
+  const host = bootPuppets({ a: { type: "puppet" }, b: { type: "puppet" } }, acts);
+  const budget = new Budget({ now: () => ran.length * budgetMs });
+  host.limitBy(budget);
+  const finish = (): string => {
+    while (host.queued > 0) {
+      budget.renew();
+      host.step(0, []);
+    }
+    return ran.join(" ");
+  };
+  return { host, ran, acts, finish };
+}
+
+Deno.test("a spent budget holds work back until it is renewed, and agents then take turns", () => {
+  const { host, ran, finish } = start();
+  const toB = (act: string) => mail("a", "b", { type: "go", act });
+  const { busy } = host.step(0, [go("a1"), go("a2"), go("a3"), toB("b1"), toB("b2")]);
+  host.step(0, [go("a4")]);
+  assertEquals([ran, busy, host.queued], [["a1"], false, 5]);
+  assertEquals(finish(), "a1 a2 b1 a3 b2 a4");
+});
+
+Deno.test("a timer that waits for its turn can be cleared or moved, and keeps its place if it stays due", () => {
+  const { host, finish } = start((_state, ctx, act) => {
+    if (act === "set") {
+      for (const key of ["1", "2", "3", "4", "5"]) ctx.setTimer("tick", 0, key);
+    }
+    if (act !== "change") return;
+    ctx.clearTimer("tick", "2");
+    ctx.setTimer("tick", 50, "3");
+    ctx.setTimer("tick", 0, "4");
+  });
+  host.step(0, [go("set"), go("change"), go("more")]);
+  assertEquals(finish(), "set 1 change 4 more 5");
+  assertEquals(host.nextTimer?.key, "3");
+});
+
+Deno.test("a backlog goes to the agent's new code, in order", () => {
+  const { host, acts, finish } = start();
+  host.step(0, [go("1"), go("2"), go("3")]);
+  host.replace(0, [agentId("a")], puppet(acts));
+  host.step(0, [go("4")]);
+  assertEquals(finish(), "1 2 3 4");
+});

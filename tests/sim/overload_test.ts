@@ -1,0 +1,194 @@
+// A grid whose handlers cost 10 ms each, under more work than it can do. The canaries run the same on boxes without a
+// budget of time, which must collapse.
+
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { asNew } from "../../agents/new_group.ts";
+import { builtIns } from "../../agents/registry.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { SimulatedHttp } from "../../sim/world/http.ts";
+import { World } from "../../sim/world/world.ts";
+import { costlyTill } from "../rigs/costly_till.ts";
+
+const handlerMs = 10;
+const capacity = 1000 / handlerMs;
+const patienceMs = 2000;
+
+const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as const;
+const homes = {
+  "one box": { box: boxes[0] },
+  "three boxes": { boxes },
+  "three boxes with Paxos": { boxes, consensus: "paxos" },
+  "shards": { boxes, shard: { by: "key", into: 2 } },
+};
+
+type Exchange = ReturnType<SimulatedHttp["request"]>;
+
+class Shop {
+  readonly world: World;
+  readonly events: string[] = [];
+  readonly #http: SimulatedHttp;
+  #spentUs = 0;
+
+  constructor(home: object, { hasBudget = true } = {}) {
+    const attrs = { port: 8080, expose: ["till", "other"], timeoutMs: 30_000 };
+    const till = { type: "till", ...home };
+    const agents = { till, other: till, web: { type: "gateway", box: "127.0.0.1:4", attrs } };
+    const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
+    assert(grid !== undefined);
+    const code = costlyTill(() => this.#spentUs += 1000 * handlerMs);
+    const definitions = withParts(new Map([...builtIns, ["till", code]]), grid);
+    const world = this.world = new World({
+      grid: asNew(grid, definitions),
+      laterGrid: grid,
+      definitions,
+      seed: 1n,
+      allowFaults: true,
+    });
+    this.#http = new SimulatedHttp(world);
+    world.burden({
+      stepUs: () => this.#takeSpentUs(),
+      ...hasBudget && { spentUs: () => this.#spentUs },
+      transmitUs: () => 0,
+      queueUsMax: Infinity,
+      scale: (grid) => grid,
+    });
+    world.start();
+    // Each shard moves to its preferred box within 10 s.
+    world.runFor(12_000);
+    world.observe((event) => event.kind === "note" && void this.events.push(event.note.event));
+  }
+
+  #takeSpentUs(): number {
+    const us = this.#spentUs;
+    this.#spentUs = 0;
+    return us;
+  }
+
+  post(path: string, body: object, more = {}): Exchange {
+    const headers = { host: "localhost", "content-type": "application/json", ...more };
+    return this.#http.request("web", { method: "POST", path, headers, body: JSON.stringify(body) });
+  }
+
+  finish(exchanges: readonly Exchange[]): void {
+    while (exchanges.some(({ state }) => state === "open")) this.world.runFor(100);
+  }
+
+  count(key: string): number {
+    const exchange = this.post("/till/look", { key });
+    this.finish([exchange]);
+    return Object(exchange.json).count;
+  }
+
+  /** Sells at each rate for a second, beside ten calls to the other agent. Counts the timely answers to each second's calls. */
+  offer(rates: readonly number[]): { sales: Exchange[]; good: number[]; goodOfOther: number } {
+    const ticks: { own: Exchange[]; other: Exchange }[] = [];
+    const good = rates.map(() => 0);
+    let goodOfOther = 0;
+    const lag = patienceMs / 100;
+    for (let tick = 0; tick < 10 * rates.length + lag; tick++) {
+      const length = (rates[Math.floor(tick / 10)] ?? 0) / 10;
+      const own = Array.from({ length }, () => this.post("/till/sell", { key: "a" }));
+      ticks.push({ own, other: this.post("/other/look", { key: "a" }) });
+      const due = ticks[tick - lag];
+      if (due !== undefined) {
+        good[Math.floor((tick - lag) / 10)] += due.own.filter(isOk).length;
+        goodOfOther += Number(isOk(due.other));
+      }
+      this.world.runFor(100);
+    }
+    return { sales: ticks.flatMap(({ own }) => own), good, goodOfOther };
+  }
+
+  assertNoElection(): void {
+    const elections = this.events.filter((event) =>
+      ["vr.view_change.started", "paxos.scout"].includes(event)
+    );
+    assertEquals(elections, [], "an election has begun");
+  }
+}
+
+const isOk = ({ answer }: Exchange): boolean => answer?.status === 200;
+
+function surviveCallers(shop: Shop): void {
+  const waiting = shop.post("/till/wait", { key: "a", ms: 6500 });
+  const { sales, good, goodOfOther } = shop.offer(
+    [3, 3, 3, 3, 3, 3, 3, 0.5].map((factor) => factor * capacity),
+  );
+  assert(
+    good[5] + good[6] >= 2 * 0.7 * capacity && good[7] >= 0.45 * capacity,
+    `goodput fell: ${good}`,
+  );
+  assertEquals(goodOfOther, 80);
+  shop.assertNoElection();
+  assert(isOk(waiting), "the refusal of a repetition does not end a call that has taken effect");
+  for (const { answer, json } of sales.filter((each) => !isOk(each))) {
+    const { code, certain } = Object(json);
+    assertEquals([answer?.status, answer?.headers?.["retry-after"], code, certain], [
+      503,
+      "1",
+      "overloaded",
+      true,
+    ]);
+  }
+  assertEquals(shop.count("a"), sales.filter(isOk).length);
+  assert(shop.events.includes("agent.overloaded"));
+}
+
+function surviveAlarms(shop: Shop): void {
+  shop.post("/till/plan", { key: "b", renewals: 200, inMs: 300 });
+  shop.post("/till/plan", { key: "bad", renewals: 50, inMs: 300 });
+  const rates = Array(7).fill(0.3 * capacity);
+  const { good } = shop.offer(rates);
+  shop.assertNoElection();
+  assertEquals([good, shop.count("b")], [rates, 200]);
+}
+
+for (const [where, home] of Object.entries(homes)) {
+  Deno.test(`an agent on ${where} keeps its goodput at three times its capacity`, () =>
+    surviveCallers(new Shop(home)));
+
+  Deno.test(`an agent on ${where} serves callers beside a backlog of alarms, of which some throw`, () =>
+    surviveAlarms(new Shop(home)));
+
+  Deno.test(`a burst for an agent on ${where} waits in order, and is not repeated`, () => {
+    const shop = new Shop(home);
+    const sales = Array.from({ length: 300 }, () => shop.post("/till/sell", { key: "a" }));
+    shop.finish(sales);
+    assertEquals(sales.map(({ json }) => Object(json).count), sales.map((_, index) => index + 1));
+    assert(!shop.events.includes("request.repeated"));
+  });
+}
+
+Deno.test("no call that is refused as certain takes effect, though the leader crashes under overload", () => {
+  const shop = new Shop(homes["three boxes"]);
+  const sales: Exchange[] = [];
+  for (let index = 0; index < 1500; index++) {
+    if (index === 700) shop.world.crash(boxes[0]);
+    const headers = index % 10 === 0 ? { "idempotency-key": `${index}` } : {};
+    sales.push(shop.post("/till/sell", { key: "a" }, headers));
+    shop.world.runFor(4);
+  }
+  shop.finish(sales);
+  for (const [index, sale] of sales.entries()) {
+    if (!isOk(sale)) assertEquals(Object(sale.json).certain, index % 10 !== 0);
+  }
+  assert(!sales.every(isOk));
+  assertEquals(shop.count("a"), sales.filter(isOk).length);
+});
+
+Deno.test("canary: without a budget, too many callers make goodput collapse", () => {
+  assertThrows(
+    () => surviveCallers(new Shop(homes["one box"], { hasBudget: false })),
+    Error,
+    "goodput fell",
+  );
+});
+
+Deno.test("canary: without a budget, a backlog of alarms causes an election", () => {
+  assertThrows(
+    () => surviveAlarms(new Shop(homes["three boxes"], { hasBudget: false })),
+    Error,
+    "an election",
+  );
+});

@@ -1,0 +1,68 @@
+// Many runs of a workflow on three real boxes wake at the same moment, while callers ask in a loop. All runs must end,
+// all calls be answered, and no leader may change.
+//
+//   deno run -A tests/soak/mass_wake.ts [--runs 50000] [--callers 400] [--seconds 60]
+//
+// The runs wake after `--seconds`, which must be enough to start them all.
+
+import { assert, assertEquals } from "@std/assert";
+import { parseArgs } from "@std/cli/parse-args";
+import { AgentClient } from "../../client/agent_client.ts";
+import { pause } from "../../transport/pause.ts";
+import { Workspace } from "../e2e/support.ts";
+import { ThreeBoxes } from "../e2e/three_boxes.ts";
+
+const { runs = 50_000, callers = 400, seconds = 60 } = parseArgs(Deno.args);
+
+const source = `import { defineWorkflow } from "ovid";
+import { z } from "zod";
+
+export default defineWorkflow({
+  type: "sleeper",
+  unknownFields: "drop",
+  input: z.number(),
+  output: z.null(),
+  *run(flow, wakeAt) {
+    yield* flow.sleep(Math.max(0, wakeAt - flow.wallNow));
+    return null;
+  },
+});
+`;
+
+using workspace = new Workspace();
+await using grid = new ThreeBoxes(workspace.file("grid.json"));
+const boxes = grid.addresses;
+Deno.writeTextFileSync(workspace.file("sleeper.ts"), source);
+Deno.writeTextFileSync(grid.grid, JSON.stringify({ runs: { type: "./sleeper.ts", boxes } }));
+for (const box of boxes) grid.start(box, "--new");
+await grid.whole();
+await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 120_000 });
+
+const keys = Array.from({ length: Number(runs) }, (_, index) => `run ${index}`);
+const wakeAt = Date.now() + 1000 * Number(seconds);
+await Promise.all(keys.map((key) => client.ask({ type: "start", key, input: wakeAt })));
+// Runs wake in the order of their times.
+await client.ask({ type: "start", key: "last", input: wakeAt + 10 });
+const views = await grid.views();
+assert(Date.now() < wakeAt, "the runs have not all started in time: raise --seconds");
+console.log(`${runs} runs have started, and wake in ${wakeAt - Date.now()} ms`);
+await pause(wakeAt - 500 - Date.now());
+
+let [answers, slowestMs] = [0, 0];
+await Promise.all(Array.from({ length: Number(callers) }, async () => {
+  for (let status: unknown; status !== "done"; answers++) {
+    const askedAt = Date.now();
+    assert(askedAt < wakeAt + 600_000, "the runs have not ended within ten minutes");
+    ({ status } = await client.ask({ type: "status", key: "last" }, { deadlineMs: 10_000 }));
+    slowestMs = Math.max(slowestMs, Date.now() - askedAt);
+  }
+}));
+console.log(
+  `The last run ended after ${
+    Date.now() - wakeAt
+  } ms, beside ${answers} answers; the slowest took ${slowestMs} ms`,
+);
+const ends = await Promise.all(keys.map((key) => client.ask({ type: "status", key })));
+assertEquals(ends.filter(({ status }) => status !== "done").length, 0, "runs have not ended");
+assertEquals(await grid.views(), views, `a leader has changed\n${grid.lastLines()}`);
+console.log("All runs have ended, with no election");
