@@ -48,7 +48,9 @@ export class Backlog {
   }
 
   get #hasCallers(): boolean {
-    return this.callers.size > 0 && !isBlocked(this.agent.priority, this.agent.context.instance);
+    const { priority, context: { instance } } = this.agent;
+    // Mail for an agent that is being rebuilt is dropped, and one throw must not cost all callers their places.
+    return this.callers.size > 0 && instance.status !== "faulted" && !isBlocked(priority, instance);
   }
 
   /** Returns false if there is no room. `othersMax` is the room for what comes from agents and devices. */

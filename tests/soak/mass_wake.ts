@@ -50,10 +50,11 @@ await pause(wakeAt - 500 - Date.now());
 
 let [answers, slowestMs] = [0, 0];
 await Promise.all(Array.from({ length: Number(callers) }, async () => {
-  for (let status: unknown; status !== "done"; answers++) {
+  for (let isDone = false; !isDone; answers++) {
     const askedAt = Date.now();
     assert(askedAt < wakeAt + 600_000, "the runs have not ended within ten minutes");
-    ({ status } = await client.ask({ type: "status", key: "last" }, { deadlineMs: 10_000 }));
+    const { status } = await client.ask({ type: "status", key: "last" }, { deadlineMs: 10_000 });
+    isDone = status === "done";
     slowestMs = Math.max(slowestMs, Date.now() - askedAt);
   }
 }));
