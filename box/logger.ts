@@ -58,6 +58,15 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["entity.unindexed", "no filter finds it until its state or the code changes"],
   ["workflow.stuck", "the run keeps its steps, and goes on once the code is mended"],
   ["workflow.notice", "ovid entity shows the timeline of the run"],
+  [
+    "queue.old_format",
+    "these activities wait until all boxes of the group run Ovid 0.2.0 or later",
+  ],
+  [
+    "queue.sorting",
+    "the code or the shards have changed, so the pending activities of this name wait until they are sorted into their queues",
+  ],
+  ["queue.no_value", "it stays in its queue, or shares one with all others that have no value"],
   ["activity.unfit", "it waits until the agent's code can run it"],
   [
     "activity.unusable",
@@ -105,6 +114,7 @@ const frequent: ReadonlySet<string> = new Set([
   "store.damaged",
   "workflow.stuck",
   "workflow.notice",
+  "queue.no_value",
   "activity.unfit",
   "activity.unusable",
   "answer.too_large",
