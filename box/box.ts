@@ -204,6 +204,7 @@ export class Box {
       grid,
       sandboxes,
       read: (agent) => this.#journal.read(agent),
+      isDiskBehind: () => this.#driver.isDiskBehind("agents"),
       carry: (batch) => this.#driver.carry(batch),
       said: (agent, text) => this.#log.info(`agent ${agent} says: ${text}`),
     });
@@ -237,6 +238,7 @@ export class Box {
       host: this.host,
       journal: this.#journal,
       send: (outgoing) => this.#post.send(outgoing),
+      isCongested: (receiver) => this.#post.isCongested(receiver),
       output: ({ agent, output }) => {
         // It has waited for the disk while its agent left the box.
         const isStale = (output.device === "http" || output.device === "activity") &&

@@ -9,6 +9,7 @@ import {
   CommitPath,
   compactBytesDefault,
 } from "../core/host/commit.ts";
+import { type Backpressure, recheckMs } from "../core/host/backpressure.ts";
 import { Budget } from "../core/host/budget.ts";
 import { isConfigAgent } from "../core/grid/change.ts";
 import type { Capture } from "../core/data/capture.ts";
@@ -43,6 +44,8 @@ export interface DriverOptions
   readonly failed: (error: unknown) => void;
   /** Called with the start and end of each step; without it the clock is not read. */
   readonly stepped?: ((begunAt: number, endedAt: number) => void) | undefined;
+  /** See `Backpressure.isCongested`; default: no link is. */
+  readonly isCongested?: (receiver: AgentId) => boolean;
   /** Default: `host` runs all agents of the journal. */
   readonly elsewhere?: Elsewhere;
 }
@@ -59,6 +62,9 @@ export interface Elsewhere {
 
 /** How long after data were discarded a snapshot frees their room. */
 const reclaimMs = { least: 500, most: 3000 } as const;
+
+/** A sync that makes agents wait is logged once it has taken this long. */
+const slowSyncMs = 1000;
 
 /** How often a box says that it still reads the data of an agent. */
 const progressMs = 5000;
@@ -90,6 +96,10 @@ export class Driver {
   readonly #budget: Budget;
   /** Set while the budget is about to be renewed. */
   #renewal: ClockTimer | undefined;
+  /** Whether a step is planned for the work that waits for the disk or a link. */
+  #willRecheck = false;
+  /** When the running sync began; undefined if none runs, or the log has said that it is slow. */
+  #syncingSince: number | undefined;
   #inputs: Input[] = [];
   #scheduled = false;
   #timer: ClockTimer | undefined;
@@ -111,7 +121,12 @@ export class Driver {
   constructor(options: DriverOptions) {
     this.#options = options;
     const { journal, journal: { stores }, host, clock } = options;
-    host.limitBy(this.#budget = new Budget(clock));
+    host.limitBy(
+      this.#budget = new Budget(clock, {
+        isDiskBehind: (writers) => this.isDiskBehind(writers),
+        isCongested: (receiver) => this.#recheckIf(options.isCongested?.(receiver) ?? false),
+      }),
+    );
     this.#commit = new CommitPath({
       ...options,
       ...stores && {
@@ -132,9 +147,10 @@ export class Driver {
       earlyMax: earlyMsMax,
       append: (records) => journal.append(records),
       sync: () => {
-        const begunAt = clock.now();
+        const begunAt = this.#syncingSince = clock.now();
         void this.#guard(() => journal.commit(), () => {
           this.#syncMs = clock.now() - begunAt;
+          this.#syncingSince = undefined;
           this.#commit.synced();
         });
       },
@@ -276,6 +292,33 @@ export class Driver {
   /** How many batches wait for the disk. */
   get held(): number {
     return this.#commit.held;
+  }
+
+  /** See `Backpressure.isDiskBehind`. */
+  isDiskBehind(writers: Parameters<Backpressure["isDiskBehind"]>[0]): boolean {
+    return this.#recheckIf(this.#commit.isDiskBehind(writers));
+  }
+
+  /** Returns `isBlocked`. If that is true, a later step resumes the work that waits, or refuses what has expired. */
+  #recheckIf(isBlocked: boolean): boolean {
+    if (!isBlocked || this.#willRecheck) return isBlocked;
+    this.#willRecheck = true;
+    this.#after(recheckMs, () => {
+      const { host, clock, note } = this.#options;
+      this.#willRecheck = false;
+      if (
+        this.isDiskBehind("agents") && clock.now() >= (this.#syncingSince ?? Infinity) + slowSyncMs
+      ) {
+        this.#syncingSince = undefined;
+        note({
+          agent: undefined,
+          event: "disk.slow",
+          detail: `a sync takes over ${slowSyncMs} ms`,
+        });
+      }
+      if (host.queued > 0) this.#stepInputs();
+    });
+    return true;
   }
 
   /** How long the last sync took; undefined before the first. */

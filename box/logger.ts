@@ -26,6 +26,7 @@ export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
 
 /** The notes of a box or its replicas that are always logged as warnings, and the explanation to log for each. */
 const ownWarnings: ReadonlyMap<string, string> = new Map([
+  ["disk.slow", "the agents of this box wait until the disk has caught up"],
   ["journal.full", "the journal goes on, and grows until the disk has room for a snapshot"],
   [
     "grid.forked",

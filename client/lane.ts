@@ -13,6 +13,7 @@
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
+import { enterWindow, leaveWindow, newWindow } from "../core/messages/send_window.ts";
 
 /** How many questions are repeated at first when nothing is answered. */
 export const probesMin = 64;
@@ -30,6 +31,8 @@ const distrustMs = 2000;
 export interface Asked {
   /** Later questions have larger ones. */
   readonly id: number;
+  /** Its message. A large one waits for room in the lane's window, and later questions wait behind it. */
+  readonly json: string;
   isOpen: boolean;
   /** How often it has been sent. */
   sent: number;
@@ -58,6 +61,7 @@ export class Lane<Q extends Asked> {
   /** Oldest first. Some have ended; those before `#next` have been sent through the box. */
   #questions: Q[] = [];
   #next = 0;
+  #window = newWindow();
   #open = 0;
   /** How many of the open ones are before `#next`, and the id of the last question there. */
   #underWay = 0;
@@ -132,6 +136,7 @@ export class Lane<Q extends Asked> {
   /** The agent has said through a box that it will answer later. */
   defer(question: Q, place: number, now: number): void {
     this.#setAside(question);
+    this.#makeRoom(question, now);
     this.answered(question, place, now);
     this.#moveIfSettled(now);
   }
@@ -143,6 +148,7 @@ export class Lane<Q extends Asked> {
     this.#resume(question);
     if (--this.#open === 0) this.#probing = undefined;
     if (this.#questions.length >= 1.25 * this.#open) this.#dropEnded();
+    this.#makeRoom(question, now);
     this.#moveIfSettled(now);
   }
 
@@ -189,6 +195,11 @@ export class Lane<Q extends Asked> {
     wake(underWay.reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity));
   }
 
+  // The next question leaves in `runDue`, so that none is sent whose time is over as well.
+  #makeRoom({ id }: Q, now: number): void {
+    if (leaveWindow(this.#window, id) && this.#next < this.#questions.length) this.#links.wake(now);
+  }
+
   #probe(underWay: readonly Q[], own: number, now: number): void {
     const { rounds = 0, place: before = own } = this.#probing ?? {};
     const place = this.#links.linkedFrom(before + 1) ?? own;
@@ -233,6 +244,9 @@ export class Lane<Q extends Asked> {
     const { backoff, wake } = this.#links;
     for (let next; (next = this.#questions[this.#next]) !== undefined;) {
       const isWanted = next.isOpen && (next.sent === 0 || backoff().retryMs < Infinity);
+      if (isWanted && !enterWindow(this.#window, next.id, next.json.length, now)) {
+        return wake(this.#window.opensAt);
+      }
       if (isWanted && !this.#send(next, place, now)) return wake(now + fullMs);
       if (isWanted) wake(next.dueAt);
       this.#pass(next);
@@ -258,6 +272,7 @@ export class Lane<Q extends Asked> {
     this.#moving = this.#probing = undefined;
     for (const question of this.#questions) this.#resume(question);
     this.#next = this.#underWay = this.#lastSent = 0;
+    this.#window = newWindow();
     this.#sendNew(now);
   }
 

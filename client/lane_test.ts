@@ -17,9 +17,9 @@ function setUp(retryMs = 250) {
   return {
     ...{ lane, linked, clock, queue },
     sent: () => sent.splice(0),
-    ask(count = 1) {
+    ask(count = 1, json = "{}") {
       while (count-- > 0) {
-        const question = { id: questions.size + 1, isOpen: true, sent: 0, dueAt: Infinity };
+        const question = { id: questions.size + 1, json, isOpen: true, sent: 0, dueAt: Infinity };
         questions.set(question.id, question);
         lane.add(question, clock.now);
       }
@@ -171,4 +171,17 @@ Deno.test("a lane leaves a box that falls silent while a question is deferred", 
   assertEquals(sent(), ["1>0", "1>0", "1>1"]);
   defer(1, 1);
   assertEquals(lane.place, 1);
+});
+
+Deno.test("a lane sends large questions as earlier ones end, in order, and waits only so long for that", () => {
+  const { ask, answer, defer, advance, sent } = setUp(Infinity);
+  ask(11, "x".repeat(1 << 18));
+  ask();
+  assertEquals(sent(), through(0, range(1, 8)));
+  answer(0, 1);
+  defer(0, 2);
+  advance(499);
+  assertEquals(sent(), through(0, [9, 10]));
+  advance(1);
+  assertEquals(sent(), through(0, [11, 12]));
 });

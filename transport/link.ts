@@ -6,7 +6,7 @@
 
 import { assert } from "../core/error.ts";
 import { Backlog, type Share } from "./backlog.ts";
-import type { Clock } from "./clock.ts";
+import type { Clock, ClockTimer } from "./clock.ts";
 import { blockCharacters, LineQueue } from "./line_queue.ts";
 import { LineDecoder } from "./lines.ts";
 import type { Pace } from "./read_pacer.ts";
@@ -72,6 +72,8 @@ export class Link {
   readonly #waiting = new LineQueue();
   /** Formats an acknowledgement; undefined without flow control. */
   #formatAcknowledgement: ((bytesIn: number) => string) | undefined;
+  #acknowledgementTimer: ClockTimer | undefined;
+  #owesAcknowledgement = false;
   /** How many bytes this end has acknowledged, and how many the peer has. */
   #acknowledgedIn = 0;
   #acknowledgedOut = Infinity;
@@ -169,6 +171,7 @@ export class Link {
     if (this.#closed) return;
     this.#closed = true;
     this.#connection.close();
+    this.#acknowledgementTimer?.stop();
     this.#ready.clear();
     this.#waiting.clear();
     this.#backlog.leave(this.#share);
@@ -205,7 +208,7 @@ export class Link {
       const { lines, problem } = decoder.push(bytes);
       this.#events.lines(lines);
       if (problem !== undefined) return this.close(problem);
-      if (this.#owesAcknowledgement) this.#wake();
+      if (this.#bytesIn - this.#acknowledgedIn >= acknowledgedEveryBytes) this.#acknowledgeSoon();
       // What these lines have caused is written in the second microtask from now. The next read would hold it up.
       await undefined;
       await undefined;
@@ -217,9 +220,14 @@ export class Link {
       this.#bytesOut - this.#acknowledgedOut < windowBytes;
   }
 
-  get #owesAcknowledgement(): boolean {
-    return this.#formatAcknowledgement !== undefined &&
-      this.#bytesIn - this.#acknowledgedIn >= acknowledgedEveryBytes;
+  // After a timer, so that a quick sender cannot keep this process from its other timers and sockets.
+  #acknowledgeSoon(): void {
+    if (this.#formatAcknowledgement === undefined || this.#closed) return;
+    this.#acknowledgementTimer ??= this.#clock.startTimer(0, () => {
+      this.#acknowledgementTimer = undefined;
+      this.#owesAcknowledgement = true;
+      this.#wake();
+    });
   }
 
   #wake(): void {
@@ -271,6 +279,7 @@ export class Link {
   // Takes the acknowledgement or the heartbeat that goes ahead of the queue.
   #takeBeat(): string | undefined {
     if (this.#owesAcknowledgement) {
+      this.#owesAcknowledgement = false;
       return this.#formatAcknowledgement?.(this.#acknowledgedIn = this.#bytesIn);
     }
     const beat = this.#beat;

@@ -275,9 +275,10 @@ Deno.test("Link.controlFlow(): ordinary lines wait for the peer to read, and urg
 });
 
 Deno.test("Link.controlFlow(): acknowledges what has arrived, also inside a line", async () => {
-  await wired({}, async ({ link, far }) => {
+  await wired({}, async ({ link, far, clock }) => {
     link.controlFlow(String);
     await far.write(new Uint8Array(128 << 10).fill(65));
+    await clock.advance(1);
     assertEquals(await readLines(far, 1), [`${128 << 10}`]);
   });
 });

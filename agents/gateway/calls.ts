@@ -10,7 +10,7 @@ import { assert } from "../../core/error.ts";
 import { type FailureCode, failureType, readFailure } from "../../core/messages/failure.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
-import { validateMessageBytes } from "../../core/data/lengths.ts";
+import { roughLength, validateMessageBytes } from "../../core/data/lengths.ts";
 import {
   backoffMs,
   clientRetryMs,
@@ -19,6 +19,12 @@ import {
   nextTag,
   type Session,
 } from "../../core/messages/retry.ts";
+import {
+  enterWindow,
+  leaveWindow,
+  newWindow,
+  windowLimits,
+} from "../../core/messages/send_window.ts";
 import { reportFor, wantedBy, withReport } from "../../core/messages/open_report.ts";
 import { answerField, receiptType, requestField, withoutTags } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
@@ -67,7 +73,7 @@ function openSessions({ life, sessions }: Gateway, ctx: GatewayContext): void {
 export function regridCalls(state: Gateway, ctx: GatewayContext): void {
   openSessions(state, ctx);
   for (const call of state.calls.values()) {
-    sendCopy(call, ctx);
+    offerCopy(state, ctx, call);
     call.repeatAt = ctx.now + clientRetryMs;
   }
 }
@@ -91,6 +97,7 @@ export function openCall(
     refusal,
     exchange,
     origin,
+    length: roughLength(fields),
     sent: 0,
     refused: 0,
     repeatAt: 0,
@@ -101,7 +108,7 @@ export function openCall(
   }
   session.open.set(number, call);
   state.calls.set(exchange, call);
-  sendCopy(call, ctx);
+  offerCopy(state, ctx, call);
   if (!state.isLooking) ctx.setTimer("look", lookMs);
   state.isLooking = true;
 }
@@ -139,7 +146,7 @@ function sendReport({ sessions }: Gateway, ctx: GatewayContext, receipt: AnyMess
 export function lookAtCalls(state: Gateway, ctx: GatewayContext): void {
   for (const call of state.calls.values()) {
     if (call.endsAt <= ctx.now) endCall(state, ctx, call, timeoutAnswer(call));
-    else if (call.repeatAt <= ctx.now) sendCopy(call, ctx);
+    else if (call.repeatAt <= ctx.now) offerCopy(state, ctx, call);
   }
   state.isLooking = state.calls.size > 0;
   if (state.isLooking) ctx.setTimer("look", lookMs);
@@ -165,6 +172,29 @@ export function sessionWith({ sessions }: Gateway, agent: AgentId): Session<Map<
   return session;
 }
 
+/** Sends a copy of a call: at once, or when its agent's window has room if it is large. */
+function offerCopy(state: Gateway, ctx: GatewayContext, call: Call): void {
+  if (call.length < windowLimits.largeLength) return sendCopy(call, ctx);
+  const { window, waiting } = state.windows.getOrInsertComputed(
+    call.agent,
+    () => ({ window: newWindow(), waiting: new Set() }),
+  );
+  if (window.lengths.has(call.number)) return sendCopy(call, ctx);
+  waiting.add(call);
+  sendWaiting(state, ctx, call.agent);
+}
+
+function sendWaiting({ windows }: Gateway, ctx: GatewayContext, agent: AgentId): void {
+  const large = windows.get(agent);
+  if (large === undefined) return;
+  for (const call of large.waiting) {
+    if (call.endsAt <= ctx.now) continue;
+    if (!enterWindow(large.window, call.number, call.length, ctx.now)) return;
+    large.waiting.delete(call);
+    sendCopy(call, ctx);
+  }
+}
+
 function sendCopy(call: Call, ctx: GatewayContext): void {
   call.repeatAt = ctx.now + backoffMs(backoff, call.sent++);
   internalsOf(ctx).sendUnchecked(call.agent, copyOf(call, ctx));
@@ -173,9 +203,13 @@ function sendCopy(call: Call, ctx: GatewayContext): void {
 function endCall(
   state: Gateway,
   ctx: GatewayContext,
-  { agent, number, exchange, origin }: Call,
+  call: Call,
   answer: GatewayAnswer | undefined,
 ): void {
+  const { agent, number, exchange, origin } = call;
+  const large = state.windows.get(agent);
+  large?.waiting.delete(call);
+  if (large && leaveWindow(large.window, number)) sendWaiting(state, ctx, agent);
   sessionWith(state, agent).open.delete(number);
   state.calls.delete(exchange);
   if (answer !== undefined) respond(ctx, exchange, answer, origin);
@@ -191,7 +225,9 @@ function failureAnswer(call: Call, failure: AnyMessage): GatewayAnswer {
   return errorAnswer(code === undefined ? 500 : statuses[code], why, certain, { code, field });
 }
 
-function timeoutAnswer({ agent, type, kind }: Call): GatewayAnswer {
+function timeoutAnswer(call: Call): GatewayAnswer {
+  const { agent, type, kind, sent } = call;
+  if (sent === 0) return overloadedAnswer(call);
   const error = `${agent} has not answered ${type} in time`;
   return errorAnswer(503, error, kind === "query", { code: "timeout" });
 }

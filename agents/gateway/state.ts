@@ -6,6 +6,7 @@ import { httpLimits } from "../../core/contract/devices.ts";
 import type { Exposed } from "../../core/grid/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Session } from "../../core/messages/retry.ts";
+import type { SendWindow } from "../../core/messages/send_window.ts";
 import type { Subscriber, Topic } from "../../core/messages/subscriber.ts";
 import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
@@ -41,6 +42,8 @@ export interface Call extends Exposed {
   readonly refusal: GatewayAnswer | undefined;
   readonly exchange: number;
   readonly origin: string | undefined;
+  /** The rough length of the message. */
+  readonly length: number;
   /** How many copies have been sent. */
   sent: number;
   /** How many of them the agent has refused as overloaded. */
@@ -108,6 +111,8 @@ export interface Gateway {
   readonly calls: Map<number, Call>;
   /** For each agent that has said that calls are queued: since when, and when it last did. */
   readonly queued: Map<AgentId, { readonly since: number; at: number }>;
+  /** For each agent: its large calls under way, and those that wait for room among them, oldest first. */
+  readonly windows: Map<AgentId, { readonly window: SendWindow; readonly waiting: Set<Call> }>;
   readonly streams: Streams;
   readonly health: {
     /** The Origin of each probe that waits, by its exchange. */
@@ -131,6 +136,7 @@ export const parts = {
     life: "",
     sessions: new Map(),
     calls: new Map(),
+    windows: new Map(),
     queued: new Map(),
     streams: {
       publishers: new Map(),

@@ -13,6 +13,7 @@ import { type AgentStatus, awaitsField, type Done } from "../../core/contract/ag
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/data/lengths.ts";
+import { internalsOf } from "../../core/host/context.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
@@ -232,12 +233,13 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
 }
 
 /**
- * A handler of messages that bring entries. They are dropped while the store is far behind, so that its changes cannot pile
- * up in memory. Heartbeats still count, and the entries are fetched later.
+ * A handler of messages that bring entries. They are dropped while the store or the disk is far behind, so that they cannot
+ * pile up in memory. Heartbeats still count, and the entries are fetched later.
  */
 export function unlessOverloaded<T extends Step, M>(handler: (step: T, message: M) => void) {
   return (step: T, message: M): void => {
-    if (!step.store?.data.isOverloaded) handler(step, message);
+    const isDiskBehind = internalsOf(step.ctx).budget?.backpressure.isDiskBehind("replicas");
+    if (!isDiskBehind && !step.store?.data.isOverloaded) handler(step, message);
   };
 }
 

@@ -9,6 +9,8 @@ import type { AgentEntry } from "../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
 import { withoutStore } from "../../core/host/store/export.ts";
 import type { BoxId } from "../../core/id.ts";
+import { recheckMs } from "../../core/host/backpressure.ts";
+import { pause } from "../../transport/pause.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { overloadedEvent, OverloadMark } from "../../core/host/caller_queues.ts";
 import { SandboxInputs } from "./inputs.ts";
@@ -29,6 +31,8 @@ export interface SandboxAgentOptions extends SandboxOptions {
   readonly carry: (batch: Carried) => void;
   readonly fault: (fault: Fault) => void;
   readonly note: (note: Note) => void;
+  /** Whether the agent must take no step until the disk has synced. */
+  readonly isDiskBehind: () => boolean;
   /** The agent wrote to its console. */
   readonly said: (text: string) => void;
   readonly revived: () => void;
@@ -231,6 +235,9 @@ export class SandboxAgent {
           return;
         }
         await this.#something(batch, sandbox);
+        while (!this.#closed && this.#errands.length === 0 && this.#options.isDiskBehind()) {
+          await pause(recheckMs, undefined, this.#options.clock);
+        }
         if (this.#closed) return;
         const errand = this.#errands.shift();
         if (errand === undefined) {

@@ -20,8 +20,11 @@ export interface BoxSandboxes extends SandboxOptions {
   readonly types: ReadonlyMap<string, SandboxedType>;
 }
 
-export interface SandboxesOptions
-  extends Pick<SandboxAgentOptions, "box" | "clock" | "carry" | "fault" | "note" | "failed"> {
+export interface SandboxesOptions extends
+  Pick<
+    SandboxAgentOptions,
+    "box" | "clock" | "carry" | "isDiskBehind" | "fault" | "note" | "failed"
+  > {
   readonly grid: Grid;
   readonly sandboxes: BoxSandboxes;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;

@@ -82,6 +82,12 @@ export function validateMessageBytes(message: unknown): string | undefined {
   return `too large: it has ${bytes} bytes of JSON, expected at most ${messageBytesMax}`;
 }
 
+/** About the length of a value's JSON, without encoding it. A long string costs no more time than a short one. */
+export function roughLength(value: unknown): number {
+  const room = 6 * 16 * lineBytesMax;
+  return Math.ceil((room - roomAfter(value, room, 2 * messageDepthMax)) / 6);
+}
+
 /** At least how many bytes are left after a value, without encoding it. An escaped character takes six. */
 function roomAfter(value: unknown, room: number, depth: number): number {
   if (typeof value === "string") return room - 6 * value.length - 3;

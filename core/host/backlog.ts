@@ -1,9 +1,10 @@
 // The work that waits for one agent because its box is out of time. It is of three kinds, which take turns: due timers,
 // the mail of callers, and the rest, which is the mail of agents and the events of devices.
 
+import { roughLength } from "../data/lengths.ts";
 import type { Grid } from "../grid/grid.ts";
 import type { MailInput } from "../messages/envelope.ts";
-import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
+import { callerLimits, CallerQueues, overloadedEvent } from "./caller_queues.ts";
 import type { Hosted, QueuedInput } from "./dispatcher.ts";
 import type { Effects } from "./effects.ts";
 import { isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
@@ -17,6 +18,8 @@ export class Backlog {
   readonly timers = new Queue<Timer>();
   readonly callers: CallerQueues<MailInput>;
   readonly others = new Queue<QueuedInput>();
+  /** The rough length of the mail in `others`. */
+  #othersLength = 0;
   /** The kind of the current or last turn, and whether callers have had one since the others. */
   #kind: Kind = "callers";
   #wereCallersLast = true;
@@ -27,6 +30,12 @@ export class Backlog {
     this.callers = new CallerQueues({
       reply: ({ envelope }, message) =>
         effects.mail(self, envelope.from, wrapReply(priority, envelope, message), undefined),
+      isCongested({ envelope }) {
+        const links = effects.budget?.backpressure;
+        // An answer goes back through the proxy that the request came by.
+        return links !== undefined && (links.isCongested(unwrap(priority, envelope).from) ||
+          (priority === "executor" && links.isCongested(envelope.from)));
+      },
       overloaded() {
         if (overload.set(effects.now)) effects.note(self, overloadedEvent);
       },
@@ -50,7 +59,8 @@ export class Backlog {
   get #hasCallers(): boolean {
     const { priority, context: { instance } } = this.agent;
     // Mail for an agent that is being rebuilt is dropped, and one throw must not cost all callers their places.
-    return this.callers.size > 0 && instance.status !== "faulted" && !isBlocked(priority, instance);
+    return this.callers.size > 0 && this.callers.isReady && instance.status !== "faulted" &&
+      !isBlocked(priority, instance);
   }
 
   /** Returns false if there is no room. `othersMax` is the room for what comes from agents and devices. */
@@ -60,6 +70,10 @@ export class Backlog {
       if (isCaller(from, grid)) return this.callers.add(input, from, message, now);
     }
     if (this.others.size >= othersMax) return false;
+    if (input.kind === "mail") {
+      if (this.#othersLength >= callerLimits.length) return false;
+      this.#othersLength += roughLength(input.envelope.message);
+    }
     this.others.push(input);
     return true;
   }
@@ -77,12 +91,19 @@ export class Backlog {
 
   /** The next work of the current turn. */
   next(now: number): Timer | QueuedInput | undefined {
-    if (this.#kind !== "callers") return this[this.#kind].shift();
-    return this.#hasCallers ? this.callers.shift(now) : undefined;
+    if (this.#kind === "timers") return this.timers.shift();
+    if (this.#kind === "others") return this.#shiftOther();
+    return this.#hasCallers ? this.callers.shift(now, true) : undefined;
+  }
+
+  #shiftOther(): QueuedInput | undefined {
+    const input = this.others.shift();
+    if (input?.kind === "mail") this.#othersLength -= roughLength(input.envelope.message);
+    return input;
   }
 
   /** Takes out all inputs, for the agent's successor. */
   *drain(now: number): Generator<QueuedInput, void> {
-    for (let input; (input = this.others.shift() ?? this.callers.shift(now));) yield input;
+    for (let input; (input = this.#shiftOther() ?? this.callers.shift(now));) yield input;
   }
 }

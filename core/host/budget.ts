@@ -1,14 +1,20 @@
 // The time that agents may use before their box must serve its sockets and its disk again. It spans steps, since a box
 // can take many without waiting in between. The driver supplies the clock and renews the budget, so the host stays pure.
 
+import { type Backpressure, noBackpressure } from "./backpressure.ts";
+
 /** How long the handlers of agents may run between two renewals. The last one may run over. */
 export const budgetMs = 8;
 
 /** How long one agent goes on while others wait. */
 export const turnMs = 2;
 
+/** About how many characters of mail a box encodes and writes in a millisecond. */
+const charactersPerMs = 100_000;
+
 /** The budget of a box, which its host shares with the hosts of its executors. @internal */
 export class Budget {
+  readonly backpressure: Backpressure;
   readonly #clock: { now(): number };
   #leftMs = budgetMs;
   /** When the current step first asked for time. A step of the protocols alone never reads the clock. */
@@ -16,13 +22,14 @@ export class Budget {
   #endsAt = 0;
   #overrunAt = -Infinity;
 
-  constructor(clock: { now(): number }) {
+  constructor(clock: { now(): number }, backpressure: Backpressure = noBackpressure) {
+    this.backpressure = backpressure;
     this.#clock = clock;
   }
 
-  /** What the steps since the last renewal have left. */
+  /** What the steps since the last renewal have left; nothing while the disk is behind. */
   get leftMs(): number {
-    return this.#leftMs;
+    return this.backpressure.isDiskBehind("agents") ? 0 : this.#leftMs;
   }
 
   /** Whether the driver should renew it. It begins early, so that a box which keeps up never waits for that. */
@@ -37,11 +44,19 @@ export class Budget {
 
   /** Whether another handler of an agent may begin in this step. */
   hasTime(): boolean {
-    if (this.#leftMs <= 0) return false;
+    if (this.leftMs <= 0) return false;
     if (this.#begunAt !== undefined) return this.#clock.now() < this.#endsAt;
     this.#begunAt = this.#clock.now();
     this.#endsAt = this.#begunAt + this.#leftMs;
     return true;
+  }
+
+  /** Counts the time that mail of this length will take after the step. Short mail is not worth counting. */
+  chargeMail(length: number): void {
+    if (length < charactersPerMs / 25) return;
+    const ms = Math.min(length / charactersPerMs, Math.max(0, this.#leftMs));
+    this.#leftMs -= ms;
+    this.#endsAt -= ms;
   }
 
   /** Limits the rest of the step to one turn. */

@@ -8,7 +8,7 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { requestTagOf } from "../contract/tags.ts";
-import { jsonLength } from "../data/lengths.ts";
+import { roughLength } from "../data/lengths.ts";
 import type { AgentId } from "../id.ts";
 import {
   burstMs,
@@ -24,7 +24,7 @@ import { failureTo } from "./requests/requests.ts";
 export const overloadedEvent = "agent.overloaded";
 
 export const callerLimits = {
-  /** How many messages may wait for an agent, and how many characters its requests with deadlines may have. */
+  /** How many messages may wait for an agent, and how many characters they may have. */
   count: 200_000,
   length: 128 << 20,
   /** A shorter queue is never too slow: its handlers are. */
@@ -42,7 +42,7 @@ const paceMs = 250;
 interface Entry<T> {
   readonly item: T;
   readonly since: number;
-  /** The number of a request with a deadline. Other mail has none, never expires, and has the length 0. */
+  /** The number of a request with a deadline. Other mail has none, and never expires. */
   readonly number: number | undefined;
   readonly endsAt: number;
   readonly length: number;
@@ -67,6 +67,8 @@ export interface CallerEvents<T> {
   reply(item: T, message: AnyMessage): void;
   /** A request was refused, or the wait is very long. */
   overloaded(): void;
+  /** Whether the link back to the caller of an item has much to write; default: never. */
+  isCongested?(item: T): boolean;
 }
 
 export class CallerQueues<T> {
@@ -86,21 +88,32 @@ export class CallerQueues<T> {
     return this.#size;
   }
 
+  /** Whether any queue can have its turn. */
+  get isReady(): boolean {
+    for (const queue of this.#queues.values()) if (!this.#isBlocked(queue)) return true;
+    return false;
+  }
+
+  // Mail without a deadline could wait for ever for a caller that does not read.
+  #isBlocked({ entries: { first } }: CallerQueue<T>): boolean {
+    return first?.number !== undefined && this.#events.isCongested?.(first.item) === true;
+  }
+
   /** Queues or refuses the item that carries a message. Returns false if it is dropped without a word, for lack of room. */
   add(item: T, caller: AgentId, message: AnyMessage, now: number): boolean {
     const tag = requestTagOf(message);
     const deadline = deadlineIn(tag);
     const number = deadline && tag?.[0];
     const known = this.#queues.get(caller);
-    const isFull = this.#size >= callerLimits.count;
+    const isFull = this.#size >= callerLimits.count || this.#length >= callerLimits.length;
     if (deadline === undefined) {
       if (isFull) return false;
-    } else if (isFull || this.#length >= callerLimits.length || isTooSlow(known, deadline, now)) {
+    } else if (isFull || isTooSlow(known, deadline, now)) {
       this.#refuse(item, number, "it is overloaded; try again later");
       return true;
     }
     const queue = known ?? this.#open(caller, now);
-    const length = deadline === undefined ? 0 : jsonLength(message);
+    const length = roughLength(message);
     const endsAt = now + (deadline?.leftMs ?? Infinity);
     queue.entries.push({ item, since: now, number, endsAt, length });
     queue.last = Math.max(queue.last, number ?? 0);
@@ -109,10 +122,14 @@ export class CallerQueues<T> {
     return true;
   }
 
-  /** The next item that is still worth running. */
-  shift(now: number): T | undefined {
-    for (let queue; (queue = this.#turns.shift()) !== undefined;) {
+  /** The next item that is still worth running. With `skipsBlocked`, not one whose answer would wait in a link. */
+  shift(now: number, skipsBlocked = false): T | undefined {
+    for (let queue, left = this.#turns.size; left > 0 && (queue = this.#turns.shift()); left--) {
       this.#expire(queue, now);
+      if (skipsBlocked && this.#isBlocked(queue)) {
+        this.#turns.push(queue);
+        continue;
+      }
       const entry = this.#remove(queue);
       queue.served++;
       if (queue.entries.size > 0) this.#turns.push(queue);

@@ -7,7 +7,9 @@
 //   step -> append -> [ sync ] -> send, show        written >= syncing >= synced
 
 import type { Append, Batch, Fault, Note, Outgoing, Output } from "../messages/envelope.ts";
+import { roughLength } from "../data/lengths.ts";
 import type { AgentId } from "../id.ts";
+import { unsyncedLengthMax } from "./backpressure.ts";
 import { flushDefaults, type FlushDuties, Flushes, type FlushOptions } from "./store/flushes.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { convertedEvent, upgradedEvents } from "./records/upgrade_end.ts";
@@ -22,6 +24,8 @@ type Leaving = Pick<Batch, "sends" | "outputs" | "endings">;
 /** What waits until that many writes are synced. */
 interface Held extends Leaving {
   readonly writes: number;
+  /** The rough length of its mail and outputs, if that was counted. */
+  length?: number;
 }
 
 /** What a commit path asks of its box. */
@@ -79,6 +83,12 @@ export const compactBytesWithStores = 16 * 1024 * 1024;
 /** How many batches, or parts of one, may wait for the disk. */
 export const heldMax = 100_000;
 
+/** The length of so many is not counted, which spares a box with a quick disk that work. */
+const uncountedMax = 8;
+
+/** About how many characters a journal adds to each record. */
+const recordOverhead = 64;
+
 const none: readonly never[] = [];
 
 const afterItsWrites = (writes: number, synced: number) => writes <= synced;
@@ -94,8 +104,12 @@ export class CommitPath {
   /** How many writes the running sync covers; `#synced` if no sync is running. */
   #syncing = 0;
   #synced = 0;
+  /** The length of the records that are not synced, and of those among them that the running sync covers. */
+  #unsyncedLength = 0;
+  #syncingLength = 0;
   /** Oldest first. */
   #held: Held[] = [];
+  #heldLength = 0;
   /** Agents that faulted, and how many writes must be synced before each is rebuilt; infinite once that has begun. */
   readonly #faulted = new Map<AgentId, number>();
   #compacting = false;
@@ -160,6 +174,7 @@ export class CommitPath {
       }
       this.#duties.append(appends);
       this.#written++;
+      for (const { record } of appends) this.#unsyncedLength += record.length + recordOverhead;
     }
     for (const { agent } of faults) this.#faulted.set(agent, this.#written);
     this.#leave(batch, sent);
@@ -170,13 +185,17 @@ export class CommitPath {
   synced(): void {
     if (this.#closed) return;
     this.#synced = this.#syncing;
+    this.#unsyncedLength -= this.#syncingLength;
     const held = this.#held;
     const leaving: Held[] = [];
     this.#held = [];
     for (const each of held) {
       (this.#mayLeave(each.writes, this.#synced) ? leaving : this.#held).push(each);
     }
-    for (const each of leaving) this.#letOut(each);
+    for (const each of leaving) {
+      this.#heldLength -= each.length ?? 0;
+      this.#letOut(each);
+    }
     this.#advance();
   }
 
@@ -213,6 +232,13 @@ export class CommitPath {
   /** How many batches wait for the disk. */
   get held(): number {
     return this.#held.length;
+  }
+
+  /** See `Backpressure.isDiskBehind`. */
+  isDiskBehind(writers: keyof typeof unsyncedLengthMax): boolean {
+    const max = unsyncedLengthMax[writers];
+    if (writers === "replicas") return this.#unsyncedLength >= max;
+    return this.#unsyncedLength + this.#heldLength >= max || this.#held.length >= heldMax / 2;
   }
 
   /** Whether records wait for the disk, or agents wait to be rebuilt. */
@@ -271,6 +297,10 @@ export class CommitPath {
     if (isFull) {
       this.#duties.note({ agent: undefined, event: "mail.overflow", detail: sends.length });
     }
+    // Queries append nothing, and yet their answers pile up behind a slow sync.
+    if (this.#held.length >= uncountedMax) {
+      this.#heldLength += held.length = roughLength([sends, outputs]);
+    }
     this.#held.push(isFull ? { ...held, sends: [] } : held);
   }
 
@@ -278,6 +308,7 @@ export class CommitPath {
   #advance(): void {
     if (this.#written > this.#syncing && this.#syncing === this.#synced) {
       this.#syncing = this.#written;
+      this.#syncingLength = this.#unsyncedLength;
       this.#duties.sync();
     }
     // An agent restarts from what the disk holds, which must be all that it appended.

@@ -5,7 +5,7 @@ import type { AnyMessage } from "../contract/agent.ts";
 import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
-import { validateMessageBytes } from "../data/lengths.ts";
+import { roughLength, validateMessageBytes } from "../data/lengths.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import type { DeviceOutput } from "../contract/devices.ts";
@@ -256,8 +256,12 @@ export class Effects {
     return this.#options.attempts;
   }
 
-  /** See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard. */
+  /**
+   * See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard.
+   * The length also counts against the budget.
+   */
   validateLength(from: AgentId, to: AgentId, message: AnyMessage): string | undefined {
+    this.budget?.chargeMail(roughLength(message));
     const isLocal = from === to
       ? !this.checks && this.shard === undefined
       : this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to);

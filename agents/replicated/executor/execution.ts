@@ -17,7 +17,7 @@ import { faultsMax, faultWindowMs } from "../../../core/host/host.ts";
 import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
-import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";
+import { jsonLength, lengths, listedLength, roughLength } from "../../../core/data/lengths.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import {
   type Executor,
@@ -41,6 +41,9 @@ export const lookMs = 40;
 /** How soon an executor checks again whether the store has caught up. */
 export const behindMs = 5;
 
+/** The agent waits while this many characters are held, so that its backlog stays where requests can be refused. */
+const uncommittedLengthMax = 1 << 20;
+
 const resumedAtOnce = 128;
 
 /** For how many clients an executor remembers the proxy. */
@@ -54,16 +57,28 @@ export function takeMail(step: ExecutorStep, mail: Mail): void {
   if (state.lastClient?.agent !== from || state.lastClient.proxy !== proxy) {
     rememberProxy(step, from, proxy);
   }
-  if (state.waiting === undefined && !state.phase.overlay?.isBehind) return stepAgent(step, mail);
+  if (state.waiting === undefined && !isBehind(state)) return stepAgent(step, mail);
   if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
   if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
 }
 
-/** Lets the agent take some of the mail that has waited for the store. */
+/** Whether mail must wait for the store or the group. */
+function isBehind({ phase, uncommitted }: Executor): boolean {
+  return uncommitted.mail >= uncommittedLengthMax ||
+    ("overlay" in phase && phase.overlay?.isBehind === true);
+}
+
+/** Fires the agent's timers, unless the group is far behind with the steps of earlier ones. */
+export function wakeAgent(step: ExecutorStep): void {
+  if (step.state.uncommitted.timers < uncommittedLengthMax) stepAgent(step);
+  else step.ctx.setTimer("wake", behindMs);
+}
+
+/** Lets the agent take some of the mail that has waited. */
 export function resumeMail(step: ExecutorStep): void {
   const { state, ctx } = step;
   for (let count = 0; state.phase.status === "acting"; count++) {
-    if (state.phase.overlay?.isBehind) return ctx.setTimer("resume", behindMs);
+    if (isBehind(state)) return ctx.setTimer("resume", behindMs);
     const isOutOfTime = count > 0 && internalsOf(ctx).budget?.hasTime() === false;
     if (count === resumedAtOnce || isOutOfTime) return ctx.setTimer("resume", 0);
     const mail = state.waiting?.shift();
@@ -163,6 +178,13 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   if (settling !== undefined) holdBundle(state, settling);
   const records = appends.map(({ record }) => record);
   let length = listedLength(records);
+  let sendsLength = 0;
+  for (const { message } of sends) sendsLength += roughLength(message);
+  internalsOf(ctx).budget?.chargeMail(sendsLength);
+  const load = {
+    cause: mail === undefined ? "timers" : "mail",
+    length: length + sendsLength,
+  } as const;
   const isWhole = length <= stepLengthMax;
   if (!isWhole) {
     holdBundle(state, records.splice(0), mail);
@@ -176,7 +198,8 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   }
   if (appends.length > 0 || sends.length > 0 || outputs.length > 0) {
     const early = rules.mayLeave(false, appends.length);
-    const held = { records, sends, outputs, length, mail: isWhole ? mail : undefined };
+    const held = { records, sends, outputs, length, load, mail: isWhole ? mail : undefined };
+    state.uncommitted[load.cause] += load.length;
     if (early) releaseStep(step, state.term, held);
     state.held.push(early ? { ...held, sends: [], outputs: [] } : held);
   }
@@ -241,6 +264,7 @@ export function commitHeld(step: ExecutorStep): void {
   let length = 0;
   const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
   const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
+  for (const { load } of steps) if (load) state.uncommitted[load.cause] -= load.length;
   const { term } = state;
   const records: string[] = [];
   for (const held of steps) for (const record of held.records) records.push(record);
@@ -350,6 +374,7 @@ export function returnUncommitted(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
   for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
+  state.uncommitted = { mail: 0, timers: 0 };
   returnWaiting(step);
 }
 

@@ -16,8 +16,8 @@ import {
   onUnsettled,
   resign,
   resumeMail,
-  stepAgent,
   takeMail,
+  wakeAgent,
 } from "./execution.ts";
 import {
   type Executor,
@@ -98,7 +98,7 @@ export function executorOf(
         followReplica(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
-      wake: (state: Executor, ctx) => stepAgent(stepOf(state, ctx)),
+      wake: (state: Executor, ctx) => wakeAgent(stepOf(state, ctx)),
       resume: (state: Executor, ctx) =>
         (state.phase.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
       commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),

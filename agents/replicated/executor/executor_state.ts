@@ -48,6 +48,8 @@ export interface Held {
   /** The commands for the agent's activities. */
   readonly outputs?: readonly Output[];
   readonly length: number;
+  /** What the step adds to `Executor.uncommitted`. */
+  readonly load?: { readonly cause: keyof Executor["uncommitted"]; readonly length: number };
   /** The message that the agent took in this step, and the proxy that it came through. */
   readonly mail: Mail | undefined;
 }
@@ -177,7 +179,12 @@ export interface Executor {
     | undefined;
   /** The steps after those of `committing`, oldest first. The agent starts with no step held or in flight. */
   readonly held: Held[];
-  /** The mail after that of `held`, which waits while the store is behind; at most `waitingMailMax`. */
+  /**
+   * The length of the records and sends in `held`, by what caused their steps. Each cause has a limit of its own, so that
+   * neither starves the other.
+   */
+  uncommitted: { mail: number; timers: number };
+  /** The mail after that of `held`, which waits while the store or the group is behind; at most `waitingMailMax`. */
   waiting: Mail[] | undefined;
   /** Whether the held steps wait for more mail, which the box is about to deliver. The timer `commit` is then set. */
   gathers: boolean;
@@ -230,6 +237,7 @@ export function newExecutor(): Executor {
     attempts: { running: new Map(), ended: new Map(), calls: new Map(), resumed: new Set() },
     subscriberTables: new Map(),
     held: [],
+    uncommitted: { mail: 0, timers: 0 },
     waiting: undefined,
     gathers: false,
     committing: undefined,
