@@ -12,8 +12,9 @@
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
+import { bulkDelayMs } from "../core/data/lengths.ts";
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
-import { enterWindow, leaveWindow, newWindow } from "../core/messages/send_window.ts";
+import { enterWindow, leaveWindow, newWindow, windowLimits } from "../core/messages/send_window.ts";
 
 /** How many questions are repeated at first when nothing is answered. */
 export const probesMin = 64;
@@ -113,7 +114,9 @@ export class Lane<Q extends Asked> {
 
   /** The agent has said through a box that questions wait for their turn. */
   queued(place: number, now: number): void {
-    if (place === this.#place) this.#heardAt = now;
+    if (place !== this.#place) return;
+    this.#heardAt = now;
+    this.#window.opensAt = now + windowLimits.stallMs;
   }
 
   /** The agent has refused a copy of a question. Earlier questions may still be queued, so they are not overtaken. */
@@ -184,7 +187,8 @@ export class Lane<Q extends Asked> {
     const awaited = underWay.filter(({ isDeferred }) => !isDeferred);
     const late = awaited.filter(({ dueAt }) => dueAt <= now);
     // After an answer or a round of repetitions, the agent gets some time.
-    const silentAt = Math.max(this.#heardAt, this.#probing?.at ?? -Infinity) + retryMs;
+    const silentAt = Math.max(this.#heardAt, this.#probing?.at ?? -Infinity) + retryMs +
+      bulkDelayMs(this.#window.length);
     if (now >= silentAt && late.length > 0) this.#probe(awaited, place, now);
     else {
       for (const question of late) {
@@ -213,7 +217,8 @@ export class Lane<Q extends Asked> {
 
   #send(question: Q, place: number, now: number): boolean {
     if (!this.#links.send(place, question)) return false;
-    question.dueAt = now + backoffMs(this.#links.backoff(), question.sent++);
+    question.dueAt = now + backoffMs(this.#links.backoff(), question.sent++) +
+      bulkDelayMs(question.json.length);
     this.#resume(question);
     return true;
   }

@@ -180,7 +180,7 @@ Deno.test("a lane sends large questions as earlier ones end, in order, and waits
   assertEquals(sent(), through(0, range(1, 8)));
   answer(0, 1);
   defer(0, 2);
-  advance(499);
+  advance(999);
   assertEquals(sent(), through(0, [9, 10]));
   advance(1);
   assertEquals(sent(), through(0, [11, 12]));

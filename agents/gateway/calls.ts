@@ -10,7 +10,7 @@ import { assert } from "../../core/error.ts";
 import { type FailureCode, failureType, readFailure } from "../../core/messages/failure.ts";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
-import { roughLength, validateMessageBytes } from "../../core/data/lengths.ts";
+import { bulkDelayMs, roughLength, validateMessageBytes } from "../../core/data/lengths.ts";
 import {
   backoffMs,
   clientRetryMs,
@@ -196,7 +196,7 @@ function sendWaiting({ windows }: Gateway, ctx: GatewayContext, agent: AgentId):
 }
 
 function sendCopy(call: Call, ctx: GatewayContext): void {
-  call.repeatAt = ctx.now + backoffMs(backoff, call.sent++);
+  call.repeatAt = ctx.now + backoffMs(backoff, call.sent++) + bulkDelayMs(call.length);
   internalsOf(ctx).sendUnchecked(call.agent, copyOf(call, ctx));
 }
 

@@ -107,6 +107,24 @@ Deno.test("gateway lets its agent forget the answers after one long call", () =>
   assertEquals(finish(waiting), [200, { marks: [] }]);
 });
 
+Deno.test("gateway holds back large calls while earlier ones are under way, and no small ones", () => {
+  const { world, begin, finish } = site();
+  const pad = "x".repeat(1 << 18);
+  const calls = Array.from(
+    { length: 12 },
+    (_, name) => begin("/counter/slow", { name, ms: 100, pad }),
+  );
+  calls.push(begin("/counter/slow", { name: "small", ms: 100 }));
+  world.runFor(170);
+  assertEquals(calls.flatMap(({ state }, index) => state === "open" ? [index] : []), [
+    8,
+    9,
+    10,
+    11,
+  ]);
+  for (const call of calls) assertEquals(finish(call)[0], 200);
+});
+
 for (const [where, home] of Object.entries(homes)) {
   Deno.test(`gateway serves the requests and queries of an agent on ${where}`, () => {
     const { post } = site(home);

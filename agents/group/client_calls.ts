@@ -2,7 +2,13 @@
 // wait meanwhile share the next one. Its reply says how many of them were carried out; the others are sent again.
 
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
-import { jsonLength, lengths, validateSize } from "../../core/data/lengths.ts";
+import {
+  bulkDelayMs,
+  jsonLength,
+  lengths,
+  roughLength,
+  validateSize,
+} from "../../core/data/lengths.ts";
 import { cancelInquiry, endInquiry } from "./client_inquiries.ts";
 import {
   answerCall,
@@ -72,7 +78,7 @@ function gather({ calls, window }: Client, { attrs }: ClientContext): DeepReadon
 function sendRequest(state: Client, request: Request, ctx: ClientContext): void {
   const { group, through } = state;
   state.request = request;
-  state.retryMs = ctx.attrs.retryMs;
+  state.retryMs = ctx.attrs.retryMs + bulkDelayMs(roughLength(request.command));
   if (through !== undefined) {
     state.request = { ...state.request, forward: true };
     // The primary's own answer shows that it can be reached again.

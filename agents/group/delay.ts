@@ -8,6 +8,7 @@
 // Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996, section 9.1). The silence of
 // a leader that has crashed never ends, so a crash does not make the next failover slower.
 
+import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
 import type { Step } from "./step.ts";
 
 /** A delay is forgotten at this rate, in milliseconds for each millisecond. */
@@ -54,6 +55,11 @@ export function noteBeat(step: Step, view: number): void {
   if (last?.view !== view) return void beats.set(from, { view, at: now });
   noteDelay(step, now - last.at - step.ctx.attrs.heartbeatMs);
   last.at = now;
+}
+
+/** A message has brought an agent's records. If they are long, the leader's heartbeats will wait for longer syncs. */
+export function noteEntries(step: Step, message: unknown): void {
+  if (step.machine.journal !== undefined) noteDelay(step, bulkDelayMs(roughLength(message)));
 }
 
 /** What a replica adds to a pre-vote and its answer: whether it has restarted, and heard no leader since. */

@@ -17,7 +17,7 @@ import { internalsOf } from "../../core/host/context.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
-import { isSlow } from "./delay.ts";
+import { isSlow, noteEntries } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
 import { followElectionTimeout, patienceOf } from "./leader.ts";
@@ -238,6 +238,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
  */
 export function unlessOverloaded<T extends Step, M>(handler: (step: T, message: M) => void) {
   return (step: T, message: M): void => {
+    noteEntries(step, message);
     const isDiskBehind = internalsOf(step.ctx).budget?.backpressure.isDiskBehind("replicas");
     if (!isDiskBehind && !step.store?.data.isOverloaded) handler(step, message);
   };

@@ -157,7 +157,8 @@ export function entriesToKeep(supply: Supply, op: number, most: number, later = 
   let length = 0;
   let kept = 0;
   for (let count = 1; count <= Math.max(most, ...needs); count++) {
-    length += lengths[lengths.length - later - count] ?? 0;
+    // A negative index would be a slow lookup by name.
+    if (later + count <= lengths.length) length += lengths[lengths.length - later - count] ?? 0;
     if (length > lengthMax) break;
     if ((count <= most && length <= keptLength) || needs.includes(count)) kept = count;
   }

@@ -2,6 +2,7 @@
 // in earlier ones. Its commanders (section 2.3) have a quorum accept a value in each slot. Many slots are in progress
 // at once, and each can hold many commands.
 
+import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
 import { leaseStamp, promisedMs, takeGrant } from "../group/lease.ts";
@@ -241,7 +242,11 @@ function askToAccept(
 /** Asks silent acceptors again, for each slot whose value no quorum has accepted yet. */
 export function resendP2a(step: Step, leader: Leader): void {
   for (const [slot, commander] of leader.commanders) {
-    if (commander.chosen || !takeRepeat(step, commander)) continue;
+    if (
+      commander.chosen ||
+      step.ctx.now < commander.askedAt + bulkDelayMs(roughLength(commander.value))
+    ) continue;
+    if (!takeRepeat(step, commander)) continue;
     for (const acceptor of commander.acceptors) {
       if (!commander.answered.has(acceptor)) askToAccept(step, leader, slot, commander, acceptor);
     }

@@ -12,7 +12,7 @@ import type { KnownExecutor } from "../../core/grid/proxies.ts";
 import { eventProtocol, type Subscribe, subscribeType } from "../../core/messages/events.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { AgentId } from "../../core/id.ts";
-import { jsonLength } from "../../core/data/lengths.ts";
+import { jsonLength, roughLength } from "../../core/data/lengths.ts";
 import { groupOf, partType, shardIn } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { scaledIntervalMs, scaledMs } from "../../core/grid/timing.ts";
@@ -30,7 +30,7 @@ import {
 /** How many messages wait until it is known who runs the agent. */
 const heldMax = 20_000;
 
-/** So many may be of any length. All further ones together have at most that many characters. */
+/** So many may be of any length, unless their senders repeat them. All others together have at most that many characters. */
 const heldMin = 1000;
 const extraLengthMax = 16 << 20;
 
@@ -61,7 +61,7 @@ interface ShardProxy extends KnownExecutor {
   /** When that executor was last heard. */
   heardAt: number;
   held: Mail[];
-  /** The length of the messages that came after the first `heldMin`. */
+  /** The length of the messages that count towards `extraLengthMax`. */
   extraLength: number;
   /** When to ask another executor to run the agent, if messages still wait then. */
   moveAt: number;
@@ -401,8 +401,12 @@ function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void {
     proxy.moveAt = ctx.now + patienceMs(proxy, ctx);
     proxy.extraLength = 0;
   }
-  if (proxy.held.length >= heldMin) proxy.extraLength += jsonLength(mail.message);
-  if (proxy.held.length >= heldMax || proxy.extraLength > extraLengthMax) return;
+  if (proxy.held.length >= heldMax) return;
+  const isLate = proxy.held.length >= heldMin;
+  if (isLate || requestTagOf(mail.message) !== undefined) {
+    proxy.extraLength += (isLate ? jsonLength : roughLength)(mail.message);
+    if (proxy.extraLength > extraLengthMax) return;
+  }
   const place = proxy.held.findLastIndex(({ number }) => number < mail.number) + 1;
   const deadline = deadlineIn(requestTagOf(mail.message));
   proxy.held.splice(place, 0, deadline ? { endsAt: ctx.now + deadline.leftMs, ...mail } : mail);

@@ -31,10 +31,14 @@ Deno.test("CallerQueues refuses requests while too many bytes wait", () => {
   const { queues, refused, add } = start();
   const text = "x".repeat(callerLimits.length / 128);
   for (let number = 1; number <= 129; number++) add(number, { leftMs: 100 }, text);
-  add(130, {}, text);
+  assertEquals(
+    add(130, {}, text),
+    false,
+    "mail without a deadline is dropped, or it would have no bound",
+  );
   queues.shift(0);
   add(131, { leftMs: 100 }, text);
-  assertEquals([refused, queues.size], [[129], 129]);
+  assertEquals([refused, queues.size], [[129], 128]);
 });
 
 Deno.test("CallerQueues holds a limited number of messages", () => {

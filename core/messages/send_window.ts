@@ -7,7 +7,7 @@ export const windowLimits = {
   /** No further request leaves while those under way have this many characters. */
   length: 2 << 20,
   /** How long a full window waits for an answer. Its requests may be waiting for a later one, or for a shard that is down. */
-  stallMs: 500,
+  stallMs: 1000,
 } as const;
 
 export interface SendWindow {
