@@ -123,6 +123,7 @@ export class Box {
     this.#lineage = new Lineage(options, this.#images.keys());
     const whole = wholeGridOf(options);
     const definitions = this.#definitions = new Map(options.definitions);
+    options.limiter?.follow(options);
     this.#logger = new BoxLogger(log, options, (agent) => this.#clientTable.hasBeen(agent));
     this.#links = new LinksAwaited(box, grid, log, clock);
     const deliver = (envelope: Envelope) => this.#takeInput({ kind: "mail", envelope });
@@ -403,6 +404,7 @@ export class Box {
     this.#sandboxes?.follow(grid, next.sandboxes?.types ?? new Map());
     this.#lineage.follow(options);
     this.#logger.follow(options);
+    options.limiter?.follow(options);
     this.#links.follow(grid);
     this.#time.follow();
     this.#devices.follow(grid.boxes);

@@ -1,5 +1,6 @@
 // The options and results of a box: the types around box.ts.
 
+import type { Limiter } from "./time_limit/limiter.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { GridVersion, Progress } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
@@ -90,6 +91,12 @@ export interface BoxOptions {
   readonly telemetry?: BoxTelemetry;
   /** Is told of each handler. Default: none. */
   readonly acting?: Acting;
+  /**
+   * Enforces `handlerMs`, for a box that has its process to itself. Default: nothing is interrupted.
+   *
+   * @internal
+   */
+  readonly limiter?: Limiter;
   /** Logs every note of every agent. */
   readonly debug?: boolean;
   /** The events of notes that are always logged, and what each says of its agent. */

@@ -45,7 +45,7 @@ export class Peers {
   }
 
   #createMesh({ transport, backlog, clock }: Network, dialect: Dialect): Mesh {
-    const { box, version, stageDriver, listener } = this.#parts.options();
+    const { box, version, stageDriver, listener, limiter } = this.#parts.options();
     return new Mesh({
       self: box,
       boxes: wholeGridOf(this.#parts.options()).boxes,
@@ -73,7 +73,9 @@ export class Peers {
         heard: (peer) => this.#membership.heard(peer, this.#parts.time.machineNow),
         down: (peer, reason) => this.#onDown(peer, reason),
         time: (peer, wallNow) => this.#parts.time.heard(peer, wallNow),
-        mail: this.#parts.mail,
+        mail: (peer, envelope) => {
+          if (!limiter?.receive(peer, envelope)) this.#parts.mail(peer, envelope);
+        },
         broadcast: (peer, text) => this.#onBroadcast(peer, text),
         clientCame: (client, caller) => this.#parts.clients().admit(client, caller),
         clientMail: (client, envelope) => this.#parts.clients().hear(client, envelope),
@@ -136,11 +138,13 @@ export class Peers {
     } catch (error) {
       return this.#parts.failed(error);
     }
+    this.#parts.options().limiter?.up(peer, (envelope) => this.mesh.send(peer, envelope));
     this.#parts.links.up(peer);
   }
 
   #onDown(peer: BoxId, reason: string): void {
     this.#membership.down(peer);
+    this.#parts.options().limiter?.down(peer);
     this.#parts.links.down(peer);
     this.#parts.time.down(peer);
     this.#parts.lineage.outdated.forget(peer);

@@ -1,12 +1,14 @@
 // Turns an HTTP request into a question for an agent, or says what is wrong with it. Nothing here has an effect.
 
+import { isBounded } from "../../core/schemas/quick_check.ts";
+import { Interruption, withinLimit } from "../../core/contract/time_limit.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { jsonLength, lengths, validateSize } from "../../core/data/lengths.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { validateEntityKey } from "../../core/definitions/entities.ts";
+import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
@@ -138,6 +140,19 @@ function refuseForm(fields: AnyMessage, type: string): GatewayAnswer | undefined
 
 /** The agent checks the same again. Checked here, a mistake costs no commit, and is found while the agent is down. */
 function refuseContent(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
+  const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
+  if (schema && quick && isBounded(quick.of(schema))) return refuseMisfit(fields, definition);
+  const key = keyedBy === undefined ? undefined : entityKeyOf(fields[keyedBy]);
+  const call = { kind: "schema", name: fields.type, key, message: fields, isPure: true };
+  try {
+    return withinLimit(definition, call, () => refuseMisfit(fields, definition));
+  } catch (error) {
+    if (error instanceof Interruption) return invalid(error.message, undefined);
+    throw error;
+  }
+}
+
+function refuseMisfit(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
   const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
   if (schema !== undefined && !quick?.of(schema)(fields)) {
     const verdict = validate(schema, bodyFor(schema, fields));

@@ -25,7 +25,10 @@ export interface SandboxAgentOptions extends SandboxOptions {
   readonly type: SandboxedType;
   readonly clock: Clock;
   /** The start request, without the plugin's code and the data on disk. */
-  readonly surroundings: () => Omit<StartRequest, "do" | "code" | "image" | "now" | "agent">;
+  readonly surroundings: () => Omit<
+    StartRequest,
+    "do" | "code" | "image" | "now" | "agent" | "handlerMs"
+  >;
   /** Reads the agent's data once all of its appends are on disk. */
   readonly read: () => Promise<DurableImage>;
   readonly carry: (batch: Carried) => void;
@@ -72,8 +75,8 @@ export class SandboxAgent {
   #running: Promise<void>;
   readonly #faultsAt: number[] = [];
   #hasFaulted = false;
-  /** Whether this life has had mail. Only then is its word taken that it failed for a sender: each life costs a process. */
-  #hasHadMail = false;
+  /** Whether this life has had mail, or reached its time limit. Only then is its word taken that it failed for a sender: each life costs a process. */
+  #hasWorked = false;
   #type: SandboxedType;
   #inputs = this.#newInputs();
   #dropped = 0;
@@ -224,7 +227,7 @@ export class SandboxAgent {
   /** Runs one life of the agent: until it stops itself, or throws. */
   async #live(image: DurableImage | undefined): Promise<void> {
     let sandbox = this.#begin();
-    this.#hasHadMail = false;
+    this.#hasWorked = false;
     try {
       let batch = batchOf(await this.#start(sandbox, this.#type, image), true);
       if (this.#hasFaulted) this.#options.revived();
@@ -276,8 +279,19 @@ export class SandboxAgent {
   ): Promise<SandboxAnswer> {
     const { entry: { id, attrs, routes }, limits, clock, surroundings } = this.#options;
     const agent = { id, attrs, routes: [...routes] };
-    const about = { code: bundle.code, agent, image: textsOf(image), now: clock.now() };
+    const about = {
+      code: bundle.code,
+      agent,
+      image: textsOf(image),
+      now: clock.now(),
+      handlerMs: this.#handlerMs,
+    };
     return await sandbox.ask({ do: "start", ...surroundings(), ...about }, limits.loadMs);
+  }
+
+  /** An entry can only lower the limit: the operator of the box may not trust its grid. */
+  get #handlerMs(): number {
+    return Math.min(this.#options.entry.handlerMs ?? Infinity, this.#options.limits.stepMs);
   }
 
   async #step(sandbox: Sandbox): Promise<SandboxBatch> {
@@ -285,12 +299,17 @@ export class SandboxAgent {
     sandbox.check();
     // Removed from the queue before the step runs, so an input that kills the agent does so only once.
     const inputs = this.#inputs.forStep(clock.now());
-    this.#hasHadMail ||= inputs.some(({ kind }) => kind === "mail");
+    this.#hasWorked ||= inputs.some(({ kind }) => kind === "mail");
     const { untyped } = surroundings();
+    const now = clock.now();
     const batch = batchOf(
-      await sandbox.ask({ do: "step", now: clock.now(), inputs, untyped }, limits.stepMs),
+      await sandbox.ask({ do: "step", now, inputs, untyped }, limits.stepMs),
     );
     this.#inputs.stepped(inputs, batch.taken);
+    if (clock.now() - now >= this.#handlerMs) {
+      this.#hasWorked = true;
+      this.#inputs.dropCopiesOf(inputs[batch.taken - 1]);
+    }
     if (this.#dropped > 0) {
       note({ agent: entry.id, event: "mail.overflow", detail: this.#dropped });
       this.#dropped = 0;
@@ -333,7 +352,7 @@ export class SandboxAgent {
     }
     if (batch.fault === undefined) return;
     const { text, final, isOfSender } = batch.fault;
-    throw new AgentFault(text, final, isOfSender === true && this.#hasHadMail);
+    throw new AgentFault(text, final, isOfSender === true && this.#hasWorked);
   }
 
   /** Resolves when there is work: an input, an errand, a due timer, or the end. */

@@ -1,5 +1,6 @@
 // The inputs that wait for a sandbox. Callers take turns and are refused as on any box: see core/host/caller_queues.ts.
 
+import { requestTagOf } from "../../core/contract/tags.ts";
 import { type CallerEvents, CallerQueues } from "../../core/host/caller_queues.ts";
 import { Queue } from "../../core/host/queue.ts";
 import type { Input, MailInput } from "../../core/messages/envelope.ts";
@@ -17,6 +18,8 @@ export class SandboxInputs {
   #untaken: Input[] = [];
   #stepInputs = 1;
   #isCallersTurn = false;
+  /** The request whose waiting copies are dropped. */
+  #dropped: string | undefined;
 
   constructor(events: CallerEvents<MailInput>) {
     this.#callers = new CallerQueues(events);
@@ -28,6 +31,8 @@ export class SandboxInputs {
 
   /** Returns false if the input is dropped. */
   add(input: Input, isFromCaller: boolean, now: number): boolean {
+    // A later copy shows that the sender still wants an answer.
+    if (this.#isDropped(input)) this.#dropped = undefined;
     if (isFromCaller && input.kind === "mail") {
       return this.#callers.add(input, input.envelope.from, input.envelope.message, now);
     }
@@ -42,10 +47,20 @@ export class SandboxInputs {
     while (inputs.length < this.#stepInputs && this.size > 0) {
       this.#isCallersTurn = !this.#isCallersTurn;
       const input = this.#isCallersTurn ? this.#callers.shift(now) : this.#others.shift();
-      if (input !== undefined) inputs.push(input);
+      if (input !== undefined && !this.#isDropped(input)) inputs.push(input);
     }
     this.#callers.review(now);
     return inputs;
+  }
+
+  /** A request has reached the time limit. Its sender has repeated it meanwhile, and each copy would take as long. */
+  dropCopiesOf(input: Input | undefined): void {
+    this.#dropped = requestIn(input);
+    this.#untaken = this.#untaken.filter((each) => !this.#isDropped(each));
+  }
+
+  #isDropped(input: Input): boolean {
+    return this.#dropped !== undefined && requestIn(input) === this.#dropped;
   }
 
   /** The step has taken the first `taken` of its inputs. */
@@ -53,4 +68,11 @@ export class SandboxInputs {
     this.#untaken = inputs.slice(taken);
     this.#stepInputs = Math.min(stepInputsMax, 2 * Math.max(1, taken));
   }
+}
+
+/** The sender and the number of a request; undefined for any other input. */
+function requestIn(input: Input | undefined): string | undefined {
+  if (input?.kind !== "mail") return undefined;
+  const tag = requestTagOf(input.envelope.message);
+  return tag && `${input.envelope.from} ${tag[0]}`;
 }

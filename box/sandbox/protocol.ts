@@ -51,6 +51,7 @@ export interface StartRequest {
   readonly seed: string;
   readonly loss: number;
   readonly holdsWork: boolean;
+  readonly handlerMs: number;
   readonly image: DurableImage | undefined;
   readonly now: number;
   /** The boxes that take only text. */

@@ -14,6 +14,9 @@ export interface WatchdogOptions {
   readonly memoryBytesMax: number;
 }
 
+/** How long after its time limit a worker may take to report that it has interrupted a handler. */
+const graceMs = 500;
+
 /** The longest request of the box: it may contain an agent's whole durable state. */
 const requestBytesMax = 2 ** 30;
 const lookEveryMs = 20;
@@ -79,7 +82,7 @@ class Watchdog {
   }
 
   #post(text: string): void {
-    this.#asked = { text, until: performance.now() + this.#ms };
+    this.#asked = { text, until: performance.now() + this.#ms + graceMs };
     this.#worker.postMessage(text);
   }
 

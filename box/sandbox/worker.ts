@@ -1,6 +1,7 @@
 // The inside of a sandbox: a worker without permissions, which loads one plugin and runs one agent on a host of its
 // own. It shares its memory with untrusted code, so the box and the watchdog do not trust its answers.
 
+import { limitCalls } from "./time_limit.ts";
 import * as zod from "zod";
 import { isComposite } from "../../core/config/composite.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -211,7 +212,10 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   });
   const images = new Map(image === undefined ? [] : [[id, image]]);
   running = { host, agent: id, untyped };
-  return merge([host.boot(now, images)], 0);
+  const batch = host.boot(now, images);
+  // The start has the longer limit of loading.
+  limitCalls(id, request.handlerMs);
+  return merge([batch], 0);
 }
 
 function step({ now, inputs, untyped }: StepRequest): object {

@@ -28,6 +28,7 @@ import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
+import { startLimiter } from "./time_limit.ts";
 import { logStrayFailures, surviveActivities } from "./uncaught.ts";
 
 /** The numeric flags that `ovid box` and `ovid chatroom` share. */
@@ -116,8 +117,9 @@ export async function runOneBox(
   const watched = types.values().some(({ plugin }) => plugin !== undefined)
     ? { acting: watchAgents(agentsOf(options.grid, box).map(({ id }) => id)) }
     : {};
+  const limiter = startLimiter(log);
   const isTogether = call.has("together");
-  return await runBox({ ...options, ...watched, activities, log, isTogether }, {
+  return await runBox({ ...options, ...watched, activities, log, limiter, isTogether }, {
     supervised,
     attached,
     about: `data in ${folder}`,

@@ -1,6 +1,7 @@
 // Notices a handler that does not return, such as one that loops until a message arrives. Only another thread can do
 // that.
 
+import { setTimeLimits, type TimeLimit } from "../../core/contract/time_limit.ts";
 import type { Acting } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { codes } from "../shell/signals.ts";
@@ -84,6 +85,15 @@ function atOnce(prepare: (state: unknown) => Iterable<void> | undefined): Act {
 /** Ends the program when a handler of a definition does not return. */
 export class HandlerWatch {
   readonly #running = new Running();
+  readonly #schemas = new Map<string, TimeLimit>();
+
+  /** Also watches the schemas of a definition's `type`. Without a type, those that judge generated values. */
+  overSchemas(type: string, name: string): void {
+    const watched = this.#watched((act) => (act as () => unknown)(), "a schema", name);
+    this.#schemas.set(type, {
+      run: (call, act) => call.kind === "schema" ? watched(act) as ReturnType<typeof act> : act(),
+    });
+  }
 
   /** A copy of a definition whose functions are watched. */
   over<T extends object>(definition: T, name: string): T {
@@ -119,13 +129,15 @@ export class HandlerWatch {
   }
 
   async start(secondsMax = 10): Promise<void> {
+    this.overSchemas("", "a generated value");
+    setTimeLimits({ ofAgent: () => undefined, ofType: (type) => this.#schemas.get(type) });
     await this.#running.watch(secondsMax, "exit");
   }
 }
 
 /**
- * Names the agent of a real box whose handler does not return. The box goes on, in case that it does some day, but a
- * signal ends it then.
+ * Names the agent of a real box whose handler does not return. Its time limit may be far off, so a signal ends the
+ * box meanwhile.
  */
 export function watchAgents(agents: readonly AgentId[], secondsMax = 5): Acting {
   const running = new Running();

@@ -90,6 +90,9 @@ export function watchedCode(
     definitionsOf(loaded),
     ([type, each]) => [type, watch.over(each, `${what} ${type}`)] as const,
   );
+  for (const [type, each] of definitions) {
+    if (sources.has(type)) watch.overSchemas(each.type, `${what} ${type}`);
+  }
   return {
     definitions: new Map(definitions),
     stackOf: (type, error) => sources.get(type)?.stackOf(error),

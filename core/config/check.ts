@@ -67,6 +67,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     const shape = checkType(entry, path, checking);
     checkBoxes(entry, path, checking);
     checkSandbox(entry, path, checking);
+    checkTimeLimit(entry, path, checking);
     checkTargets(entry, path, checking);
     if (shape === undefined) continue;
     const { attrs } = entry;
@@ -341,6 +342,13 @@ function checkGuarded(
   if (attrs?.public !== true || (attrs.token ?? draft.security) !== undefined || insecure) return;
   const wanted = `a "token" beside it, "security" in the grid, or ${nameOption("insecure")}`;
   report([...path, "attrs", "public"], { found: "is true", wanted });
+}
+
+function checkTimeLimit(entry: DraftEntry, path: Path, { draft, options, report }: Checking): void {
+  if (entry.handlerMs === undefined) return;
+  if (!options.builtIn?.includes(entry.type ?? "") && !compositeIn(draft, entry)) return;
+  const found = `cannot be used with ${entry.type}`;
+  report([...path, "handlerMs"], { found, wanted: "it only for the agent of a plugin" }, "key");
 }
 
 function checkSandbox(entry: DraftEntry, path: Path, { options, report }: Checking): void {

@@ -36,6 +36,8 @@ export interface DraftEntry extends Timing {
   readonly sandbox?: boolean;
   /** How many megabytes of its entities are kept in memory. */
   readonly cacheMb?: number;
+  /** How long one of its handlers may run before it is interrupted; default 10,000. */
+  readonly handlerMs?: number;
   /** The entry of the composite that it belongs to; undefined if it is in the file itself. */
   readonly owner?: AgentId;
 }

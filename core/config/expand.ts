@@ -112,6 +112,7 @@ function replicate(
 ): [AgentId, DraftEntry][] {
   const { id: name, type = "", attrs = {}, routes, former, consensus = "vr" } = entry;
   const { founders: count = boxes.length, activities, cacheMb } = entry;
+  const limit = entry.handlerMs === undefined ? {} : { handlerMs: entry.handlerMs };
   const cache = cacheMb === undefined ? {} : { cacheMb };
   const code = activities === undefined ? {} : { activities };
   const names = boxes.map((_, index) => replicaName({ group, consensus, index, founders: count }));
@@ -145,7 +146,7 @@ function replicate(
       ...former === undefined ? {} : { former: formerOf(name) },
     };
     return [
-      { id, type: partType(type, "executor"), box, attrs: executor, routes, ...code },
+      { id, type: partType(type, "executor"), box, attrs: executor, routes, ...code, ...limit },
       { id: client, type: "vr_client", box, attrs: asker, routes: new Map() },
       {
         id: replica,
@@ -195,6 +196,7 @@ export function gridOf(draft: Draft, file: string): Grid | undefined {
       ...activities && { activities },
       ...sandbox && { sandbox },
       ...cacheMb !== undefined && { cacheMb },
+      ...entry.handlerMs !== undefined && { handlerMs: entry.handlerMs },
     });
     boxes.add(box);
   }

@@ -21,6 +21,7 @@ export const agentKeys = [
   "activities",
   "sandbox",
   "cacheMb",
+  "handlerMs",
 ] as const;
 
 /** The keys that only an agent with `boxes` can have. */
@@ -62,6 +63,8 @@ export const gridLimits = {
   boxesMax: 99,
   shardsMax,
   cacheMbMax: 1_000_000,
+  handlerMsMin: 100,
+  handlerMsMax: 86_400_000,
   /** Characters of a type or of a plugin's path. */
   nameLengthMax: 1024,
   /** Problems reported one by one; further ones are only counted. */

@@ -60,6 +60,12 @@ const readers: {
   routes: readRoutes,
   activities: (path, node, reading) => readText(path, node, "the path of a module", reading),
   sandbox: readSwitch,
+  handlerMs: (path, node, reading) => {
+    const { handlerMsMin: least, handlerMsMax: most } = gridLimits;
+    return isInteger(node, least, most)
+      ? node.value
+      : refuse(path, node, `a whole number of milliseconds, ${least} to ${most}`, reading);
+  },
   cacheMb: (path, node, reading) =>
     isInteger(node, 0, gridLimits.cacheMbMax)
       ? node.value

@@ -220,6 +220,13 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
         minimum: 0,
         maximum: gridLimits.cacheMbMax,
       },
+      handlerMs: {
+        description:
+          "How many milliseconds a handler of a plugin may run before it is interrupted. Default: 10000.",
+        type: "integer",
+        minimum: gridLimits.handlerMsMin,
+        maximum: gridLimits.handlerMsMax,
+      },
     }),
     anyOf: [{ required: ["box"] }, { required: ["boxes"] }],
     dependentRequired: Object.fromEntries(severalKeys.map((key) => [key, ["boxes"]])),

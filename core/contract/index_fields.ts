@@ -1,5 +1,6 @@
 // The index of an agent with `keyedBy`: a few fields of each entity, by which a list finds it.
 
+import { pureCall, withinLimit } from "./time_limit.ts";
 import { isPlainObject } from "../data/data.ts";
 
 /** A value that an entity can be found by. */
@@ -36,10 +37,15 @@ export function validateIndexFields(fields: unknown): string | undefined {
 
 /** @throws {Error} if `index` throws for this state, or returns what no index can hold. */
 export function indexFieldsOf(
-  agent: { index?(durable: unknown): IndexFields },
+  agent: { readonly type?: string; index?(durable: unknown): IndexFields },
   durable: unknown,
+  key?: string,
 ): IndexFields {
-  const fields = agent.index === undefined ? {} : agent.index(durable);
+  const fields = withinLimit(
+    agent,
+    pureCall("index", key),
+    () => agent.index ? agent.index(durable) : {},
+  );
   const problem = validateIndexFields(fields);
   if (problem === undefined) return fields;
   throw new TypeError(`Cannot use the result of index(): ${problem}`);

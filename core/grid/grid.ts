@@ -29,6 +29,8 @@ export interface AgentEntry {
   readonly activities?: string;
   /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default 32. */
   readonly cacheMb?: number;
+  /** How long one of its handlers may run before it is interrupted; default 10,000. */
+  readonly handlerMs?: number;
   /** Whether the plugin with its type runs in a sandbox; default false. */
   readonly sandbox?: boolean;
   /**

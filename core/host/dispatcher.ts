@@ -6,6 +6,7 @@ import type { Envelope, Input } from "../messages/envelope.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "./context.ts";
 import type { Effects, HostCounters } from "./effects.ts";
+import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "./limited_handlers.ts";
 import { takeFault } from "./faults.ts";
 import type { AgentInstance } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
@@ -123,7 +124,13 @@ export class Dispatcher {
         const context = this.#running(item.agent);
         const handler = context?.instance.definition.onStop;
         if (context === undefined || handler === undefined) return;
-        return this.#run(context, item.agent, handler, context, undefined);
+        return this.#run(
+          context,
+          item.agent,
+          limitedHook(context, handler, "onStop"),
+          context,
+          undefined,
+        );
       }
       case "mail":
         return this.deliver(item.envelope, item.sender);
@@ -138,7 +145,13 @@ export class Dispatcher {
           ? (definition["~activity"] ?? takeAttemptEvent) as Handler
           : definition.onDevice?.[item.event.device];
         if (handler === undefined) return;
-        this.#run(context, item.agent, handler, item.event.event, context);
+        this.#run(
+          context,
+          item.agent,
+          limitedEvent(context, handler, item.event),
+          item.event.event,
+          context,
+        );
       }
     }
   }
@@ -160,7 +173,7 @@ export class Dispatcher {
       if (definition.activities !== undefined) resumeAttempts(context);
       return definition.start?.(state, context, startReason);
     };
-    this.#run(context, instance.entry.id, start, context, undefined);
+    this.#run(context, instance.entry.id, limitedHook(context, start, "start"), context, undefined);
     for (const event of instance.endedAttempts.splice(0)) {
       this.take({ kind: "device", agent: context.self, event: { device: "activity", event } });
     }
@@ -172,7 +185,7 @@ export class Dispatcher {
     if (context === undefined || (handler === undefined && !workTimers.has(name))) return;
     const fire: Handler = (state, ctx) =>
       handler ? handler(state, ctx, key) : workTimers.get(name)?.(context, key ?? "");
-    this.#run(context, agent, fire, context, undefined);
+    this.#run(context, agent, limitedTimer(context, fire, name, key), context, undefined);
   }
 
   deliver(envelope: Envelope, sender?: AgentInstance, hasWaited = false): void {
@@ -201,12 +214,12 @@ export class Dispatcher {
     }
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#effects.trace = trace;
-    this.#run(context, from, handler, message, context);
+    this.#run(context, from, limitedMail(context, handler, from, message), message, context);
     this.#effects.trace = undefined;
   }
 
   // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are
-  // for mail. They are passed as they are, with their arguments, so that no message needs a closure.
+  // for mail. They are passed as they are, with their arguments, so that only a time limit needs a closure.
   #run(
     context: RecordingContext,
     from: AgentId,

@@ -1,5 +1,6 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
+import { Interruption } from "../contract/time_limit.ts";
 import type { Fault } from "../messages/envelope.ts";
 import { roleOf } from "../grid/parts.ts";
 import type { RecordingContext } from "./context.ts";
@@ -31,10 +32,14 @@ export function takeFault(
   const { durable, definition } = instance;
   // The note of an unknown field may be among those of the handler, which are taken back.
   instance.hasNotedUnknownField = false;
+  const isInterrupted = error instanceof Interruption;
+  const isDeferred = isInterrupted && !error.isFinal;
+  if (isInterrupted) effects.timers.repair();
   // With a store, all that the handler has changed is taken back, and the other entities go on.
-  const goesOn = durable.rollBack(error) === "entity" && definition["~importerOf"] === undefined;
-  if (!goesOn) instance.taint();
-  else instance.recordedAttrs.isCurrent = false;
+  const goesOn = durable.rollBack(error) === "entity" && definition["~importerOf"] === undefined &&
+    !isInterrupted;
+  if (goesOn || isInterrupted) instance.recordedAttrs.isCurrent = false;
+  else instance.taint();
   const entity = goesOn ? scope?.key : undefined;
   if (entity !== undefined) context.restartEntity(entity);
   const agent = instance.entry.id;
@@ -44,10 +49,15 @@ export function takeFault(
   // A replica that cannot follow its group must end, so that its operator hears of it.
   const isPart = instance.definition.replica !== undefined ||
     roleOf(instance.entry.type) !== undefined;
-  const delay = scope?.work === undefined
-    ? ownFailure(context, error)
-    : postponement(context, scope.work, `its handler threw: ${messageOf(error)}`, scope.result);
-  const isOfSender = isOfClient || (delay ?? scope?.caller?.number) !== undefined ||
+  const why = isInterrupted ? error.message : `its handler threw: ${messageOf(error)}`;
+  const delay = scope?.work !== undefined
+    ? postponement(context, scope.work, why, scope.result)
+    : isDeferred
+    ? undefined
+    : ownFailure(context, error);
+  // An interruption restarts all entities, but is still the trouble of one.
+  const isExcused = isDeferred || (isInterrupted && scope?.key !== undefined);
+  const isOfSender = isOfClient || isExcused || (delay ?? scope?.caller?.number) !== undefined ||
     (from !== agent && !isPart);
   if (!isOfSender) {
     if (!goesOn) {
@@ -55,18 +65,22 @@ export function takeFault(
     }
   } else if (delay !== undefined) {
     context.appendToLedger(delay);
+    if (isInterrupted && !isDeferred && scope?.work !== undefined) {
+      context.appendToLedger(["amended", scope.work[0], { isHeld: true }]);
+    }
     // Another attempt may still run.
     if (scope?.work?.[1].kind === "activity") {
       context.commandActivity({ type: "cancel", id: scope.work[0] });
     }
     effects.settle(instance);
-  } else if (isOfClient || (asked ?? scope?.caller?.number) !== undefined) {
+  } else if (!isDeferred && (isOfClient || (asked ?? scope?.caller?.number) !== undefined)) {
     const { caller = { id: asked, slot: undefined }, answer } = scope ?? {};
     // The first step of its request has taken effect.
     const isLater = caller.slot !== undefined && answer === undefined;
     const failure = failureTo(caller, error, isLater ? { code: "later" } : undefined);
     effects.mail(agent, from, failure, undefined);
   }
+  if (isInterrupted) instance.abandon();
   // What throws for no entity and no sender is the host's own work, which has not been done then.
   const stopped = error instanceof AgentFailure || instance.faultsAt.length >= faultsMax ||
     (goesOn && !isOfSender && entity === undefined);

@@ -154,7 +154,7 @@ export class AgentInstance {
     this.attrs = attrsOf(entry, definition);
     this.random = random;
     this.#quick = definition["~quick"] ?? new QuickChecks();
-    this.intakes = new Intakes(definition, this.#quick);
+    this.intakes = new Intakes(definition, this.#quick, this);
   }
 
   /** The ledger without its idempotency keys and its work, which only `data` has. */
@@ -189,6 +189,14 @@ export class AgentInstance {
     this.replicaStore = undefined;
     // A ledger has been rolled back.
     this.#setData(this.hasEntities ? undefined : this.data);
+  }
+
+  /** A handler was interrupted, perhaps within Ovid's own code. So its savepoint and its ledger are read anew too. */
+  abandon(): void {
+    this.taint();
+    this.#whole = new WholeState(this);
+    this.memoryData = undefined;
+    this.#setData(undefined);
   }
 
   /** Whether {@linkcode rebuild} needs nothing from the disk. */
@@ -520,7 +528,7 @@ export class AgentInstance {
     this.definition = definition;
     this.attrs = attrs;
     this.recordedAttrs.isCurrent = false;
-    this.intakes = new Intakes(definition, this.#quick);
+    this.intakes = new Intakes(definition, this.#quick, this);
   }
 
   /** @throws {TypeError} if the durable state has what no snapshot can hold, and the budget allows a search. */

@@ -1,5 +1,6 @@
 // How an agent takes each type of message: by which handler, and what its schema makes of the message first.
 
+import { Interruption, timeLimits } from "../contract/time_limit.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
@@ -7,8 +8,8 @@ import { entityKeyOf, validateEntityKey } from "../definitions/entities.ts";
 import { eventProtocol, subscribeType } from "../messages/events.ts";
 import { failureSchema, failureType } from "../messages/failure.ts";
 import type { Step } from "./step.ts";
-import { roleOf } from "../grid/parts.ts";
-import type { QuickCheck, QuickChecks } from "../schemas/quick_check.ts";
+import { roleOf, wholeType } from "../grid/parts.ts";
+import { isBounded, type QuickCheck, type QuickChecks } from "../schemas/quick_check.ts";
 import { anything, describeIssues, type Schema } from "../schemas/schema.ts";
 import {
   optionsOf,
@@ -34,15 +35,20 @@ export interface Intake {
   readonly read: (message: AnyMessage) => Handler | string;
 }
 
+/** The running agent. */
+type Owner = { readonly entry: { readonly id: string } };
+
 /** The intakes of one agent, each made when it is first needed. */
 export class Intakes {
   readonly #definition: AgentDefinition;
   readonly #quick: QuickChecks;
+  readonly #owner: Owner | undefined;
   readonly #known = new Map<string, Intake>();
   #lastType: string | undefined;
   #last: Intake | undefined;
 
-  constructor(definition: AgentDefinition, quick: QuickChecks) {
+  constructor(definition: AgentDefinition, quick: QuickChecks, owner?: Owner) {
+    this.#owner = owner;
     this.#definition = definition;
     this.#quick = quick;
   }
@@ -119,7 +125,41 @@ export class Intakes {
     const quick: QuickCheck = keyedBy === undefined
       ? fits
       : (message) => fits(message) && validateEntityKey(message, keyedBy) === undefined;
-    return { handler, quick, read };
+    const intake = { handler, quick, read };
+    return isBounded(isValid) || type.startsWith("ovid.") ? intake : this.#limited(intake, keyedBy);
+  }
+
+  /** An intake whose schema is under the agent's time limit, if it has one. */
+  #limited(intake: Intake, keyedBy: string | undefined): Intake {
+    const instance = this.#owner;
+    const { type } = this.#definition;
+    const [role, whole] = [roleOf(type), wholeType(type)];
+    if (timeLimits() === undefined || (role ?? "proxy") !== "proxy") return intake;
+    const limitOf = () =>
+      timeLimits()?.ofAgent(instance?.entry.id ?? "") ?? timeLimits()?.ofType(whole);
+    const read = (message: AnyMessage): Handler | string => {
+      const limit = limitOf();
+      // A proxy passes a request on without its schema.
+      const isPassed = role === "proxy" && message[requestField] !== undefined;
+      if (limit === undefined || isPassed) return intake.read(message);
+      const key = keyedBy === undefined ? undefined : entityKeyOf(message[keyedBy]);
+      const call = { kind: "schema", name: message.type, key, message, instance, isPure: true };
+      try {
+        return limit.run(
+          call,
+          () => intake.quick(message) ? intake.handler : intake.read(message),
+          true,
+        );
+      } catch (error) {
+        if (!(error instanceof Interruption)) throw error;
+        return error.isFinal ? error.message : () => {};
+      }
+    };
+    return {
+      ...intake,
+      quick: (message) => limitOf() === undefined && intake.quick(message),
+      read,
+    };
   }
 }
 

@@ -1,5 +1,6 @@
 // What a running agent says of itself, and what its host adds.
 
+import { pureCall, withinLimit } from "../contract/time_limit.ts";
 import type { AgentStatus } from "../contract/agent.ts";
 import { copyJson } from "../data/data.ts";
 import { messageOf } from "../error.ts";
@@ -20,7 +21,9 @@ export function statusOf(step: EventStep): AgentStatus {
   let added = {};
   try {
     added = addedBy(step);
-    return copyJson({ ...definition.status?.(state, step), ...added });
+    const own = definition.status &&
+      withinLimit(definition, pureCall("status"), () => definition.status?.(state, step));
+    return copyJson({ ...own, ...added });
   } catch (error) {
     // The status is asked for between steps, where an error would end the box.
     return { fault: messageOf(error), ...added };

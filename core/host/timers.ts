@@ -77,6 +77,14 @@ export class Timers {
     this.#armed.delete(agent);
   }
 
+  /** Makes the heap anew, after a handler was interrupted that may have been changing it. */
+  repair(): void {
+    const byName = [...this.#armed.values()].flatMap((names) => [...names.values()]);
+    this.#heap = byName.flatMap((armed) => [...armed.values()]);
+    this.#count = this.#heap.length;
+    this.#rebuild();
+  }
+
   /** All armed timers, in the order in which they are due. */
   inOrder(): Timer[] {
     return this.#heap.filter(({ armed }) => armed).sort((a, b) => isBefore(a, b) ? -1 : 1)

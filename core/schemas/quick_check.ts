@@ -46,6 +46,9 @@ export class QuickChecks {
   }
 }
 
+/** Whether the schema of a check is known to have no pattern and no code of its author, and so always returns. */
+export const isBounded = (check: QuickCheck): boolean => Reflect.get(check, "isBounded") === true;
+
 /** The quick check of a schema. It accepts nothing if the schema is not zod's, or has unsupported parts. */
 export function quickCheck(schema: Schema<unknown>): QuickCheck {
   try {
@@ -99,7 +102,10 @@ class Code {
     // The predicate of a refinement may throw; zod decides what that means.
     const check = `(v) => { try { ${body} } catch { return false; } }`;
     const make = new Function("c", `"use strict";${this.#functions} return ${check};`);
-    return make(this.#constants) as QuickCheck;
+    const isBounded = !this.#constants.some((each) =>
+      each instanceof RegExp || typeof each === "function"
+    );
+    return Object.assign(make(this.#constants) as QuickCheck, { isBounded });
   }
 
   /** An expression that tests whether the variable `v` fits. */

@@ -112,3 +112,8 @@ class Delegation {
 }
 
 const isInstruction = (yielded: unknown): boolean => fieldsOf(yielded).waitsFor !== undefined;
+
+/** Ends the watch over code that was interrupted, since no `finally` has run. */
+export function endGeneratorWatch(): void {
+  setRunning(undefined);
+}

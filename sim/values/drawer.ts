@@ -1,6 +1,7 @@
 // Draws values that schemas accept. A JSON Schema only guides the draw: it lacks refinements, and some libraries have
 // none. So the schemas themselves judge each value, and their complaints say which parts to replace.
 
+import { withinLimit } from "../../core/contract/time_limit.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { pick, randomInteger } from "../../core/random.ts";
@@ -59,10 +60,11 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
       } else for (const issue of issues) value = repaired(value, stepsOf(issue), "", supply);
       if (fixed !== undefined) value = { ...fixed, ...objectIn(value), ...fixed };
       issues = schemas.flatMap((schema) => {
-        const verdict = validate(
-          schema,
-          fixed?.type === undefined ? value : bodyFor(schema, value),
-        );
+        const verdict = withinLimit({}, { kind: "schema", name: "value" }, () =>
+          validate(
+            schema,
+            fixed?.type === undefined ? value : bodyFor(schema, value),
+          ));
         return verdict.ok ? [] : verdict.issues;
       });
       if (issues.length === 0) return value;

@@ -185,7 +185,9 @@ function settingsChanged(was: DraftEntry, now: DraftEntry, definition?: AgentDef
       return `lead the route ${route} of ${now.id} to ${targets || "no agent"}`;
     }),
     ...attrs.length > 0 ? [`${verb} other attrs: ${attrs.join(", ")}`] : [],
-    ...(["electionTimeoutMs", "leaseMs"] as const).filter((key) => was[key] !== now[key])
+    ...(["electionTimeoutMs", "leaseMs", "handlerMs"] as const).filter((key) =>
+      was[key] !== now[key]
+    )
       .map((key) => `set ${key} of ${now.id} to ${now[key] ?? "its default"}`),
   ];
 }

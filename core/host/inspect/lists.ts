@@ -91,7 +91,7 @@ function changedIn(step: Step): Changed {
       const durable = entities.peek(key);
       changed.set(
         rowKeyOf(key),
-        durable === undefined ? undefined : indexFieldsOf(definition, durable),
+        durable === undefined ? undefined : indexFieldsOf(definition, durable, key),
       );
     } catch (error) {
       if (isStoreError(error)) throw error;

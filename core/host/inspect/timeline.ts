@@ -1,5 +1,6 @@
 // The part of an entity's timeline that an operator gets. An agent's `timeline` may return any length, or anything at all.
 
+import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import { jsonLength } from "../../data/lengths.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
@@ -15,12 +16,12 @@ const latestMin = 10;
 
 /** Empty if the agent has no `timeline`. */
 export function viewOfTimeline(
-  agent: Pick<AgentDefinition, "timeline">,
+  agent: Partial<Pick<AgentDefinition, "type" | "timeline">>,
   durable: unknown,
 ): TimelineView {
   if (agent.timeline === undefined) return {};
   try {
-    const all = readTimeline(agent, durable);
+    const all = withinLimit(agent, pureCall("timeline"), () => readTimeline(agent, durable));
     const timelineWaiting = all.filter(({ endedAt }) => endedAt === undefined).length;
     return { timeline: chooseEntries(all), timelineLength: all.length, timelineWaiting };
   } catch (error) {

@@ -107,7 +107,7 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
     return {
       exists: true,
       ...shown,
-      ...definition.index && { index: indexFieldsOf(definition, durable) },
+      ...definition.index && { index: indexFieldsOf(definition, durable, key) },
     };
   } catch (error) {
     // This is the entity that an operator most needs to see.

@@ -3,6 +3,7 @@
 // An entity whose state cannot be written, or upgraded, keeps its last row, and its later records in `records`. So
 // nothing is lost, and it does not keep the other entities from being written.
 
+import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import { finish } from "../../data/capture.ts";
 import { type Data, dataDepthMax, decodeData, encodePart, isPlainObject } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
@@ -128,6 +129,18 @@ export function loadEntity(
   key: string,
   text: string | undefined,
   later: readonly string[] = [],
+): unknown {
+  const { definition } = code;
+  const isOld = text !== undefined && versionOfRow(text) !== definition.version;
+  const call = pureCall(isOld ? "upgrade" : "apply", key);
+  return withinLimit(definition, call, () => decodeEntity(code, key, text, later));
+}
+
+function decodeEntity(
+  code: EntityCode,
+  key: string,
+  text: string | undefined,
+  later: readonly string[],
 ): unknown {
   const { definition, quick } = code;
   let { attrs } = code;

@@ -1,5 +1,6 @@
 // Builds the durable state of an agent, as one value in memory, from what the disk holds.
 
+import { withinLimit } from "../../contract/time_limit.ts";
 import { encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { readPieces } from "../../data/reader.ts";
@@ -115,13 +116,15 @@ export function* replay(
     durable = ownOf(durable);
     yield* sink.import(ledger);
   }
+  const call = { kind: "function", name: "apply" };
   let index = 0;
   for (const record of recordsOf(image)) {
     if (index++ % recordsAtOnce === 0) yield;
     try {
       if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, given, present);
       else if (sink && isLedgerRecord(record) && !isEntityRow(record)) sink.apply(record);
-      else durable = applyStored(definition, quick, durable, record, attrs);
+      else {durable = withinLimit(definition, call, () =>
+          applyStored(definition, quick, durable, record, attrs));}
     } catch (error) {
       throw isStoreError(error) ? error : recordError(index, countRecords(image), error);
     }

@@ -1,6 +1,7 @@
 // Whether the code of an agent can read what was stored. It may have changed since that was written, so whatever it
 // cannot have meant is refused: a state with holes would be worse than no start.
 
+import { withinLimit } from "../../contract/time_limit.ts";
 import type { Data } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
@@ -65,7 +66,11 @@ function upgradedOwn(
 ): unknown {
   const { version, upgrade, durable: make, "~entity": entity } = definition;
   requireUpgradable(definition, from);
-  const current = from === version ? durable : upgrade?.(durable, from);
+  // A large state takes far longer than a handler.
+  const call = { kind: "function", name: "upgrade", factor: 10 };
+  const current = from === version
+    ? durable
+    : withinLimit(definition, call, () => upgrade?.(durable, from));
   const validateAgainst = (made: unknown, found: unknown) => {
     // The defaults of a schema fill in for missing fields.
     const read = definition["~updates"] && isFields(found)

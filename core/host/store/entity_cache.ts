@@ -527,7 +527,7 @@ export class EntityCache {
     let after = noFields;
     try {
       if (entry.exists && definition.index !== undefined && !this.#isOutdated) {
-        after = JSON.stringify(indexFieldsOf(definition, this.#loaded(entry)));
+        after = JSON.stringify(indexFieldsOf(definition, this.#loaded(entry), entry.key));
       }
     } catch (error) {
       if (isStoreError(error)) throw error;
