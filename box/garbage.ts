@@ -15,6 +15,9 @@ export interface Collector {
 /** Garbage is collected after this many accepted connections. */
 const connectionsPerCollection = 500;
 
+/** A box that has work waits with that until it has accepted no connection for this long. */
+const calmMs = 60_000;
+
 /** How long a box must be idle before the garbage of its start is collected: the shortest and the longest time. */
 const quietMs = { min: 500, max: 1500 };
 
@@ -25,6 +28,9 @@ export class Garbage {
   readonly #collector: Collector | undefined;
   readonly #quietMs: number;
   #accepted = 0;
+  /** That count at the last tick, and the last tick at which it had grown. */
+  #acceptedAtTick = 0;
+  #acceptedAt = 0;
   #quietSince = 0;
   #isStartsLeft = true;
 
@@ -58,13 +64,17 @@ export class Garbage {
   /** Called several times a second. */
   tick(now: number): void {
     if (this.wasActive) this.#quietSince = now;
+    if (this.#accepted > this.#acceptedAtTick) this.#acceptedAt = now;
+    // Amid thousands of callers a collection takes long enough to cause an election, and the engine collects anyway.
+    const isCalm = !this.wasActive || now - this.#acceptedAt >= calmMs;
     this.wasActive = false;
-    if (this.#accepted >= connectionsPerCollection) {
+    if (this.#accepted >= connectionsPerCollection && isCalm) {
       this.#accepted = 0;
       this.#collector?.collect();
     } else if (this.#isStartsLeft && now - this.#quietSince >= this.#quietMs) {
       this.#isStartsLeft = false;
       this.#collector?.collectAll();
     }
+    this.#acceptedAtTick = this.#accepted;
   }
 }

@@ -234,7 +234,10 @@ export class HttpConnection {
     const bytes = this.#body.subarray(0, this.#bodyBytes);
     if (!isUtf8(bytes)) return this.#refuse({ status: 400, error: "The body is not UTF-8" });
     const quota = asksForStream(headers) ? port.capacity.streams : port.requests;
-    if (!quota.take(1)) return this.#refuseAsFull(quota);
+    if (!quota.take(1)) {
+      // The request has been read, and a new connection for each refusal would add to the overload.
+      return this.#refuseAsFull(quota, keepsAlive && quota === port.requests);
+    }
     const id = port.nextId();
     this.#exchange = { id, quota };
     this.#phase = "asked";
@@ -280,19 +283,21 @@ export class HttpConnection {
     } else this.cut();
   }
 
-  #refuseAsFull({ problem }: Quota): void {
+  #refuseAsFull({ problem }: Quota, staysOpen = false): void {
     this.#port.note("http.full", problem.error);
-    this.#refuse(problem);
+    this.#refuse(problem, staysOpen);
   }
 
-  #refuse(problem: HttpProblem): void {
+  #refuse(problem: HttpProblem, staysOpen = false): void {
     const origin = this.#head?.headers["origin"] ??
       /\r\norigin:[ \t]*([!-~]+)[ \t]*\r\n/i.exec(this.#rawHead)?.[1];
     const request = { headers: this.#head?.headers, origin, isSeen: this.#exchange !== undefined };
     const { body, ...answer } = refusalOf(problem, request, this.#port.rules);
-    // A close while the client still sends would be a reset, in which the refusal might be lost.
-    this.#then = "lingering";
-    this.#parts = [];
+    if (!staysOpen) {
+      // A close while the client still sends would be a reset, in which the refusal might be lost.
+      this.#then = "lingering";
+      this.#parts = [];
+    }
     this.#finishExchange(false);
     this.#answer({ id: 0, ...answer }, body);
     this.#read();

@@ -2,7 +2,8 @@
 // caller that sends too much delays mostly itself. A request with a deadline (../messages/deadline.ts) is refused:
 //
 //   when it arrives    if there is no room, or if the wait in its queue has stayed above what its sender accepts;
-//   at its turn        if its answer would come too late.
+//   at its turn        if its answer would come too late, or its sender has given it up;
+//   while it waits     if its queue is longer than its sender accepts, and requests keep coming faster than they run.
 //
 // A refusal says only that this copy did not run. Its sender knows whether there were others.
 
@@ -57,6 +58,13 @@ interface CallerQueue<T> {
   eachMs: number;
   measuredAt: number;
   served: number;
+  /** How many requests have come since then. */
+  arrived: number;
+  /** The sender has finished with the requests up to this number, as when an HTTP client has hung up. */
+  acked: number;
+  /** The requests that came before this time are refused, as long as more than `keptMax` wait. */
+  staleBefore: number;
+  keptMax: number;
   /** Since when its wait has been too high. */
   highSince: number | undefined;
 }
@@ -106,6 +114,7 @@ export class CallerQueues<T> {
     const number = deadline && tag?.[0];
     const known = this.#queues.get(caller);
     const isFull = this.#size >= callerLimits.count || this.#length >= callerLimits.length;
+    if (known !== undefined && deadline !== undefined) known.acked = tag?.[2] ?? 0;
     if (deadline === undefined) {
       if (isFull) return false;
     } else if (isFull || isTooSlow(known, deadline, now)) {
@@ -160,6 +169,10 @@ export class CallerQueues<T> {
       eachMs: 0,
       measuredAt: now,
       served: 0,
+      arrived: 0,
+      acked: 0,
+      staleBefore: -Infinity,
+      keptMax: Infinity,
       highSince: undefined,
     };
     this.#queues.set(caller, queue);
@@ -173,7 +186,10 @@ export class CallerQueues<T> {
       const reserveMs = this.#size > callerLimits.queuedMin
         ? Math.min((now - entry.since) / 2, reserveMsMax)
         : 0;
-      if (now + reserveMs <= entry.endsAt) return;
+      const isStale = entry.number !== undefined &&
+        (entry.number <= queue.acked ||
+          (entry.since < queue.staleBefore && queue.entries.size > queue.keptMax));
+      if (!isStale && now + reserveMs <= entry.endsAt) return;
       this.#remove(queue);
       this.#refuse(entry.item, entry.number, "it is overloaded, and could not answer in time");
     }
@@ -201,8 +217,16 @@ function isTooSlow<T>(
 ): boolean {
   const first = queue?.entries.first;
   if (queue === undefined || first === undefined) return false;
+  queue.arrived++;
   if (now - queue.measuredAt >= paceMs) {
     queue.eachMs = (now - queue.measuredAt) / Math.max(1, queue.served);
+    // What was let in as a burst would delay all later requests, now that it has turned out to be none.
+    const isFlooded = queue.arrived > queue.served && now - (queue.highSince ?? now) >= burstMs;
+    if (isFlooded && queueMs !== undefined) {
+      queue.staleBefore = now - queueMs / 2;
+      queue.keptMax = callerLimits.queuedMin + queueMs / queue.eachMs;
+    }
+    queue.arrived = 0;
     queue.measuredAt = now;
     queue.served = 0;
   }

@@ -46,3 +46,11 @@ Deno.test("CallerQueues holds a limited number of messages", () => {
   for (let count = 1; count < callerLimits.count; count++) add(1, {});
   assertEquals([add(2, {}), add(3, {}), add(4, { leftMs: 1 }), refused], [true, false, true, [4]]);
 });
+
+Deno.test("CallerQueues does not run a request that its sender has given up", () => {
+  const { queues, refused, add } = start();
+  add(1, { leftMs: 100 });
+  add(2, { leftMs: 100 });
+  queues.add(3, agentId("ann"), { type: "put", [requestField]: [3, 0, 1, { leftMs: 100 }] }, 0);
+  assertEquals([queues.shift(0), refused], [2, [1]]);
+});

@@ -116,7 +116,7 @@ function surviveCallers(shop: Shop): void {
     [3, 3, 3, 3, 3, 3, 3, 0.5].map((factor) => factor * capacity),
   );
   assert(
-    good[5] + good[6] >= 2 * 0.7 * capacity && good[7] >= 0.45 * capacity,
+    Math.min(...good.slice(2, 7)) >= 0.7 * capacity && good[7] >= 0.45 * capacity,
     `goodput fell: ${good}`,
   );
   assertEquals(goodOfOther, 80);
