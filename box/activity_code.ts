@@ -4,7 +4,7 @@ import { type AgentEntry, agentsOf, ownNameOf } from "../core/grid/grid.ts";
 import type { AgentId } from "../core/id.ts";
 import { roleOf, wholeType } from "../core/grid/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
-import { type ActivityCode, hasActivity } from "./devices/activities.ts";
+import { type ActivityCode, hasActivity, remoteStarterOf } from "./devices/attempt.ts";
 
 /** An agent that declares activities, or an executor of one. */
 export interface ActivityUser {
@@ -43,6 +43,7 @@ export function validateActivities(code: unknown, declared: readonly string[]): 
     const found = code === undefined ? "nothing" : code === null ? "null" : `a ${typeof code}`;
     return `found ${found}, expected an object with the functions ${declared.join(", ")}`;
   }
+  if (remoteStarterOf(code as ActivityCode) !== undefined) return undefined;
   const missing = declared.filter((name) => !hasActivity(code as ActivityCode, name));
   return missing.length === 0 ? undefined : `there is no function ${missing.join(", ")}`;
 }

@@ -41,6 +41,10 @@ async function dispatch(args: readonly string[]): Promise<number> {
     print((await readLicenses()).trimEnd());
     return exitCodes.fine;
   }
+  // A box starts its activity process in this way.
+  if (first === "--activities") {
+    return await (await import("./activities/serve.ts")).serveActivities(rest[0]);
+  }
   // GoOvid's own form: flags, then a config file and a box.
   const isFlag = first.startsWith("-") || args.length === 2;
   const isOriginal = isFlag && args.at(-2)?.endsWith(".json") === true &&

@@ -11,7 +11,7 @@ import { requireActivities } from "../activity_code.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import type { SandboxedType } from "../sandbox/type.ts";
-import { loadActivities } from "./activities.ts";
+import { loadActivities, type RemoteLoader } from "./activities.ts";
 import { withGatewayHost } from "./gateway_host.ts";
 import { withTokens } from "./gateway_tokens.ts";
 import { type LoadedGrid, sourcesOf } from "./load.ts";
@@ -20,6 +20,8 @@ import { type LoadedGrid, sourcesOf } from "./load.ts";
 export interface DeployOptions {
   readonly gatewayHost?: string | undefined;
   readonly activities?: ActivitiesByAgent | undefined;
+  /** Without it, modules with activities run in the box. */
+  readonly loadRemotely?: RemoteLoader | undefined;
   readonly log?: BoxLog | undefined;
 }
 
@@ -31,11 +33,11 @@ export interface DeployOptions {
 export async function deploy(
   loaded: LoadedGrid,
   box: BoxId,
-  { gatewayHost, activities: given, log }: DeployOptions,
+  { gatewayHost, activities: given, log, loadRemotely }: DeployOptions,
 ): Promise<Deployment> {
   const { definitions, types } = loaded;
   const grid = withTokens({ grid: withGatewayHost(loaded, gatewayHost), definitions }, box);
-  const activities = await loadActivities({ ...loaded, activities: given }, box, log);
+  const activities = await loadActivities({ ...loaded, activities: given }, box, log, loadRemotely);
   const deployment = {
     grid,
     definitions,

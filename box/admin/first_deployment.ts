@@ -110,6 +110,7 @@ export async function firstDeployment(
     ...disk,
     gatewayHost: start.gatewayHost,
     activities: start.activities,
+    loadRemotely: start.loadRemotely,
     file: loaded,
     journal: journal.journal,
     release: start.join === true ? undefined : () => startFromFile(loaded, own, blank),

@@ -18,7 +18,7 @@ import { silent } from "../logger.ts";
 import { linksOf } from "../network.ts";
 import { AddressBook } from "./address_book.ts";
 import { addressesOf, boxOf, findBox, type ReachOptions, validateAddress } from "./addresses.ts";
-import { deploy } from "./deploy.ts";
+import { deploy, type DeployOptions } from "./deploy.ts";
 import { firstDeployment } from "./first_deployment.ts";
 import { dataFolder, gridFolder, settleFolder } from "./folders.ts";
 import { type LoadedGrid, loadGrid } from "./load.ts";
@@ -172,7 +172,7 @@ function runningBox(box: Box): RunningBox {
 export async function prepareBox(
   loaded: LoadedGrid,
   box: BoxId,
-  options: StartBoxOptions,
+  options: StartBoxOptions & Pick<DeployOptions, "loadRemotely">,
 ): Promise<BoxOptions> {
   const { path, grid } = loaded;
   const { log = silent, useSecret = !loaded.insecure, addressOfNew = (id) => id } = options;

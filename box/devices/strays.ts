@@ -46,6 +46,11 @@ export function outsideActivities(code: () => void): void {
   (catchers ??= install()).run(undefined, code);
 }
 
+/** The catcher of the code that runs now. */
+export function currentCatcher(): Catcher | undefined {
+  return catchers?.getStore();
+}
+
 /** Calls `act` before the first activity code of this process runs, or now if some has run. */
 export function onActivityCode(act: () => void): void {
   if (catchers === undefined) awaitingCode.push(act);

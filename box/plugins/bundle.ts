@@ -53,6 +53,8 @@ export interface BundleOptions {
    * Default: the host's modules and packages are left to the runtime.
    */
   readonly confined?: ReadonlyMap<string, readonly string[]>;
+  /** Texts to take in place of what the files have now, by their paths. */
+  readonly texts?: ReadonlyMap<string, string> | undefined;
 }
 
 /** The error for a plugin that cannot be bundled; one line for each problem, with its position. */
@@ -92,7 +94,7 @@ export function bundlePlugin(file: string, options: BundleOptions = {}): Promise
   return bundle;
 }
 
-async function build(file: string, { confined }: BundleOptions): Promise<PluginBundle> {
+async function build(file: string, { confined, texts }: BundleOptions): Promise<PluginBundle> {
   const inputs = new Set<string>();
   const packages = new Set<string>();
   const resolver = new Resolver();
@@ -100,7 +102,7 @@ async function build(file: string, { confined }: BundleOptions): Promise<PluginB
   try {
     const { outputFiles = [] } = await esbuild.build({
       ...settings(file, confined !== undefined),
-      plugins: [importsOf({ file, resolver, inputs, packages, modules: confined })],
+      plugins: [importsOf({ file, resolver, inputs, packages, texts, modules: confined })],
     });
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
     const [code, map] = [text(".js"), text(".map")];
@@ -144,6 +146,7 @@ interface Bundling {
   readonly file: string;
   readonly resolver: Resolver;
   readonly modules: BundleOptions["confined"];
+  readonly texts: BundleOptions["texts"];
   /** Collects the files that are read. */
   readonly inputs: Set<string>;
   /** Collects the URLs of packages that are left out. */
@@ -152,7 +155,7 @@ interface Bundling {
 
 // We read all files ourselves: the bundler's browser build cannot.
 function importsOf(bundling: Bundling): Plugin {
-  const { resolver, modules, inputs } = bundling;
+  const { resolver, modules } = bundling;
   return {
     name: "plugin",
     setup(build) {
@@ -172,9 +175,11 @@ function importsOf(bundling: Bundling): Plugin {
         }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
-        if (modules !== undefined && !resolver.isPackaged(path)) return read(path, inputs, scripts);
+        if (modules !== undefined && !resolver.isPackaged(path)) {
+          return read(path, bundling, scripts);
+        }
         const others = type === "text" ? { [extensionOf(path)]: "text" } as const : {};
-        return read(path, inputs, { ...scripts, ".json": "json", ...others });
+        return read(path, bundling, { ...scripts, ".json": "json", ...others });
       });
       build.onLoad({ filter: /.*/, namespace: "meta" }, ({ path }) => ({
         contents: metaOf(path),
@@ -244,7 +249,7 @@ function mayRead(folder: string, module: string, resolver: Resolver): boolean {
 
 async function read(
   path: string,
-  inputs: Set<string>,
+  { inputs, texts }: Bundling,
   loaders: { readonly [extension: string]: Loader },
 ): Promise<OnLoadResult> {
   inputs.add(path);
@@ -255,7 +260,7 @@ async function read(
     };
   }
   try {
-    const text = await Deno.readTextFile(path);
+    const text = texts?.get(path) ?? await Deno.readTextFile(path);
     const needsMeta = loader !== "text" && text.includes("import.meta");
     // At the end, where it moves no line. Imports come first wherever they stand.
     const meta = needsMeta ? `\nimport ${metaName} from ${JSON.stringify(metaModule + path)};` : "";

@@ -8,7 +8,7 @@ import {
   validateDefinition,
 } from "../../core/definitions/define.ts";
 import { exists } from "../if_there.ts";
-import type { PluginBundle } from "./bundle.ts";
+import type { BundleOptions, PluginBundle } from "./bundle.ts";
 import { importFromProject } from "./import.ts";
 import { Projects } from "./project.ts";
 import { PluginSource } from "./source.ts";
@@ -92,13 +92,15 @@ export interface ImportedModule extends Omit<LoadedPlugin, "definition"> {
 export async function importFile(
   file: string,
   what: string,
-  { bundled = Deno.build.standalone, imported, importModule = importFromProject }: LoadOptions,
+  { bundled = Deno.build.standalone, imported, importModule = importFromProject, texts }:
+    & LoadOptions
+    & Pick<BundleOptions, "texts">,
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
   return await naming(what, source, async () => {
     if (bundled || imported?.has(file)) {
       const { bundlePlugin } = await import("./bundle.ts");
-      return await importBundle(await bundlePlugin(file), what);
+      return await importBundle(await bundlePlugin(file, { texts }), what);
     }
     imported?.add(file);
     const module: { default?: unknown } = await importModule(file);

@@ -15,6 +15,7 @@ import { messageOf } from "../../core/error.ts";
 import { agentsOf } from "../../core/grid/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
+import { hasAllPermissions, RemoteModules } from "./remote_modules.ts";
 import { readOpenReach, readReach } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { watchAgents } from "../grid/handler_watch.ts";
@@ -22,7 +23,7 @@ import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shel
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
-import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
+import { codes, hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
 import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
@@ -88,10 +89,18 @@ export async function runOneBox(
     format: readLogFormat(call),
     name: box,
   });
-  onActivityCode(() => surviveActivities(log));
+  const used = Promise.withResolvers<void>();
+  onActivityCode(used.resolve);
+  // Also beside an activity process, since a plugin may share a module that holds a connection with its activities.
+  void used.promise.then(() => surviveActivities(log));
+  await using remote = new RemoteModules(log, used.resolve);
+  using _forwarding = onStopSignals((code) =>
+    code === codes.SIGTERM && remote.pool.forwardSigterm()
+  );
   const options = await prepareBox(loaded, box, {
     ...flags,
     ...reach,
+    loadRemotely: hasAllPermissions() ? remote.load : undefined,
     gatewayHost: call.value("gateway-host"),
     isNew: call.has("new"),
     holdWork: call.has("hold-work"),
@@ -122,11 +131,12 @@ export async function runOneBox(
   return await runBox({ ...options, ...watched, activities, log, limiter, isTogether }, {
     supervised,
     attached,
+    usesActivities: used.promise,
     about: `data in ${folder}`,
     ...reload &&
       {
         beside: (running: Box) =>
-          reload.watchPlugins(running, { ...present, modules, activities }, call, log),
+          reload.watchPlugins(running, { ...present, modules, activities, remote }, call, log),
       },
   });
 }
@@ -138,6 +148,8 @@ export interface RunOptions {
   /** The agent that gets the terminal. */
   readonly attached?: AgentId | undefined;
   readonly about: string;
+  /** Resolves if the box loads activities. */
+  readonly usesActivities?: Promise<void>;
   /** Starts what goes on beside the box, and ends with it. */
   readonly beside?: (box: Box) => AsyncDisposable;
 }
@@ -172,6 +184,7 @@ export async function runBox(
   const moved = address === options.box ? "" : `, listens on ${address}`;
   log.info(`up, seed ${box.seed}, process ${Deno.pid}${moved}, ${run.about}`);
   await using _beside = run.beside?.(box);
+  if (run.supervised) void run.usesActivities?.then(() => tellParentOfDrain("needed"));
   const terminal = run.supervised
     ? superviseTerminal(box, run.attached)
     : driveTerminal(box, run.attached);
@@ -246,7 +259,6 @@ async function driveTerminal(box: Box, agent: AgentId | undefined): Promise<numb
 
 // Resolves when the parent has gone, or when the terminal's agent has ended.
 async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<number> {
-  onActivityCode(() => tellParentOfDrain("needed"));
   const controls = readLines(standardInput());
   const ended = agent === undefined
     ? new Promise<never>(() => {})

@@ -12,6 +12,7 @@ import { importBundle, loadBundle } from "../../box/plugins/load.ts";
 import { PluginWatch } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/sandbox/type.ts";
 import type { BoxId } from "../../core/id.ts";
+import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
 
@@ -25,6 +26,7 @@ export interface Reloadable extends Pick<RunnableGrid, "grid" | "types"> {
   readonly modules?: readonly BundledActivities[];
   /** The box's option of that name, which a reload changes. */
   readonly activities?: { [agent: string]: ActivityCode };
+  readonly remote?: RemoteModules;
 }
 
 export function bundleActivities(loaded: LoadedGrid, box: BoxId): Promise<BundledActivities[]> {
@@ -39,7 +41,7 @@ export function bundleActivities(loaded: LoadedGrid, box: BoxId): Promise<Bundle
 /** Reloads the plugins and the activities of a running box in place when their files change. */
 export function watchPlugins(
   box: Box,
-  { grid, types, modules = [], activities = {} }: Reloadable,
+  { grid, types, modules = [], activities = {}, remote }: Reloadable,
   call: Call,
   log: BoxLog,
 ): AsyncDisposable {
@@ -66,22 +68,27 @@ export function watchPlugins(
   const definitions = new Map(Array.from(types, ([type, { definition }]) => [type, definition]));
   // Attempts that run end with the old code.
   const replaceActivities = async ({ users }: ActivityModule, bundle: PluginBundle) => {
-    const declared = users.flatMap(({ type }) =>
-      Object.keys(definitions.get(type)?.activities ?? {})
+    const declared = [
+      ...new Set(users.flatMap(({ type }) => Object.keys(definitions.get(type)?.activities ?? {}))),
+    ];
+    const importHere = () =>
+      importCatchingStrays(strayLogger(log, bundle.file), () => importBundle(bundle, "activities"));
+    // A change of the grid may have taken an agent from this box.
+    const names = [...new Set(users.map(({ name }) => name))].filter((name) =>
+      Object.hasOwn(activities, name)
     );
-    const imported = await importCatchingStrays(
-      strayLogger(log, bundle.file),
-      () => importBundle(bundle, "activities"),
-    );
-    const code = activitiesIn(imported, [...new Set(declared)]);
-    const names = [...new Set(users.map(({ name }) => name))];
-    for (const name of names) activities[name] = code;
+    let inBox: ActivityCode | undefined;
+    for (const name of names) {
+      activities[name] = await remote?.reload(activities[name] ?? {}, bundle, declared) ??
+        (inBox ??= activitiesIn(await importHere(), declared));
+    }
     return names;
   };
   const replaceType = async (type: string, bundle: PluginBundle) => {
     const replacement = await load(type, bundle);
     const agents = await box.replace(type, replacement);
     definitions.set(type, replacement.definition);
+    for (const code of Object.values(activities)) remote?.follow(code, bundle);
     return agents;
   };
   return new PluginWatch({

@@ -46,6 +46,8 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "RestartPreventExitStatus=2 3",
     // A box that is told to stop hands over first, and needs the processes of its agents until then.
     "KillMode=mixed",
+    // A box replaces an activity process that has run out of memory.
+    "OOMPolicy=continue",
     "TimeoutStopSec=30",
     "SuccessExitStatus=143",
     "",

@@ -272,6 +272,12 @@ function checkActivities(
   { draft, options, report }: Checking,
 ): void {
   const { type = "", activities } = entry;
+  if (activities === undefined && entry.activitiesInBox) {
+    report([...path, "activitiesInBox"], {
+      found: 'stands without "activities"',
+      wanted: "both, or neither",
+    }, "key");
+  }
   if (activities === undefined) return;
   const lookUp: LookUp = (type) => compositeIn(draft, entry) ?? options.lookUp(type);
   if (declaredActivities(type, lookUp)?.length !== 0) return;

@@ -39,6 +39,8 @@ export interface ServiceAgent {
   readonly attrs?: { readonly [name: string]: Json };
   /** The module with the code of its activities, relative to the file of the composite. */
   readonly activities?: string;
+  /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
+  readonly activitiesInBox?: boolean;
   /** The full names of the agents behind each destination. Routes of the composite's own entry are added. */
   readonly routes?: { readonly [virtual: string]: readonly string[] };
 }

@@ -32,6 +32,8 @@ export interface DraftEntry extends Timing {
   readonly shard?: Sharding;
   /** The path of the module with the code of its activities. */
   readonly activities?: string;
+  /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
+  readonly activitiesInBox?: boolean;
   /** Whether its code is run in a sandbox. */
   readonly sandbox?: boolean;
   /** How many megabytes of its entities are kept in memory. */

@@ -114,7 +114,9 @@ function replicate(
   const { founders: count = boxes.length, activities, cacheMb } = entry;
   const limit = entry.handlerMs === undefined ? {} : { handlerMs: entry.handlerMs };
   const cache = cacheMb === undefined ? {} : { cacheMb };
-  const code = activities === undefined ? {} : { activities };
+  const code = activities === undefined
+    ? {}
+    : { activities, ...entry.activitiesInBox && { activitiesInBox: true } };
   const names = boxes.map((_, index) => replicaName({ group, consensus, index, founders: count }));
   // The first replica leads at first.
   const turn = (first ?? 0) % count;
@@ -194,6 +196,7 @@ export function gridOf(draft: Draft, file: string): Grid | undefined {
       attrs,
       routes,
       ...activities && { activities },
+      ...entry.activitiesInBox && { activitiesInBox: true },
       ...sandbox && { sandbox },
       ...cacheMb !== undefined && { cacheMb },
       ...entry.handlerMs !== undefined && { handlerMs: entry.handlerMs },

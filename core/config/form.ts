@@ -19,6 +19,7 @@ export const agentKeys = [
   "attrs",
   "routes",
   "activities",
+  "activitiesInBox",
   "sandbox",
   "cacheMb",
   "handlerMs",

@@ -59,6 +59,7 @@ const readers: {
   attrs: readAttrs,
   routes: readRoutes,
   activities: (path, node, reading) => readText(path, node, "the path of a module", reading),
+  activitiesInBox: readSwitch,
   sandbox: readSwitch,
   handlerMs: (path, node, reading) => {
     const { handlerMsMin: least, handlerMsMax: most } = gridLimits;

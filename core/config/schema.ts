@@ -208,6 +208,11 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
           "The path of the module whose default export has a function for each activity that its type declares.",
         ...text,
       },
+      activitiesInBox: {
+        description:
+          "Runs its activities on the thread of the box, and not in a process of their own.",
+        type: "boolean",
+      },
       sandbox: {
         description:
           "Runs the plugin in a sandbox: no files, no network, and it cannot block the box.",

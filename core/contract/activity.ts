@@ -141,6 +141,8 @@ export type ActivityStart = {
   readonly name: string;
   /** The output of its schema, which is JSON unless that converts it. */
   readonly input: Json;
+  /** The input as it is stored, if its schema makes something else of it. */
+  readonly storedInput?: Json;
   readonly attempt: number;
   /** The host cancels it after this time, unless the host is gone by then. */
   readonly timeoutMs: number;
@@ -159,7 +161,11 @@ export type ActivityOutput =
   | { readonly type: "cancelAll" };
 
 /** What a driver tells a host of an attempt. */
-export type ActivityEvent = ActivityEnd | ActivityCall;
+export type ActivityEvent =
+  | ActivityEnd
+  | ActivityCall
+  /** The driver times this attempt from now on, and reports a timeout as a failure. */
+  | { readonly type: "timed"; readonly id: string; readonly run: number };
 
 /** How an attempt has ended. The host checks `value`, and decides about another attempt. */
 export type ActivityEnd =

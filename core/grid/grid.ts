@@ -27,6 +27,8 @@ export interface AgentEntry {
   readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
   /** The module with the code of its activities, as written: a path below the folder of the grid file. */
   readonly activities?: string;
+  /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
+  readonly activitiesInBox?: boolean;
   /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default 32. */
   readonly cacheMb?: number;
   /** How long one of its handlers may run before it is interrupted; default 10,000. */

@@ -131,6 +131,8 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
       }`;
     case "reply":
       return `replies to ${shortId(told.id)}${told.error ? `: ${told.error}` : ""}`;
+    case "timed":
+      return `${shortId(told.id)} is timed by its process`;
     case "stopping":
       return `${shortId(told.id)} waits for the next start`;
     case "done":

@@ -81,33 +81,43 @@ class Jobs extends Workspace {
   }
 }
 
-Deno.test("a box survives the stray errors and exits of activities, also after a reload and a change, but no failed assertion", async () => {
-  using jobs = new Jobs(straying("first"));
-  await using box = new Running(["box", jobs.grid, jobs.first, "--watch"]);
-  for (const key of ["deno", "node", "named"]) {
-    assertStringIncludes(await jobs.go(key), "Cannot call exit(7)");
-  }
-  for (const key of ["untraced", "closed", "all"]) assertEquals(await jobs.go(key), "first");
-  jobs.write("next.ts", straying("applied"));
-  const { jobs: entry } = JSON.parse(Deno.readTextFileSync(jobs.grid));
-  jobs.write(
-    "next.json",
-    JSON.stringify({ jobs: entry, more: { ...entry, activities: "./next.ts" } }),
-  );
-  const applied = await ovid(["apply", jobs.grid, jobs.file("next.json"), "--yes"]);
-  assertEquals(applied.code, 0, applied.stderr);
-  assertEquals(await jobs.go("all", "more"), "applied");
-  jobs.write("work.ts", straying("reloaded"));
-  await eventually("the reload", () => box.stderr.includes("reloaded"));
-  assertEquals(await jobs.go("all"), "reloaded");
-  for (const code of ["work.ts", "next.ts", "activity work of agent jobs"]) {
-    assertStringIncludes(box.stderr, `${code} has thrown where nothing awaits it`);
-  }
-  await using client = new AgentClient({ agent: "jobs", boxes: [jobs.first] });
-  client.ask({ type: "go", key: "belief" }).catch(() => {});
-  assertEquals([(await box.end()).code, box.stdout], [1, ""]);
-  assertStringIncludes(box.stderr, "ends, because no code handles this failure: Broken belief");
-});
+for (const activitiesInBox of [false, true]) {
+  Deno.test(`stray errors and exits of activities end nothing, also after a reload and a change, but a failed assertion ends ${activitiesInBox ? "the box" : "their process"}`, async () => {
+    using jobs = new Jobs(straying("first"));
+    jobs.place({ box: jobs.first, activitiesInBox });
+    await using box = new Running(["box", jobs.grid, jobs.first, "--watch"]);
+    for (const key of ["deno", "node", "named"]) {
+      assertStringIncludes(await jobs.go(key), "Cannot call exit(7)");
+    }
+    for (const key of ["untraced", "closed", "all"]) assertEquals(await jobs.go(key), "first");
+    jobs.write("next.ts", straying("applied"));
+    const { jobs: entry } = JSON.parse(Deno.readTextFileSync(jobs.grid));
+    jobs.write(
+      "next.json",
+      JSON.stringify({ jobs: entry, more: { ...entry, activities: "./next.ts" } }),
+    );
+    const applied = await ovid(["apply", jobs.grid, jobs.file("next.json"), "--yes"]);
+    assertEquals(applied.code, 0, applied.stderr);
+    assertEquals(await jobs.go("all", "more"), "applied");
+    jobs.write("work.ts", straying("reloaded"));
+    await eventually("the reload", () => box.stderr.includes("reloaded"));
+    assertEquals(await jobs.go("all"), "reloaded");
+    for (const code of ["work.ts", "next.ts", "activity work of agent jobs"]) {
+      assertStringIncludes(box.stderr, `${code} has thrown where nothing awaits it`);
+    }
+    await using client = new AgentClient({ agent: "jobs", boxes: [jobs.first] });
+    client.ask({ type: "go", key: "belief" }).catch(() => {});
+    if (!activitiesInBox) {
+      await eventually(
+        "the end",
+        () => box.stderr.includes("the activity process ended with code 1"),
+      );
+      return assertEquals(await jobs.go("all"), "reloaded");
+    }
+    assertEquals([(await box.end()).code, box.stdout], [1, ""]);
+    assertStringIncludes(box.stderr, "ends, because no code handles this failure: Broken belief");
+  });
+}
 
 Deno.test("a program that embeds a box keeps its own errors, and gets none of activities", async () => {
   using jobs = new Jobs(straying("first"));
@@ -133,12 +143,13 @@ Deno.test("a program that embeds a box keeps its own errors, and gets none of ac
   assertEquals([(await program.end()).code, program.stdout], [9, "0\n7\n7\n14\n"], program.stderr);
 });
 
+/** Names the process of its box. */
 const gated = `import { existsSync } from "node:fs";
 export default {
   async work() {
-    console.error("runs in " + Deno.pid);
+    console.error("runs in " + Deno.ppid);
     while (!existsSync(new URL("open", import.meta.url))) await new Promise((done) => setTimeout(done, 10));
-    return String(Deno.pid);
+    return String(Deno.ppid);
   },
 };`;
 

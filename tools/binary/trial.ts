@@ -15,6 +15,23 @@ const stopMsMax = 5_000;
 
 const grid = "counter.json";
 
+/** An agent that prints the result of an activity, and ends its grid. */
+const callerFiles = {
+  "calls.ts": 'export default { call: () => "the activity has run" };',
+  "caller.ts": `import { defineAgent } from "ovid"; import { z } from "zod";
+export default defineAgent({
+  type: "caller", protocol: {}, on: {}, devices: ["terminal"], onDevice: { terminal() {} },
+  activities: { call: { input: z.null(), output: z.string() } },
+  start: (_state, ctx) => void ctx.run("call", null),
+  onResult: {
+    call(_state, { value, error }, ctx) {
+      ctx.output("terminal", { type: "print", text: value ?? error });
+      ctx.stop();
+    },
+  },
+});`,
+};
+
 /** Returns the first thing that the executable cannot do, or undefined if it passes. */
 export async function tryExecutable(path: string): Promise<string | undefined> {
   const cwd = await Deno.makeTempDir({ prefix: "ovid-trial-" });
@@ -35,6 +52,16 @@ export async function tryExecutable(path: string): Promise<string | undefined> {
       await run(path, status, `${box} is ready`, cwd, cancel);
       await run(path, send, '"total":2', cwd, cancel);
     });
+    const caller = { type: "./caller.ts", activities: "./calls.ts", box };
+    for (
+      const [name, text] of Object.entries({
+        ...callerFiles,
+        "caller.json": JSON.stringify({ caller }),
+      })
+    ) {
+      await Deno.writeTextFile(join(cwd, name), text);
+    }
+    await ovid(["box", "caller.json"], "the activity has run");
     return undefined;
   } catch (error) {
     if (error instanceof Error) return error.message;

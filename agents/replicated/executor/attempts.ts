@@ -15,7 +15,7 @@ const runningOf = ({ state, ctx }: ExecutorStep) => state.attempts.running.get(c
 export function keepAttemptEnd(step: ExecutorStep, event: ActivityEvent): void {
   const { ended } = step.state.attempts;
   const run = runningOf(step)?.get(event.id);
-  if (run === undefined || event.type === "call") return;
+  if (run === undefined || event.type === "call" || event.type === "timed") return;
   if (event.type !== "failed" || (event.run === run && !ended.has(event.id))) {
     ended.set(event.id, event);
   }

@@ -18,6 +18,7 @@ import { digestOf } from "../../data/digest.ts";
 import { errorLengthMax } from "../../error.ts";
 import { describeMismatch } from "../../schemas/schema.ts";
 import { type Activity, isPostponed, type KeptResult, numberIn } from "../records/ledger.ts";
+import { isEqual } from "../../schemas/trim_result.ts";
 import { agendaOf, type Step, volatilePart } from "../step.ts";
 import {
   beginWork,
@@ -181,7 +182,9 @@ function startAttempt(step: Step, id: string, work: Activity, earlier?: number):
   step.armTimer(attemptTimer, timeoutMs, id);
   const input = read.value as Json;
   const start = { type: "start", id, run, name, input, attempt: failures + 1, timeoutMs } as const;
-  step.commandActivity(key === undefined ? start : { ...start, key });
+  const keyed = key === undefined ? start : { ...start, key };
+  const isConverted = !isEqual(input, work.input, false);
+  step.commandActivity(isConverted ? { ...keyed, storedInput: work.input } : keyed);
 }
 
 /** Frees the room of an attempt, if one runs. */

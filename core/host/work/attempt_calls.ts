@@ -7,7 +7,7 @@ import { fieldsOf } from "../../data/record.ts";
 import { keepShared } from "../../data/sharing.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
-import { onAttemptEnd } from "./activities.ts";
+import { attemptTimer, onAttemptEnd } from "./activities.ts";
 import type { Published } from "../subscriber_table.ts";
 import type { Step } from "../step.ts";
 import { findWork } from "./work.ts";
@@ -20,7 +20,9 @@ type CallStep = Step & { published: Published[] | undefined };
 
 /** The handler of all that a driver tells of attempts. */
 export function takeAttemptEvent(_state: object, event: ActivityEvent, step: CallStep): unknown {
-  return event.type === "call" ? onCall(step, event) : onAttemptEnd(step, event);
+  if (event.type === "call") return onCall(step, event);
+  if (event.type !== "timed") return onAttemptEnd(step, event);
+  if (step.attempts.get(event.id) === event.run) step.disarmTimer(attemptTimer, event.id);
 }
 
 function onCall(step: CallStep, { id, run, number, events, wantsState }: ActivityCall): void {

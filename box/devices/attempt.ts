@@ -1,0 +1,56 @@
+// The code of activities, and a running attempt of it. Either may be in the box or in another process.
+
+import type { Outcome } from "../../core/activities/attempt_outcome.ts";
+import type {
+  ActivityCall,
+  ActivityContext,
+  ActivityReply,
+  ActivityStart,
+} from "../../core/contract/activity.ts";
+import type { AgentId } from "../../core/id.ts";
+
+/** The functions of one agent's activities, by their names. Any `Activities` fits. */
+export type ActivityCode = {
+  // As a method, since that may declare a narrower input, and a context with `emit` and `state`.
+  readonly [name: string]: { run(input: unknown, context: ActivityContext): unknown }["run"];
+};
+
+export interface RunningAttempt {
+  takeReply(reply: ActivityReply): void;
+  /** Aborts its signal, with a reason. It may still bring a result. */
+  abort(why: string): void;
+}
+
+/** An attempt for another process to run and to time, and where to report on it. */
+export interface AttemptRequest {
+  readonly agent: AgentId;
+  readonly start: ActivityStart;
+  readonly call: (call: Omit<ActivityCall, "run">) => void;
+  /** Called a second time if a success follows a timeout. */
+  readonly end: (outcome: Outcome) => void;
+}
+
+export type RemoteStarter = (request: AttemptRequest) => RunningAttempt;
+
+const remote = Symbol("remote");
+
+/** Stands for a module that another process has loaded and checked. */
+export function remoteCode(start: RemoteStarter): ActivityCode {
+  return { [remote]: start };
+}
+
+/** Undefined for code in this process. */
+export function remoteStarterOf(code: ActivityCode = {}): RemoteStarter | undefined {
+  return Object.hasOwn(code, remote) ? Reflect.get(code, remote) : undefined;
+}
+
+/** Whether `code` has a function for an activity. */
+export function hasActivity(code: ActivityCode, name: string): boolean {
+  const found = code[name];
+  return typeof found === "function" && found !== Reflect.get(Object.prototype, name);
+}
+
+/** The outcome of an attempt that has timed out. */
+export function timeoutOf({ timeoutMs }: ActivityStart): Outcome & { readonly type: "failed" } {
+  return { type: "failed", error: `it did not end within ${timeoutMs} ms`, isFinal: false };
+}

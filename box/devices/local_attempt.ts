@@ -1,0 +1,84 @@
+// Runs the code of one attempt in this process, which is a box or its activity process. The caller keeps the time.
+
+import {
+  type Outcome,
+  outcomeOfThrow,
+  outcomeWith,
+} from "../../core/activities/attempt_outcome.ts";
+import type { Emitter } from "../../core/activities/emitted.ts";
+import type { ActivityReply } from "../../core/contract/activity.ts";
+import type { ActivityContextOf } from "../../core/contract/activity_types.ts";
+import { type ActivityCode, hasActivity, type RunningAttempt } from "./attempt.ts";
+import { AttemptChannel, type AttemptChannelOptions } from "./attempt_channel.ts";
+import { type Catcher, catchingStrays, outsideActivities } from "./strays.ts";
+
+export interface LocalAttemptOptions extends AttemptChannelOptions {
+  /** Gets what the code throws where nothing awaits it. */
+  readonly catcher: Catcher;
+}
+
+export class LocalAttempt implements RunningAttempt {
+  readonly #options: LocalAttemptOptions;
+  readonly #controller = new AbortController();
+  /** Made when the code first emits, or reads the state. */
+  #channel: AttemptChannel | undefined;
+  #isOver = false;
+
+  constructor(options: LocalAttemptOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the code has ended and its events have left. It never rejects. */
+  async run(code: ActivityCode = {}): Promise<Outcome> {
+    const outcome = await catchingStrays(this.#options.catcher, () => this.#outcomeOf(code));
+    if (this.#channel !== undefined) await this.#channel.finish();
+    this.#isOver = true;
+    return outcome;
+  }
+
+  takeReply(reply: ActivityReply): void {
+    this.#channel?.takeReply(reply);
+  }
+
+  abort(why: string): void {
+    this.#isOver = true;
+    this.#channel?.abort(why);
+    // The signal's listeners are activity code, too.
+    catchingStrays(
+      this.#options.catcher,
+      () => this.#controller.abort(new DOMException(why, "AbortError")),
+    );
+  }
+
+  async #outcomeOf(code: ActivityCode): Promise<Outcome> {
+    const { id: idempotencyKey, name, input, attempt, key } = this.#options.start;
+    const agent: Emitter | undefined = this.#options.agent();
+    const { signal } = this.#controller;
+    const context: ActivityContextOf = {
+      idempotencyKey,
+      attempt,
+      signal,
+      key,
+      emit: (event) => this.#openChannel().emit(event),
+      state: () => this.#openChannel().state(),
+    };
+    try {
+      signal.throwIfAborted();
+      // After a reload of the agent, that of its activities may be still to come.
+      if (!hasActivity(code, name)) throw new TypeError(`there is no function ${name}`);
+      return outcomeWith(await code[name]?.(input, context), agent, name);
+    } catch (error) {
+      return outcomeOfThrow(error, agent);
+    }
+  }
+
+  #openChannel(): AttemptChannel {
+    if (this.#channel !== undefined) return this.#channel;
+    this.#channel = new AttemptChannel({
+      ...this.#options,
+      call: (call) => outsideActivities(() => this.#options.call(call)),
+    });
+    if (this.#isOver) this.#channel.abort("the attempt has ended");
+    return this.#channel;
+  }
+}

@@ -1,0 +1,167 @@
+// The attempts in an activity process, and their timeouts. The time for which other code stalls the thread does not count
+// against an attempt. Promise hooks tell whose code runs; they do not see plain callbacks.
+
+import v8 from "node:v8";
+import { type Report, sampleMs, type StartCommand } from "../../box/activity_process/protocol.ts";
+import type { BoxLog } from "../../box/box_options.ts";
+import { type RunningAttempt, timeoutOf } from "../../box/devices/attempt.ts";
+import { LocalAttempt } from "../../box/devices/local_attempt.ts";
+import { type Catcher, currentCatcher } from "../../box/devices/strays.ts";
+import { strayLogger } from "../../box/logger.ts";
+import type { ActivityStart } from "../../core/contract/activity.ts";
+import type { Json } from "../../core/data/data.ts";
+import { readInput } from "../../core/host/work/stored_work.ts";
+import { type ClockTimer, systemClock } from "../../transport/clock.ts";
+import type { LoadedProgram } from "./programs.ts";
+import type { Watchdog } from "./watchdog.ts";
+
+/** The time of one attempt. Moments are those of `performance.now()`. */
+interface Account {
+  readonly ticket: bigint;
+  begunAt: number;
+  /** How long its own code has run since the last beat. */
+  usedMs: number;
+  /** How long other code has stalled it. */
+  lostMs: number;
+}
+
+interface Entry {
+  readonly start: ActivityStart;
+  readonly attempt: LocalAttempt;
+  readonly account: Account;
+  timer?: ClockTimer;
+}
+
+/** The catcher of an attempt follows its code through promises, and so carries its account. */
+type Owner = Catcher & { account?: Account };
+
+/** A longer time between two beats is a stall. */
+const lateBeatMs = 1.5 * sampleMs;
+
+/** How much of each stall counts all the same, so that a hung attempt times out in a process that is always busy. */
+const chargedMs = 20;
+
+export interface AttemptsOptions {
+  readonly watchdog: Watchdog;
+  readonly log: BoxLog;
+  readonly report: (report: Report) => void;
+}
+
+export class Attempts {
+  readonly #options: AttemptsOptions;
+  /** By ticket, until they end or are given up. */
+  readonly #entries = new Map<number, Entry>();
+  readonly #strayLoggers = new Map<string, Catcher>();
+  /** An attempt that runs again must not take the reply to a call from its earlier process. */
+  readonly #counts = { calls: Deno.pid * 2 ** 20, busy: 0 };
+  #running: Account | undefined;
+  #runningSince = 0;
+  #beatAt = performance.now();
+
+  constructor(options: AttemptsOptions) {
+    this.#options = options;
+    v8.promiseHooks.createHook({
+      before: () => {
+        const owner: Owner | undefined = currentCatcher();
+        this.#switchTo(owner?.account);
+      },
+      after: () => this.#switchTo(undefined),
+    });
+    setInterval(() => this.#beat(), sampleMs);
+  }
+
+  get(ticket: number): RunningAttempt | undefined {
+    return this.#entries.get(ticket)?.attempt;
+  }
+
+  abort(ticket: number, why: string): void {
+    this.#remove(ticket)?.attempt.abort(why);
+  }
+
+  async run(command: StartCommand, { definition, code }: LoadedProgram): Promise<void> {
+    const { report, watchdog } = this.#options;
+    const { ticket, epoch, start: { name, storedInput: input } } = command;
+    const read = input === undefined ? undefined : readInput(definition, { name, input });
+    if (read?.ok === false) {
+      return report({
+        type: "end",
+        ticket,
+        outcome: { type: "failed", error: read.why, isFinal: false },
+      });
+    }
+    const start = read ? { ...command.start, input: read.value as Json } : command.start;
+    const account = { ticket: BigInt(ticket), begunAt: Infinity, usedMs: 0, lostMs: 0 };
+    const catcher: Owner = (error) => this.#logStray(command, error);
+    catcher.account = account;
+    const attempt = new LocalAttempt({
+      start,
+      catcher,
+      begunAt: Date.now(),
+      counts: this.#counts,
+      agent: () => definition,
+      call: (call) => report({ type: "call", ticket, call }),
+    });
+    const entry = { start, attempt, account };
+    this.#entries.set(ticket, entry);
+    // A later command of this batch may abort it.
+    await undefined;
+    if (!this.#entries.has(ticket) || !watchdog.admit(account.ticket, epoch)) {
+      this.#remove(ticket);
+      return report({ type: "refused", ticket });
+    }
+    account.begunAt = performance.now();
+    this.#expireAfter(start.timeoutMs, entry);
+    this.#switchTo(account);
+    const ended = attempt.run(code);
+    this.#switchTo(undefined);
+    report({ type: "end", ticket, outcome: await ended });
+    this.#remove(ticket);
+  }
+
+  #remove(ticket: number): Entry | undefined {
+    const entry = this.#entries.get(ticket);
+    this.#entries.delete(ticket);
+    entry?.timer?.stop();
+    return entry;
+  }
+
+  #logStray({ agent, start }: StartCommand, error: unknown): void {
+    const code = `activity ${start.name} of agent ${agent}`;
+    this.#strayLoggers.getOrInsertComputed(code, () => strayLogger(this.#options.log, code))(error);
+  }
+
+  #switchTo(account: Account | undefined): void {
+    if (account === this.#running) return;
+    const now = performance.now();
+    if (this.#running !== undefined) this.#running.usedMs += now - this.#runningSince;
+    this.#running = account;
+    this.#runningSince = now;
+    this.#options.watchdog.runs(account?.ticket ?? 0n);
+  }
+
+  /** A late beat shows a stall, which each attempt is credited with, less its own share. */
+  #beat(): void {
+    const [before, now] = [this.#beatAt, performance.now()];
+    this.#beatAt = now;
+    this.#options.watchdog.beat();
+    for (const { account } of this.#entries.values()) {
+      if (now - before > lateBeatMs) {
+        const stalledMs = now - Math.max(before, account.begunAt) - account.usedMs;
+        account.lostMs += Math.max(0, stalledMs - chargedMs);
+      }
+      account.usedMs = 0;
+    }
+  }
+
+  #expireAfter(ms: number, entry: Entry): void {
+    entry.timer = systemClock.startTimer(ms, () => {
+      const { start, account } = entry;
+      if (performance.now() - this.#beatAt > lateBeatMs) this.#beat();
+      const leftMs = account.begunAt + account.lostMs + start.timeoutMs - performance.now();
+      if (leftMs >= 1) return this.#expireAfter(Math.ceil(leftMs), entry);
+      const ticket = Number(account.ticket);
+      this.#options.report({ type: "timeout", ticket });
+      this.abort(ticket, timeoutOf(start).error);
+    });
+  }
+}

@@ -1,0 +1,91 @@
+// The main thread of an activity process: it carries out the commands of its box until their pipe closes.
+
+import { writeSync } from "node:fs";
+import { Socket } from "node:net";
+import {
+  batching,
+  type Command,
+  pipes,
+  type Program,
+  type Report,
+  unbatching,
+} from "../../box/activity_process/protocol.ts";
+import type { BoxLog } from "../../box/box_options.ts";
+import { onActivityCode, outsideActivities } from "../../box/devices/strays.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import { surviveActivities } from "../box/uncaught.ts";
+import { exitCodes } from "../shell/command.ts";
+import { version } from "../shell/self.ts";
+import { onStopSignals } from "../shell/signals.ts";
+import { Attempts } from "./attempts.ts";
+import { Programs } from "./programs.ts";
+import { Watchdog, writing } from "./watchdog.ts";
+
+/** @param boxVersion The executable may have been replaced since the box started. */
+export async function serveActivities(boxVersion: string | undefined): Promise<number> {
+  if (boxVersion !== version) {
+    throw new Error(
+      `Cannot run the activities of a box of Ovid ${boxVersion} with Ovid ${version}; restart the box`,
+    );
+  }
+  // A signal may reach the whole process group, and the box then still waits for its attempts.
+  onStopSignals(() => {});
+  const gone = Promise.withResolvers<void>();
+  const watchdog = new Watchdog();
+  const report = reporter(watchdog, gone.resolve);
+  const logAt = (level: keyof BoxLog) => (text: string) => report({ type: "log", level, text });
+  const log = {
+    debug: logAt("debug"),
+    info: logAt("info"),
+    warn: logAt("warn"),
+    error: logAt("error"),
+  };
+  onActivityCode(() => surviveActivities(log));
+  await watchdog.start();
+  const programs = new Programs(log);
+  const attempts = new Attempts({ watchdog, log, report });
+  const take = unbatching((command: Command) => {
+    switch (command.type) {
+      case "start":
+        return void attempts.run(command, programs.get(command.program));
+      case "reply":
+        return attempts.get(command.ticket)?.takeReply(command.reply);
+      case "abort":
+        return attempts.abort(command.ticket, command.why);
+      case "load":
+        return void load(programs, command.program).then(report);
+    }
+  });
+  new Socket({ fd: pipes.commands })
+    .on("data", (bytes: Uint8Array) => outsideActivities(() => take(bytes)))
+    .on("error", () => gone.resolve())
+    .on("close", () => gone.resolve());
+  await gone.promise;
+  return exitCodes.fine;
+}
+
+/** Reports are written synchronously, since the next activity may block or end the process. */
+function reporter(watchdog: Watchdog, broken: () => void): (report: Report) => void {
+  const encoder = new TextEncoder();
+  return batching((line) => {
+    watchdog.runs(writing);
+    try {
+      for (let rest = encoder.encode(line); rest.length > 0;) {
+        rest = rest.subarray(writeSync(pipes.reports, rest));
+      }
+    } catch {
+      broken();
+    }
+    watchdog.runs(0n);
+  });
+}
+
+async function load(programs: Programs, program: Program): Promise<Report> {
+  try {
+    await programs.load(program);
+    return { type: "loaded", program: program.id };
+  } catch (error) {
+    const code = error instanceof OvidError ? error.code : "start.failed";
+    return { type: "loaded", program: program.id, error: { code, message: messageOf(error) } };
+  }
+}

@@ -1,0 +1,60 @@
+// The second thread of an activity process. While the main thread is stalled, it tells the box whose code runs, and it
+// ends the process if the box is gone. The threads share a few numbers in memory.
+
+import { pipes, type Sample, sampleMs } from "../../box/activity_process/protocol.ts";
+import { startThread } from "../shell/thread.ts";
+
+/** The places of the shared numbers. `Sample` explains all but `beats`, which rises while the event loop turns. */
+const places = { beats: 0, running: 1, epoch: 2, begun: 3 } as const;
+
+/** Stands for a ticket while the main thread waits for its box to read. That is no stall. */
+export const writing = -1n;
+
+export class Watchdog {
+  readonly #shared = new BigInt64Array(new SharedArrayBuffer(32));
+
+  /** Call this once in `sampleMs`. */
+  beat(): void {
+    Atomics.add(this.#shared, places.beats, 1n);
+  }
+
+  /** Says whose code runs from now on; 0 for none. */
+  runs(ticket: bigint): void {
+    this.#shared[places.running] = ticket;
+  }
+
+  /** Whether an attempt may begin. Each thread writes before it reads, so the box never takes back one that has begun. */
+  admit(ticket: bigint, epoch: number): boolean {
+    Atomics.store(this.#shared, places.begun, ticket);
+    return Number(Atomics.load(this.#shared, places.epoch)) === epoch;
+  }
+
+  start(): Promise<void> {
+    return startThread((exit, { shared, places, pipe, sampleMs }) => {
+      const box = new (process.getBuiltinModule("node:net").Socket)({ fd: pipe });
+      // A main thread that is free exits first, and runs the listeners for that.
+      box.on("error", () => {}).on("close", () => setTimeout(() => exit(0), 5 * sampleMs)).resume();
+      const read = (place: number) => Number(Atomics.load(shared, place));
+      // Samples are counted, and no clock is read, so a machine that was suspended shows no stall.
+      const [missedMax, perSecond] = [2, 1000 / sampleMs];
+      let [count, beats, missed] = [0, 0, 0];
+      setInterval(() => {
+        const [wasStalled, before, running] = [missed > missedMax, beats, read(places.running)];
+        beats = read(places.beats);
+        missed = beats === before && running >= 0 ? missed + 1 : 0;
+        const isStalled = missed > missedMax;
+        if (isStalled && missed % perSecond === 0) Atomics.add(shared, places.epoch, 1n);
+        if (count++ % perSecond !== 0 && !isStalled && !wasStalled) return;
+        const [epoch, begun] = [read(places.epoch), read(places.begun)];
+        const sample: Sample = {
+          isStalled,
+          running,
+          epoch,
+          begun,
+          residentBytes: Deno.memoryUsage().rss,
+        };
+        box.write(`${JSON.stringify([sample])}\n`);
+      }, sampleMs);
+    }, { shared: this.#shared, places, pipe: pipes.samples, sampleMs });
+  }
+}

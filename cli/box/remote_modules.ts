@@ -1,0 +1,92 @@
+// Loads the activities of `ovid box` into its activity process, and keeps their code for the processes that follow.
+
+import { Pool } from "../../box/activity_process/pool.ts";
+import type { PinnedModule, Program } from "../../box/activity_process/protocol.ts";
+import type { RemoteLoader } from "../../box/admin/activities.ts";
+import type { BoxLog } from "../../box/box_options.ts";
+import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
+import type { PluginBundle } from "../../box/plugins/bundle.ts";
+import { selfCommand, version } from "../shell/self.ts";
+
+export class RemoteModules implements AsyncDisposable {
+  readonly pool: Pool;
+  readonly #onUse: () => void;
+  /** The latest of each file. Agents that name the same module share its variables. */
+  readonly #modules = new Map<string, PinnedModule>();
+  /** By their definitions. */
+  readonly #plugins = new WeakMap<object, PinnedModule>();
+  readonly #current = new WeakMap<ActivityCode, { program: Program }>();
+  #ids = 0;
+
+  /** @param onUse Called before each module is loaded. */
+  constructor(log: BoxLog, onUse: () => void) {
+    this.pool = new Pool({ ...selfCommand(["--activities", version]), log });
+    this.#onUse = onUse;
+  }
+
+  readonly load: RemoteLoader = async (file, declared, { definition, source, bundle }) => {
+    // A box without activities does without Node's library, which this needs.
+    const { readImports } = await import("./read_imports.ts");
+    const plugin = this.#plugins.getOrInsertComputed(
+      definition,
+      () => this.#pin(source.file, bundle ? { bundle } : readImports(source.file)),
+    );
+    return await this.#load(plugin, this.#pin(file, readImports(file)), declared);
+  };
+
+  /** Loads a new version of the module behind `code`; undefined if that runs in the box. */
+  reload(
+    code: ActivityCode,
+    bundle: PluginBundle,
+    declared: readonly string[],
+  ): Promise<ActivityCode> | undefined {
+    const plugin = this.#current.get(code)?.program.plugin;
+    return plugin && this.#load(plugin, this.#pin(bundle.file, { bundle }), declared);
+  }
+
+  /** The box has reloaded a plugin. If it is that of `code`, later attempts go by its schemas. */
+  follow(code: ActivityCode, bundle: PluginBundle): void {
+    const current = this.#current.get(code);
+    if (current?.program.plugin.file !== bundle.file) return;
+    current.program = {
+      ...current.program,
+      id: ++this.#ids,
+      plugin: this.#pin(bundle.file, { bundle }),
+    };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.pool.close();
+  }
+
+  async #load(
+    plugin: PinnedModule,
+    activities: PinnedModule,
+    declared: readonly string[],
+  ): Promise<ActivityCode> {
+    this.#onUse();
+    const current = { program: { id: ++this.#ids, plugin, activities, declared } };
+    await this.pool.load(current.program);
+    const code = remoteCode((request) => this.pool.start(current.program, request));
+    this.#current.set(code, current);
+    return code;
+  }
+
+  #pin(file: string, { texts = [], manifests = [], bundle }: Partial<PinnedModule>): PinnedModule {
+    const last = this.#modules.get(file);
+    if (last && last.bundle === bundle && JSON.stringify(last.texts) === JSON.stringify(texts)) {
+      return last;
+    }
+    const module = { id: ++this.#ids, file, texts, manifests, bundle };
+    this.#modules.set(file, module);
+    return module;
+  }
+}
+
+/** An activity process has all permissions, so a box that Deno has given fewer must not start one. */
+export function hasAllPermissions(): boolean {
+  return (["read", "write", "net", "env", "sys", "run", "ffi"] as const).every((name) => {
+    const { state, partial } = Deno.permissions.querySync({ name });
+    return state === "granted" && !partial;
+  });
+}
