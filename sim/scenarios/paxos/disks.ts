@@ -165,6 +165,8 @@ export class PaxosDisks {
       switch (record.kind) {
         case "start":
           return durable.starts > starts;
+        case "lease":
+          return durable.promiseMs === record.ms;
         case "promise":
           return durable.promise.epoch === record.epoch &&
             compareBallots(durable.promise.ballot, record.ballot) === 0;
