@@ -35,8 +35,11 @@ export class RigAttempts {
   }
 
   command(output: ActivityOutput): void {
-    if (output.type === "start") this.running.set(output.id, output);
-    else if (output.type === "cancel") this.running.delete(output.id);
+    if (output.type === "start") {
+      // Tests compare whole attempts, and only an activity process needs this field.
+      const { storedInput: _, ...start } = output;
+      this.running.set(start.id, start);
+    } else if (output.type === "cancel") this.running.delete(output.id);
     else if (output.type === "cancelAll") this.running.clear();
   }
 
