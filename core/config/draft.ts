@@ -4,12 +4,11 @@ import type { Json } from "../data/data.ts";
 import type { GridLinks, GridSecurity, Target } from "../grid/grid.ts";
 import type { Sharding } from "../grid/shard.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
-import type { Timing } from "../grid/timing.ts";
 import type { Consensus } from "../grid/parts.ts";
 import type { Services } from "./composite.ts";
 
 /** An agent as far as it could be read; fields with errors are undefined. */
-export interface DraftEntry extends Timing {
+export interface DraftEntry {
   /** The key of its entry. */
   readonly id: AgentId;
   /** The name of its type. */
@@ -30,6 +29,10 @@ export interface DraftEntry extends Timing {
   readonly consensus?: Consensus;
   /** How an entry that lives on several boxes is divided. */
   readonly shard?: Sharding;
+  /** How long its boxes wait for a silent leader. */
+  readonly electionTimeoutMs?: number;
+  /** How long its leader may answer queries alone. */
+  readonly leaseMs?: number;
   /** The path of the module with the code of its activities. */
   readonly activities?: string;
   /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
