@@ -28,6 +28,9 @@ const fullMs = 5;
 /** For how long a lane ignores where the agent runs, after it has left a silent box. */
 const distrustMs = 2000;
 
+/** How much longer a box may be silent if it has queued questions. Repeating them all would double its load. */
+const busyMs = 750;
+
 /** What a lane needs to know of a question. */
 export interface Asked {
   /** Later questions have larger ones. */
@@ -72,6 +75,8 @@ export class Lane<Q extends Asked> {
   /** When the last answer came, and the latest question that has one. */
   #heardAt = -Infinity;
   #lastAnswered = 0;
+  /** When the lane's box last said that questions are queued. */
+  #queuedAt = -Infinity;
   /** The repetitions since the last answer: how many rounds, when and where the last one was, and if it left any out. */
   #probing: { rounds: number; at: number; place: number; isPartial: boolean } | undefined;
   /** The box that the lane is about to move to, and since when. */
@@ -115,7 +120,7 @@ export class Lane<Q extends Asked> {
   /** The agent has said through a box that questions wait for their turn. */
   queued(place: number, now: number): void {
     if (place !== this.#place) return;
-    this.#heardAt = now;
+    this.#heardAt = this.#queuedAt = now;
     this.#window.opensAt = now + windowLimits.stallMs;
   }
 
@@ -187,7 +192,8 @@ export class Lane<Q extends Asked> {
     const awaited = underWay.filter(({ isDeferred }) => !isDeferred);
     const late = awaited.filter(({ dueAt }) => dueAt <= now);
     // After an answer or a round of repetitions, the agent gets some time.
-    const silentAt = Math.max(this.#heardAt, this.#probing?.at ?? -Infinity) + retryMs +
+    const silentAt =
+      Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + busyMs) + retryMs +
       bulkDelayMs(this.#window.length);
     if (now >= silentAt && late.length > 0) this.#probe(awaited, place, now);
     else {
@@ -275,6 +281,7 @@ export class Lane<Q extends Asked> {
   #moveTo(place: number | undefined, now: number): void {
     this.#place = place === undefined ? undefined : this.#links.linkedFrom(place);
     this.#moving = this.#probing = undefined;
+    this.#queuedAt = -Infinity;
     for (const question of this.#questions) this.#resume(question);
     this.#next = this.#underWay = this.#lastSent = 0;
     this.#window = newWindow();

@@ -35,6 +35,10 @@ function setUp(retryMs = 250) {
         lane.defer(question, place, clock.now);
       }
     },
+    refuse(id: number) {
+      const question = questions.get(id);
+      if (question !== undefined) lane.refused(question, 0, clock.now);
+    },
     advance(ms: number) {
       const until = clock.now + ms;
       while (clock.wakeAt <= until) {
@@ -70,6 +74,17 @@ Deno.test("a lane repeats nothing while a long queue is answered in order", () =
     answer(0, id);
   }
   assertEquals(sent(), through(0, range(1, 100)));
+});
+
+Deno.test("a lane repeats a refused question alone, and leaves a box with queued ones only after a second", () => {
+  const { ask, refuse, advance, sent, lane } = setUp();
+  ask(3);
+  lane.queued(0, 0);
+  refuse(3);
+  advance(999);
+  assertEquals(sent(), through(0, [1, 2, 3, 3]));
+  advance(1);
+  assertEquals(sent(), through(1, [1, 2, 3]));
 });
 
 Deno.test("a lane repeats few of thousands of questions while the agent stalls", () => {

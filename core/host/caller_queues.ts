@@ -2,10 +2,11 @@
 // caller that sends too much delays mostly itself. A request with a deadline (../messages/deadline.ts) is refused:
 //
 //   when it arrives    if there is no room, or if the wait in its queue has stayed above what its sender accepts;
-//   at its turn        if its answer would come too late, or its sender has given it up;
+//   at its turn        if its answer would come too late;
 //   while it waits     if its queue is longer than its sender accepts, and requests keep coming faster than they run.
 //
-// A refusal says only that this copy did not run. Its sender knows whether there were others.
+// A refusal says only that this copy did not run. Its sender knows whether there were others. A request that its sender has
+// finished with is dropped.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { requestTagOf } from "../contract/tags.ts";
@@ -186,11 +187,13 @@ export class CallerQueues<T> {
       const reserveMs = this.#size > callerLimits.queuedMin
         ? Math.min((now - entry.since) / 2, reserveMsMax)
         : 0;
-      const isStale = entry.number !== undefined &&
-        (entry.number <= queue.acked ||
-          (entry.since < queue.staleBefore && queue.entries.size > queue.keptMax));
-      if (!isStale && now + reserveMs <= entry.endsAt) return;
+      const isGivenUp = (entry.number ?? Infinity) <= queue.acked;
+      const isStale = entry.number !== undefined && entry.since < queue.staleBefore &&
+        queue.entries.size > queue.keptMax;
+      if (!isGivenUp && !isStale && now + reserveMs <= entry.endsAt) return;
       this.#remove(queue);
+      // It may be a spare copy of a request that has its answer, which is no sign of overload.
+      if (isGivenUp) continue;
       this.#refuse(entry.item, entry.number, "it is overloaded, and could not answer in time");
     }
   }

@@ -52,5 +52,5 @@ Deno.test("CallerQueues does not run a request that its sender has given up", ()
   add(1, { leftMs: 100 });
   add(2, { leftMs: 100 });
   queues.add(3, agentId("ann"), { type: "put", [requestField]: [3, 0, 1, { leftMs: 100 }] }, 0);
-  assertEquals([queues.shift(0), refused], [2, [1]]);
+  assertEquals([queues.shift(0), refused], [2, []]);
 });
