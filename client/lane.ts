@@ -121,6 +121,8 @@ export class Lane<Q extends Asked> {
   queued(place: number, now: number): void {
     if (place !== this.#place) return;
     this.#heardAt = this.#queuedAt = now;
+    // The box was only slow, so its next answer must not make the lane repeat all other questions.
+    this.#probing = undefined;
     this.#window.opensAt = now + windowLimits.stallMs;
   }
 

@@ -42,7 +42,8 @@ const receiptMs = 80;
 const paceMs = 250;
 
 interface Entry<T> {
-  readonly item: T;
+  /** The latest copy of a request, which says through which box its caller is reached now. */
+  item: T;
   readonly since: number;
   /** The number of a request with a deadline. Other mail has none, and never expires. */
   readonly number: number | undefined;
@@ -53,6 +54,8 @@ interface Entry<T> {
 interface CallerQueue<T> {
   readonly caller: AgentId;
   readonly entries: Queue<Entry<T>>;
+  /** Those of `entries` that have a number. */
+  readonly numbered: Map<number | undefined, Entry<T>>;
   /** The highest number of its requests. */
   last: number;
   /** The time between two of its messages when last measured, and how many have run since. */
@@ -116,6 +119,11 @@ export class CallerQueues<T> {
     const known = this.#queues.get(caller);
     const isFull = this.#size >= callerLimits.count || this.#length >= callerLimits.length;
     if (known !== undefined && deadline !== undefined) known.acked = tag?.[2] ?? 0;
+    const earlier = known?.numbered.get(number);
+    if (earlier !== undefined) {
+      earlier.item = item;
+      return true;
+    }
     if (deadline === undefined) {
       if (isFull) return false;
     } else if (isFull || isTooSlow(known, deadline, now)) {
@@ -125,7 +133,9 @@ export class CallerQueues<T> {
     const queue = known ?? this.#open(caller, now);
     const length = roughLength(message);
     const endsAt = now + (deadline?.leftMs ?? Infinity);
-    queue.entries.push({ item, since: now, number, endsAt, length });
+    const entry = { item, since: now, number, endsAt, length };
+    queue.entries.push(entry);
+    if (number !== undefined) queue.numbered.set(number, entry);
     queue.last = Math.max(queue.last, number ?? 0);
     this.#size++;
     this.#length += length;
@@ -166,6 +176,7 @@ export class CallerQueues<T> {
     const queue: CallerQueue<T> = {
       caller,
       entries: new Queue(),
+      numbered: new Map(),
       last: 0,
       eachMs: 0,
       measuredAt: now,
@@ -198,9 +209,10 @@ export class CallerQueues<T> {
     }
   }
 
-  #remove({ entries }: CallerQueue<T>): Entry<T> | undefined {
+  #remove({ entries, numbered }: CallerQueue<T>): Entry<T> | undefined {
     const entry = entries.shift();
     if (entry === undefined) return undefined;
+    numbered.delete(entry.number);
     this.#size--;
     this.#length -= entry.length;
     return entry;

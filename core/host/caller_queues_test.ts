@@ -54,3 +54,11 @@ Deno.test("CallerQueues does not run a request that its sender has given up", ()
   queues.add(3, agentId("ann"), { type: "put", [requestField]: [3, 0, 1, { leftMs: 100 }] }, 0);
   assertEquals([queues.shift(0), refused], [2, []]);
 });
+
+Deno.test("CallerQueues keeps one copy of a request, in the place of the first", () => {
+  const { queues, add } = start();
+  for (const number of [1, 2, 1]) add(number, { leftMs: 100 });
+  assertEquals([queues.size, queues.shift(0)], [2, 1]);
+  add(1, { leftMs: 100 });
+  assertEquals([queues.shift(0), queues.shift(0)], [2, 1]);
+});
