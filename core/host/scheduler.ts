@@ -13,6 +13,9 @@ import type { Timer } from "./timers.ts";
 /** After so many reads of stores a step ends. They block, and each may have to wait for the disk. */
 const readsPerStep = 128;
 
+/** What moving an item to a backlog counts towards the items of a step. A proxy may release 20,000 at once. */
+const deferralWeight = 0.25;
+
 export class Scheduler {
   readonly #parts: HostParts;
   readonly #dispatcher: Dispatcher;
@@ -74,7 +77,7 @@ export class Scheduler {
     return queue.size === 0 ? effects.finish(false) : this.#work(this.#itemsMax - 1);
   }
 
-  /** Puts the backlog of an agent that is about to be replaced at the front of the queue, for whoever has its name then. */
+  /** Puts the backlog of an agent that is about to be replaced at the front of the queue, for its successor. */
   release(agent: AgentId): void {
     const { queue, effects } = this.#parts;
     const hosted = this.#dispatcher.agents.get(agent);
@@ -102,8 +105,10 @@ export class Scheduler {
         const item = queue.shift();
         if (item === undefined) {
           if (budget === undefined || !this.#continueTurn(budget)) break;
-        } else if (budget !== undefined && this.#defers(item, budget)) continue;
-        else dispatcher.take(item);
+        } else if (budget !== undefined && this.#defers(item, budget)) {
+          left -= deferralWeight;
+          continue;
+        } else dispatcher.take(item);
       }
       left--;
     }
@@ -179,7 +184,7 @@ export class Scheduler {
       this.#backlogs.getOrInsert(agent, new Backlog(agent, this.#parts.effects));
   }
 
-  /** Runs the next work of this step's turn. Returns false if the turn is over, or there is none. */
+  /** Runs the next work of this step's turn. Returns false if the turn is over, or no backlog is ready. */
   #continueTurn(budget: Budget): boolean {
     if (this.#backlogs.size === 0 || !budget.hasTime()) return false;
     const work = (this.#turn ??= this.#beginTurn(budget))?.next(this.#parts.effects.now);

@@ -63,7 +63,12 @@ console.log(
     Date.now() - wakeAt
   } ms, beside ${answers} answers; the slowest took ${slowestMs} ms`,
 );
+assertEquals(await grid.views(), views, `the waking has changed a leader\n${grid.lastLines()}`);
 const ends = await Promise.all(keys.map((key) => client.ask({ type: "status", key })));
 assertEquals(ends.filter(({ status }) => status !== "done").length, 0, "runs have not ended");
-assertEquals(await grid.views(), views, `a leader has changed\n${grid.lastLines()}`);
+assertEquals(
+  await grid.views(),
+  views,
+  `the burst of queries has changed a leader\n${grid.lastLines()}`,
+);
 console.log("All runs have ended, with no election");
