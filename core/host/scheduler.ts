@@ -45,10 +45,11 @@ export class Scheduler {
     return size;
   }
 
-  /** The receiver of the mail that is next in line. */
+  /** The receiver of the mail or the event that is next in line. */
   get nextReceiver(): AgentId | undefined {
     if (this.#turn?.hasMoreMail) return this.#turn.agent.context.self;
     const { first } = this.#parts.queue;
+    if (first?.kind === "device") return first.agent;
     return first?.kind === "mail" ? first.envelope.to : undefined;
   }
 

@@ -162,13 +162,18 @@ export function onAttemptEvent(step: ExecutorStep, event: ActivityEvent): void {
     agent: ctx.attrs.name,
     event: { device: "activity", event },
   } as const;
-  holdUntilCommitted(step, state.phase.host.step(ctx.now, [input]));
+  holdUntilCommitted(step, state.phase.host.step(ctx.now, [input]), undefined, true);
   // Another handler of that step may have thrown first.
   if (state.phase.status !== "acting") keepAttemptEnd(step, event);
 }
 
 /** Carries out a batch of the agent: its notes at once, the rest when the group has committed it. */
-export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail): void {
+export function holdUntilCommitted(
+  step: ExecutorStep,
+  batch: Batch,
+  mail?: Mail,
+  mayGather = mail !== undefined,
+): void {
   const { state, ctx, rules } = step;
   assert(state.phase.status === "acting", "only the executor that runs the agent has steps of it");
   const { host, overlay } = state.phase;
@@ -207,8 +212,8 @@ export function holdUntilCommitted(step: ExecutorStep, batch: Batch, mail?: Mail
   if (busy) ctx.setTimer("wake", 0);
   else if (overlay !== undefined && host.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
-  if (mail === undefined || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
-  // Mail that has arrived together shares a commit. The timer is needed only if the next message is no mail of a proxy.
+  if (!mayGather || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
+  // Mail and results that have arrived together share a commit. The timer is needed only if the next input is neither.
   if (!state.gathers) ctx.setTimer("commit", 0);
   state.gathers = true;
 }
