@@ -47,8 +47,8 @@ export interface LimitedGrid {
 /** The limit of a call that is suspected not to return. It is well below the election timeout. */
 export const briefMs = 50;
 
-/** How many calls of an agent can be interrupted in place, which costs 35 µs each. The watchdog has the others. */
-export const allowance = { perMs: 0.5, most: 500 } as const;
+/** A token bucket for the calls of one handler that are interrupted in place. Each of those starts a thread. */
+export const allowance = { perMs: 0.1, most: 200 } as const;
 
 /** After so many different overruns of the same code within `ms`, all of its calls are suspected. */
 const series = { count: 3, ms: 60_000 } as const;
@@ -67,9 +67,8 @@ interface Limited extends TimeLimit {
   readonly ms: number;
   /** The boxes that can run the agent, if it has `boxes`. */
   readonly boxes: Set<BoxId>;
-  /** What is left of its {@linkcode allowance}, and when that was computed. */
-  calls: number;
-  countedAt: number;
+  /** By the names of calls: what is left of their {@linkcode allowance}, and when that was computed. */
+  readonly buckets: Map<string, { calls: number; countedAt: number }>;
   /** For each of its instances, the boxes that were silent at its first call, and since when. */
   readonly silences: WeakMap<object, (readonly [BoxId, number])[]>;
 }
@@ -106,8 +105,7 @@ export class Limiter implements TimeLimits {
         agent,
         ms,
         boxes: new Set(),
-        calls: allowance.most,
-        countedAt: this.#runtime.now(),
+        buckets: new Map(),
         silences: new WeakMap(),
         run: (call, act, maySkip = false) => this.#run(limited, call, act, maySkip),
       };
@@ -169,7 +167,9 @@ export class Limiter implements TimeLimits {
     this.#isRunning = true;
     try {
       const isPlain = !isWaiting && !hasOverrun;
-      if (isPlain && !takeAllowance(limited, now) && watchdog.begin(agent, ms, call)) return act();
+      if (isPlain && !takeAllowance(limited, call, now) && watchdog.begin(agent, ms, call)) {
+        return act();
+      }
       return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
     } finally {
       this.#isRunning = false;
@@ -253,13 +253,14 @@ function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Inter
   return new Interruption(text, { isFinal: false, hasRun });
 }
 
-function takeAllowance(limited: Limited, now: number): boolean {
-  const earned = (now - limited.countedAt) * allowance.perMs;
-  limited.calls = Math.min(allowance.most, limited.calls + earned);
-  limited.countedAt = now;
-  if (limited.calls < 1) return false;
-  limited.calls--;
-  return true;
+/** Calls beyond the allowance use it up too, so a handler pays for no thread at all while it is busy. */
+function takeAllowance({ buckets }: Limited, { name }: LimitedCall, now: number): boolean {
+  const { most, perMs } = allowance;
+  const bucket = buckets.get(name) ?? buckets.getOrInsert(name, { calls: most, countedAt: now });
+  const left = Math.min(most, bucket.calls + (now - bucket.countedAt) * perMs) - 1;
+  bucket.calls = Math.max(-most / 4, left);
+  bucket.countedAt = now;
+  return left >= 0;
 }
 
 function reportOf(overrun: Overrun): Envelope {

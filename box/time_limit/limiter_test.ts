@@ -108,6 +108,19 @@ Deno.test("Limiter leaves calls beyond the allowance to the watchdog, unless the
   assertEquals([ask(Infinity), time.watched], [["failed", briefMs], 7]);
 });
 
+Deno.test("Limiter starts no thread for a busy handler, until that has calmed down", () => {
+  const { ask, time } = newBox();
+  const watchedOf = (calls, everyMs) => {
+    time.watched = 0;
+    for (let count = 0; count < calls; count++, time.now += everyMs) ask(0);
+    return time.watched;
+  };
+  watchedOf(1000, 1);
+  assertEquals(watchedOf(1000, 1), 1000);
+  time.now += 1000;
+  assertEquals(watchedOf(1000, 20), 0);
+});
+
 Deno.test("runFor() ends a pattern that backtracks, and passes results and errors on", () => {
   assertEquals(runFor(20, () => /^(a+)+$/.test(`${"a".repeat(60)}!`)), undefined);
   assertEquals(runFor(60_000, () => 7), { value: 7 });

@@ -88,7 +88,7 @@ function callOfTimer({ instance }: Step, name: string, key?: string): LimitedCal
 function callOfWork(step: Step, id: string): LimitedCall {
   const { instance } = step;
   const work = findWork(step, id);
-  if (work === undefined) return { kind: "work", name: id, instance };
+  if (work === undefined) return { kind: "work", name: "ended", instance };
   const kind = work.kind === "alarm" ? "alarm" : "result of";
   const name = work.kind === "question" ? work.message.type : work.name;
   return { kind, name, key: work.origin.entity, instance };
