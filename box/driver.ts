@@ -25,6 +25,7 @@ import { formerOf, groupOf } from "../core/grid/parts.ts";
 import type { Snapshot } from "../core/host/journal/journal_format.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
+import { socketsCaughtUp } from "../transport/socket_events.ts";
 import { earlyMsMax } from "../transport/timer.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/files.ts";
@@ -396,13 +397,13 @@ export class Driver {
   }
 
   /**
-   * Renews the budget once sockets have been read, which only a timer proves: see transport/pause.ts. The timer runs while
-   * the rest of the budget is used, so a box that keeps up never waits for it.
+   * Renews the budget after a timer, which runs while the rest of the budget is used. So a box that keeps up never waits,
+   * and reads its sockets whenever it is idle. A box that is never idle has to wait for them.
    */
   #renewSoon(): void {
     if (this.#closed || this.#renewal !== undefined) return;
     this.#renewal = this.#options.clock.startTimer(0, async () => {
-      await turn();
+      await (this.#budget.isSaturated(this.#options.clock.now()) ? socketsCaughtUp() : turn());
       this.#renewal = this.#busySince = undefined;
       this.#budget.renew();
       if (this.#options.host.queued > 0) this.#stepInputs();

@@ -2,6 +2,7 @@
 
 import { addressError, formatAddress, parseAddress, refusedError } from "./address.ts";
 import { pause } from "./pause.ts";
+import { countSocketEvent } from "./socket_events.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
 
 // A buffer grows when a read fills it. Thousands of unidentified peers may connect, and most send nothing.
@@ -13,7 +14,7 @@ const fillMs = 5;
  * How many connections are accepted before others are read. Deno accepts all that wait in one turn of the event loop, so
  * that a flood of connections would otherwise silence all others for seconds.
  */
-const acceptedAtOnce = 16;
+const acceptedAtOnce = 48;
 /** How many connections may wait to be accepted. Beyond that a client tries again only after a second or more. */
 const waitingMax = 4096;
 
@@ -84,6 +85,7 @@ class TcpConnection implements Connection {
   #closed = false;
 
   constructor(connection: Deno.TcpConn) {
+    countSocketEvent();
     this.#connection = connection;
     this.remote = formatAddress(connection.remoteAddr as Deno.NetAddr);
     this.local = formatAddress(connection.localAddr as Deno.NetAddr);
@@ -100,6 +102,7 @@ class TcpConnection implements Connection {
     }
     try {
       const count = this.#closed ? null : await this.#connection.read(this.#buffer);
+      countSocketEvent();
       this.#filled = count === this.#buffer.length;
       return count === null ? undefined : this.#buffer.subarray(0, count);
     } catch (error) {

@@ -20,6 +20,9 @@ const delayMax = 32;
 /** The delay that a replica expects after a cold start, as a multiple of `viewChangeMs`. */
 const coldDelay = 6;
 
+/** The delay that a replica expects of a busy leader. */
+const busyDelayMs = 600;
+
 /** The longest recent delay, less what is forgotten of it. */
 function delayMs({ state: { delay }, ctx }: Step): number {
   return Math.max(0, delay.ms - (ctx.now - delay.at) * forgettingRate);
@@ -60,6 +63,11 @@ export function noteBeat(step: Step, view: number): void {
 /** A message has brought an agent's records. If they are long, the leader's heartbeats will wait for longer syncs. */
 export function noteEntries(step: Step, message: unknown): void {
   if (step.machine.journal !== undefined) noteDelay(step, bulkDelayMs(roughLength(message)));
+}
+
+/** The leader's box has more work than time. Its first long pause must not cost an election, which would add to the work. */
+export function noteBusyLeader(step: Step): void {
+  if (busyDelayMs > delayMs(step)) step.state.delay = { ms: busyDelayMs, at: step.ctx.now };
 }
 
 /** What a replica adds to a pre-vote and its answer: whether it has restarted, and heard no leader since. */

@@ -10,6 +10,7 @@
 // Each group keeps its own heartbeat, so a replica that is stuck in a live box is missed like any other.
 
 import type { z } from "zod";
+import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { auditStamp } from "./audit.ts";
 import { isIdle } from "./idle.ts";
@@ -40,7 +41,7 @@ export function sendHeartbeats(step: Step, send: (to: AgentId, stamp: Stamp) => 
   noteChange(step);
   const others = othersOf(step);
   state.rests = false;
-  if (!isIdle(step)) {
+  if (!isIdle(step) || internalsOf(step.ctx).budget?.isSaturated(now)) {
     for (const agent of others) send(agent, { ...leaseStamp(step), ...audit });
     return attrs.heartbeatMs;
   }

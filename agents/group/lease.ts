@@ -12,7 +12,8 @@ import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import { replicaTimes } from "../../core/grid/timing.ts";
 import type { ReplicaAttrs } from "./attrs.ts";
-import { noteDelay } from "./delay.ts";
+import { internalsOf } from "../../core/host/context.ts";
+import { noteBusyLeader, noteDelay } from "./delay.ts";
 import type { leaseClock, leaseRecord } from "./protocol.ts";
 import { type Grant, type GroupState, quorumOf, type Step } from "./step.ts";
 
@@ -21,14 +22,19 @@ const million = 1_000_000;
 /** What a message of the leader and its answer carry. */
 interface Stamp {
   readonly lease?: Readonly<z.infer<typeof leaseClock>> | undefined;
+  /** Set by a leader whose box has more work than time. */
+  readonly busy?: boolean | undefined;
 }
 
 /** What the leader adds to its messages so that their answers renew its lease. */
-export function leaseStamp({ state, ctx }: Step): Stamp {
-  const { starts } = state.durable;
-  return ctx.attrs.leaseMs > 0
+export function leaseStamp(step: Step): Stamp {
+  const { state: { durable: { starts } }, ctx } = step;
+  const stamp = ctx.attrs.leaseMs > 0
     ? { lease: { start: starts, sentAt: ctx.now, sentAtWall: ctx.wallNow } }
     : {};
+  if (!internalsOf(ctx).budget?.isSaturated(ctx.now)) return stamp;
+  noteBusyLeader(step);
+  return { ...stamp, busy: true };
 }
 
 /** The length of a promise that names none. The replicas of a bare machine must all have the same `leaseMs`. */
@@ -40,7 +46,8 @@ function usualMs({ machine, ctx }: Step): number {
 type RecordingStep = Step & { readonly ctx: { append(record: z.infer<typeof leaseRecord>): void } };
 
 /** A replica makes its promise by answering the message that carried `lease`. */
-export function promise(step: RecordingStep, { lease }: Stamp): Stamp {
+export function promise(step: RecordingStep, { lease, busy }: Stamp): Stamp {
+  if (busy) noteBusyLeader(step);
   const { state, ctx, ctx: { attrs: { leaseMs } } } = step;
   const { promiseMs = usualMs(step) } = state.durable;
   // A shorter length is recorded only once it covers the promises that are still open.

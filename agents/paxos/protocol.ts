@@ -48,7 +48,7 @@ const asked = { asked: ballotSchema };
 /** The slot up to which the sender knows all decisions. */
 const decided = { decided: count };
 /** The leader's clock and its number of starts, which the acceptor sends back. Only used with leases. */
-const lease = { lease: leaseClock.optional() };
+const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
 /** See `CheckpointPart`. */
 const source = { source: z.string().optional(), records: count.optional() };
 /** The messages that members receive and send. */

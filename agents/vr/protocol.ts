@@ -48,7 +48,7 @@ const viewstamps = {
   viewstamps: z.array(z.object({ view: count, op: count })).max(viewstampsMax).readonly()
     .optional(),
 };
-const lease = { lease: leaseClock.optional() };
+const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
 
 /** The messages of replicas: those of every group, and those of the protocol. */
 export const vrProtocol = {

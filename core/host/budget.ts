@@ -9,6 +9,9 @@ export const budgetMs = 8;
 /** How long one agent goes on while others wait. */
 export const turnMs = 2;
 
+/** A backlog that lasts this long is no mere burst. */
+const saturatedMs = 60;
+
 /** About how many characters of mail a box encodes and writes in a millisecond. */
 const charactersPerMs = 100_000;
 
@@ -21,6 +24,8 @@ export class Budget {
   #begunAt: number | undefined;
   #endsAt = 0;
   #overrunAt = -Infinity;
+  /** Since when work has been waiting for its turn, without a break. */
+  #behindSince = Infinity;
 
   constructor(clock: { now(): number }, backpressure: Backpressure = noBackpressure) {
     this.backpressure = backpressure;
@@ -40,6 +45,16 @@ export class Budget {
   /** Whether a step that took far more than the budget has ended since that time. */
   wasOverrunSince(at: number): boolean {
     return this.#overrunAt >= at;
+  }
+
+  /** Whether the box has more work than time. */
+  isSaturated(now: number): boolean {
+    return now - this.#behindSince >= saturatedMs;
+  }
+
+  /** A step has ended, with or without work that only lacks time. */
+  noteBacklog(hasWork: boolean, now: number): void {
+    this.#behindSince = hasWork ? Math.min(this.#behindSince, now) : Infinity;
   }
 
   /** Whether another handler of an agent may begin in this step. */

@@ -115,6 +115,7 @@ export class Scheduler {
     }
     budget?.endStep();
     const hasWork = (this.#backlogs.size > 0 && this.#reviewBacklogs()) || waiting.isReady;
+    budget?.noteBacklog(hasWork, now);
     // Without time left, the driver takes the next step once it has renewed the budget.
     return effects.finish(queue.size > 0 || (hasWork && (budget?.leftMs ?? 1) > 0));
   }
