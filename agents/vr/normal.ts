@@ -54,7 +54,8 @@ export function onPrepare(step: Step, message: Vr<"prepare">): void {
   if (fresh === undefined) fetchMissing(step, ctx.from);
   else if (fresh.length > 0) ctx.append({ kind: "log", entries: [...fresh] });
   acknowledgePrepare(step, message, reportStamp(step));
-  const isCostly = step.store !== undefined && (state.supply.lengths.at(-1) ?? 0) > costlyLength;
+  const isCostly = step.store?.data.isBlank === false &&
+    (state.supply.lengths.at(-1) ?? 0) > costlyLength;
   if (!isCostly || state.toExecute > 0 || message.commit <= state.commit) {
     return commitTo(step, message.commit);
   }

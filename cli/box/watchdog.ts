@@ -23,6 +23,7 @@ export class Watchdog {
   readonly #numbers = new Int32Array(new SharedArrayBuffer(8));
   readonly #texts = new Uint16Array(new SharedArrayBuffer(2 * 4 * textRoom));
   readonly #written: (string | undefined)[] = [];
+  #calls = 0;
   #thread: "none" | "starting" | "watching" = "none";
 
   /** Returns whether the call is watched. The first one only starts the thread, which most boxes never need. */
@@ -33,13 +34,14 @@ export class Watchdog {
     this.#write(1, kind);
     this.#write(2, name);
     this.#write(3, key?.slice(0, keyLengthMax));
-    Atomics.add(this.#numbers, 1, 1);
-    Atomics.store(this.#numbers, 0, ms);
+    // Plain writes cost less than atomic ones, and the thread acts only on what it has seen for many ticks.
+    this.#numbers[1] = ++this.#calls;
+    this.#numbers[0] = ms;
     return true;
   }
 
   end(): void {
-    Atomics.store(this.#numbers, 0, 0);
+    this.#numbers[0] = 0;
   }
 
   #write(place: number, text: string | undefined): void {

@@ -4,7 +4,7 @@
 import { type Backpressure, noBackpressure } from "./backpressure.ts";
 
 /** How long the handlers of agents may run between two renewals. The last one may run over. */
-export const budgetMs = 8;
+export const budgetMs = 16;
 
 /** How long one agent goes on while others wait. */
 export const turnMs = 2;

@@ -151,6 +151,17 @@ for (const [where, home] of Object.entries(homes)) {
   Deno.test(`an agent on ${where} serves callers beside a backlog of alarms, of which some throw`, () =>
     surviveAlarms(new Shop(home)));
 
+  Deno.test(`a busy box of an agent on ${where} may stand still for half a second`, () => {
+    const shop = new Shop(home);
+    const sales = Array.from({ length: 200 }, (_, at) => shop.post("/till/sell", { key: `${at}` }));
+    shop.world.runFor(500);
+    shop.world.pause(boxes[0]);
+    shop.world.runFor(500);
+    shop.world.resume(boxes[0]);
+    shop.finish(sales);
+    shop.assertNoElection();
+  });
+
   Deno.test(`a burst for an agent on ${where} waits in order, and is not repeated`, () => {
     const shop = new Shop(home);
     const sales = Array.from({ length: 300 }, () => shop.post("/till/sell", { key: "a" }));

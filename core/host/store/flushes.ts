@@ -113,10 +113,11 @@ export class Flushes {
   advance(): void {
     if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;
     for (const [data, agent] of this.#duties.stored()) {
-      if (this.#flushes.has(data)) continue;
+      if (!data.isChanged || this.#flushes.has(data)) continue;
       if (data.load >= 1) this.#begin(data, agent);
-      else if (data.isChanged) this.#flushLater(data, agent);
+      else this.#flushLater(data, agent);
     }
+    if (this.#flushes.size + this.#waiters.length === 0) return;
     for (const [data, agent, flushes] of this.#waiters.flatMap(({ needs }) => needs)) {
       if (data.begun < flushes && !this.#flushes.has(data)) this.#begin(data, agent);
     }
