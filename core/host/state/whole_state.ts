@@ -17,7 +17,7 @@ import type { DurableState } from "./durable_state.ts";
 import { type Savepoint, savepointOf, stateAt } from "./savepoint.ts";
 
 /** A record weighs its length plus `record`. A savepoint lasts for a weight of `least`, plus `factor` times its own length. */
-const weights = { record: 32, least: 64_000, factor: 8 };
+const weights = { record: 32, least: 64_000, factor: 24 };
 
 /** See the fields of the same names in `AgentInstance`. */
 interface Owner {
