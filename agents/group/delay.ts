@@ -9,6 +9,7 @@
 // a leader that has crashed never ends, so a crash does not make the next failover slower.
 
 import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { Step } from "./step.ts";
 
 /** A delay is forgotten at this rate, in milliseconds for each millisecond. */
@@ -62,7 +63,11 @@ export function noteBeat(step: Step, view: number): void {
 
 /** A message has brought an agent's records. If they are long, the leader's heartbeats will wait for longer syncs. */
 export function noteEntries(step: Step, message: unknown): void {
-  if (step.machine.journal !== undefined) noteDelay(step, bulkDelayMs(roughLength(message)));
+  if (step.machine.journal === undefined) return;
+  // A replica that catches up gets many short entries at once, which say nothing of the leader's syncs.
+  const { entries, values = entries } = fieldsOf(message);
+  const count = Array.isArray(values) ? Math.max(1, values.length) : 1;
+  noteDelay(step, bulkDelayMs(roughLength(message) / count));
 }
 
 /** The leader's box has more work than time. Its first long pause must not cost an election, which would add to the work. */
