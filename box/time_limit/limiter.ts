@@ -97,9 +97,10 @@ export class Limiter implements TimeLimits {
     const pluginOf = (type: string) => sources?.has(type) ? definitions.get(type)?.type : undefined;
     this.#agents.clear();
     this.#types.clear();
-    for (const { id, type, box, attrs, handlerMs: ms = handlerMsDefault } of grid.agents.values()) {
+    for (const { id, type, box, attrs, handlerMs } of grid.agents.values()) {
       const [role, plugin] = [roleOf(type), pluginOf(wholeType(type))];
       if (plugin === undefined || ![undefined, "executor", "exporter"].includes(role)) continue;
+      const ms = handlerMs ?? handlerMsDefault[role === "executor" ? "boxes" : "box"];
       const agent = role === "executor" ? String(attrs["name"]) : id;
       const limited: Limited = this.#agents.get(agent) ?? {
         agent,

@@ -227,7 +227,7 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
       },
       handlerMs: {
         description:
-          "How many milliseconds a handler of a plugin may run before it is interrupted. Default: 10000.",
+          "How many milliseconds a handler of a plugin may run before it is interrupted. Default: 25000, or 10000 with boxes.",
         type: "integer",
         minimum: gridLimits.handlerMsMin,
         maximum: gridLimits.handlerMsMax,

@@ -3,8 +3,8 @@
 
 import type { AnyMessage } from "./message.ts";
 
-/** The default of `handlerMs` in an agent's entry. */
-export const handlerMsDefault = 10_000;
+/** The default of `handlerMs` in an agent's entry. With `boxes`, a handler of seconds loses its leadership anyway. */
+export const handlerMsDefault = { box: 25_000, boxes: 10_000 } as const;
 
 /** One call of a user's code. */
 export interface LimitedCall {
