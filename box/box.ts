@@ -124,6 +124,12 @@ export class Box {
     const whole = wholeGridOf(options);
     const definitions = this.#definitions = new Map(options.definitions);
     options.limiter?.follow(options);
+    for (const { id, handlerMs } of options.limiter ? [] : agentsOf(grid, box)) {
+      if (handlerMs === undefined) continue;
+      log.warn(
+        `agent ${id} has handlerMs, but an embedded box interrupts only sandboxes. Run it with ovid box`,
+      );
+    }
     this.#logger = new BoxLogger(log, options, (agent) => this.#clientTable.hasBeen(agent));
     this.#links = new LinksAwaited(box, grid, log, clock);
     const deliver = (envelope: Envelope) => this.#takeInput({ kind: "mail", envelope });

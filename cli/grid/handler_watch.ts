@@ -86,6 +86,12 @@ function atOnce(prepare: (state: unknown) => Iterable<void> | undefined): Act {
 export class HandlerWatch {
   readonly #running = new Running();
   readonly #schemas = new Map<string, TimeLimit>();
+  #secondsMax = 10;
+
+  /** Lets handlers take at least this long. */
+  allow(ms: number): void {
+    this.#secondsMax = Math.max(this.#secondsMax, Math.ceil(ms / 1000));
+  }
 
   /** Also watches the schemas of a definition's `type`. Without a type, those that judge generated values. */
   overSchemas(type: string, name: string): void {
@@ -128,7 +134,7 @@ export class HandlerWatch {
     };
   }
 
-  async start(secondsMax = 10): Promise<void> {
+  async start(secondsMax = this.#secondsMax): Promise<void> {
     this.overSchemas("", "a generated value");
     setTimeLimits({ ofAgent: () => undefined, ofType: (type) => this.#schemas.get(type) });
     await this.#running.watch(secondsMax, "exit");

@@ -75,6 +75,7 @@ export function watchedSimulation(
       activities: watch.over(each.activities, `stand-in ${each.name}`),
     }]),
   );
+  for (const { handlerMs = 0 } of grid.agents.values()) watch.allow(handlerMs);
   const code = watchedCode(file.loaded, watch, "agent type");
   return { ...parts, invariants, ...standIns && { standIns }, grid, ...code };
 }
