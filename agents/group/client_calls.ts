@@ -9,6 +9,7 @@ import {
   roughLength,
   validateSize,
 } from "../../core/data/lengths.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { cancelInquiry, endInquiry } from "./client_inquiries.ts";
 import {
   answerCall,
@@ -78,7 +79,9 @@ function gather({ calls, window }: Client, { attrs }: ClientContext): DeepReadon
 function sendRequest(state: Client, request: Request, ctx: ClientContext): void {
   const { group, through } = state;
   state.request = request;
-  state.retryMs = ctx.attrs.retryMs + bulkDelayMs(roughLength(request.command));
+  // Only an agent's records get more time. The user of a bare group sets `retryMs`.
+  const { records } = fieldsOf(fieldsOf(request.command).operation);
+  state.retryMs = ctx.attrs.retryMs + bulkDelayMs(roughLength(records));
   if (through !== undefined) {
     state.request = { ...state.request, forward: true };
     // The primary's own answer shows that it can be reached again.
