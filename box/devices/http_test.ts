@@ -358,7 +358,7 @@ Deno.test("HttpServers lets the allowed web pages read its own refusals, and no 
     [a, 408, ""],
     [a, 408, "Content-Length: 1\r\n\r\n"],
     [a, 503, "\r\n"],
-    [full, 503, "\r\n"],
+    [full, 503, "Connection: close\r\n\r\n"],
   ] as const;
   for (const [server, status, rest] of cases) {
     for (const origin of server === a ? [page, "http://foreign.test"] : [page]) {

@@ -14,6 +14,7 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import {
+  formatLedgerRecord,
   isLedgerRecord,
   type LedgerRecord,
   parseLedgerRecord,
@@ -78,10 +79,12 @@ interface Breakage {
 function forgetful(drops: NonNullable<Breakage["drops"]>): AgentDefinition {
   const { on } = vrClient as AgentDefinition;
   const isKept = (text: string) => !isLedgerRecord(text) || !drops(parseLedgerRecord(text));
+  // The leader's store counts the ledger's records, so one without effect takes the place of each.
+  const sent = (text: string) => isKept(text) ? text : formatLedgerRecord(["ended", "nothing"]);
   const invoke: typeof on[string] = (state, message, ctx) => {
     const operation = fieldsOf(fieldsOf(fieldsOf(message).command).operation);
     const { records } = operation;
-    if (Array.isArray(records)) Object.assign(operation, { records: records.filter(isKept) });
+    if (Array.isArray(records)) Object.assign(operation, { records: records.map(sent) });
     return on.invoke?.(state, message, ctx);
   };
   return { ...vrClient, on: { ...on, invoke } };

@@ -40,7 +40,7 @@ const realChanges = [
  * processes, which are too slow and would not see the mutant.
  */
 export const testsElsewhere: { readonly [folder: string]: readonly string[] } = {
-  "agents/group": ["agents/vr", "agents/paxos", "agents/replicated/restore/resized_test.ts"],
+  "agents/group": ["agents/vr", "agents/paxos", "agents/replicated/restore/refounded_test.ts"],
   "core/host": [
     "sim/stories/rig_test.ts",
     "sim/world",

@@ -120,7 +120,14 @@ Deno.test("a grid that is never changed stores and shows nothing of config agent
   await site.stop();
   const journal = site.journal(grid, a);
   const names = [...Deno.readDirSync(journal)].map(({ name }) => name).sort();
-  assertEquals(names, ["agents.json", "grid", "journal-2", "lock", "snapshot-2"]);
+  assertEquals(names.map((name) => name.replace(/-\w+\.sqlite$/, "")), [
+    "agents.json",
+    "grid",
+    "journal-2",
+    "lock",
+    "snapshot-2",
+    "store-one",
+  ]);
   const texts = names.map((name) => Deno.readTextFileSync(join(journal, name)));
   assert(!/config_agent|version \d|stands by/.test(texts.join() + site.log()), site.log());
 });
