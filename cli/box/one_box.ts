@@ -126,7 +126,7 @@ export async function runOneBox(
   const watched = types.values().some(({ plugin }) => plugin !== undefined)
     ? { acting: watchAgents(agentsOf(options.grid, box).map(({ id }) => id)) }
     : {};
-  const limiter = startLimiter(log);
+  const limiter = startLimiter(log, agentsOf(options.grid, box));
   const isTogether = call.has("together");
   return await runBox({ ...options, ...watched, activities, log, limiter, isTogether }, {
     supervised,

@@ -5,10 +5,14 @@ import { Limiter } from "../../box/time_limit/limiter.ts";
 import { runFor } from "../../box/time_limit/interrupt.ts";
 import { isOverrun } from "../../box/time_limit/overruns.ts";
 import { describeOverrun, setTimeLimits } from "../../core/contract/time_limit.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { overrunVariable, Watchdog } from "./watchdog.ts";
 
-/** Makes the limiter for the box of this process. It loads Node's library only once a plugin runs. */
-export function startLimiter(log: BoxLog): Limiter {
+/** Makes the limiter for the box of this process. Node's library is loaded when a handler of a plugin first runs. */
+export function startLimiter(log: BoxLog, agents: readonly AgentEntry[]): Limiter {
+  // A leader must not fall silent for that load.
+  if (agents.some(({ type }) => roleOf(type) === "executor")) process.getBuiltinModule("node:vm");
   const limiter = new Limiter({
     now: () => performance.now(),
     processorMs() {

@@ -119,7 +119,7 @@ Deno.test("standard input passes through the executable to an agent, byte by byt
   assert(stdout === stdin, `${stdout.length} of ${stdin.length}`);
 });
 
-Deno.test("a box of the executable loads nothing of Node's library, which would be a fifth of its start", async () => {
+Deno.test("a box of the executable builds its agents without Node's library, which would be a fifth of its start", async () => {
   // Accessing the timers loads them, which shows in the heap, unless they were loaded before.
   const look = `const looks = () => {
   const before = Deno.memoryUsage().heapUsed;
@@ -127,7 +127,11 @@ Deno.test("a box of the executable loads nothing of Node's library, which would 
   return Deno.memoryUsage().heapUsed - before > 500_000;
 };
 `;
-  const source = agent(`${imports}${look}`, 'line + " " + looks()');
+  // A handler runs under its time limit, which needs node:vm.
+  const source = agent(`${imports}${look}`, 'line + " " + _state[line]').replace(
+    "init: () => ({})",
+    "init: () => ({ a: looks(), b: looks() })",
+  );
   const folder = await makeGrid({ "answers.ts": source });
   const { stdout, stderr } = await ovid(["box", "grid.json"], { cwd: folder, stdin: "a\nb\n" });
   assertEquals(stdout, "a true\nb false\n", stderr);
