@@ -19,6 +19,7 @@ import { faultsMax } from "../../core/host/host.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
+import { callerLimits } from "../../core/host/caller_queues.ts";
 import { eventually } from "../eventually.ts";
 
 const file = fromFileUrl(new URL("./sandbox_probe.ts", import.meta.url));
@@ -289,7 +290,7 @@ test("more mail than a sandbox has room for is dropped and noted", async () => {
   await using grounds = await Grounds.open(options({ stepMs: 3000 }));
   await grounds.ask({ type: "count", step: 1 });
   grounds.send("probe", { type: "do", what: "spin" });
-  for (let step = 0; step < 10_500; step++) {
+  for (let step = 0; step < callerLimits.count + 500; step++) {
     grounds.send("probe", { type: "count", step });
   }
   await grounds.until("probe mail.overflow");
