@@ -28,7 +28,7 @@ export class Garbage {
   readonly #collector: Collector | undefined;
   readonly #quietMs: number;
   #accepted = 0;
-  /** That count at the last tick, and the last tick at which it had grown. */
+  /** The count of accepted connections at the last tick, and the last tick at which it had grown. */
   #acceptedAtTick = 0;
   #acceptedAt = 0;
   #quietSince = 0;

@@ -30,7 +30,7 @@ import {
 /** How many messages wait until it is known who runs the agent. */
 const heldMax = 20_000;
 
-/** So many may be of any length, unless their senders repeat them. All others together have at most that many characters. */
+/** How many held messages may have any length. Further ones, and all requests, count towards `extraLengthMax`. */
 const heldMin = 1000;
 const extraLengthMax = 16 << 20;
 

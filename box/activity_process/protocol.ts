@@ -17,7 +17,7 @@ export interface PinnedModule {
   readonly file: string;
   /** The texts of its own files by their paths, unless it has a bundle. */
   readonly texts: readonly (readonly [string, string])[];
-  /** The same for the package.json of its packages. These are not pinned, but a change is reported. */
+  /** The path and text of each package's package.json. Packages are not pinned, but a change is reported. */
   readonly manifests: readonly (readonly [string, string])[];
   readonly bundle?: PluginBundle | undefined;
 }

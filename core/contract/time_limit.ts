@@ -14,7 +14,7 @@ export interface LimitedCall {
   /** The key of its entity. */
   readonly key?: string | undefined;
   readonly message?: AnyMessage;
-  /** The same for all copies of a request. It is a function, since it is seldom needed. */
+  /** An id that all copies of a request share. It is a function, since it is seldom needed. */
   readonly requestId?: () => string | undefined;
   /** The running agent. Each takeover makes a new one. */
   readonly instance?: object | undefined;

@@ -54,7 +54,7 @@ interface Entry<T> {
 interface CallerQueue<T> {
   readonly caller: AgentId;
   readonly entries: Queue<Entry<T>>;
-  /** Those of `entries` that have a number. */
+  /** The queued requests that have a deadline, by their numbers. */
   readonly numbered: Map<number | undefined, Entry<T>>;
   /** The highest number of its requests. */
   last: number;
@@ -86,7 +86,7 @@ export interface CallerEvents<T> {
 export class CallerQueues<T> {
   readonly #events: CallerEvents<T>;
   readonly #queues = new Map<AgentId, CallerQueue<T>>();
-  /** The same queues, in the order of their turns. */
+  /** The callers' queues, in the order of their turns. */
   readonly #turns = new Queue<CallerQueue<T>>();
   #size = 0;
   #length = 0;
