@@ -7,9 +7,9 @@ import {
   type InspectionType,
   pageLimits,
   type Paging,
-  parseCursor,
   type Results,
 } from "../../core/messages/inspection.ts";
+import { parseCursor } from "../../core/messages/cursor.ts";
 import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";

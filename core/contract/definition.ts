@@ -8,7 +8,7 @@ import type { AgentId } from "../id.ts";
 import type { QuickChecks } from "../schemas/quick_check.ts";
 import type { Schema } from "../schemas/schema.ts";
 import type { Difference } from "../state/differences.ts";
-import type { IndexFields } from "./index_fields.ts";
+import type { IndexedFields } from "./index_fields.ts";
 import type { TimelineEntry } from "./timeline.ts";
 
 /**
@@ -126,7 +126,11 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   /** See {@linkcode Agent.keyedBy}. With it, the durable state is a Map of the entities, and each record names its key. */
   readonly keyedBy?: string;
   /** See {@linkcode Agent.index}. It takes the state of one entity. */
-  index?(durable: unknown): IndexFields;
+  index?(durable: unknown): IndexedFields;
+  /** The fields of the index that ranges and orders can use. */
+  readonly sortable?: readonly string[];
+  /** The fields of the index whose values no two entities may share. */
+  readonly unique?: readonly string[];
   /** See {@linkcode Agent.timeline}. */
   timeline?(durable: unknown): readonly TimelineEntry[];
   /** See {@linkcode Agent.verify}. */

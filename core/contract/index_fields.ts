@@ -6,54 +6,106 @@ import { isPlainObject } from "../data/data.ts";
 /** A value that an entity can be found by. */
 export type IndexValue = string | number | boolean | null;
 
-/** What `index` returns for an entity. A field that is undefined is left out. */
+/** The fields of an index without arrays. A field that is undefined is left out. */
 export type IndexFields = { readonly [field: string]: IndexValue | undefined };
 
-/** How many fields an entity may have in the index, and how many characters a name or a value. */
-export const indexLimits = { fields: 16, length: 1024 } as const;
+/** What `index` returns for an entity. An array matches by any of its elements. */
+export type IndexedFields = {
+  readonly [field: string]: IndexValue | readonly IndexValue[] | undefined;
+};
 
-/** What is wrong with the fields of an entity, or with those that a list asks for; undefined if nothing is. */
-export function validateIndexFields(fields: unknown): string | undefined {
+/** The limits of one entity in the index. */
+export const indexLimits = {
+  fields: 16,
+  sortable: 4,
+  /** The characters of a name or a value. */
+  length: 1024,
+  /** The elements of all arrays together, and their characters. */
+  elements: 1000,
+  elementsLength: 64_000,
+  /** The characters of the key, times the elements. Each row of the index has the key. */
+  keysLength: 1_000_000,
+} as const;
+
+/** What `index` needs of a definition. */
+interface IndexedAgent {
+  readonly type?: string;
+  readonly sortable?: readonly string[] | undefined;
+  index?(durable: unknown): IndexedFields;
+}
+
+/** The values by which a field finds its entity. An array may repeat one. */
+export function valuesOf(fields: IndexedFields, field: string): readonly IndexValue[] {
+  const value = Object.hasOwn(fields, field) ? fields[field] : undefined;
+  return value === undefined ? [] : typeof value === "object" && value !== null ? value : [value];
+}
+
+/** What is wrong with a value, or with the name of its field; undefined if nothing is. */
+export function validateIndexValue(field: string, value: unknown): string | undefined {
+  const length = Math.max(field.length, typeof value === "string" ? value.length : 0);
+  if (length > indexLimits.length) {
+    return `${
+      field.slice(0, 100)
+    } has ${length} characters, expected at most ${indexLimits.length}`;
+  }
+  if (typeof value === "string" || typeof value === "boolean") return undefined;
+  if (value === null || Number.isFinite(value)) return undefined;
+  const found = typeof value === "number" ? value : `of type ${typeof value}`;
+  return `${field} is ${found}, expected a string, a number, a boolean or null`;
+}
+
+function validateFields(agent: IndexedAgent, fields: unknown, key = ""): string | undefined {
   if (typeof fields !== "object" || fields === null || !isPlainObject(fields)) {
     return "found no object, expected one such as { status }";
   }
   let count = 0;
+  let arrays: [string, unknown[]][] | undefined;
   for (const field in fields) {
     const value = fields[field];
     if (++count > indexLimits.fields) return `it has more than ${indexLimits.fields} fields`;
-    const length = Math.max(field.length, typeof value === "string" ? value.length : 0);
-    if (length > indexLimits.length) {
-      return `${
-        field.slice(0, 100)
-      } has ${length} characters, expected at most ${indexLimits.length}`;
+    const problem = validateIndexValue(field, Array.isArray(value) ? null : value ?? null);
+    if (problem !== undefined) return problem;
+    if (!Array.isArray(value)) continue;
+    if (agent.sortable?.includes(field)) return `${field} is an array, which cannot be sortable`;
+    (arrays ??= []).push([field, value]);
+  }
+  return arrays && validateArrays(arrays, key);
+}
+
+function validateArrays(arrays: readonly [string, unknown[]][], key: string): string | undefined {
+  const most = Math.min(indexLimits.elements, Math.floor(indexLimits.keysLength / key.length));
+  let [count, length] = [0, 0];
+  for (const [field, elements] of arrays) {
+    if ((count += elements.length) > most) {
+      return `with ${field}, its arrays have ${count} elements, expected at most ${most}` +
+        (most < indexLimits.elements ? ` for a key of ${key.length} characters` : "");
     }
-    if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value ?? 0)) {
-      continue;
+    for (const element of elements) {
+      const problem = validateIndexValue(field, element);
+      if (problem !== undefined) return `an element of ${problem}`;
+      if (typeof element === "string") length += element.length;
     }
-    const found = typeof value === "number" ? value : `of type ${typeof value}`;
-    return `${field} is ${found}, expected a string, a number, a boolean or null`;
+    if (length > indexLimits.elementsLength) {
+      return `with ${field}, its arrays have ${length} characters, expected at most ${indexLimits.elementsLength}`;
+    }
   }
 }
 
 /** @throws {Error} if `index` throws for this state, or returns what no index can hold. */
-export function indexFieldsOf(
-  agent: { readonly type?: string; index?(durable: unknown): IndexFields },
-  durable: unknown,
-  key?: string,
-): IndexFields {
+export function indexFieldsOf(agent: IndexedAgent, durable: unknown, key?: string): IndexedFields {
   const fields = withinLimit(
     agent,
     pureCall("index", key),
     () => agent.index ? agent.index(durable) : {},
   );
-  const problem = validateIndexFields(fields);
+  const problem = validateFields(agent, fields, key);
   if (problem === undefined) return fields;
   throw new TypeError(`Cannot use the result of index(): ${problem}`);
 }
 
 /** The fields that a new entity has in the index, as far as that can be told without attrs; undefined without an index. */
 export function indexNamesOf(agent: {
-  index?(durable: unknown): IndexFields;
+  index?(durable: unknown): IndexedFields;
   readonly "~entity"?: { durable(attrs: unknown): unknown };
 }): string[] | undefined {
   try {

@@ -5,12 +5,16 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import type { Json } from "../data/data.ts";
-import { type IndexFields, validateIndexFields } from "../contract/index_fields.ts";
+import type { IndexedFields, IndexFields, IndexValue } from "../contract/index_fields.ts";
+import { fieldsOf } from "../data/record.ts";
+import { parseCursor } from "./cursor.ts";
+import { type Filter, type Ordering, validateQuery } from "./list_query.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 
-/** Whether each is a request or a query. All but the first need the right to control. */
+/** Whether each is a request or a query. All but the first two need the right to control. */
 export const inspections = {
   "ovid.list": "query",
+  "ovid.count": "query",
   "ovid.entities": "query",
   "ovid.entity": "query",
   "ovid.failing": "query",
@@ -24,7 +28,8 @@ export const resultType = "ovid.result";
 export const isInspection = (type: string): type is InspectionType =>
   Object.hasOwn(inspections, type);
 
-export const needsControl = (type: string): boolean => type !== "ovid.list" && isInspection(type);
+export const needsControl = (type: string): boolean =>
+  type !== "ovid.list" && type !== "ovid.count" && isInspection(type);
 
 /** How many items a page has by default, and at most. */
 export const pageLimits = { usual: 100, most: 1000 } as const;
@@ -58,8 +63,15 @@ export type WorkAction = "retry" | "hold" | "cancel" | "resolve";
 
 /** The fields of each question. */
 export interface Inspections {
-  /** With `asText`, "7" also finds 7, for callers that have only text. */
-  "ovid.list": ListOptions & { readonly asText?: boolean };
+  "ovid.list": Paging & Filter & {
+    readonly orderBy?: Ordering | undefined;
+    /** A query for each entity, without the field of its key. */
+    readonly ask?: AnyMessage | undefined;
+    /** Set if the caller only skips the entities, and so needs no `index`. */
+    readonly onlyKeys?: boolean;
+  };
+  /** With `by`, each value of that field is counted. */
+  "ovid.count": Filter & { readonly by?: string | undefined; readonly resume?: CountPlace };
   "ovid.entities": Inspections["ovid.list"] & {
     readonly prefix?: string;
     readonly failing?: boolean;
@@ -83,7 +95,14 @@ export interface Inspections {
 
 /** The fields of each result. A page may be short, or empty, though it has a `next`: each step of a host is bounded. */
 export interface Results {
-  "ovid.list": Page<EntityList["entities"][number]>;
+  "ovid.list": Page<Asked & { readonly key: string; readonly index: IndexedFields }>;
+  /** What was counted since the question's `resume`. If the shards have changed, the count is restarted instead. */
+  "ovid.count": {
+    readonly count: number;
+    readonly counts: readonly (readonly [value: IndexValue, count: number])[];
+    readonly resume?: CountPlace;
+    readonly isRestarted?: true;
+  };
   "ovid.entities": Page<EntitySummary>;
   "ovid.entity": EntityView;
   "ovid.failing": Page<WorkView>;
@@ -91,12 +110,33 @@ export interface Results {
   "ovid.work": { readonly work?: WorkView; readonly isSkipped?: true };
 }
 
-export type Page<Item> = { readonly items: readonly Item[]; readonly next?: string };
+export type Page<Item> = {
+  readonly items: readonly Item[];
+  readonly next?: string;
+  /** Set by list_steps.ts, from the items that have an `error`. */
+  readonly failed?: readonly FailedEntity[];
+};
 
-export type EntitySummary = {
+/** An entity of a list whose query has failed. */
+export type FailedEntity = {
+  /** The entity's key. */
+  readonly key: string;
+  /** The code with which a direct query would have failed. */
+  readonly code: string;
+  /** The reason, in words. */
+  readonly why: string;
+};
+
+/** With `ask`, an item has one of these. */
+export type Asked = { readonly answer?: Json; readonly error?: Omit<FailedEntity, "key"> };
+
+/** The first place that a count has not covered. It takes the shards one after another. */
+export type CountPlace = { readonly shard: number; readonly shards: number; readonly from: string };
+
+export type EntitySummary = Asked & {
   readonly key: string;
   /** Missing if the agent has no `index`. */
-  readonly index?: IndexFields;
+  readonly index?: IndexedFields;
   /** The first of its work that has an error. */
   readonly failing?: WorkView;
   /** Only in a list of failing entities: why the code cannot use its state. */
@@ -127,7 +167,7 @@ export type EntityView = TimelineView & {
   readonly problem?: string;
   /** The beginning of the text of a state that is too large. */
   readonly excerpt?: string;
-  readonly index?: IndexFields;
+  readonly index?: IndexedFields;
   /** That with an error comes first. */
   readonly work: readonly WorkView[];
   readonly hasMoreWork?: true;
@@ -163,36 +203,23 @@ export const relayField = "ovid.relay";
 
 export type Relay = { readonly shard: number; readonly shards: number; readonly found?: Json };
 
-/** A place in the order of rows, as a text that is safe in a URL and in a shell. */
-export const formatCursor = (order: string): string =>
-  `c${
-    order.replace(
-      /[^a-zA-Z0-9-]/g,
-      (unit) => `_${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-    )
-  }_`;
-
-/** Undefined unless {@linkcode formatCursor} has made it. */
-export function parseCursor(cursor: unknown): string | undefined {
-  if (typeof cursor !== "string") return undefined;
-  const order = cursor.slice(1, -1).replace(
-    /_([0-9a-f]{4})/g,
-    (_, hex) => String.fromCharCode(parseInt(hex, 16)),
-  );
-  return order.isWellFormed() && formatCursor(order) === cursor ? order : undefined;
-}
-
 /** What is wrong with such a question, beginning with the field; undefined if nothing is. */
 export function validateInspection(message: AnyMessage): string | undefined {
-  const { type, limit = 1, after, where = {}, action } = message;
+  const { type, limit = 1, after, orderBy, resume, action } = message;
   if (!Number.isInteger(limit) || Number(limit) < 1 || Number(limit) > pageLimits.most) {
     return `limit: expected a whole number from 1 to ${pageLimits.most}`;
   }
-  if (after !== undefined && parseCursor(after) === undefined) {
-    return 'after: expected the "next" of an earlier page';
+  const problem = validateQuery(message);
+  if (problem !== undefined) return problem;
+  if (after !== undefined && parseCursor(after, orderBy as Ordering | undefined) === undefined) {
+    const isOrdered = orderBy !== undefined || (typeof after === "string" && /^o\w+\./.test(after));
+    return `after: expected the "next" of an earlier page${
+      isOrdered ? " with the same order" : ""
+    }`;
   }
-  const problem = validateIndexFields(where);
-  if (problem !== undefined) return `where: ${problem}`;
+  if (resume !== undefined && !isCountPlace(resume)) {
+    return "resume: expected that of an earlier result";
+  }
   const needed = type === "ovid.entity" ? "key" : type === "ovid.work" ? "work" : undefined;
   const wrong = ["key", "work", "prefix", "name", "by"]
     .find((field) =>
@@ -201,4 +228,10 @@ export function validateInspection(message: AnyMessage): string | undefined {
   if (wrong !== undefined) return `${wrong}: expected a string`;
   if (type !== "ovid.work" || workActions.some((each) => each === action)) return undefined;
   return `action: expected one of ${workActions.join(", ")}`;
+}
+
+function isCountPlace(place: unknown): boolean {
+  const { shard, shards, from } = fieldsOf(place);
+  return Number.isInteger(shard) && Number.isInteger(shards) && typeof from === "string" &&
+    from.isWellFormed();
 }

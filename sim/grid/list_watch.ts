@@ -39,7 +39,7 @@ function sampleOf(runner: Runner): Sample {
   const fields = new Map<string, IndexFields>();
   for (const [key, durable] of fieldsOf(runner.state).durable as Entities) {
     try {
-      fields.set(key, indexFieldsOf(runner.definition ?? {}, durable));
+      fields.set(key, indexFieldsOf(runner.definition ?? {}, durable) as IndexFields);
     } catch {
       // An entity that older code has stored is listed without fields.
       fields.set(key, {});
@@ -147,7 +147,7 @@ export class ListWatch {
       if (answer.code === "invalid") return this.#end(false);
       if (answer.type !== resultType) return this.#fail(listing, `has failed: ${answer.why}`);
       const { items, next } = answer as typeof answer & Results["ovid.list"];
-      listing.entities.push(...items);
+      listing.entities.push(...items as typeof listing.entities);
       if (next !== undefined) return this.#askForPage(listing, next);
       const problem = validateListing(listing);
       if (problem !== undefined) this.#fail(listing, problem);

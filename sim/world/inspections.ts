@@ -44,7 +44,7 @@ export function askForList(exchange: Exchange, agent: string, options: ListOptio
   do {
     const paging = { limit: limit - entities.length, ...next !== undefined && { after: next } };
     const page = resultOf(exchange, `list ${agent}`, { type: "ovid.list", where, ...paging });
-    entities.push(...page.items);
+    entities.push(...page.items as typeof entities);
     next = page.next;
   } while (next !== undefined && entities.length < limit);
   return next === undefined ? { entities } : { entities, next };

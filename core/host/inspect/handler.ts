@@ -69,6 +69,7 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }
   if (question.type === "ovid.entity") return viewOfEntity(step, question.key);
+  if (question.type === "ovid.count") throw new Refusal("this box cannot count");
   const own = question.type === "ovid.failing"
     ? listFailing(step, question)
     : question.type === "ovid.list"

@@ -1,7 +1,7 @@
 // Lists the entities of an agent or a shard. The index has their rows, so those that have changed since are read from memory.
 
 import { readJson } from "../../data/json.ts";
-import { type IndexFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
 import type { EntitySummary, Inspections } from "../../messages/inspection.ts";
 import { isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { dataOf, type Step } from "../step.ts";
@@ -13,7 +13,7 @@ import { findUnfit, problemOf } from "./unfit.ts";
 import { failingEntities, failingOf } from "./views.ts";
 
 /** By their row keys, the fields of the entities that no row has as they are; undefined for a deleted one. */
-type Changed = ReadonlyMap<string, IndexFields | undefined>;
+type Changed = ReadonlyMap<string, IndexedFields | undefined>;
 
 /** @param showsWork Whether the caller may see errors. */
 export function listEntities(
@@ -28,7 +28,7 @@ export function listEntities(
   const { index } = baseOf(data);
   if (wanted.length > 0 || !showsWork) requireIndex(step);
   const changed = changedIn(step);
-  const fits = (fields: IndexFields | undefined) =>
+  const fits = (fields: IndexedFields | undefined) =>
     fields !== undefined &&
     wanted.every(([field, value]) =>
       fields[field] === value ||
@@ -37,7 +37,7 @@ export function listEntities(
   const fresh = sourceOf(changed.keys().filter((key) => fits(changed.get(key))));
   const withFresh = (stored: KeySource): KeySource => (from, limit) =>
     mergeKeys([stored, fresh], from, limit, (key) => !changed.has(key) || fits(changed.get(key)));
-  const sources = wanted.map(([field, value]) => withFresh(index.keysWith(field, value)));
+  const sources = wanted.map(([field, value]) => withFresh(index.keysWith(field, String(value))));
   const [start, first] = [startOf(question), rowKeyOf(prefix)];
   const from = start > first ? start : first;
   const unfit = failing ? findUnfit(step, from) : undefined;
@@ -54,7 +54,7 @@ export function listEntities(
     (rowKey) => {
       const isStored = hasIndex && !changed.has(rowKey);
       const fields = isStored
-        ? readJson(index.textOf(rowKey)) as IndexFields
+        ? readJson(index.textOf(rowKey)) as IndexedFields
         : changed.get(rowKey) ?? {};
       if (!fits(fields)) return undefined;
       const key = textOfRowKey(rowKey);
@@ -85,7 +85,7 @@ function anyOf(sources: KeySource[], end: string | undefined): KeySource {
 function changedIn(step: Step): Changed {
   const { definition } = step.instance;
   const { entities } = dataOf(step);
-  const changed = new Map<string, IndexFields | undefined>();
+  const changed = new Map<string, IndexedFields | undefined>();
   for (const key of entities.unwrittenKeys) {
     try {
       const durable = entities.peek(key);

@@ -1,13 +1,8 @@
 // Pages of items in the order of rows. A cursor is a place in that order, so it means the same with any number of shards.
 
 import { jsonLength, lengths } from "../../data/lengths.ts";
-import {
-  formatCursor,
-  type Page,
-  pageLimits,
-  type Paging,
-  parseCursor,
-} from "../../messages/inspection.ts";
+import { type Page, pageLimits, type Paging } from "../../messages/inspection.ts";
+import { formatCursor, parseCursor } from "../../messages/cursor.ts";
 import { keyAfter } from "../../store.ts";
 import type { KeySource } from "../store/rows.ts";
 import { Refusal } from "./refusal.ts";

@@ -1,0 +1,138 @@
+// The caller's side of a list or a count. A host answers after a bounded step, so that it can do other work, and the
+// caller asks again until it has the whole result. The progress is plain data, since the gateway keeps it in its state.
+//
+//   const progress = beginList(query);
+//   while (progress.question !== undefined) advanceList(progress, await ask(progress.question));
+//   return progress.page;
+
+import type { IndexValue } from "../contract/index_fields.ts";
+import { sortKeyOf } from "../data/sort_key.ts";
+import { formatCursor } from "./cursor.ts";
+import {
+  type FailedEntity,
+  type Inspections,
+  type Page,
+  pageLimits,
+  type Results,
+} from "./inspection.ts";
+import { queryLimits } from "./list_query.ts";
+
+/** A question for a page. Only the caller knows of `offset`. */
+export type ListQuery = Inspections["ovid.list"] & { readonly offset?: number | undefined };
+
+export interface ListProgress<Query extends ListQuery, Item> {
+  readonly query: Query;
+  /** What to ask next; undefined once the page is complete. */
+  question: Query | undefined;
+  /** How many items are still to be skipped. */
+  offset: number;
+  page: Page<Item>;
+}
+
+/** Begins any paged question that `validateInspection` accepts. */
+export function beginList<Query extends ListQuery, Item>(query: Query): ListProgress<Query, Item> {
+  const { offset = 0, orderBy } = query;
+  const progress = { query, offset, page: { items: [] } };
+  // A box of release 0.1.0 would ignore `orderBy`, but refuses its cursor.
+  const after = query.after ?? (orderBy && formatCursor("", orderBy));
+  return { ...progress, question: questionOf(progress, after) };
+}
+
+/** Takes the result of `progress.question`. */
+export function advanceList<Query extends ListQuery, Item>(
+  progress: ListProgress<Query, Item>,
+  result: Page<Item>,
+): void {
+  const { page } = progress;
+  const { next } = result;
+  if (progress.offset > 0) progress.offset -= result.items.length;
+  else {
+    const { items, failed } = progress.query.ask === undefined ? result : answeredIn(result);
+    const allFailed = [...page.failed ?? [], ...failed ?? []];
+    progress.page = {
+      items: page.items.concat(items),
+      ...allFailed.length > 0 && { failed: allFailed },
+      ...next !== undefined && { next },
+    };
+  }
+  const isComplete = next === undefined || missingIn(progress) <= 0;
+  progress.question = isComplete ? undefined : questionOf(progress, next);
+}
+
+/** Moves the entities without an answer to `failed`. */
+function answeredIn<Item>(result: Page<Item>): Page<Item> {
+  const failed: FailedEntity[] = [];
+  const items = result.items.filter((item) => {
+    const { key, answer, error = outdated } = item as Results["ovid.list"]["items"][number];
+    if (answer === undefined) failed.push({ key, ...error });
+    return answer !== undefined;
+  });
+  return { items, failed };
+}
+
+const outdated = {
+  code: "invalid",
+  why: "its box must run Ovid 0.2.0 or later to answer in a list",
+};
+
+type Collected<Query extends ListQuery> = Omit<ListProgress<Query, unknown>, "question">;
+
+function missingIn({ query, page }: Collected<ListQuery>): number {
+  return (query.limit ?? pageLimits.usual) - page.items.length - (page.failed?.length ?? 0);
+}
+
+function questionOf<Query extends ListQuery>(
+  progress: Collected<Query>,
+  after: string | undefined,
+): Query {
+  const { offset: _, ask, ...query } = progress.query;
+  const wanted = progress.offset > 0
+    ? { limit: Math.min(progress.offset, pageLimits.most), onlyKeys: true }
+    : { limit: missingIn(progress), ...ask && { ask } };
+  return { ...query, ...wanted, ...after !== undefined && { after } } as Query;
+}
+
+/** How many entities have a value. */
+export type ValueCount<Value = IndexValue> = {
+  /** A value of the field, or an element of its array. */
+  readonly value: Value;
+  /** The number of entities. */
+  readonly count: number;
+};
+
+export interface CountProgress {
+  /** What to ask next; undefined once the count is complete, or has a problem. */
+  question: Inspections["ovid.count"] | undefined;
+  /** The result without `by`. With it, this only shows the progress. */
+  count: number;
+  readonly counts: Map<IndexValue, number>;
+  /** Why the caller must fail with the code `tooLarge`. */
+  problem?: string;
+}
+
+export function beginCount(question: Inspections["ovid.count"]): CountProgress {
+  return { question, count: 0, counts: new Map() };
+}
+
+/** Takes the result of `progress.question`. */
+export function advanceCount(progress: CountProgress, result: Results["ovid.count"]): void {
+  const { counts, question } = progress;
+  if (result.isRestarted) counts.clear();
+  progress.count = result.count + (result.isRestarted ? 0 : progress.count);
+  for (const [value, count] of result.counts) counts.set(value, (counts.get(value) ?? 0) + count);
+  progress.question = result.resume && { ...question, resume: result.resume };
+  if (counts.size <= queryLimits.distinct) return;
+  progress.question = undefined;
+  progress.problem = `${question?.by} has more than ${queryLimits.distinct} different values; ` +
+    'count fewer entities with "where"';
+}
+
+/** The result of a count with `by`. Equal counts are in the order of their values. */
+export function largestCounts(
+  { counts }: CountProgress,
+  limit: number = pageLimits.usual,
+): ValueCount[] {
+  return Array.from(counts, ([value, count]) => ({ value, count, order: sortKeyOf(value) }))
+    .sort((a, b) => b.count - a.count || (a.order < b.order ? -1 : 1))
+    .slice(0, limit).map(({ value, count }) => ({ value, count }));
+}
