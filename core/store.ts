@@ -25,9 +25,16 @@ export type Change = readonly [table: Table, key: string, value: string | null];
 export interface StoreReader {
   /** The value of a row; undefined if the table lacks it. */
   get(table: Table, key: string): string | undefined;
-  /** The first keys that are not below `from`, ascending. */
-  keys(table: Table, from: string, limit: number): string[];
+  /** The first keys that are not below `from`, ascending unless `range` says otherwise. */
+  keys(table: Table, from: string, limit: number, range?: KeyRange): string[];
 }
+
+/**
+ * The upper end of a scan. A descending scan begins there.
+ *
+ * @internal
+ */
+export type KeyRange = { readonly below: string; readonly isDescending?: boolean };
 
 /** @internal */
 export interface Store extends StoreReader {
@@ -91,6 +98,7 @@ export function rowKeyOf(text: string): string {
 
 /** The reverse of {@linkcode rowKeyOf}. */
 export function textOfRowKey(key: string): string {
+  if (!key.includes("\\")) return key;
   return key.replace(/\\u(\w{4})/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 

@@ -5,6 +5,7 @@ import { messageOf, OvidError } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   type Change,
+  type KeyRange,
   type Store,
   storeError,
   type Stores,
@@ -75,8 +76,8 @@ export class FileStore implements Store {
     return this.#reader?.get(table, key);
   }
 
-  keys(table: Table, from: string, limit: number): string[] {
-    return this.#reader?.keys(table, from, limit) ?? [];
+  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+    return this.#reader?.keys(table, from, limit, range) ?? [];
   }
 
   commit(changes: readonly Change[]): void {
@@ -138,7 +139,7 @@ export class StoreFolder implements Stores {
     this.#viewed.push(name);
     return {
       get: (table, key) => reader.get(table, key),
-      keys: (table, from, limit) => reader.keys(table, from, limit),
+      keys: (table, from, limit, range) => reader.keys(table, from, limit, range),
       close: () => {
         this.#viewed.splice(this.#viewed.indexOf(name), 1);
         reader.close();

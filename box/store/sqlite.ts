@@ -2,7 +2,14 @@
 
 import { resolve, toFileUrl } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
-import { type Change, storeError, type StoreView, type Table, tables } from "../../core/store.ts";
+import {
+  type Change,
+  type KeyRange,
+  storeError,
+  type StoreView,
+  type Table,
+  tables,
+} from "../../core/store.ts";
 import { exists } from "../if_there.ts";
 
 /** What is used of `node:sqlite`. */
@@ -115,7 +122,7 @@ export class SqliteReader implements StoreView {
   readonly #modules = loadModules();
   readonly #database: Database;
   readonly #gets = new Map<Table, Statement>();
-  readonly #scans = new Map<Table, Statement>();
+  readonly #scans = new Map<string, Statement>();
   readonly #isView: boolean;
   #isReading = false;
 
@@ -159,14 +166,13 @@ export class SqliteReader implements StoreView {
     );
   }
 
-  keys(table: Table, from: string, limit: number): string[] {
+  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
     const rows = this.#reading(() => {
       this.#begin();
-      const sql = `select key from ${table} where key >= ? order by key limit ?`;
-      return this.#scans.getOrInsertComputed(table, () => this.#database.prepare(sql)).all(
-        from,
-        limit,
-      );
+      const sql = `select key from ${table} where key >= ?${range ? " and key < ?" : ""} ` +
+        `order by key ${range?.isDescending ? "desc" : "asc"} limit ?`;
+      const scan = this.#scans.getOrInsertComputed(sql, () => this.#database.prepare(sql));
+      return range ? scan.all(from, range.below, limit) : scan.all(from, limit);
     });
     return rows.map((row) => String((row as { readonly key: unknown }).key));
   }

@@ -49,6 +49,8 @@ export type Served = {
  * @internal
  */
 export interface EntityParts {
+  /** The `upgrade` of one entity. */
+  readonly upgrade?: AgentDefinition["upgrade"];
   durable(attrs: unknown): unknown;
   /** Undefined if entities have no volatile state. */
   readonly init: ((attrs: unknown, self: AgentId) => object) | undefined;

@@ -84,6 +84,13 @@ export function testStores(kind: string, open: () => { stores: Stores } & AsyncD
           store.keys(table, from, limit),
           [...rows.keys()].sort().filter((key) => key >= from).slice(0, limit),
         );
+        const below = `k${draw(200)}`;
+        const within = [...rows.keys()].sort().filter((key) => key >= from && key < below);
+        assertEquals(store.keys(table, from, limit, { below }), within.slice(0, limit));
+        assertEquals(
+          store.keys(table, from, limit, { below, isDescending: true }),
+          within.reverse().slice(0, limit),
+        );
         assertEquals(store.get(table, from), rows.get(from));
       }
     }

@@ -1,8 +1,8 @@
 // The handler of the questions of ../../messages/inspection.ts. An action is a request like any other, so it takes effect once.
 
 import type { AnyMessage } from "../../contract/agent.ts";
-import type { Json } from "../../data/data.ts";
 import {
+  type EntitySummary,
   type Inspections,
   inspections,
   type InspectionType,
@@ -10,6 +10,7 @@ import {
   type Relay,
   relayField,
   resultType,
+  type WorkView,
 } from "../../messages/inspection.ts";
 import {
   answerCaller,
@@ -20,6 +21,7 @@ import {
 } from "../requests/requests.ts";
 import type { Step } from "../step.ts";
 import { actOnWork } from "./actions.ts";
+import { countEntities } from "./counts.ts";
 import { listEntities } from "./lists.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
@@ -69,13 +71,17 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }
   if (question.type === "ovid.entity") return viewOfEntity(step, question.key);
-  if (question.type === "ovid.count") throw new Refusal("this box cannot count");
-  const own = question.type === "ovid.failing"
-    ? listFailing(step, question)
-    : question.type === "ovid.list"
-    ? listEntities(step, { ...question, failing: false }, false)
-    : listEntities(step, question, true);
-  const earlier = relay?.found as Found<Json> | undefined;
-  const found = mergeFound<unknown>(earlier === undefined ? [own] : [earlier, own], question.limit);
-  return isLast ? pageOf(found) : forward(found);
+  if (question.type === "ovid.count") {
+    const { problems, ...counted } = countEntities(step, question, relay);
+    if (!isLast && counted.resume === undefined) return forward({ ...counted, problems });
+    if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
+    return counted;
+  }
+  if (question.type === "ovid.failing") {
+    const earlier = relay?.found as Found<WorkView> | undefined;
+    const found = mergeFound(earlier, listFailing(step, question), question, (work) => work);
+    return isLast ? pageOf(found) : forward(found);
+  }
+  const found = listEntities(step, question, relay?.found as Found<EntitySummary> | undefined);
+  return isLast ? pageOf(found, question.orderBy) : forward(found);
 }

@@ -1,139 +1,127 @@
-// Lists the entities of an agent or a shard. The index has their rows, so those that have changed since are read from memory.
+// Lists the entities of an agent or a shard.
 
-import { readJson } from "../../data/json.ts";
-import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
-import type { EntitySummary, Inspections } from "../../messages/inspection.ts";
-import { isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
-import { dataOf, type Step } from "../step.ts";
-import { baseOf } from "../store/overlay.ts";
-import { type KeySource, mergeKeys } from "../store/rows.ts";
-import { findItems, type Found, sourceOf, startOf } from "./pages.ts";
-import { Refusal } from "./refusal.ts";
+import { jsonLength, lengths, roughLength } from "../../data/lengths.ts";
+import { parseCursor } from "../../messages/cursor.ts";
+import {
+  type Asked,
+  type EntitySummary,
+  type Inspections,
+  pageLimits,
+} from "../../messages/inspection.ts";
+import { rowKeyOf, textOfRowKey } from "../../store.ts";
+import type { Step } from "../step.ts";
+import { conditionsOf } from "./conditions.ts";
+import { IndexReader } from "./index_reader.ts";
+import { orderOf } from "./order.ts";
+import { findItems, type Found, mergeFound, placeLength, type Scan } from "./pages.ts";
+import { planScan, rangeOrdersOf, type Search, seekInNarrowRange } from "./plan.ts";
+import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
 import { failingEntities, failingOf } from "./views.ts";
 
-/** By their row keys, the fields of the entities that no row has as they are; undefined for a deleted one. */
-type Changed = ReadonlyMap<string, IndexedFields | undefined>;
+type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
 
-/** @param showsWork Whether the caller may see errors. */
+/** @param earlier What the shards before this one have found. */
 export function listEntities(
   step: Step,
-  question: Inspections["ovid.entities"],
-  showsWork: boolean,
+  question: Question,
+  earlier: Found<EntitySummary> | undefined,
 ): Found<EntitySummary> {
-  const { definition } = step.instance;
-  const data = dataOf(step);
-  const { where = {}, asText, prefix = "", failing, limit } = question;
-  const wanted = Object.entries(where).filter(([, value]) => value !== undefined);
-  const { index } = baseOf(data);
-  if (wanted.length > 0 || !showsWork) requireIndex(step);
-  const changed = changedIn(step);
-  const fits = (fields: IndexedFields | undefined) =>
-    fields !== undefined &&
-    wanted.every(([field, value]) =>
-      fields[field] === value ||
-      (asText && fields[field] !== undefined && `${fields[field]}` === `${value}`)
-    );
-  const fresh = sourceOf(changed.keys().filter((key) => fits(changed.get(key))));
-  const withFresh = (stored: KeySource): KeySource => (from, limit) =>
-    mergeKeys([stored, fresh], from, limit, (key) => !changed.has(key) || fits(changed.get(key)));
-  const sources = wanted.map(([field, value]) => withFresh(index.keysWith(field, String(value))));
-  const [start, first] = [startOf(question), rowKeyOf(prefix)];
-  const from = start > first ? start : first;
-  const unfit = failing ? findUnfit(step, from) : undefined;
-  const rest = unfit?.rest?.startsWith(first) ? unfit.rest : undefined;
-  if (unfit !== undefined) sources.push(anyOf([failingEntities(step), sourceOf(unfit.keys)], rest));
-  if (sources.length === 0) sources.push(withFresh(data.entities.keys.bind(data.entities)));
-  const within = (source: KeySource): KeySource => (from, limit) =>
-    source(from, limit).filter((key) => key.startsWith(first));
-  const errorOf = showsWork ? failingOf(step) : undefined;
-  const hasIndex = definition.index !== undefined && !index.isBuilding;
-  const found = findItems(
-    sources.map(within),
-    { from, limit },
-    (rowKey) => {
-      const isStored = hasIndex && !changed.has(rowKey);
-      const fields = isStored
-        ? readJson(index.textOf(rowKey)) as IndexedFields
-        : changed.get(rowKey) ?? {};
-      if (!fits(fields)) return undefined;
-      const key = textOfRowKey(rowKey);
-      const [work] = errorOf?.(key, 1) ?? [];
-      const problem = failing ? problemOf(step, key) : undefined;
-      if (failing && work === undefined && problem === undefined) return undefined;
-      return {
-        key,
-        ...hasIndex && { index: fields },
-        ...work && { failing: work },
-        ...problem !== undefined && { problem },
-      };
-    },
-  );
+  const showsWork = question.type === "ovid.entities";
+  const failing = showsWork && question.failing === true;
+  const index = new IndexReader(step);
+  const [conditions, order] = [conditionsOf(question), orderOf(question.orderBy)];
+  const needsIndex = !showsWork || conditions.length > 0 || order !== undefined;
+  if (needsIndex) index.require(conditions, order);
+  const ask = question.ask && ((_key: string): Asked => ({}));
+  const own = (failing ? findFailing : findEntities)({ index, conditions, order }, question, step);
+  const problems = own.items.length > 0
+    ? []
+    : conditions.flatMap(({ field }) => index.validateField("where", field) ?? []);
+  const hasIndex = step.instance.definition.index !== undefined;
+  const workOf = showsWork ? failingOf(step) : undefined;
+  const found = mergeFound(earlier, { ...own, problems }, question, (rowKey): EntitySummary => {
+    const key = textOfRowKey(rowKey);
+    if (question.onlyKeys) return { key };
+    const [work] = workOf?.(key, 1) ?? [];
+    const problem = failing ? problemOf(step, key) : undefined;
+    return {
+      key,
+      ...hasIndex && { index: index.fieldsOf(rowKey) ?? {} },
+      ...ask && withinPage(ask(key)),
+      ...work && { failing: work },
+      ...problem !== undefined && { problem },
+    };
+  });
+  // An entity of the page may have shown that a field has changed.
+  if (needsIndex) index.require(conditions, order);
+  return found;
+}
+
+function findEntities(search: Search, question: Question): Found<string> {
+  const limits = limitsOf(question);
+  const plan = () => withPrefix(planScan(search, limits.limit), question);
+  if (rangeOrdersOf(search).length === 0) return findItems(plan(), limits);
+  // A wide range fills the page soon. A narrow one is cheaper to read whole.
+  const tried = findItems(plan(), { ...limits, budget: 256 + 4 * limits.limit });
+  if (tried.rest === undefined || tried.items.length === limits.limit) return tried;
+  const narrow = seekInNarrowRange(search);
+  return findItems({ ...plan(), ...narrow && { seeks: [narrow] } }, limits);
+}
+
+/** Finds the entities with work that has an error, which need not be stored, and those that the code cannot use. */
+function findFailing(search: Search, question: Question, step: Step): Found<string> {
+  const limits = limitsOf(question);
+  const planned = planScan(search, limits.limit);
+  const isFiltered = search.conditions.length > 0 || search.order !== undefined;
+  const itemAt = (place: string) => {
+    const rowKey = isFiltered ? planned.itemAt(place) : place;
+    if (rowKey === undefined) return undefined;
+    const key = textOfRowKey(rowKey);
+    const fails = failingOf(step)(key, 1).length > 0 || problemOf(step, key) !== undefined;
+    return fails ? rowKey : undefined;
+  };
+  if (search.order) return findItems(withPrefix({ ...planned, itemAt }, question), limits);
+  const unfit = findUnfit(step, limits.from);
+  const rest = unfit.rest?.startsWith(rowKeyOf(question.prefix ?? "")) ? unfit.rest : undefined;
+  const any = unionOf([seekIn(failingEntities(step), limits.limit + 1), seekAmong(unfit.keys)]);
+  const tried: Seek = (from) => {
+    const place = any(from);
+    return place !== undefined && (rest === undefined || place < rest) ? place : undefined;
+  };
+  const seeks = [tried, ...isFiltered ? planned.seeks : []];
+  const found = findItems(withPrefix({ ...planned, seeks, itemAt }, question), limits);
+  return { ...found, rest: found.rest ?? rest };
+}
+
+function limitsOf(question: Question): { readonly from: string; readonly limit: number } {
+  const { after, orderBy, prefix = "", limit = pageLimits.usual } = question;
+  const start = parseCursor(after, orderBy) ?? "";
+  const first = orderBy === undefined ? rowKeyOf(prefix).slice(0, placeLength) : "";
+  return { from: start > first ? start : first, limit };
+}
+
+/** Narrows a scan to the keys that begin with the question's prefix. */
+function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string> {
+  if (prefix === "") return scan;
+  const first = rowKeyOf(prefix);
+  const prefixed: Seek = (from) => from < first ? first : from.startsWith(first) ? from : undefined;
   return {
-    ...found,
-    rest: found.rest ?? rest,
-    problems: wanted.flatMap(([field]) => validateField(step, field, changed) ?? []),
+    ...scan,
+    seeks: scan.order === undefined ? [...scan.seeks, prefixed] : scan.seeks,
+    itemAt(place) {
+      const rowKey = scan.itemAt(place);
+      return rowKey?.startsWith(first) ? rowKey : undefined;
+    },
   };
 }
 
-/** The keys below `end` that any of the sources has. */
-function anyOf(sources: KeySource[], end: string | undefined): KeySource {
-  return (from, limit) =>
-    mergeKeys(sources, from, limit, () => true).filter((key) => end === undefined || key < end);
-}
-
-function changedIn(step: Step): Changed {
-  const { definition } = step.instance;
-  const { entities } = dataOf(step);
-  const changed = new Map<string, IndexedFields | undefined>();
-  for (const key of entities.unwrittenKeys) {
-    try {
-      const durable = entities.peek(key);
-      changed.set(
-        rowKeyOf(key),
-        durable === undefined ? undefined : indexFieldsOf(definition, durable, key),
-      );
-    } catch (error) {
-      if (isStoreError(error)) throw error;
-      // As in the index, which logs it.
-      changed.set(rowKeyOf(key), {});
-    }
-  }
-  return changed;
-}
-
-function requireIndex(step: Step): void {
-  if (step.instance.definition.index === undefined) {
-    throw new Refusal("the agent declares no index");
-  }
-  const data = dataOf(step);
-  const base = baseOf(data);
-  // No list is answered before any entity was compared. That also spares a small store the wait.
-  if (base.index.count === 0) base.sweepIndex();
-  if (!base.index.isBuilding) return;
-  throw new Refusal(
-    `its index is being built, and has had ${base.index.count} of ${data.entities.size} entities; ask again later`,
-    "indexing",
-  );
-}
-
-/** A typing error would otherwise look like an empty list. */
-function validateField(step: Step, field: string, changed: Changed): string | undefined {
-  const { definition, attrs } = step.instance;
-  let known: string[];
-  try {
-    known = Object.keys(indexFieldsOf(definition, definition["~entity"]?.durable(attrs)));
-  } catch {
-    // No entity need ever have the initial state.
-    return;
-  }
-  const isKnown = known.length === 0 || known.includes(field) ||
-    baseOf(dataOf(step)).index.hasField(field) ||
-    changed.values().some((fields) => Object.hasOwn(fields ?? {}, field)) ||
-    // It may be one that only some states have.
-    String(definition.index).split(/[^\w$]+/).includes(field);
-  if (isKnown) return;
-  return `where: the index has no field ${JSON.stringify(field)}, expected one of ${
-    known.join(", ")
-  }`;
+/** One answer must leave room in the message for its key and its fields, or it would block the entities behind it. */
+function withinPage(asked: Asked): Asked {
+  // An escape makes six characters of one.
+  if (6 * roughLength(asked) <= lengths.answer) return asked;
+  const length = jsonLength(asked);
+  if (length <= lengths.answer) return asked;
+  const why = `the answer has ${length} characters, expected at most ${lengths.answer} in a list`;
+  return { error: { code: "tooLarge", why } };
 }

@@ -95,8 +95,9 @@ Deno.test("a new index is built in the background, over a restart, and a list sa
   agent.restart(accountOf({ index: indexes[0] }));
   agent.checkpoint();
   agent.restart();
-  assertEquals([agent.inspect("list").code, agent.status.indexed], ["indexing", 64]);
-  assertEquals(agent.inspect("entities", { limit: 1 }).items, [{ key: "100000" }]);
+  const { code } = agent.inspect("list", { where: { last: "1" } });
+  assertEquals([code, agent.status.indexed], ["indexing", 64]);
+  assertEquals(listAll(agent).at(-1), { key: "100499", index: { last: "1", count: 1 } });
   for (const key of ["100000", "100498"]) agent.act(key, "note:1");
   agent.advance(200);
   assertEquals(listAll(agent, { where: { last: "1" } }).length, 252);
@@ -115,12 +116,69 @@ Deno.test("an index is built again if only a function that it calls has changed"
   const indexBy = (read) => ({ notes }) => ({ last: read(notes[0]) });
   const agent = filled(200, indexBy(String));
   agent.restart(accountOf({ index: indexBy(Number) }));
-  assertEquals(agent.inspect("list").code, "indexing");
+  assertEquals(agent.inspect("list", { where: { last: 1 } }).code, "indexing");
   agent.advance(200);
   const counts = [[1], ["1"], ["1", true]].map(([last, asText]) =>
     listAll(agent, { where: { last }, asText }).length
   );
   assertEquals(counts, [100, 0, 100]);
+});
+
+Deno.test("after a deploy, only the lists of a new field or a new order wait, also after a restart", () => {
+  const agent = filled(1000, ({ notes }) => ({ last: notes.at(-1) }));
+  const index = ({ notes }) => ({ last: notes.at(-1), count: notes.length });
+  agent.restart(accountOf({ index, sortable: ["last"], version: 2, upgrade: (old) => old }));
+  const lists = [{}, { where: { last: "1" } }, { where: { count: 1 } }, {
+    orderBy: { last: "asc" },
+  }];
+  const codes = () => lists.map((list) => agent.inspect("list", list).code ?? "ok");
+  assertEquals(codes(), ["ok", "ok", "indexing", "indexing"]);
+  agent.checkpoint();
+  agent.restart();
+  assertEquals(codes(), ["ok", "ok", "indexing", "indexing"]);
+  assertEquals(listAll(agent, lists[1]).at(-1), { key: "100999", index: { last: "1", count: 1 } });
+  agent.advance(1000);
+  assertEquals(lists.map((list) => listAll(agent, list).length), [1000, 500, 1000, 1000]);
+});
+
+Deno.test("the first list notices a rare value that an upgrade has renamed out of sight", () => {
+  const agent = filled(1000, indexes[0]);
+  agent.act("100900", "note:canceled");
+  agent.checkpoint();
+  const respell = (old) => JSON.parse(JSON.stringify(old).replace("canceled", "cancelled"));
+  agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: (old) => respell(old) }));
+  const where = { last: "cancelled" };
+  assertEquals(agent.inspect("list", { where }).code, "indexing");
+  assertEquals(keysOf(listAll(agent, { where: { count: 2 } })), ["100900"]);
+  agent.advance(1000);
+  assertEquals(keysOf(listAll(agent, { where })), ["100900"]);
+});
+
+Deno.test("a list indexes only the entities that have changed since the list before", () => {
+  let calls = 0;
+  const agent = filled(0, ({ notes }) => (calls++, { last: notes.at(-1) }));
+  for (let key = 0; key < 200; key++) {
+    agent.act(`${key}`, "note:x");
+    agent.inspect("list", { where: { last: "x" }, limit: 1 });
+  }
+  assert(calls <= 3 * 200, `${calls} calls`);
+});
+
+Deno.test("an ordered page, and a narrow range in another order, read few rows", () => {
+  const index = ({ notes: [at = 0] }) => ({ at: Number(at), owner: `o${at % 100}` });
+  const agent = new Accounts(accountOf({ index, sortable: ["at"] }));
+  for (let at = 0; at < 3000; at++) agent.act(`${1e5 + at}`, `note:${at}`);
+  agent.checkpoint();
+  for (
+    const [list, keys, readsMax] of [
+      [{ where: { owner: { in: ["o1", "o7"] } }, orderBy: { at: "desc" } }, "102907,102901", 12],
+      [{ where: { at: { gt: 2990 } } }, "102991,102992", 200],
+    ]
+  ) {
+    const { reads } = agent.data;
+    assertEquals(keysOf(agent.inspect("list", { ...list, limit: 2 }).items).join(), keys);
+    assert(agent.data.reads - reads <= readsMax, `${agent.data.reads - reads} reads`);
+  }
 });
 
 Deno.test("a page reads few rows, and a step ends though two filters hardly meet", () => {
@@ -147,7 +205,7 @@ Deno.test("a page of long keys ends where a message does", () => {
 
 Deno.test("a step fails if no index can hold its entity, and an older such entity is still listed", () => {
   const agent = filled(2, undefined);
-  agent.restart(accountOf({ index: ({ notes }) => ({ last: notes[0] === "0" ? notes : "" }) }));
+  agent.restart(accountOf({ index: ({ notes }) => ({ last: notes[0] === "0" ? { notes } : "" }) }));
   assertMatch(agent.act("a", "note:0")[0].why, /index\(\): last is of type object/);
   assertEquals(listAll(agent).map(({ index }) => index), [{}, { last: "" }]);
   assert(agent.notes.includes("entity.unindexed"));

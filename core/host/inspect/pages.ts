@@ -1,88 +1,137 @@
-// Pages of items in the order of rows. A cursor is a place in that order, so it means the same with any number of shards.
+// Pages of items in the order of their places. A cursor is a place, so it means the same with any number of shards.
 
+import { digestOf } from "../../data/digest.ts";
 import { jsonLength, lengths } from "../../data/lengths.ts";
-import { type Page, pageLimits, type Paging } from "../../messages/inspection.ts";
-import { formatCursor, parseCursor } from "../../messages/cursor.ts";
-import { keyAfter } from "../../store.ts";
-import type { KeySource } from "../store/rows.ts";
+import { formatCursor } from "../../messages/cursor.ts";
+import { type Page, pageLimits } from "../../messages/inspection.ts";
+import type { Ordering } from "../../messages/list_query.ts";
+import { keyAfter, sortable } from "../../store.ts";
+import { keyStartIn, type Order } from "./order.ts";
 import { Refusal } from "./refusal.ts";
+import { joined, type Seek } from "./seeks.ts";
 
 /** A page before it has its cursor. */
 export type Found<Item> = {
-  readonly items: readonly (readonly [order: string, item: Item])[];
+  readonly items: readonly (readonly [place: string, item: Item])[];
   /** Set if there may be more: the first place that is not covered. */
   readonly rest?: string | undefined;
   /** What looks wrong with the question. It is refused only if all shards agree: one may have a field that others lack. */
   readonly problems?: readonly string[] | undefined;
 };
 
-/** How many keys one step reads of each source at most. */
-const keysMax = 4096;
+/** The items at the places that all of some sets have. It can be read once. */
+export interface Scan<Item> {
+  readonly seeks: readonly Seek[];
+  readonly order?: Order;
+  /** Counts the reads that the scan causes. */
+  readonly store?: { readonly reads: number };
+  /** Undefined for a place that does not count after all. */
+  itemAt(place: string): Item | undefined;
+}
 
-export const startOf = ({ after }: Paging): string => parseCursor(after) ?? "";
+export interface ScanLimits {
+  readonly from: string;
+  readonly limit: number | undefined;
+  /** How many places and reads of the store the scan may take together. */
+  readonly budget?: number;
+}
 
-/** A source of keys that are in memory. */
-export function sourceOf(keys: Iterable<string>): KeySource {
-  const sorted = [...new Set(keys)].sort();
-  return (from, limit) => sorted.filter((key) => key >= from).slice(0, limit);
+/** The budget of one step, which then takes some milliseconds. */
+const stepBudget = 4096;
+
+/** How many characters a place keeps of the beginning of a key. */
+export const placeLength = 1000;
+
+/** How many characters a place keeps of the end of a longer key. */
+const tailLength = 40;
+
+const byPlace = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
+  a < b ? -1 : Number(a > b);
+
+/**
+ * The first items of a scan, as far as its budget goes.
+ *
+ * The place of a long key is shortened, so that a cursor fits into a URL. That can change the order among keys with the same
+ * head, so such keys are always read together.
+ */
+export function findItems<Item>(
+  scan: Scan<Item>,
+  { from, limit = pageLimits.usual, budget = stepBudget }: ScanLimits,
+): Found<Item> {
+  const headOf = (place: string) =>
+    place.length <= placeLength
+      ? place
+      : place.slice(0, keyStartIn(scan.order, place) + placeLength);
+  const items: [string, Item][] = [];
+  let [places, hasLong] = [0, false];
+  let firstReads: number | undefined, lastHead: string | undefined, rest: string | undefined;
+  for (const [place, isInAll] of joined(scan.seeks, headOf(from))) {
+    const head = headOf(place);
+    const reads = scan.store?.reads ?? 0;
+    firstReads ??= reads;
+    if (head !== lastHead && (items.length > limit || places + reads - firstReads >= budget)) {
+      rest = head;
+      break;
+    }
+    lastHead = head;
+    places++;
+    const short = head === place
+      ? place
+      : `${head}${sortable(place.length)}${place.slice(-tailLength)}${digestOf(place)}`;
+    hasLong ||= short !== place;
+    const item = isInAll && short >= from ? scan.itemAt(place) : undefined;
+    if (item !== undefined && items.push([short, item]) > limit && short === place) break;
+  }
+  if (hasLong) items.sort(byPlace);
+  return items.length > limit ? cutAfter(items.slice(0, limit)) : { items, rest };
+}
+
+function cutAfter<Item>(items: Found<Item>["items"]): Found<Item> {
+  return { items, rest: keyAfter(items.at(-1)?.[0] ?? "") };
 }
 
 /**
- * The items of the first keys that all sources have. A source with few keys lets the others skip ahead (a zigzag join).
+ * One page of what this shard and the earlier ones have found, as far as all of them cover it, and a message can hold it.
  *
- * @param itemOf Undefined for a key that does not count after all.
+ * @param complete Is called only for this shard's items that are within the limit, since it may run a query.
  */
-export function findItems<Item>(
-  sources: readonly KeySource[],
-  { from, limit = pageLimits.usual }: { from: string; readonly limit: number | undefined },
-  itemOf: (key: string) => Item | undefined,
+export function mergeFound<Own, Item>(
+  earlier: Found<Item> | undefined,
+  own: Found<Own>,
+  { limit = pageLimits.usual }: { readonly limit?: number | undefined },
+  complete: (item: Own) => Item,
 ): Found<Item> {
+  const [rest] = [own.rest, earlier?.rest].sort();
+  const problems = sharedProblems(own, earlier);
+  const all = own.items.map(([place, item]): [string, () => Item] => [place, () => complete(item)]);
+  for (const [place, item] of earlier?.items ?? []) all.push([place, () => item]);
+  if (earlier !== undefined) all.sort(byPlace);
   const items: [string, Item][] = [];
-  // One more than fits says whether there is another page.
-  const size = Math.max(limit + 1, 16);
-  for (let read = 0; read < keysMax; read += size) {
-    const pages = sources.map((source) => source(from, size));
-    if (pages.some((page) => page.length === 0)) return { items };
-    const sets = pages.slice(1).map((page) => new Set(page));
-    for (const key of pages[0] ?? []) {
-      const item = sets.every((keys) => keys.has(key)) ? itemOf(key) : undefined;
-      if (item === undefined) continue;
-      if (items.length === limit) return { items, rest: keyAfter(items[limit - 1]?.[0] ?? "") };
-      items.push([key, item]);
-    }
-    const [end] = pages.flatMap((page) => page[size - 1] ?? []).sort();
-    if (end === undefined) return { items };
-    from = pages.map((page) => page.find((key) => key > end) ?? keyAfter(end)).sort().at(-1) ?? end;
-  }
-  return { items, rest: from };
-}
-
-/** One page of what several shards have found, as far as all of them cover it, and a message can hold it. */
-export function mergeFound<Item>(
-  parts: readonly Found<Item>[],
-  limit: number = pageLimits.usual,
-): Found<Item> {
-  const [rest] = parts.flatMap(({ rest }) => rest ?? []).sort();
-  const items = parts.flatMap(({ items }) => items).filter(([order]) =>
-    rest === undefined || order < rest
-  )
-    .sort(([a], [b]) => a < b ? -1 : Number(a > b));
   let length = 0;
-  const end = items.findIndex((item, at) =>
-    (length += jsonLength(item)) > lengths.part && at > 0 || at === limit
-  );
-  const problems = parts[0]?.problems?.filter((each) =>
-    parts.every(({ problems }) => problems?.includes(each))
-  );
-  return end < 0
-    ? { items, rest, problems }
-    : { items: items.slice(0, end), rest: keyAfter(items[end - 1]?.[0] ?? ""), problems };
+  for (const [place, make] of all) {
+    if (rest !== undefined && place >= rest) break;
+    if (items.length === limit) return { ...cutAfter(items), problems };
+    const item: [string, Item] = [place, make()];
+    length += jsonLength(item);
+    if (length > lengths.part && items.length > 0) return { ...cutAfter(items), problems };
+    items.push(item);
+  }
+  return { items, rest, problems };
 }
 
-export function pageOf<Item>({ items, rest, problems }: Found<Item>): Page<Item> {
+type Problems = Pick<Found<never>, "problems">;
+
+export function sharedProblems(own: Problems, earlier: Problems | undefined): string[] | undefined {
+  return own.problems?.filter((each) => earlier === undefined || earlier.problems?.includes(each));
+}
+
+export function pageOf<Item>(
+  { items, rest, problems }: Found<Item>,
+  orderBy?: Ordering,
+): Page<Item> {
   if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
   return {
     items: items.map(([, item]) => item),
-    ...rest !== undefined && { next: formatCursor(rest) },
+    ...rest !== undefined && { next: formatCursor(rest, orderBy) },
   };
 }

@@ -5,7 +5,13 @@ import { readJson } from "../../data/json.ts";
 import { jsonLength, lengths, validateSize } from "../../data/lengths.ts";
 import { messageOf } from "../../error.ts";
 import { indexFieldsOf } from "../../contract/index_fields.ts";
-import type { EntityView, Inspections, WorkView } from "../../messages/inspection.ts";
+import { parseCursor } from "../../messages/cursor.ts";
+import {
+  type EntityView,
+  type Inspections,
+  pageLimits,
+  type WorkView,
+} from "../../messages/inspection.ts";
 import type { Activity, Work } from "../records/ledger.ts";
 import { dataOf, type Step } from "../step.ts";
 import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../store/queues.ts";
@@ -14,7 +20,8 @@ import { bodyOf, nameOf } from "../work/stored_work.ts";
 import { findWork, isHeld, workOfEntity } from "../work/work.ts";
 import { queueFormat, queueRuleOf } from "../work/queue_value.ts";
 import { windowOf } from "../work/value_queues.ts";
-import { findItems, type Found, startOf } from "./pages.ts";
+import { findItems, type Found } from "./pages.ts";
+import { seekIn } from "./seeks.ts";
 import { viewOfTimeline } from "./timeline.ts";
 
 /** How many characters a view has of an input, of a state with its timeline, and of all work; and how many pieces of work. */
@@ -154,13 +161,14 @@ export function failingEntities(step: Step): KeySource {
   };
 }
 
-export function listFailing(step: Step, question: Inspections["ovid.failing"]): Found<WorkView> {
-  return findItems(
-    [failingWork(step)],
-    { from: startOf(question), limit: question.limit },
-    (order) => {
-      const view = viewAt(step, order);
-      return view?.name === (question.name ?? view?.name) ? view : undefined;
-    },
-  );
+export function listFailing(
+  step: Step,
+  { name, after, limit = pageLimits.usual }: Inspections["ovid.failing"],
+): Found<WorkView> {
+  const itemAt = (order: string) => {
+    const view = viewAt(step, order);
+    return view?.name === (name ?? view?.name) ? view : undefined;
+  };
+  const seeks = [seekIn(failingWork(step), limit + 1)];
+  return findItems({ seeks, itemAt }, { from: parseCursor(after) ?? "", limit });
 }

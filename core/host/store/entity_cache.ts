@@ -22,8 +22,10 @@ import { Digests } from "./digests.ts";
 import { mergeKeys, type Rows } from "./rows.ts";
 import type { StoreRules } from "./rules.ts";
 import { SortedMap } from "./sorted_map.ts";
-import { type EntityIndex, noFields } from "./entity_index.ts";
-import { indexFieldsOf } from "../../contract/index_fields.ts";
+import type { CacheObserver } from "./cache_observer.ts";
+import type { EntityIndex } from "./entity_index.ts";
+import { differingFields, formatFields, noFields, parseFields } from "./index_rows.ts";
+import { presentFields } from "./recent_index.ts";
 
 /** What an entity takes in memory beside its text, in characters. */
 const overhead = 200;
@@ -48,7 +50,7 @@ interface Entry {
   isUsed: boolean;
   /** Set if the state was imported whole, and no row has it yet. */
   isImported: boolean;
-  /** The entity's indexed fields as JSON; undefined if they are not known. */
+  /** The entity's `fields` row in the index; undefined if it is not known. */
   indexed: string | undefined;
 }
 
@@ -63,20 +65,6 @@ export interface CacheOptions {
   readonly hasDigests: boolean;
   /** How many entities the store has. */
   readonly size: number;
-}
-
-/** Callbacks for events in the cache. */
-export interface CacheObserver {
-  /** Whether the object of this state must stay the entity's, though there is no room for it. */
-  mustKeep?(key: string, state: unknown): boolean;
-  /** The entity may have another state, or the same in another object. */
-  changed?(key: string): void;
-  /** An entity's state could not be encoded, so its row keeps its records. */
-  unwritable?(key: string, why: string): void;
-  /** An entity is missing from the index, because the code cannot read it or `index` threw. */
-  unindexed?(key: string, why: string): void;
-  /** A row of any table cannot be read. */
-  damaged?(why: string): void;
 }
 
 export class EntityCache {
@@ -168,6 +156,11 @@ export class EntityCache {
     return this.#unwritten.map(({ key }) => key);
   }
 
+  isUnwritten(key: string): boolean {
+    const rowKey = rowKeyOf(key);
+    return (this.#changed.get(rowKey) ?? this.#flushing.get(rowKey)) !== undefined;
+  }
+
   get isChanged(): boolean {
     return this.#changed.size > 0;
   }
@@ -228,8 +221,7 @@ export class EntityCache {
         (from, limit) => this.#rows.keys("entity", from, limit),
         ...sources.map((entries) => entries.keys.bind(entries)),
       ],
-      from,
-      limit,
+      { from, limit },
       (key) => (this.#changed.get(key) ?? this.#flushing.get(key))?.exists ?? true,
     );
   }
@@ -296,6 +288,7 @@ export class EntityCache {
       entry.exists = exists;
       entry.state = undefined;
       this.#observer.changed?.(key);
+      this.#observer.recentIndex?.note(key);
     };
   }
 
@@ -319,13 +312,17 @@ export class EntityCache {
     this.#observer.changed?.(key);
   }
 
-  /** Brings the index of an entity up to date with the present code. Returns whether it was out of date. */
-  reindex(key: string): boolean {
-    if (!this.#options.index.isUsed) return false;
+  /** Brings the index of an existing entity up to date with the present code. Returns the fields that were out of date. */
+  reindex(key: string): string[] {
+    const { index } = this.#options;
+    if (!index.isUsed) return [];
     const rowKey = rowKeyOf(key);
-    const entry = this.#find(key, rowKey);
-    if (entry !== undefined) this.#write(entry);
-    return this.#index(entry ?? { ...newEntry(key, rowKey), exists: true }, false);
+    const entry = this.#find(key, rowKey) ?? { ...newEntry(key, rowKey), exists: true };
+    this.#write(entry);
+    const before = entry.indexed ??= index.textOf(rowKey);
+    this.#index(entry, false);
+    if (before === entry.indexed) return [];
+    return differingFields(parseFields(before)[1], parseFields(entry.indexed)[1]);
   }
 
   /** Takes over the state of a new entity, without the time that it takes to encode it. */
@@ -335,6 +332,7 @@ export class EntityCache {
     this.#changed.set(entry.rowKey, entry);
     this.#imported++;
     this.#size++;
+    this.#observer.recentIndex?.note(key);
   }
 
   /** Switches to other code, or other attrs, and empties the cache. */
@@ -491,6 +489,7 @@ export class EntityCache {
     this.#size += Number(exists) - Number(entry.exists);
     entry.exists = exists;
     this.#observer.changed?.(entry.key);
+    this.#observer.recentIndex?.note(entry.key);
   }
 
   #resize(entry: Entry, length: number): void {
@@ -518,23 +517,22 @@ export class EntityCache {
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
+    this.#observer.recentIndex?.note(entry.key);
   }
 
-  #index(entry: Entry, isFlushing: boolean): boolean {
+  #index(entry: Entry, isFlushing: boolean): void {
     const { index } = this.#options;
     const { definition } = this.#code;
+    if (this.#isOutdated && entry.exists) return index.skip(entry.rowKey, isFlushing);
     const before = entry.indexed ?? index.textOf(entry.rowKey);
-    let after = noFields;
-    try {
-      if (entry.exists && definition.index !== undefined && !this.#isOutdated) {
-        after = JSON.stringify(indexFieldsOf(definition, this.#loaded(entry), entry.key));
-      }
-    } catch (error) {
-      if (isStoreError(error)) throw error;
-      this.#observer.unindexed?.(entry.key, messageOf(error));
-    }
-    index.replace(entry.rowKey, before, entry.indexed = after, isFlushing);
-    return before !== after;
+    const fields = entry.exists && definition.index && presentFields(
+      { peek: () => this.#loaded(entry) },
+      definition,
+      entry.key,
+      (error) => this.#observer.unindexed?.(entry.key, messageOf(error)),
+    );
+    entry.indexed = fields ? formatFields(fields, definition.sortable) : noFields;
+    index.replace(entry.rowKey, before, entry.indexed, isFlushing);
   }
 
   #noteRow(entry: Entry, row: string | null): void {

@@ -8,7 +8,7 @@ import { encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
-import { type Change, isStoreError, type Store, textOfRowKey } from "../../store.ts";
+import { type Change, isStoreError, type Store } from "../../store.ts";
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
@@ -28,7 +28,7 @@ import { ledgerStoreVersion, type Meta, metaKey, storeVersion, type Versions } f
 import { SnapshotStatus } from "./snapshot_status.ts";
 import { RecordLog } from "./record_log.ts";
 import { Rows } from "./rows.ts";
-import { type StoreLimits, type StoreRules, sweptAtOnce } from "./rules.ts";
+import type { StoreLimits, StoreRules } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
 import { EntityIndex } from "./entity_index.ts";
 
@@ -446,29 +446,6 @@ export class KeyedData {
     this.entities.recode(code);
     this.index.recode(code.definition, this.entities.size === 0);
     this.#raiseVersion();
-  }
-
-  /** Compares the next few entities with the index, and repairs the index. */
-  sweepIndex(): void {
-    const { index, entities } = this;
-    if (index.from === undefined) return;
-    const atOnce = Math.min(sweptAtOnce.rows, this.options.limits.rows);
-    const keys = entities.keys(index.from, atOnce);
-    let length = 0;
-    for (const rowKey of keys) {
-      if (length >= sweptAtOnce.length) return;
-      const key = textOfRowKey(rowKey);
-      try {
-        length += entities.rowOf(key)?.length ?? 0;
-        if (entities.reindex(key)) index.markStale();
-      } catch (error) {
-        if (!isStoreError(error)) throw error;
-        this.damaged(error);
-      }
-      index.advancePast(rowKey);
-    }
-    if (index.isBuilding) this.touch();
-    if (keys.length < atOnce) index.finish();
   }
 
   /** Marks the data dirty without a record. With `isUrgent`, a flush is due at once. */

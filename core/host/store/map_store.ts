@@ -3,6 +3,7 @@
 import type { AgentId } from "../../id.ts";
 import {
   type Change,
+  type KeyRange,
   rowsIn,
   type Store,
   storeError,
@@ -24,8 +25,8 @@ export class MapStore implements Store {
     return this.#tables.get(table)?.get(key);
   }
 
-  keys(table: Table, from: string, limit: number): string[] {
-    return this.#tables.get(table)?.keys(from, limit) ?? [];
+  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+    return this.#tables.get(table)?.keys(from, limit, range) ?? [];
   }
 
   commit(changes: Iterable<Change>): void {

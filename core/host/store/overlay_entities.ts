@@ -14,7 +14,8 @@ import { assert } from "../../error.ts";
 import { isStoreError } from "../../store.ts";
 import { applyToEntity, deletionOf, formatRow, loadEntity } from "../records/entity_row.ts";
 import { formatEntityRow, isEntityRow, parseEntityRow } from "../records/row_records.ts";
-import type { CacheObserver, EntityCache } from "./entity_cache.ts";
+import type { CacheObserver } from "./cache_observer.ts";
+import type { EntityCache } from "./entity_cache.ts";
 import type { KeyedData } from "./keyed_data.ts";
 
 interface Changed {
@@ -51,6 +52,10 @@ export class OverlayEntities {
 
   get unwrittenKeys(): string[] {
     return [...this.#cache.unwrittenKeys, ...this.#changed.keys()];
+  }
+
+  isUnwritten(key: string): boolean {
+    return this.#changed.has(key) || this.#cache.isUnwritten(key);
   }
 
   isChanged(key: string): boolean {
@@ -100,6 +105,7 @@ export class OverlayEntities {
       else this.#changed.set(key, { state: undefined, exists, records: records.slice(0, length) });
       this.#cache.unload(key);
       this.observer.changed?.(key);
+      this.observer.recentIndex?.note(key);
     };
   }
 
@@ -135,6 +141,7 @@ export class OverlayEntities {
     if (!isLast) return;
     this.#changed.delete(key);
     this.#cache.reload(key, changed.state);
+    this.observer.recentIndex?.note(key);
     assert(
       this.#changed.size > 0 || this.#size === this.#cache.size,
       "the overlay and the cache count the same entities",
@@ -153,6 +160,7 @@ export class OverlayEntities {
       changed.records.push(text);
     }
     this.observer.changed?.(key);
+    this.observer.recentIndex?.note(key);
   }
 
   #load(key: string, { exists, records }: Changed): unknown {

@@ -1,14 +1,14 @@
 // The rows of a store as its agent sees them: with the changes that the store does not have yet.
 
 import { assert } from "../../error.ts";
-import { type Change, keyAfter, type StoreReader, type Table } from "../../store.ts";
+import { type Change, keyAfter, type KeyRange, type StoreReader, type Table } from "../../store.ts";
 import { SortedMap } from "./sorted_map.ts";
 
 /** Changed rows by their tables; null for a deleted one. */
 type Changes = Map<Table, SortedMap<string | null>>;
 
-/** Lists keys in order. */
-export type KeySource = (from: string, limit: number) => string[];
+/** Lists keys as {@linkcode StoreReader.keys} does. A source that is never given a `range` need not take one. */
+export type KeySource = (from: string, limit: number, range?: KeyRange) => string[];
 
 /** A piece of work has its own row, one in its queue, and one under its entity. */
 const rowsOfWork = 3;
@@ -54,14 +54,14 @@ export class Rows implements StoreReader {
     return this.#store.get(table, key);
   }
 
-  keys(table: Table, from: string, limit: number): string[] {
+  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
     if (table === "work" || table === "queue") this.#insertDeferred();
     const sources: KeySource[] = [
-      (from, limit) => (this.#reads++, this.#store.keys(table, from, limit)),
-      (from, limit) => this.#flushing?.get(table)?.keys(from, limit) ?? [],
-      (from, limit) => this.#next.get(table)?.keys(from, limit) ?? [],
+      (from, limit, range) => (this.#reads++, this.#store.keys(table, from, limit, range)),
+      (from, limit, range) => this.#flushing?.get(table)?.keys(from, limit, range) ?? [],
+      (from, limit, range) => this.#next.get(table)?.keys(from, limit, range) ?? [],
     ];
-    return mergeKeys(sources, from, limit, (key) => this.#changed(table, key) !== null);
+    return mergeKeys(sources, { from, limit, range }, (key) => this.#changed(table, key) !== null);
   }
 
   /** Changes a row for the next flush. */
@@ -154,20 +154,34 @@ const pageMax = 1024;
 /** The first keys of all sources that count, each once. */
 export function mergeKeys(
   sources: readonly KeySource[],
-  from: string,
-  limit: number,
-  counts: (key: string) => boolean,
+  { from, limit, range }: { from: string; readonly limit: number; range?: KeyRange | undefined },
+  counts?: (key: string) => boolean,
 ): string[] {
   const found: string[] = [];
   for (let size = limit;; size = Math.min(4 * size, Math.max(limit, pageMax))) {
-    const pages = sources.map((source) => source(from, size));
-    // Beyond the end of a full page, its source may have further keys.
-    const [end] = pages.flatMap((page) => page[size - 1] ?? []).sort();
-    for (const key of [...new Set(pages.flat())].sort()) {
-      if (end !== undefined && key > end) break;
-      if (counts(key) && found.push(key) === limit) return found;
+    let keys: string[] = [];
+    for (const source of sources) keys = merged(keys, source(from, size, range), range);
+    // Beyond so many keys, a source may have some that were not read.
+    for (const key of keys.slice(0, size)) {
+      if ((counts?.(key) ?? true) && found.push(key) === limit) return found;
     }
-    if (end === undefined) return found;
-    from = keyAfter(end);
+    const last = keys[size - 1];
+    if (last === undefined) return found;
+    if (range?.isDescending) range = { ...range, below: last };
+    else from = keyAfter(last);
   }
+}
+
+function merged(a: string[], b: string[], range: KeyRange | undefined): string[] {
+  if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
+  const keys: string[] = [];
+  let [inA, inB] = [0, 0];
+  while (inA < a.length && inB < b.length) {
+    const [ofA, ofB] = [a[inA] ?? "", b[inB] ?? ""];
+    const key = (range?.isDescending ? ofA > ofB : ofA < ofB) ? ofA : ofB;
+    keys.push(key);
+    if (ofA === key) inA++;
+    if (ofB === key) inB++;
+  }
+  return keys.concat(a.slice(inA), b.slice(inB));
 }

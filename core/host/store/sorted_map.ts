@@ -1,16 +1,17 @@
 // A Map that can also list its keys in order. It sorts only when it is asked to.
 
 import { countBefore } from "../../data/binary_search.ts";
+import type { KeyRange } from "../../store.ts";
 
-/** With more new keys than this, sorting all is faster than inserting each. */
-const insertedMax = 64;
+/** How many keys a new block has. An insertion moves the keys of one block, which is split at twice this size. */
+const blockSize = 256;
 
 export class SortedMap<V> {
   readonly #values = new Map<string, V>();
-  /** The sorted keys, which may include deleted ones; undefined while the order is not known. */
-  #sorted: string[] | undefined;
-  /** The keys that `#sorted` may lack. */
-  #added: string[] = [];
+  /** The sorted keys, in blocks of which none is empty; undefined while the order is not known. */
+  #blocks: string[][] | undefined;
+  /** The keys that were added or deleted since `#blocks` was brought up to date. */
+  #pending: string[] = [];
 
   get size(): number {
     return this.#values.size;
@@ -21,15 +22,12 @@ export class SortedMap<V> {
   }
 
   set(key: string, value: V): void {
-    if (this.#sorted !== undefined && !this.#values.has(key)) this.#added.push(key);
+    if (this.#blocks !== undefined && !this.#values.has(key)) this.#note(key);
     this.#values.set(key, value);
-    // Keys may come and go for long between two lists.
-    if (this.#added.length > 2 * this.size + insertedMax) {
-      [this.#sorted, this.#added] = [undefined, []];
-    }
   }
 
   delete(key: string): boolean {
+    if (this.#blocks !== undefined && this.#values.has(key)) this.#note(key);
     return this.#values.delete(key);
   }
 
@@ -38,32 +36,59 @@ export class SortedMap<V> {
     return this.#values.entries();
   }
 
-  /** The first keys that are not below `from`, ascending. */
-  keys(from: string, limit: number): string[] {
-    if (this.#values.size === 0) return [];
-    const sorted = this.#sort();
+  /** See {@linkcode StoreReader.keys}. */
+  keys(from: string, limit: number, range?: KeyRange): string[] {
     const keys: string[] = [];
-    for (let at = indexOf(sorted, from); at < sorted.length && keys.length < limit; at++) {
-      const key = sorted[at] ?? "";
-      if (this.#values.has(key)) keys.push(key);
+    if (this.#values.size === 0) return keys;
+    const blocks = this.#sort();
+    const [start, stride] = range?.isDescending ? [range.below, -1] : [from, 1];
+    let number = blockOf(blocks, start);
+    let at = indexOf(blocks[number] ?? [], start) + Math.min(stride, 0);
+    for (let block = blocks[number]; block !== undefined;) {
+      for (; at >= 0 && at < block.length; at += stride) {
+        const key = block[at] ?? "";
+        if (keys.length >= limit || key < from || (range && key >= range.below)) return keys;
+        keys.push(key);
+      }
+      block = blocks[number += stride];
+      at = stride > 0 ? 0 : (block?.length ?? 0) - 1;
     }
     return keys;
   }
 
-  #sort(): string[] {
-    const [sorted, added] = [this.#sorted, this.#added.splice(0)];
-    const isStale = sorted === undefined || sorted.length > 2 * this.#values.size + insertedMax;
-    if (isStale) return this.#sorted = [...this.#values.keys()].sort();
-    // The engine's sort finds the run that is in order already.
-    if (added.length > insertedMax) {
-      return this.#sorted = [...new Set([...sorted, ...added])].sort();
+  #note(key: string): void {
+    // Keys may come and go for long between two lists.
+    if (this.#pending.push(key) > this.size + blockSize) {
+      [this.#blocks, this.#pending] = [undefined, []];
     }
-    for (const key of added) {
-      const at = indexOf(sorted, key);
-      if (sorted[at] !== key) sorted.splice(at, 0, key);
-    }
-    return sorted;
   }
+
+  #sort(): string[][] {
+    if (this.#blocks === undefined) {
+      const sorted = [...this.#values.keys()].sort();
+      return this.#blocks = Array.from(
+        { length: Math.ceil(sorted.length / blockSize) },
+        (_, number) => sorted.slice(number * blockSize, (number + 1) * blockSize),
+      );
+    }
+    const blocks = this.#blocks;
+    for (let key = this.#pending.pop(); key !== undefined; key = this.#pending.pop()) {
+      const number = blockOf(blocks, key);
+      const block = blocks[number] ??= [];
+      const at = indexOf(block, key);
+      const [isListed, exists] = [block[at] === key, this.#values.has(key)];
+      if (exists && !isListed) block.splice(at, 0, key);
+      if (isListed && !exists) block.splice(at, 1);
+      if (block.length === 0) blocks.splice(number, 1);
+      if (block.length === 2 * blockSize) blocks.splice(number + 1, 0, block.splice(blockSize));
+    }
+    return blocks;
+  }
+}
+
+/** The number of the block that a key belongs in. */
+function blockOf(blocks: readonly string[][], key: string): number {
+  return Math.max(0, countBefore(blocks.length, (at) => (blocks[at]?.[0] ?? "") <= key) - 1);
 }
 
 /** Where the first key is that is not below `key`. */

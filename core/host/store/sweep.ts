@@ -13,6 +13,7 @@ import {
   versionOfRow,
 } from "../records/entity_row.ts";
 import { hasOwnUpgrade, upgradedEvents } from "../records/upgrade_end.ts";
+import { sweepIndex } from "./index_sweep.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { sweptAtOnce } from "./rules.ts";
 
@@ -85,13 +86,17 @@ export class Sweep {
   }
 
   get hasMore(): boolean {
-    return this.#hasOlder || this.#data.index.from !== undefined || this.#needsNaming;
+    return this.#hasOlder || this.#isComparing || this.#needsNaming;
   }
 
   /** The store must outlast a restart from the beginning of an upgrade, since only it says that one is under way. */
   get #needsNaming(): boolean {
     const { snapshot: { naming }, isBlank, versions: { oldest, newest } } = this.#data;
     return naming === "none" && !isBlank && (oldest < newest || this.isUpgrading);
+  }
+
+  get #isComparing(): boolean {
+    return this.#data.index.from !== undefined && !this.#data.entities.isOutdated;
   }
 
   get #hasOlder(): boolean {
@@ -112,7 +117,8 @@ export class Sweep {
   }
 
   #step(note: (event: string, detail: Json) => void): void {
-    if (this.#data.index.isBuilding || !this.#hasOlder) return this.#data.sweepIndex();
+    const isBuilding = this.#isComparing && this.#data.index.isBuilding;
+    if (isBuilding || !this.#hasOlder) return sweepIndex(this.#data);
     if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
     if (this.#lastFlush === undefined) return this.#deleteKeys();
     if (this.#data.flushed < this.#lastFlush) return;

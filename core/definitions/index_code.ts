@@ -1,0 +1,123 @@
+// Predicts from the source of `index` and `upgrade` which fields of the index a deploy changes, so that lists of the other
+// fields need not wait. Source that it cannot take apart counts for all fields. What the source does not show is found when
+// the entities are compared with the index (../host/store/index_sweep.ts).
+
+import type { AgentDefinition } from "../contract/definition.ts";
+import { digestOf } from "../data/digest.ts";
+import { isName, openerOf, splitTokens, type Tokens, tokensOf } from "../text/tokens.ts";
+
+/** Stands for all fields. */
+export const anyField = "*";
+
+/** What a store remembers of the code that has made its index. */
+export interface IndexCode {
+  readonly version: number;
+  readonly sortable: readonly string[];
+  /** A digest of the source of each field, and of {@linkcode anyField}. */
+  readonly fields: ReadonlyMap<string, number>;
+}
+
+/** The names that mean the same in all code. */
+const builtIn = ("const let var return if else for of in new typeof instanceof void function " +
+  "true false null undefined Infinity Array BigInt Boolean Date JSON Map Math Number Object Set String")
+  .split(" ");
+
+export function indexCodeOf({ index, version, sortable = [] }: AgentDefinition): IndexCode {
+  const sources = sourcesOf(tokensOf(String(index)));
+  const fields = new Map(Array.from(sources, ([field, source]) => [field, digestOf(source)]));
+  return { version, sortable: [...sortable], fields };
+}
+
+/** The fields that may have other values under this definition than under the code before. */
+export function changedFields(
+  before: IndexCode | undefined,
+  definition: AgentDefinition,
+): string[] {
+  if (before === undefined || definition.index === undefined) return [anyField];
+  const tokens = tokensOf(String(definition.index));
+  const sources = sourcesOf(tokens);
+  const known = new Set([...builtIn, ...declaredIn(tokens)]);
+  const { "~updates": updates, "~entity": entity } = definition;
+  const written = writtenIn(tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade)));
+  return [...new Set([...sources.keys(), ...before.fields.keys()])].filter((field) => {
+    const source = sources.get(field);
+    if (source === undefined || before.fields.get(field) !== digestOf(source)) return true;
+    if (before.version === definition.version) return false;
+    // A new version is also how an author says that a function which `index` calls has changed.
+    return variablesIn(source).some((name) => !known.has(name)) ||
+      source.some((token) => written.has(unquoted(token)));
+  });
+}
+
+/** For each field of the object that a function returns: its expression, and the parameters and statements that this uses. */
+function sourcesOf(tokens: Tokens): Map<string, Tokens> {
+  const { parameters, body } = partsOf(tokens);
+  const end = body.length - (body.at(-2) === ";" ? 3 : 2);
+  const start = body[end] === "}" ? openerOf(body, end) : 0;
+  const isLiteral = body[0] === "(" ? start === 1 : body[start - 1] === "return";
+  if (!isLiteral) return new Map([[anyField, [...parameters, ";", ...body]]]);
+  const statements = splitTokens(body.slice(1, start - 1), ";");
+  const bindings = parameters[0] === "{" && parameters.at(-1) === "}"
+    ? splitTokens(parameters.slice(1, -1), ",").map((each) => ["{", ...each, "}"])
+    : [parameters];
+  const shared = statements.filter((each) => each.includes("return")).flat();
+  const expressions = new Map<string, Tokens>([[anyField, shared]]);
+  for (const property of splitTokens(body.slice(start + 1, end), ",")) {
+    const [name = "", colon] = property;
+    if (colon === undefined) expressions.set(name, property);
+    else if (colon === ":") expressions.set(unquoted(name), property.slice(2));
+    else shared.push(...property, ";");
+  }
+  const context = [...bindings, ...statements];
+  return new Map(Array.from(expressions, ([field, own]) => [field, withUsed(own, context)]));
+}
+
+/** An expression, followed by the pieces that share a variable with it, directly or through each other. */
+function withUsed(expression: Tokens, pieces: readonly Tokens[]): Tokens {
+  const names = variablesIn(expression).filter((name) => !builtIn.includes(name));
+  const used = pieces.find((piece) => variablesIn(piece).some((name) => names.includes(name)));
+  if (used === undefined) return expression;
+  return withUsed([...expression, ";", ...used], pieces.filter((piece) => piece !== used));
+}
+
+function partsOf(tokens: Tokens): { readonly parameters: Tokens; readonly body: Tokens } {
+  if (tokens[1] === "=>") return { parameters: tokens.slice(0, 1), body: tokens.slice(2) };
+  const open = tokens.indexOf("(");
+  const close = tokens.findIndex((token, at) => token === ")" && openerOf(tokens, at) === open);
+  const body = tokens.slice(close + (tokens[close + 1] === "=>" ? 2 : 1));
+  return { parameters: tokens.slice(open + 1, close), body };
+}
+
+/** The names that are no properties. */
+function variablesIn(tokens: Tokens): string[] {
+  return tokens.filter((token, at) =>
+    isName(token) && tokens[at - 1] !== "." && !(beginsEntry(tokens, at) && tokens[at + 1] === ":")
+  );
+}
+
+/** The parameters and the variables of a function, and of the arrow functions in it. */
+function declaredIn(tokens: Tokens): string[] {
+  return variablesIn(partsOf(tokens).parameters).concat(tokens.flatMap((token, at) => {
+    if (token !== "=>" && token !== "=" && token !== "of") return [];
+    return variablesIn(tokens.slice(openerOf(tokens, at - 1), at));
+  }));
+}
+
+/** The properties that a function sets, other than by `name: old.name`. */
+function writtenIn(tokens: Tokens): Set<string> {
+  const isWritten = (token: string, at: number) => {
+    const after = tokens.slice(at + 1, at + 6).join("");
+    if (tokens[at - 1] === "." || tokens[at - 1] === "[") {
+      return /^\]?([-+*/%?|&]*=(?!=)|\+\+|--|\.(push|pop|shift|unshift|splice|sort|add|set|delete)\()/
+        .test(after) || tokens[at - 3] === "delete";
+    }
+    const isCopied = /^:[\w$]+\.([\w$]+)[,}]/.exec(after)?.[1] === token;
+    return beginsEntry(tokens, at) && /^[:,}]/.test(after) && !isCopied;
+  };
+  return new Set(tokens.filter(isWritten).map(unquoted).filter(isName));
+}
+
+const beginsEntry = (tokens: Tokens, at: number): boolean =>
+  tokens[at - 1] === "{" || tokens[at - 1] === ",";
+
+const unquoted = (token: string): string => /^["']/.test(token) ? token.slice(1, -1) : token;

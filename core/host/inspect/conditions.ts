@@ -1,0 +1,82 @@
+// The filter of a list, as one condition for each field.
+
+import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
+import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
+import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
+import { endOf } from "../store/index_rows.ts";
+
+/** The sort keys from `low` on, and below `high`. */
+export type Interval = readonly [low: string, high: string];
+
+export const allSortKeys: Interval = ["", "\x7f"];
+
+/** A field must have one of the `values`; without those, a value in one of the `intervals`. */
+export interface Condition {
+  readonly field: string;
+  readonly values: ReadonlySet<IndexValue> | undefined;
+  /** Set if the filter has a range. They are disjoint and ascending. */
+  readonly intervals: readonly Interval[] | undefined;
+}
+
+export function conditionsOf({ where = {}, asText = false }: Filter): Condition[] {
+  const conditions: Condition[] = [];
+  for (const [field, wanted] of Object.entries(where)) {
+    if (wanted === undefined) continue;
+    const operators = typeof wanted === "object" && wanted !== null ? wanted : { in: [wanted] };
+    const intervals = rangeOperators.some((operator) => operator in operators)
+      ? (["number", "string"] as const).map((type) => intervalOf(operators, type, asText))
+        .filter(([low, high]) => low < high)
+      : undefined;
+    const values = (asText ? operators.in?.flatMap(spelledLike) : operators.in)
+      ?.filter((value) => intervals === undefined || isWithin(intervals, value));
+    conditions.push({ field, values: values && new Set(values), intervals });
+  }
+  return conditions;
+}
+
+export function satisfies(fields: IndexedFields, conditions: readonly Condition[]): boolean {
+  return conditions.every(({ field, values, intervals = [] }) =>
+    valuesOf(fields, field).some((value) => values?.has(value) ?? isWithin(intervals, value))
+  );
+}
+
+/** The sort keys that a condition allows, ascending. */
+export function intervalsOf({ values, intervals = [] }: Condition): readonly Interval[] {
+  if (values === undefined) return intervals;
+  return Array.from(values, sortKeyOf).sort().map((sortKey) => [sortKey, endOf(sortKey)]);
+}
+
+/** All values that have the same text as this one, and so the same rows. */
+export function spelledLike(value: IndexValue): IndexValue[] {
+  const text = String(value);
+  const others = [true, false, null, ...Number.isFinite(Number(text)) ? [Number(text)] : []];
+  return [text, ...others.filter((other) => String(other) === text)];
+}
+
+function isWithin(intervals: readonly Interval[], value: IndexValue): boolean {
+  const sortKey = sortKeyOf(value);
+  return intervals.some(([low, high]) => low <= sortKey && sortKey < high);
+}
+
+/** The values of one type that are within all bounds. The interval is empty if a bound has another type. */
+function intervalOf(operators: Operators, type: keyof typeof sortTags, asText: boolean): Interval {
+  let [low, high]: Interval = [sortTags[type], endOf(sortTags[type])];
+  for (const operator of rangeOperators) {
+    const bound = operators[operator];
+    if (bound === undefined) continue;
+    const isNumeral = asText && type === "number" && operator !== "startsWith" &&
+      String(bound).trim() !== "" && Number.isFinite(Number(bound));
+    const sortKey = sortKeyOf(isNumeral ? Number(bound) : bound);
+    if (!sortKey.startsWith(sortTags[type])) return ["", ""];
+    const [from = low, below = high] = {
+      gt: [endOf(sortKey)],
+      gte: [sortKey],
+      lt: [undefined, sortKey],
+      lte: [undefined, endOf(sortKey)],
+      startsWith: [sortKey.slice(0, -1), endOf(sortKey.slice(0, -1))],
+    }[operator];
+    if (from > low) low = from;
+    if (below < high) high = below;
+  }
+  return [low, high];
+}

@@ -1,0 +1,84 @@
+// Counts entities, or the values of one field. The shards take their turns, and the caller adds up the steps.
+
+import { type IndexValue, valuesOf } from "../../contract/index_fields.ts";
+import { jsonLength, lengths } from "../../data/lengths.ts";
+import type { Inspections, Relay, Results } from "../../messages/inspection.ts";
+import { dataOf, type Step } from "../step.ts";
+import { conditionsOf } from "./conditions.ts";
+import { IndexReader } from "./index_reader.ts";
+import { findItems, type Found, sharedProblems } from "./pages.ts";
+import { planScan, rangeOrdersOf } from "./plan.ts";
+
+/** What the shards so far have counted. With `resume`, no further shard is asked in this step. */
+export type Counted = Results["ovid.count"] & Pick<Found<never>, "problems">;
+
+/** How many entities one step counts, and how many it counts by a field; and how many of their values. */
+const countedMax = { entities: 4096, byField: 1024, values: 32_768 };
+
+export function countEntities(
+  step: Step,
+  question: Inspections["ovid.count"],
+  { shard, shards, found }: Relay = { shard: 0, shards: 1 },
+): Counted {
+  const { by, resume } = question;
+  const earlier = found as Counted | undefined;
+  const isRestarted = resume !== undefined && resume.shards !== shards;
+  const start = isRestarted ? undefined : resume;
+  const index = new IndexReader(step);
+  const conditions = conditionsOf(question);
+  const [order] = rangeOrdersOf({ conditions, order: undefined });
+  const requireFields = () => {
+    index.require(conditions, order);
+    if (by !== undefined) index.requireReady(by);
+  };
+  requireFields();
+  const problems = [
+    ...conditions.map(({ field }) => index.validateField("where", field)),
+    by === undefined ? undefined : index.validateField("countBy", by),
+  ].filter((problem) => problem !== undefined);
+  const before: Counted = {
+    ...earlier ?? { count: 0, counts: [], ...isRestarted && { isRestarted } },
+    problems: sharedProblems({ problems }, earlier),
+  };
+  // No entity has a field that looks wrong.
+  if (problems.length > 0 || shard < (start?.shard ?? 0)) return before;
+  if (conditions.length === 0 && by === undefined) {
+    return { ...before, count: before.count + dataOf(step).entities.size };
+  }
+  const limit = by === undefined ? countedMax.entities : countedMax.byField;
+  const from = shard === start?.shard ? start.from : "";
+  const own = findItems(planScan({ index, conditions, order }, limit), { from, limit });
+  const { count, counts, rest } = by === undefined
+    ? { count: own.items.length, counts: [], rest: own.rest }
+    : tally(own, before.counts, (rowKey) => valuesOf(index.fieldsOf(rowKey) ?? {}, by));
+  // An entity may have shown that a field has changed.
+  requireFields();
+  return {
+    ...before,
+    count: before.count + count,
+    counts,
+    ...rest !== undefined && { resume: { shard, shards, from: rest } },
+  };
+}
+
+/** Adds the values of entities to earlier counts, as far as a message can hold them. */
+function tally(
+  { items, rest }: Found<string>,
+  earlier: Counted["counts"],
+  valuesAt: (rowKey: string) => readonly IndexValue[],
+): Pick<Counted, "count" | "counts"> & { readonly rest: string | undefined } {
+  const counts = new Map(earlier);
+  let [count, values, length] = [0, 0, jsonLength(earlier)];
+  for (const [place, rowKey] of items) {
+    if (length >= lengths.page || values >= countedMax.values) {
+      return { count, counts: [...counts], rest: place };
+    }
+    count++;
+    for (const value of new Set(valuesAt(rowKey))) {
+      if (!counts.has(value)) length += jsonLength([value, items.length]);
+      counts.set(value, (counts.get(value) ?? 0) + 1);
+      values++;
+    }
+  }
+  return { count, counts: [...counts], rest };
+}

@@ -1,0 +1,131 @@
+// The index as one step reads it: the store's rows, and those of recent changes. An entity that has changed still has its
+// former rows in the store, so its fields decide whether a row counts.
+
+import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { dataOf, type Step } from "../step.ts";
+import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../store/index_rows.ts";
+import { compareEntity, sampleIndex, sweepIndex } from "../store/index_sweep.ts";
+import type { KeyedData } from "../store/keyed_data.ts";
+import { baseOf } from "../store/overlay.ts";
+import { RecentIndex } from "../store/recent_index.ts";
+import { type KeySource, mergeKeys } from "../store/rows.ts";
+import type { Condition } from "./conditions.ts";
+import type { Order } from "./order.ts";
+import { Refusal } from "./refusal.ts";
+
+export class IndexReader {
+  readonly #step: Step;
+  readonly #base: KeyedData;
+  readonly #recent: RecentIndex;
+
+  constructor(step: Step) {
+    const data = dataOf(step);
+    this.#step = step;
+    this.#base = baseOf(data);
+    // The first batch spares a small store the wait.
+    if (step.scope?.isQuery && this.#base.index.count === 0) sweepIndex(this.#base);
+    sampleIndex(this.#base);
+    this.#recent = data.entities.observer.recentIndex ??= new RecentIndex(data.entities);
+    this.#recent.update(step.instance.definition);
+  }
+
+  /** How often the store has been read. */
+  get reads(): number {
+    return this.#base.reads;
+  }
+
+  /** The row keys of all entities, and of some that were deleted recently. */
+  get allKeys(): KeySource {
+    const sources: KeySource[] = [
+      (from, limit) => this.#base.entities.keys(from, limit),
+      within(fieldsPrefix, (from, limit, range) => this.#recent.keys(from, limit, range)),
+    ];
+    return (from, limit) => mergeKeys(sources, { from, limit });
+  }
+
+  /** The rows that begin with a prefix, without it. */
+  rowsWith(prefix: string): KeySource {
+    const sources: KeySource[] = [
+      (from, limit, range) => this.#base.rows.keys("indexed", from, limit, range),
+      (from, limit, range) => this.#recent.keys(from, limit, range),
+    ];
+    return within(prefix, (from, limit, range) => mergeKeys(sources, { from, limit, range }));
+  }
+
+  /** Whether an entity may have rows that no longer count. */
+  isRecent(rowKey: string): boolean {
+    return this.#recent.textOf(rowKey) !== undefined;
+  }
+
+  /** A copy of the fields of an entity; undefined if it was deleted recently. */
+  fieldsOf(rowKey: string): IndexedFields | undefined {
+    const { index } = this.#base;
+    let text = this.#recent.textOf(rowKey);
+    if (text === undefined && index.isBuilding && rowKey >= (index.from ?? "")) {
+      text = JSON.stringify(compareEntity(this.#base, rowKey));
+    }
+    return text === null ? undefined : parseFields(text ?? index.textOf(rowKey))[1];
+  }
+
+  /** @throws {Refusal} unless the index can serve these conditions in this order. */
+  require(conditions: readonly Condition[], order: Order): void {
+    if (this.#step.instance.definition.index === undefined) {
+      throw new Refusal("the agent declares no index");
+    }
+    if (order !== undefined) this.#requireSortable("orderBy", order.field);
+    for (const { field, intervals } of conditions) {
+      if (intervals !== undefined) this.#requireSortable("where", field);
+      else this.requireReady(field);
+    }
+  }
+
+  /** @throws {Refusal} while a field is being built. */
+  requireReady(field: string, needsOrder = false): void {
+    const { index, entities } = this.#base;
+    if (index.isReady(field, needsOrder)) return;
+    throw new Refusal(
+      `its index is being built for the field ${JSON.stringify(field)}, and has had ` +
+        `${index.count} of ${entities.size} entities; ask again later`,
+      "indexing",
+    );
+  }
+
+  /** Says if the index seems to lack a field. A typing error would otherwise look like an empty list. */
+  validateField(option: string, field: string): string | undefined {
+    const { definition, attrs } = this.#step.instance;
+    let known: string[];
+    try {
+      known = Object.keys(indexFieldsOf(definition, definition["~entity"]?.durable(attrs)));
+    } catch {
+      // No entity need ever have the initial state.
+      return;
+    }
+    const isKnown = known.length === 0 || known.includes(field) ||
+      this.rowsWith(fieldPrefix(field))("", 1).length > 0 ||
+      // The field may be one that only some states have.
+      String(definition.index).split(/[^\w$]+/).includes(field);
+    if (isKnown) return;
+    const expected = `expected one of ${known.join(", ")}`;
+    return `${option}: the index has no field ${JSON.stringify(field)}, ${expected}`;
+  }
+
+  #requireSortable(option: string, field: string): void {
+    const { sortable = [] } = this.#step.instance.definition;
+    if (sortable.includes(field)) return this.requireReady(field, true);
+    const others = sortable.length === 0 ? "" : `, or use one of ${sortable.join(", ")}`;
+    throw new Refusal(
+      this.validateField(option, field) ??
+        `${option}: ${
+          JSON.stringify(field)
+        } is not sortable; add it to the agent's sortable${others}`,
+    );
+  }
+}
+
+function within(prefix: string, source: KeySource): KeySource {
+  return (from, limit, range) =>
+    source(prefix + from, limit, {
+      below: range === undefined ? endOf(prefix) : prefix + range.below,
+      isDescending: range?.isDescending ?? false,
+    }).map((key) => key.slice(prefix.length));
+}

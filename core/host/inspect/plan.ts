@@ -1,0 +1,92 @@
+// Chooses the rows of the index that a filter reads. Each value has rows in each order, so a page reads about as many rows as
+// it has entities. Only a range of another field than the order's has none: it is checked for each entity.
+
+import { orderPrefix, valuePrefix } from "../store/index_rows.ts";
+import {
+  allSortKeys,
+  type Condition,
+  type Interval,
+  intervalsOf,
+  satisfies,
+  spelledLike,
+} from "./conditions.ts";
+import type { IndexReader } from "./index_reader.ts";
+import { keyStartIn, type Order, placeOf, placesIn } from "./order.ts";
+import { findItems, type Scan } from "./pages.ts";
+import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
+
+/** What is looked for. */
+export interface Search {
+  readonly index: IndexReader;
+  readonly conditions: readonly Condition[];
+  readonly order: Order;
+}
+
+/** How many entities of a range are sorted in memory. */
+const sortedMax = 2000;
+
+/** A scan for the row keys of the entities that satisfy the conditions. About `wanted` of them will be read. */
+export function planScan(search: Search, wanted: number): Scan<string> {
+  const { index, conditions, order } = search;
+  const isExact = conditions.every(({ field, values }) =>
+    field === order?.field ||
+    values?.values().every((value) => spelledLike(value).every((each) => values.has(each)))
+  );
+  return {
+    seeks: seeksOf(search, wanted),
+    order,
+    store: index,
+    itemAt(place) {
+      const rowKey = place.slice(keyStartIn(order, place));
+      if (isExact && !index.isRecent(rowKey)) return rowKey;
+      const fields = index.fieldsOf(rowKey);
+      const counts = fields !== undefined && satisfies(fields, conditions) &&
+        placeOf(order, rowKey, fields) === place;
+      return counts ? rowKey : undefined;
+    },
+  };
+}
+
+/** The orders in which the rows have the ranges that the search's own order lacks. */
+export function rangeOrdersOf({ conditions, order }: Omit<Search, "index">): Order[] {
+  return conditions.filter(({ field, values }) => values === undefined && field !== order?.field)
+    .map(({ field }) => ({ field, isDescending: false }));
+}
+
+/** The places of all entities of a search, if one of those ranges has few enough to read them all. */
+export function seekInNarrowRange(search: Search): Seek | undefined {
+  const { index, order } = search;
+  for (const rangeOrder of rangeOrdersOf(search)) {
+    const scan = planScan({ ...search, order: rangeOrder }, sortedMax);
+    const { items, rest } = findItems(scan, { from: "", limit: sortedMax });
+    if (rest !== undefined) continue;
+    return seekAmong(
+      items.map(([, rowKey]) =>
+        order ? placeOf(order, rowKey, index.fieldsOf(rowKey) ?? {}) : rowKey
+      ),
+    );
+  }
+}
+
+function seeksOf({ index, conditions, order }: Search, wanted: number): Seek[] {
+  const ofOrder = conditions.find(({ field }) => field === order?.field);
+  const intervals = ofOrder === undefined ? [allSortKeys] : intervalsOf(ofOrder);
+  const span: Interval = [intervals[0]?.[0] ?? "", intervals.at(-1)?.[1] ?? ""];
+  // One more than is wanted says whether there is another page.
+  const seek = (prefix: string, interval: Interval, among: number) =>
+    seekIn(placesIn(index.rowsWith(prefix), order, interval), Math.ceil(wanted / among) + 1);
+  const seeks: Seek[] = [];
+  for (const { field, values } of conditions) {
+    if (values === undefined || field === order?.field) continue;
+    const texts = [...new Set(Array.from(values, String))];
+    seeks.push(
+      unionOf(
+        texts.map((text) => seek(valuePrefix(field, text, order?.field), span, texts.length)),
+      ),
+    );
+  }
+  if (seeks.length > 0 && intervals.length === 1) return seeks;
+  if (order === undefined) return [seekIn(index.allKeys, wanted + 1)];
+  const prefix = orderPrefix(order.field);
+  return [unionOf(intervals.map((each) => seek(prefix, each, intervals.length))), ...seeks];
+}

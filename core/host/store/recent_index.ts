@@ -1,0 +1,84 @@
+// The index of the entities that have changed since their rows were written, or whose changes are not committed. It is kept
+// in memory from the first list on. A list indexes only the entities that have changed since the list before it.
+
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { isStoreError, type KeyRange, rowKeyOf } from "../../store.ts";
+import { changeRows, fieldsPrefix, formatFields, noFields } from "./index_rows.ts";
+import { SortedMap } from "./sorted_map.ts";
+
+/** The entities as handlers see them. */
+interface Entities {
+  readonly unwrittenKeys: readonly string[];
+  isUnwritten(key: string): boolean;
+  peek(key: string): unknown;
+}
+
+export class RecentIndex {
+  readonly #entities: Entities;
+  /** The keys of the unwritten entities that have changed since {@linkcode update}. */
+  readonly #changed: Set<string>;
+  /** The `fields` rows by the row keys of their entities; null for a deleted entity. */
+  readonly #texts = new Map<string, string | null>();
+  /** The keys of all rows. Here each entity that exists has a `fields` row. */
+  readonly #rows = new SortedMap<"">();
+
+  constructor(entities: Entities) {
+    this.#entities = entities;
+    this.#changed = new Set(entities.unwrittenKeys);
+  }
+
+  /** An entity has changed, or its row has been written. */
+  note(key: string): void {
+    if (this.#entities.isUnwritten(key)) return void this.#changed.add(key);
+    this.#changed.delete(key);
+    this.#replace(rowKeyOf(key), undefined);
+  }
+
+  /** Must be called before the index is read. */
+  update(definition: AgentDefinition): void {
+    for (const key of this.#changed) {
+      const fields = presentFields(this.#entities, definition, key);
+      this.#replace(rowKeyOf(key), fields ? formatFields(fields, definition.sortable) : null);
+      this.#changed.delete(key);
+    }
+  }
+
+  /** The `fields` row of an entity; null if it is deleted, and undefined if the store's index has it as it is. */
+  textOf(rowKey: string): string | null | undefined {
+    return this.#texts.get(rowKey);
+  }
+
+  /** See {@linkcode StoreReader.keys}. */
+  keys(from: string, limit: number, range?: KeyRange): string[] {
+    return this.#rows.keys(from, limit, range);
+  }
+
+  #replace(rowKey: string, text: string | null | undefined): void {
+    const before = this.#texts.get(rowKey);
+    if (before === text) return;
+    const set = (key: string, value: "" | null) =>
+      value === null ? this.#rows.delete(key) : this.#rows.set(key, value);
+    changeRows(rowKey, [before ?? noFields, text ?? noFields], set);
+    set(fieldsPrefix + rowKey, text ? "" : null);
+    if (text === undefined) this.#texts.delete(rowKey);
+    else this.#texts.set(rowKey, text);
+  }
+}
+
+/** What `index` returns for an entity; undefined if that does not exist. An entity that the code cannot use has no fields. */
+export function presentFields(
+  entities: Pick<Entities, "peek">,
+  definition: AgentDefinition,
+  key: string,
+  onError?: (error: unknown) => void,
+): IndexedFields | undefined {
+  try {
+    const durable = entities.peek(key);
+    return durable === undefined ? undefined : indexFieldsOf(definition, durable, key);
+  } catch (error) {
+    if (isStoreError(error)) throw error;
+    onError?.(error);
+    return {};
+  }
+}

@@ -1,0 +1,37 @@
+// Splits JavaScript into tokens, well enough to compare two short functions. It is no parser: the text of a template or of a
+// regular expression is split as if it were code.
+
+export type Tokens = readonly string[];
+
+/** Names, numbers, strings and punctuation, without comments. */
+export function tokensOf(source: string): Tokens {
+  const token =
+    /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|[\p{L}\w$]+|=>|[!=]==?|\.\.\.|\S/gu;
+  return (source.replaceAll("${", " {").match(token) ?? []).filter((each) => !/^\/[/*]/.test(each));
+}
+
+export const isName = (token: string): boolean => /^[\p{L}_$]/u.test(token);
+
+const depthChangeOf = (token = " "): number =>
+  Number("([{".includes(token)) - Number(")]}".includes(token));
+
+/** Where the bracket opens that closes at `end`; `end` itself for any other token. */
+export function openerOf(tokens: Tokens, end: number): number {
+  let at = end;
+  for (let depth = depthChangeOf(tokens[at]); depth < 0 && at > 0;) {
+    depth += depthChangeOf(tokens[--at]);
+  }
+  return at;
+}
+
+/** The pieces between the separators that are outside of brackets. None is empty. */
+export function splitTokens(tokens: Tokens, separator: string): Tokens[] {
+  const pieces: string[][] = [[]];
+  let depth = 0;
+  for (const token of tokens) {
+    depth += depthChangeOf(token);
+    if (depth === 0 && token === separator) pieces.push([]);
+    else pieces.at(-1)?.push(token);
+  }
+  return pieces.filter((piece) => piece.length > 0);
+}
