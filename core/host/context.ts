@@ -37,6 +37,8 @@ import {
 } from "./work/entities.ts";
 import type { LedgerRecord } from "./records/ledger.ts";
 import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./requests/requests.ts";
+import type { HostingContext } from "./hosting_context.ts";
+import type { Queue } from "./queue.ts";
 import type { Attempts, Scope, Step } from "./step.ts";
 import { deleteEntity, failOrphans } from "./work/deletion.ts";
 import { indexFieldsOf } from "../contract/index_fields.ts";
@@ -44,43 +46,6 @@ import type { Monitor } from "../definitions/monitor.ts";
 import { fieldsOf } from "../data/record.ts";
 import { isUpdateRecord } from "../updates/updates.ts";
 import { outgoing, outgoingMail } from "./unknown_fields.ts";
-
-/** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
-export interface HostingContext {
-  /** Whether the box runs the checks of `HostOptions.checks`. */
-  readonly checks: boolean;
-  /** See `HostOptions.holdsWork`. */
-  readonly holdsWork: boolean;
-  readonly monitor: Monitor | undefined;
-  /** See `HostOptions.acting`. */
-  readonly acting: Effects["acting"];
-  /** The time that the box has for agents; undefined if it has no limit. */
-  readonly budget: Effects["budget"];
-  /** Whether the next thing that the box delivers in this step is mail for the same agent. */
-  readonly hasMoreMail: boolean;
-  /** See {@linkcode passTo}. */
-  passTo(agent: AgentId, message: AnyMessage): void;
-  /** The present definition of an agent of the grid file, wherever that runs. */
-  declaredBy(agent: AgentId): AgentDefinition | undefined;
-  /** Like `ctx.sendTo`, for a message that is not in the sender's protocol. */
-  sendUnchecked(agent: AgentId, message: AnyMessage): void;
-  /** The same, and the message waits for the sender's records also within the box. So it never arrives in this step. */
-  sendAfterSync(agent: AgentId, message: AnyMessage): void;
-  /** Another agent of this box, to read its data. What the handler sends then waits until they are on the disk. */
-  neighbour(agent: AgentId): AgentInstance | undefined;
-  /** Whether this host keeps the data of agents with `keyedBy` in stores. */
-  readonly hasStores: boolean;
-  /** For an importer: stores a record of records/row_records.ts. The first one of an arrival replaces all that it had. */
-  appendArrived(record: string): void;
-  /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
-  relay(from: AgentId, to: AgentId, message: AnyMessage): void;
-  /** Passes on a note of that host, under the name that it has there. */
-  passOn(note: Note): void;
-  /** Reports a fault of that agent as the box reports those of its own. */
-  passOnFault(fault: Fault): void;
-  /** Passes on a command of that host for the activities of its agent. */
-  commandActivity(output: ActivityOutput): void;
-}
 
 /** The part of a handler's context that the types of handlers leave out. */
 export const internalsOf = (ctx: { readonly self: AgentId }): HostingContext =>
@@ -111,8 +76,11 @@ export class RecordingContext implements HostingContext, Step {
   published: Published[] | undefined;
   readonly monitor: Monitor | undefined;
   readonly #effects: Effects;
+  /** The host's queue, which has the handler's mail for agents of this box. */
+  readonly #queue: Queue<unknown>;
 
-  constructor(instance: AgentInstance, effects: Effects) {
+  constructor(instance: AgentInstance, effects: Effects, queue: Queue<unknown>) {
+    this.#queue = queue;
     this.self = this.#from = instance.entry.id;
     this.attrs = instance.attrs;
     this.instance = instance;
@@ -536,6 +504,23 @@ export class RecordingContext implements HostingContext, Step {
   restartEntity(key: string): void {
     for (const [name, own] of dropVolatile(this, key)) this.disarmTimer(name, own);
     forgetQuestions(this.instance.state, key, this);
+  }
+
+  savepoint(): () => void {
+    const [rollBack, queued] = [this.#effects.savepoint(), this.#queue.size];
+    return () => {
+      rollBack();
+      this.#queue.truncate(queued);
+    };
+  }
+
+  recoverEntity(key: string, error: unknown, isReported: boolean): void {
+    if (error instanceof AgentFailure) throw error;
+    this.instance.durable.rollBack(error);
+    this.instance.durable.begin();
+    this.restartEntity(key);
+    if (!isReported) return;
+    this.passOnFault({ agent: this.self, error, then: "rebuild", isOfSender: true, entity: key });
   }
 
   enterTimer(timer: string, key: string): readonly [object, string | undefined] {

@@ -81,7 +81,7 @@ export class Dispatcher {
   }
 
   add(instance: AgentInstance): RecordingContext {
-    const context = new RecordingContext(instance, this.#effects);
+    const context = new RecordingContext(instance, this.#effects, this.#queue);
     const priority = priorityOf(context.self, instance.definition);
     this.#agents.set(context.self, { context, priority, overload: new OverloadMark() });
     this.#last = undefined;

@@ -181,6 +181,16 @@ export class Effects {
     this.#notes.length = this.#marked.notes;
   }
 
+  /** Returns a function that forgets what a query records from now on. */
+  savepoint(): () => void {
+    const [sends, outputs, notes] = [this.#sends.length, this.#outputs.length, this.#notes.length];
+    return () => {
+      this.#sends.length = sends;
+      this.#outputs.length = outputs;
+      this.#notes.length = notes;
+    };
+  }
+
   /** @throws {RangeError} if the records since {@linkcode mark} are too long. */
   requireLength(): void {
     const [appends, first] = [this.#appends, this.#marked.appends];

@@ -7,7 +7,7 @@ import type { AgentDefinition } from "../contract/definition.ts";
 import { entityKeyOf, validateEntityKey } from "../definitions/entities.ts";
 import { eventProtocol, subscribeType } from "../messages/events.ts";
 import { failureSchema, failureType } from "../messages/failure.ts";
-import type { Step } from "./step.ts";
+import type { Intake, Step } from "./step.ts";
 import { roleOf, wholeType } from "../grid/parts.ts";
 import { isBounded, type QuickCheck, type QuickChecks } from "../schemas/quick_check.ts";
 import { anything, describeIssues, type Schema } from "../schemas/schema.ts";
@@ -25,15 +25,6 @@ import { takeInspection } from "./inspect/handler.ts";
 import { answerBodyFor, bodyFor, dropFromMessage, ownFields } from "../fields/message.ts";
 import { parseBy } from "../fields/unknown.ts";
 import { noteUnknownField, warnsOfUnknownFields } from "./unknown_fields.ts";
-
-/** How an agent takes messages of one type. */
-export interface Intake {
-  /** For the messages that `quick` accepts. Their schema would not change them. */
-  readonly handler: Handler;
-  readonly quick: QuickCheck;
-  /** For any other message: its handler, or what is wrong with it. */
-  readonly read: (message: AnyMessage) => Handler | string;
-}
 
 /** The running agent. */
 type Owner = { readonly entry: { readonly id: string } };

@@ -8,8 +8,7 @@ import { optionsOf, receiptType, requestTagOf } from "../contract/tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
 import { answerRepetition, failureTo, type Handler } from "./requests/requests.ts";
-import type { Intake } from "./intake.ts";
-import type { Step } from "./step.ts";
+import type { Intake, Step } from "./step.ts";
 
 /** How many dropped messages share a note. */
 const overflowsPerNote = 1000;

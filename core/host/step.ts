@@ -6,6 +6,7 @@ import type { ActivityOutput } from "../contract/activity.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
+import type { QuickCheck } from "../schemas/quick_check.ts";
 import type {
   Activity,
   Caller,
@@ -16,6 +17,17 @@ import type {
   Work,
 } from "./records/ledger.ts";
 import type { AgentData } from "./store/overlay.ts";
+
+export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
+
+/** How an agent takes messages of one type. */
+export interface Intake {
+  /** For the messages that `quick` accepts. Their schema would not change them. */
+  readonly handler: Handler;
+  readonly quick: QuickCheck;
+  /** For any other message: its handler, or what is wrong with it. */
+  readonly read: (message: AnyMessage) => Handler | string;
+}
 
 /** What a handler acts for, if that is more than a plain message or timer. */
 export interface Scope {
@@ -30,6 +42,9 @@ export interface Scope {
   answer?: AnyMessage | null;
   /** Set once a caller that has no slot is answered. */
   isAnswered?: true;
+  /** The key of the entity that a list is about to ask, and then that entity's answer: see inspect/ask.ts. */
+  listed?: string;
+  listedAnswer?: AnyMessage;
   /** The pending work that it completes. */
   work?: readonly [id: string, work: Work];
   /** If that is an activity, its result before any schema has read it. */
@@ -77,6 +92,9 @@ export interface Step {
     readonly data?: AgentData | undefined;
     readonly hasEntities: boolean;
     readonly agenda?: WorkAgenda | undefined;
+    readonly intakes: { of(type: string): Intake | undefined };
+    /** Throws if a message is not in the agent's protocol. */
+    requireOwn(message: AnyMessage): void;
     hasNotedUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;
@@ -104,6 +122,10 @@ export interface Step {
   note(event: string, detail?: Json): void;
   /** Throws if the step of a handler that has returned `result` must not count. */
   verify(result: unknown): void;
+  /** Returns a function that takes back the messages, outputs and notes from now on. */
+  savepoint(): () => void;
+  /** Restarts an entity whose query has thrown within a list. Rethrows an error that ends the whole agent. */
+  recoverEntity(key: string, error: unknown, isReported: boolean): void;
   /** Appends a record to the ledger. The answer in it must be a copy that nothing else has. */
   appendToLedger(record: LedgerRecord): void;
   /** Why a message is too large to reach an agent; undefined if it is not. */

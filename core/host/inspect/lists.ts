@@ -10,6 +10,7 @@ import {
 } from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { Step } from "../step.ts";
+import { askerOf } from "./ask.ts";
 import { conditionsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { orderOf } from "./order.ts";
@@ -33,7 +34,7 @@ export function listEntities(
   const [conditions, order] = [conditionsOf(question), orderOf(question.orderBy)];
   const needsIndex = !showsWork || conditions.length > 0 || order !== undefined;
   if (needsIndex) index.require(conditions, order);
-  const ask = question.ask && ((_key: string): Asked => ({}));
+  const ask = question.ask && askerOf(step, question.ask);
   const own = (failing ? findFailing : findEntities)({ index, conditions, order }, question, step);
   const problems = own.items.length > 0
     ? []

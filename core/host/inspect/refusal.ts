@@ -2,7 +2,7 @@
 
 /** Thrown before anything has changed. The caller gets a failure with this code. */
 export class Refusal extends Error {
-  readonly code: "invalid" | "indexing";
+  readonly code: "invalid" | "indexing" | "forbidden";
 
   constructor(why: string, code: Refusal["code"] = "invalid") {
     super(why);

@@ -32,6 +32,8 @@ export type Caller = {
   readonly id?: number;
   /** Missing for a query, and for a request without an identity. */
   readonly slot?: Slot;
+  /** For a query within a list: the key of its entity. */
+  readonly listed?: string;
 };
 
 /** What the handler that began some work was serving. The handler that completes it serves the same. */

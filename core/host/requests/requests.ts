@@ -29,7 +29,7 @@ import { askForReport, holdsBack, takeReport } from "./confirmation.ts";
 import { format3Spellings } from "../legacy/format3_keys.ts";
 import { findSession, isFinished, type KeptAnswer, type Slot } from "../records/answer_table.ts";
 import type { Caller } from "../records/ledger.ts";
-import { type Scope, type Step, volatilePart } from "../step.ts";
+import { type Handler, type Scope, type Step, volatilePart } from "../step.ts";
 import { recordRequest, refusalOf, requestLimits } from "./retention.ts";
 import { noteLateAnswer, sendDurableReceipt } from "./receipts.ts";
 import { noteUnknownField, outgoing } from "../unknown_fields.ts";
@@ -37,7 +37,7 @@ import { noteUnknownField, outgoing } from "../unknown_fields.ts";
 /** How many further callers may wait for the answer under one idempotency key. The others get it when they ask again. */
 const waitersMax = 16;
 
-export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
+export type { Handler };
 
 /** The handler of a type of message, which is guarded if the definition declares it as a request or a query. */
 export function guarded(
@@ -88,6 +88,7 @@ function callerOf(
   if (tag !== undefined) caller.number = tag[0];
   const shard = optionsOf(tag)?.shard;
   if (shard !== undefined) caller.shard = shard;
+  if (isQuery && step.scope?.listed !== undefined) caller.listed = step.scope.listed;
   const slot = isQuery ? undefined : slotOf(step, message, tag);
   if (slot !== undefined) caller.slot = slot;
   return caller;
@@ -223,6 +224,7 @@ function endRequest(step: Step, caller: Caller, message: AnyMessage): void {
   const { slot } = caller;
   const { scope } = step;
   if (slot === undefined) {
+    if (caller.listed !== undefined) return keepForList(step, caller, message);
     if (scope?.caller === caller) scope.isAnswered = true;
     return sendAnswer(step, caller, message);
   }
@@ -240,6 +242,19 @@ function endRequest(step: Step, caller: Caller, message: AnyMessage): void {
     if (slot[0] === "keys" || waiter.shard !== caller.shard) sendAnswer(step, waiter, answer);
   }
   waiters?.delete(waitedAs(slot));
+}
+
+/** A list reads the first answer when the entity's handler has returned. Nothing reads a later one. */
+function keepForList(
+  { scope, instance, checks }: Step,
+  { listed, id }: Caller,
+  message: AnyMessage,
+): void {
+  if (scope === undefined || scope.caller?.listed !== listed) return;
+  const wantsId = id !== undefined && message.id === undefined && instance.isNumbered(message);
+  const answer = wantsId ? { ...message, id } : message;
+  if (checks) instance.requireOwn(answer);
+  scope.listedAnswer ??= copyJson(answer);
 }
 
 export function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {

@@ -1,0 +1,163 @@
+// The `ask` of a list: runs one of the agent's own queries for each entity of a page, within the list's step. The query
+// passes the same intake as a direct one. Its answer is kept instead of sent, and an answer in a later step is dropped.
+
+import type { AnyMessage } from "../../contract/agent.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { withoutTags } from "../../contract/tags.ts";
+import {
+  Interruption,
+  type LimitedCall,
+  type TimeLimit,
+  timeLimits,
+  withinLimit,
+} from "../../contract/time_limit.ts";
+import { copyJson, type Json } from "../../data/data.ts";
+import { assert } from "../../error.ts";
+import { bodyFor } from "../../fields/message.ts";
+import { parseBy } from "../../fields/unknown.ts";
+import { exposedBy, findExposed } from "../../grid/gateway.ts";
+import { failureOf } from "../../messages/failure.ts";
+import type { Asked } from "../../messages/inspection.ts";
+import { anything, describeIssues, issuePath } from "../../schemas/schema.ts";
+import type { Handler, Intake, Step } from "../step.ts";
+import { Refusal } from "./refusal.ts";
+
+/**
+ * The function that asks the entity with a key.
+ *
+ * @throws {Refusal} if the query is wrong for any entity.
+ */
+export function askerOf(step: Step, ask: AnyMessage): (key: string) => Asked {
+  const { instance, instance: { definition }, scope } = step;
+  const { keyedBy = "" } = definition;
+  requireQuery(definition, ask);
+  const intake = instance.intakes.of(ask.type);
+  assert(intake !== undefined, "a query has a handler");
+  const body = withoutTags(ask);
+  const isValid = ["1", 1].some((key) => intake.quick({ ...body, [keyedBy]: key }));
+  const query = isValid ? body : checkedQuery(definition, body);
+  // A handler may change its message.
+  const isFlat = Object.values(query).every((value) => typeof value !== "object");
+  const limit = timeLimits()?.ofAgent(step.self);
+  let hasFailed = false;
+  return (key) => {
+    const rollBack = step.savepoint();
+    try {
+      const [handler, message] = addressed(intake, isFlat ? query : copyJson(query), keyedBy, key);
+      if (typeof handler === "string") return failed("invalid", handler);
+      step.scope = { listed: key };
+      const act = () => handler(instance.state, message, step);
+      if (limit === undefined) act();
+      else {runLimited(limit, {
+          kind: "message",
+          name: ask.type,
+          key,
+          message,
+          instance,
+          requestId,
+        }, act);}
+      const answer = step.scope.listedAnswer as Json | undefined;
+      if (answer !== undefined) return { answer };
+      return failed("unanswered", `${ask.type} did not answer at once, and a list cannot wait`);
+    } catch (error) {
+      if (!(error instanceof Interruption)) {
+        rollBack();
+        // One report for each page keeps the log readable.
+        step.recoverEntity(key, error, !hasFailed);
+        hasFailed = true;
+      } else if (error.hasRun || !error.isFinal) throw error;
+      return failed("threw", error);
+    } finally {
+      step.scope = scope;
+    }
+  };
+}
+
+const failed = (code: string, error: unknown): Asked => ({
+  error: { code, why: String(failureOf(undefined, error).why) },
+});
+
+/** Only clients and gateways list entities, so `fromClients` always applies. */
+function requireQuery(definition: AgentDefinition, ask: AnyMessage): void {
+  const { keyedBy = "", queries = {} } = definition;
+  if (findExposed(definition, ask.type)?.kind !== "query") {
+    const name = JSON.stringify(ask.type.slice(0, 100));
+    if (Object.hasOwn(queries, ask.type)) {
+      throw new Refusal(`ask: ${name} is not in the agent's fromClients`, "forbidden");
+    }
+    const known = exposedBy(definition).flatMap(({ kind, type }) => kind === "query" ? type : []);
+    const hint = known.length > 0
+      ? `expected one of ${known.join(", ")}`
+      : "and the agent has none for clients";
+    throw new Refusal(`ask: ${name} is not a query, ${hint}`);
+  }
+  if (Object.hasOwn(ask, keyedBy)) {
+    throw new Refusal(`ask: leave out ${keyedBy}, which the list fills in for each entity`);
+  }
+}
+
+/**
+ * The query with the number `id` that a client would add, if its schema needs one.
+ *
+ * @throws {Refusal} if the schema refuses more than the missing key.
+ */
+function checkedQuery(definition: AgentDefinition, query: AnyMessage): AnyMessage {
+  const schema = definition.protocol[query.type] ?? anything;
+  const issuesOf = (message: AnyMessage) => {
+    const call = { kind: "schema", name: query.type, message, isPure: true };
+    const verdict = withinLimit(
+      definition,
+      call,
+      () => parseBy(definition, schema, bodyFor(schema, message)),
+    );
+    const all = verdict.ok ? [] : verdict.issues;
+    const others = all.filter((issue) => issuePath(issue) !== definition.keyedBy);
+    // A union names no field, so its issue may be the missing key.
+    return others.length < all.length ? others : others.filter(({ path }) => path?.length);
+  };
+  const issues = issuesOf(query);
+  if (issues.length === 0) return query;
+  const numbered = { id: 1, ...query };
+  const remaining = issuesOf(numbered);
+  if (remaining.length === 0) return numbered;
+  throw new Refusal(
+    `ask: ${describeIssues(remaining.length < issues.length ? remaining : issues)}`,
+  );
+}
+
+/** The query for one entity, with its handler or its problem. Keys are stored as text, but a schema may want a number. */
+function addressed(
+  intake: Intake,
+  query: AnyMessage,
+  keyedBy: string,
+  key: string,
+): readonly [Handler | string, AnyMessage] {
+  const byText = { ...query, [keyedBy]: key };
+  if (intake.quick(byText)) return [intake.handler, byText];
+  if (String(Number(key)) !== key) return [intake.read(byText), byText];
+  const byNumber = { ...query, [keyedBy]: Number(key) };
+  if (intake.quick(byNumber)) return [intake.handler, byNumber];
+  const read = intake.read(byText);
+  return typeof read === "string" ? [intake.read(byNumber), byNumber] : [read, byText];
+}
+
+/** To the time limit all lists are copies of one request, so each skips a query that has just been interrupted. */
+const requestId = () => "ovid.list";
+
+/** An interruption ends the whole step. If the list's next copy will skip this entity, its caller is not told of a failure. */
+function runLimited(limit: TimeLimit, call: LimitedCall, act: () => unknown): void {
+  try {
+    limit.run(call, act, true);
+  } catch (error) {
+    const mayRepeat = error instanceof Interruption && error.hasRun && isSkipped(limit, call);
+    throw mayRepeat ? new Interruption(error.message, { isFinal: false }) : error;
+  }
+}
+
+function isSkipped(limit: TimeLimit, call: LimitedCall): boolean {
+  try {
+    return limit.run(call, () => false, true);
+  } catch {
+    return true;
+  }
+}
