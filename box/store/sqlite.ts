@@ -23,6 +23,7 @@ interface Statement {
   get(...values: unknown[]): unknown;
   all(...values: unknown[]): unknown[];
   run(...values: unknown[]): unknown;
+  setReturnArrays(isOn: boolean): void;
 }
 
 /** The modules that a store needs. They are loaded with the first one, since most boxes have none. */
@@ -153,11 +154,11 @@ export class SqliteReader implements StoreView {
     const row = this.#reading(() => {
       this.#begin();
       const prepare = () =>
-        this.#database.prepare(`select checksum, value from ${table} where key = ?`);
+        this.#prepare(`select checksum, value from ${table} where key = ?`);
       return this.#gets.getOrInsertComputed(table, prepare).get(key);
-    }) as { readonly checksum: unknown; readonly value: unknown } | undefined;
+    }) as unknown[] | undefined;
     if (row === undefined) return undefined;
-    const { checksum, value } = row;
+    const [checksum, value] = row;
     const { crc32 } = this.#modules;
     if (typeof value === "string" && crc32(value, crc32(key)) === checksum) return value;
     throw storeError(
@@ -167,14 +168,16 @@ export class SqliteReader implements StoreView {
   }
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
-    const rows = this.#reading(() => {
+    const [keys] = this.#reading(() => {
       this.#begin();
-      const sql = `select key from ${table} where key >= ?${range ? " and key < ?" : ""} ` +
-        `order by key ${range?.isDescending ? "desc" : "asc"} limit ?`;
-      const scan = this.#scans.getOrInsertComputed(sql, () => this.#database.prepare(sql));
-      return range ? scan.all(from, range.below, limit) : scan.all(from, limit);
-    });
-    return rows.map((row) => String((row as { readonly key: unknown }).key));
+      // No key has a line feed. With a bare parameter as its limit, SQLite would compile the statement for each call.
+      const sql = `select group_concat(key, char(10)) from (select key from ${table} ` +
+        `where key >= ?${range ? " and key < ?" : ""} ` +
+        `order by key ${range?.isDescending ? "desc" : "asc"} limit ? + 0)`;
+      const scan = this.#scans.getOrInsertComputed(sql, () => this.#prepare(sql));
+      return range ? scan.get(from, range.below, limit) : scan.get(from, limit);
+    }) as [string | null];
+    return keys?.split("\n") ?? [];
   }
 
   /** Lets SQLite check the structure of the whole file. */
@@ -198,6 +201,13 @@ export class SqliteReader implements StoreView {
   close(): void {
     this.#isReading = false;
     this.#database.close();
+  }
+
+  /** A row as an array takes half the time of an object. */
+  #prepare(sql: string): Statement {
+    const statement = this.#database.prepare(sql);
+    statement.setReturnArrays(true);
+    return statement;
   }
 
   /** The reads of one step share a transaction, which halves the time of each. */
