@@ -2,12 +2,14 @@
 // former rows in the store, so its fields decide whether a row counts.
 
 import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { copyJson } from "../../data/data.ts";
+import { textOfRowKey } from "../../store.ts";
 import { dataOf, type Step } from "../step.ts";
 import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../store/index_rows.ts";
 import { compareEntity, sampleIndex, sweepIndex } from "../store/index_sweep.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
-import { RecentIndex } from "../store/recent_index.ts";
+import { presentFields, RecentIndex } from "../store/recent_index.ts";
 import { type KeySource, mergeKeys } from "../store/rows.ts";
 import type { Condition } from "./conditions.ts";
 import type { Order } from "./order.ts";
@@ -57,14 +59,21 @@ export class IndexReader {
     return this.#recent.textOf(rowKey) !== undefined;
   }
 
-  /** A copy of the fields of an entity; undefined if it was deleted recently. */
-  fieldsOf(rowKey: string): IndexedFields | undefined {
-    const { index } = this.#base;
-    let text = this.#recent.textOf(rowKey);
-    if (text === undefined && index.isBuilding && rowKey >= (index.from ?? "")) {
-      text = JSON.stringify(compareEntity(this.#base, rowKey));
-    }
-    return text === null ? undefined : parseFields(text ?? index.textOf(rowKey))[1];
+  /**
+   * A copy of the fields of an entity; undefined if it was deleted recently.
+   *
+   * @param isLoaded Whether the entity is in the cache, so that calling `index` is faster than reading a row.
+   */
+  fieldsOf(rowKey: string, isLoaded = false): IndexedFields | undefined {
+    const { index, entities } = this.#base;
+    const text = this.#recent.textOf(rowKey);
+    if (text !== undefined) return text === null ? undefined : parseFields(text)[1];
+    const isCompared = !index.isBuilding || rowKey < (index.from ?? "");
+    if (isCompared && !isLoaded) return parseFields(index.textOf(rowKey))[1];
+    const fields = isCompared
+      ? presentFields(entities, entities.code.definition, textOfRowKey(rowKey))
+      : compareEntity(this.#base, rowKey);
+    return fields && copyJson(fields);
   }
 
   /** @throws {Refusal} unless the index can serve these conditions in this order. */

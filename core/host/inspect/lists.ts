@@ -46,10 +46,12 @@ export function listEntities(
     if (question.onlyKeys) return { key };
     const [work] = workOf?.(key, 1) ?? [];
     const problem = failing ? problemOf(step, key) : undefined;
+    const asked = ask && withinPage(ask(key));
+    const isLoaded = asked?.answer !== undefined;
     return {
       key,
-      ...hasIndex && { index: index.fieldsOf(rowKey) ?? {} },
-      ...ask && withinPage(ask(key)),
+      ...hasIndex && { index: index.fieldsOf(rowKey, isLoaded) ?? {} },
+      ...asked,
       ...work && { failing: work },
       ...problem !== undefined && { problem },
     };
