@@ -70,6 +70,8 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...asks && { asks },
     ...keyedBy !== undefined && { keyedBy },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
+    ...shape.sortable && { sortable: shape.sortable },
+    ...shape.unique && { unique: shape.unique },
     ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
     ...shape.unknownFields && { unknownFields: shape.unknownFields },
     ...shape.unknownOptions && { "~unknownOptions": shape.unknownOptions },

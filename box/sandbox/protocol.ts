@@ -122,6 +122,8 @@ export const shapeSchema = z.object({
   keyedBy: name.optional(),
   /** Set if it has `index`: the fields of a new entity. */
   indexed: z.array(boundedText).max(1000).optional(),
+  sortable: z.array(boundedText).max(1000).optional(),
+  unique: z.array(boundedText).max(1000).optional(),
   unknownFields: z.enum(["drop", "keep"]).optional(),
   unknownOptions: z.array(boundedText).max(1000).optional(),
   unsendable: z.array(z.object({ path: boundedText, kind: boundedText, isOptional: z.boolean() }))

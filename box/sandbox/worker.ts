@@ -150,6 +150,8 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     asks: definition.asks,
     keyedBy: definition.keyedBy,
     indexed: indexNamesOf(definition),
+    sortable: definition.sortable,
+    unique: definition.unique,
     unsendable: unsendableIn(definition),
     keyChange: keyChangeOf(definition),
     unknownFields: definition.unknownFields,

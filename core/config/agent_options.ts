@@ -27,6 +27,8 @@ const options: Readonly<Record<keyof Agent, true>> = {
   queries: true,
   keyedBy: true,
   index: true,
+  sortable: true,
+  unique: true,
   timeline: true,
   verify: true,
   activities: true,

@@ -7,7 +7,8 @@ import type { Data, DeepReadonly, Json } from "../data/data.ts";
 import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
 import type { AgentId, VirtualId } from "../id.ts";
 import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
-import type { IndexFields } from "./index_fields.ts";
+import type { IndexedFields, IndexFields } from "./index_fields.ts";
+import type { IndexField, ScalarField } from "./index_types.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import type {
   AnswerMessage,
@@ -336,7 +337,7 @@ export type StateOf<S extends AgentParts> = State<
  * `A` attrs, `D` durable state, `V` volatile state, `P` protocol, `In` types of messages taken, `R` routes,
  * `T` timers, `Rec` records, `Dev` devices, `Q` questions, `Req` requests and `Qry` queries with their answers,
  * `Act` activities, `Key` the field of its keys, `Index` what its entities are found by, `F` the durable state if it has
- * a schema.
+ * a schema, `Sort` its sortable fields.
  */
 export interface Agent<
   A = Nothing,
@@ -353,8 +354,9 @@ export interface Agent<
   Qry extends Asks<P> = Nothing,
   Act extends ActivityDeclarations = Nothing,
   Key extends string = never,
-  Index extends IndexFields = IndexFields,
+  Index extends IndexedFields = IndexFields,
   F = never,
+  Sort extends string = ScalarField<Index>,
 > {
   /** The name that grid files use for this type. */
   readonly type: string;
@@ -415,9 +417,13 @@ export interface Agent<
   readonly keyedBy?: Key;
   /**
    * The fields by which `client.list` finds an entity: `({ status }) => ({ status })`. They must depend on nothing but its
-   * durable state. Every client can see them, and the keys.
+   * durable state. An array matches by any of its elements. Every client can see them, and the keys.
    */
   index?(durable: DeepReadonly<NoInfer<Durable<D, F>>>): Index;
+  /** Up to four fields of the index that a list can order by, and filter by a range. None may be an array. */
+  readonly sortable?: readonly Sort[];
+  /** The fields of the index whose values no two entities may share. A step that would repeat one fails with `taken`. */
+  readonly unique?: readonly NoInfer<IndexField<Index>>[];
   /** What an entity has done and what it waits for, in order. `ovid entity` and the page show it. */
   timeline?(durable: DeepReadonly<NoInfer<Durable<D, F>>>): readonly TimelineEntry[];
   /** Says why this code cannot go on with a stored entity; undefined if it can. `ovid check --data` asks for each. */

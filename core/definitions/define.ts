@@ -22,7 +22,9 @@ import { QuickChecks } from "../schemas/quick_check.ts";
 import { readsAttrs } from "./reads_attrs.ts";
 import { noFields, type Schema } from "../schemas/schema.ts";
 import { portMax } from "../contract/text.ts";
-import type { IndexFields } from "../contract/index_fields.ts";
+import type { IndexedFields } from "../contract/index_fields.ts";
+import type { Indexed, ScalarField } from "../contract/index_types.ts";
+import { validateIndexOptions } from "./index_options.ts";
 import { monitoredParts } from "./monitor.ts";
 import { validateDefaults } from "../updates/state_schema.ts";
 import { updateParts } from "../updates/updates.ts";
@@ -36,13 +38,6 @@ export type Defined<D, V, P extends Protocol, Act, Key> = keyof Act extends neve
 
 /** @internal */
 type WholeState<D, V, Key> = [Key] extends [never] ? State<D, V> : State<Map<string, D>, Nothing>;
-
-/**
- * Carries the type of the index. No value has this field.
- *
- * @internal
- */
-type Indexed<Index> = [Index] extends [never] ? unknown : { readonly "~index"?: Index };
 
 /** Defaults for the optional parts of a definition. */
 const defaults = { version: 1, doc: "", attrs: noFields, init: () => ({}) };
@@ -87,11 +82,12 @@ export function defineAgent<
   const Qry extends Asks<P> = Nothing,
   Act extends ActivityDeclarations = Nothing,
   const Key extends string = never,
-  Index extends IndexFields = never,
+  Index extends IndexedFields = never,
   F = never,
+  const Sort extends ScalarField<Index> = never,
 >(
-  definition: Agent<A, D, V, P, In, R, T, Rec, Dev, Q, Req, Qry, Act, Key, Index, F>,
-): Defined<Durable<D, F>, V, Answering<P, Req & Qry>, Act, Key> & Indexed<Index> {
+  definition: Agent<A, D, V, P, In, R, T, Rec, Dev, Q, Req, Qry, Act, Key, Index, F, Sort>,
+): Defined<Durable<D, F>, V, Answering<P, Req & Qry>, Act, Key> & Indexed<Index, Sort, Qry, Key> {
   // The only place where the types of an agent are erased. The host validates attrs, messages and records with the
   // agent's own schemas before any handler sees them.
   const erased = definition as unknown as AgentDefinition;
@@ -114,7 +110,7 @@ export function defineAgent<
   }
   return Object.freeze(erased) as
     & Defined<Durable<D, F>, V, Answering<P, Req & Qry>, Act, Key>
-    & Indexed<Index>;
+    & Indexed<Index, Sort, Qry, Key>;
 }
 
 /** Whether `value` is a definition, as a plugin's default export should be. */
@@ -154,7 +150,8 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
   }
   return validateTimers(definition) ?? validateDevices(definition) ??
     validateDurable(definition) ?? validateAsks(definition) ?? validateRequests(definition) ??
-    validateActivities(definition) ?? validateEntities(definition) ?? findStray(definition);
+    validateActivities(definition) ?? validateEntities(definition) ??
+    validateIndexOptions(definition) ?? findStray(definition);
 }
 
 function validateAsks({ asks = {}, onAnswer = {}, protocol }: AgentDefinition): string | undefined {

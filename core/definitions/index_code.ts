@@ -28,6 +28,13 @@ export function indexCodeOf({ index, version, sortable = [] }: AgentDefinition):
   return { version, sortable: [...sortable], fields };
 }
 
+/** All fields that the source of an `index` can return; undefined unless it returns one object literal that names them all. */
+export function literalFieldsOf(source: string): string[] | undefined {
+  const sources = sourcesOf(tokensOf(source));
+  if (sources.get(anyField)?.length !== 0) return undefined;
+  return [...sources.keys()].filter((field) => field !== anyField && field !== "");
+}
+
 /** The fields that may have other values under this definition than under the code before. */
 export function changedFields(
   before: IndexCode | undefined,

@@ -23,7 +23,8 @@ export function storedStateOf(agent: AgentDefinition, loaded: Fields): StoredSta
 
 /** The stand-in for an agent whose `durable` is a schema. It must never run, nor write to a disk. */
 export function unconverted(agent: AgentDefinition): AgentDefinition {
-  const { "~updates": updates, "~entity": entity, index: _, ...rest } = agent;
+  const { "~updates": updates, "~entity": entity, ...indexed } = agent;
+  const { index: _index, sortable: _sortable, unique: _unique, ...rest } = indexed;
   const defaulted = Object.keys(updates?.complete({}) ?? {});
   const marked = (state: unknown, version: number): Fields =>
     isFields(state) ? { ...state, [versionField]: version } : {};

@@ -1,0 +1,36 @@
+// What the type of a definition says about its index. Clients derive the types of their lists from it.
+
+/**
+ * The names of the fields of an index. The compiler checks a definition once before it has inferred `Index`, so `never`
+ * must allow all names.
+ *
+ * @internal
+ */
+export type IndexField<Index> = [Index] extends [never] ? string
+  : Index extends unknown ? keyof Index & string
+  : never;
+
+/**
+ * The names of the fields that are never arrays.
+ *
+ * @internal
+ */
+export type ScalarField<Index> = Exclude<IndexField<Index>, ArrayField<Index>>;
+
+/** @internal */
+type ArrayField<Index, F = IndexField<Index>> = string extends F ? never
+  // A field of type `any` may well be a scalar.
+  : F extends keyof Index ? unknown extends Index[F] ? never
+    : [Extract<Index[F], readonly unknown[]>] extends [never] ? never
+    : F
+  : never;
+
+/**
+ * Carries the types that a list needs. No value has these fields.
+ *
+ * @internal
+ */
+export type Indexed<Index, Sort, Queries, Key> = [Index] extends [never] ? unknown : {
+  readonly "~index"?: Index;
+  readonly "~lists"?: { readonly sortable: Sort; readonly queries: Queries; readonly key: Key };
+};

@@ -1,0 +1,49 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import { z } from "zod";
+import { defineAgent } from "./define.ts";
+
+const durable = z.object({ at: z.int().default(0), tags: z.array(z.string()).default([]) });
+const parts = { type: "post", keyedBy: "key", protocol: {}, durable, on: {} } as const;
+
+type Post = z.infer<typeof durable>;
+
+const define = (options: object) => defineAgent({ ...parts, ...options });
+
+Deno.test("sortable and unique are typed by the index", () => {
+  defineAgent({ ...parts, sortable: ["at"], unique: ["tags"], index: (post) => post });
+  // @ts-expect-error: An array has no order.
+  defineAgent({ ...parts, index: (post) => post, sortable: ["tags"] });
+  // @ts-expect-error: There is no such field.
+  assertThrows(() => defineAgent({ ...parts, index: ({ at }) => ({ at }), sortable: ["ta"] }));
+  // @ts-expect-error: There is no such field.
+  assertThrows(() => defineAgent({ ...parts, index: ({ at }) => ({ at }), unique: ["ta"] }));
+});
+
+Deno.test("defineAgent() says what is wrong with sortable and unique", () => {
+  const index = ({ at }: Post) => ({ time: at });
+  const mistakes = {
+    "sortable needs index and keyedBy": { sortable: ["time"] },
+    "unique is not an array of field names": { index, unique: "time" },
+    "sortable has 5 fields, expected at most 4": { index, sortable: [..."abcde"] },
+    'unique names "time" twice': { index, unique: ["time", "time"] },
+    '"at", which index does not return, expected one of time': { index, sortable: ["at"] },
+  };
+  for (const [why, options] of Object.entries(mistakes)) {
+    assertThrows(() => define(options), TypeError, why);
+  }
+});
+
+Deno.test("defineAgent() accepts a field that the source of index may hide", () => {
+  const name = "at";
+  const indexes: ((post: Post) => object)[] = [
+    (post) => ({ kind: 1, ...post }),
+    () => ({ [name]: 1 }),
+    ({ at }) => at > 0 ? { at } : { kind: 1 },
+    ({ at, tags }) => ({ kind: /[("]/.test(tags.join()), at }),
+    (post) => {
+      if (post.tags.length > 0) return post;
+      return { kind: 1 };
+    },
+  ];
+  for (const index of indexes) assertEquals(define({ index, unique: ["at"] }).unique, ["at"]);
+});
