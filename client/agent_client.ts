@@ -22,7 +22,6 @@ import {
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
 import { reportFor, wantedBy, type WantedReport } from "../core/messages/open_report.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
-import type { Transport } from "../transport/transport.ts";
 import { mailHead } from "../transport/wire.ts";
 import { type BoxLink, BoxLinks, type Welcome } from "./box_links.ts";
 import { ById } from "./by_id.ts";
@@ -42,63 +41,45 @@ import {
 } from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscriptions.ts";
-import type { IndexFields } from "../core/contract/index_fields.ts";
+import type { IndexField } from "../core/contract/index_types.ts";
 import {
-  type EntityList,
   type Inspections,
   type InspectionType,
   isInspection,
-  type ListOptions,
   type Results,
   validateInspection,
 } from "../core/messages/inspection.ts";
-import { fillPage } from "./pages.ts";
+import {
+  countByCall,
+  countCall,
+  type ErrorOf,
+  type ListCall,
+  listCall,
+} from "../core/messages/list_calls.ts";
+import type { ValueCount } from "../core/messages/list_steps.ts";
+import type { AgentClientOptions, QuestionOptions } from "./agent_options.ts";
+import type {
+  CountByOptions,
+  CountOptions,
+  IndexOf,
+  PageOf,
+  PageOptions,
+  QueryOf,
+  ValueOf,
+} from "./list_types.ts";
 import type {
   AgentAnswer,
   AgentEvent,
   AgentOrProtocol,
   AgentQuestion,
   Askable,
-  IndexOf,
   ProtocolOf,
 } from "./agent_types.ts";
 import { queuedIn, reserveMsMax } from "../core/messages/deadline.ts";
 
-export type { AgentAnswer, AgentEvent, AgentQuestion };
+export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, QuestionOptions };
 
-/** The options of a client. */
-export interface AgentClientOptions {
-  /** The agent's name in the grid file. */
-  readonly agent: string;
-  /** The addresses of its boxes: those in its `boxes`, or the one in its `box`. The client follows it when the grid is changed. */
-  readonly boxes: readonly string[];
-  /** How long a question may take before it fails; default 10 s. */
-  readonly deadlineMs?: number;
-  /**
-   * After how many milliseconds without an answer to ask again, perhaps another box; default 250. Later waits grow up to
-   * 16 times as long. `Infinity` asks only once.
-   */
-  readonly retryMs?: number;
-  /** How many questions may be open at once; default 100,000. A further one fails at once. */
-  readonly questionsMax?: number;
-  /** How connections are made; default TCP, on Deno and on Node alike. */
-  readonly transport?: Transport;
-  /** The source of time and timers, for tests; default real time. */
-  readonly clock?: Clock;
-}
-
-/** The options of one question. */
-export interface QuestionOptions {
-  /** Stops waiting. The question may have had an effect, or may still have one. */
-  readonly signal?: AbortSignal;
-  /** How long it may take; default: the client's deadline. */
-  readonly deadlineMs?: number;
-  /**
-   * Names a request, in 1 to 256 characters. For at least a day, the same request with the same key gets the first
-   * answer and has no effect, also from another client. Default: only this client's own repetitions are recognized.
-   */
-  readonly idempotencyKey?: string | undefined;
-}
+const listError: ErrorOf = (why, code) => new OperationError(true, why, code);
 
 /** Each look goes through all open questions, so there is at most one look a millisecond for so many. */
 const questionsPerMs = 1000;
@@ -221,34 +202,58 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   /**
-   * Lists the entities of an agent that declares `index`, in the order of their keys. A page has every write that was
-   * acknowledged before, and is full unless it is the last.
+   * Lists the entities of an agent that declares `index`. A page has every write that was acknowledged before, and is
+   * full unless it is the last. With `ask`, each entity also answers a query.
    *
    * @example
    * ```ts ignore
-   * const { entities, next } = await client.list({ where: { customer: "ann" }, limit: 100 });
+   * const { entities, next } = await client.list({ where: { customer: "ann" }, orderBy: { at: "desc" } });
    * ```
    *
-   * @throws {OperationError} with the code `indexing` while the index is being built.
+   * @throws {OperationError} with the code `indexing` while a field that it needs is being indexed.
    */
-  async list(
-    { where, limit, after }: ListOptions<IndexOf<A>> = {},
+  list<K extends QueryOf<A> | undefined = undefined>(
+    page: PageOptions<A, K> = {},
     options?: Omit<QuestionOptions, "idempotencyKey">,
-  ): Promise<EntityList<IndexOf<A>>> {
-    // Such a filter would find the entities of all customers.
-    const [missing] = Object.entries(where ?? {}).find(([, value]) => value === undefined) ?? [];
-    if (missing !== undefined) {
-      throw new OperationError(
-        true,
-        `Cannot list where ${missing} is undefined, expected a value`,
-        "invalid",
+  ): Promise<PageOf<A, K>> {
+    return this.#complete(listCall(page, listError), options) as Promise<PageOf<A, K>>;
+  }
+
+  /** Counts the entities that {@linkcode list} would find. */
+  count(
+    filter: CountOptions<A> = {},
+    options?: Omit<QuestionOptions, "idempotencyKey">,
+  ): Promise<number> {
+    return this.#complete(countCall(filter, listError), options);
+  }
+
+  /** Counts the entities for each value of a field, or each element of its arrays. The largest count is first. */
+  countBy<F extends IndexField<IndexOf<A>>>(
+    field: F,
+    filter: CountByOptions<A> = {},
+    options?: Omit<QuestionOptions, "idempotencyKey">,
+  ): Promise<ValueCount<ValueOf<IndexOf<A>, F>>[]> {
+    const counts = this.#complete(countByCall(field, filter, listError), options);
+    return counts as Promise<ValueCount<ValueOf<IndexOf<A>, F>>[]>;
+  }
+
+  /** Asks all questions of a list or a count within one deadline. */
+  async #complete<Result>(call: ListCall<Result>, options?: QuestionOptions): Promise<Result> {
+    const wholeMs = possibleMs(options?.deadlineMs ?? this.#options.deadlineMs ?? 10_000) || 1;
+    const endsAt = this.#clock.now() + wholeMs;
+    let step = call.next();
+    for (let deadlineMs = wholeMs; !step.done; deadlineMs = endsAt - this.#clock.now()) {
+      if (deadlineMs <= 0) {
+        const why = "there was no complete answer in time; narrow the filter, or raise deadlineMs";
+        throw new OperationError(true, why, "timeout");
+      }
+      const question = step.value;
+      const result = await new Promise<AnyMessage>((answer, fail) =>
+        this.#open(question, { ...options, deadlineMs }, answer, fail)
       );
+      step = call.next(result);
     }
-    const { items, next } = await fillPage(
-      { limit, after },
-      (paging) => this.inspect("ovid.list", { where: where as IndexFields, ...paging }, options),
-    );
-    return { entities: items, ...next !== undefined && { next } } as EntityList<IndexOf<A>>;
+    return step.value;
   }
 
   /**

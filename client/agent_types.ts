@@ -12,7 +12,6 @@ import type {
   Received,
   Written,
 } from "../core/contract/agent.ts";
-import type { IndexFields } from "../core/contract/index_fields.ts";
 
 /**
  * A type of agent, or its protocol.
@@ -32,7 +31,7 @@ export type ProtocolOf<A> = A extends
  *
  * @internal
  */
-type Declared<P> = typeof answerTypes extends keyof P ? NonNullable<P[typeof answerTypes]>
+export type Declared<P> = typeof answerTypes extends keyof P ? NonNullable<P[typeof answerTypes]>
   : Nothing;
 
 /**
@@ -59,6 +58,3 @@ export type AgentAnswer<P extends Protocol, K extends string> = string extends k
 
 /** An event of an agent with protocol `P`: any of its messages. */
 export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage : DirectMessage<P>;
-
-/** @internal */
-export type IndexOf<A> = "~index" extends keyof A ? NonNullable<A["~index"]> : IndexFields;

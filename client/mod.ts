@@ -40,8 +40,17 @@ export { OperationError, type OperationErrorCode } from "./operation_error.ts";
 export type { SubscribeOptions, Subscription } from "./subscription.ts";
 export type { Emitted } from "../core/activities/emitted.ts";
 export type { Missed } from "../core/messages/events.ts";
-export type { IndexFields, IndexValue } from "../core/contract/index_fields.ts";
-export type { EntityList, ListOptions, Paging } from "../core/messages/inspection.ts";
+export type { IndexedFields, IndexFields, IndexValue } from "../core/contract/index_fields.ts";
+export type { EntityList, FailedEntity, ListOptions, Paging } from "../core/messages/inspection.ts";
+export type { ValueCount } from "../core/messages/list_steps.ts";
+export type {
+  AnsweredList,
+  CountByOptions,
+  CountOptions,
+  OrderBy,
+  PageOptions,
+  Where,
+} from "./list_types.ts";
 export { KvClient } from "./kv.ts";
 export type {
   Comparison,

@@ -1,0 +1,126 @@
+// The types of lists and counts, as they follow from the type of an agent. Without one, every field is allowed.
+
+import type { AnyMessage, Protocol, Question } from "../core/contract/agent.ts";
+import type { IndexFields } from "../core/contract/index_fields.ts";
+import type { EntityList, FailedEntity, Paging } from "../core/messages/inspection.ts";
+import type { AgentAnswer, Declared, ProtocolOf } from "./agent_types.ts";
+
+/**
+ * A type that a definition carries. An untyped protocol has every key, and carries nothing.
+ *
+ * @internal
+ */
+type Carried<A, Name, Otherwise> = string extends keyof A ? Otherwise
+  : Name extends keyof A ? NonNullable<A[Name]>
+  : Otherwise;
+
+/** @internal */
+export type IndexOf<A> = Carried<A, "~index", IndexFields>;
+
+/** @internal */
+type SortableOf<A> = Carried<Carried<A, "~lists", unknown>, "sortable", string> & string;
+
+/**
+ * The types of the queries of an agent. A protocol alone does not tell them from other messages.
+ *
+ * @internal
+ */
+export type QueryOf<A> =
+  & keyof Carried<Carried<A, "~lists", unknown>, "queries", ProtocolOf<A>>
+  & string;
+
+/** @internal */
+type ElementOf<Value> = Value extends readonly (infer Element)[] ? Element : Value;
+
+/**
+ * The values by which a field finds its entity.
+ *
+ * @internal
+ */
+export type ValueOf<Index, F> = Index extends unknown
+  ? F extends keyof Index ? Exclude<ElementOf<Index[F]>, undefined> : never
+  : never;
+
+/** @internal */
+type Bounds<Bound> = { readonly [Operator in "gt" | "gte" | "lt" | "lte"]?: Bound };
+
+/** @internal */
+type RangeOf<Value> = Value extends string ? Bounds<string> & { readonly startsWith?: string }
+  : Value extends number ? Bounds<number>
+  : never;
+
+/** @internal */
+type Conditions<Index, Sort> = {
+  readonly [F in keyof Index]?:
+    | ElementOf<Index[F]>
+    | { readonly in: readonly ValueOf<Index, F>[] }
+    | ([F & Sort] extends [never] ? never : RangeOf<Index[F]>);
+};
+
+/** A filter for the entities of agent `A`. A field takes a value, `{ in: [...] }` or, if it is sortable, a range. */
+export type Where<A = Protocol> = Conditions<IndexOf<A>, SortableOf<A>>;
+
+/** @internal */
+type OneOrder<F extends string, All extends string = F> = F extends unknown
+  ? { readonly [_ in F]: "asc" | "desc" } & { readonly [_ in Exclude<All, F>]?: never }
+  : never;
+
+/** One sortable field of agent `A`, with its direction. */
+export type OrderBy<A = Protocol> = OneOrder<SortableOf<A>>;
+
+/**
+ * A query without the field of its key. If that field is not known, any may be missing.
+ *
+ * @internal
+ */
+type WithoutKey<Query, Key> = string extends Key ? Partial<Query>
+  : { [F in keyof Query as Exclude<F, Key>]: Query[F] };
+
+/** @internal */
+type AskOf<A, K> = string extends keyof ProtocolOf<A> ? AnyMessage : WithoutKey<
+  Question<ProtocolOf<A>, K & keyof ProtocolOf<A>>,
+  Carried<Carried<A, "~lists", unknown>, "key", string>
+>;
+
+/** Which entities of agent `A` are counted. */
+export type CountOptions<A = Protocol> = {
+  /** Only those whose index meets all these conditions; default: all. */
+  readonly where?: Where<A> | undefined;
+};
+
+/** Which entities of agent `A` are counted, and how many values are wanted. */
+export type CountByOptions<A = Protocol> = CountOptions<A> & {
+  /** How many values the result has at most, from 1 to 1,000; default 100. */
+  readonly limit?: number | undefined;
+};
+
+/** Which entities of agent `A` a page has, in which order, and the type `K` of the query that each is asked. */
+export type PageOptions<A = Protocol, K = undefined> = Paging & CountOptions<A> & {
+  /** Default: the order of the keys, which also breaks ties. */
+  readonly orderBy?: OrderBy<A> | undefined;
+  /** How many entities to skip, up to 10,000; default 0. It cannot be combined with `after`. */
+  readonly offset?: number | undefined;
+  /** A query for each entity, without the field of its key; default: none. */
+  readonly ask?: { readonly type: K } & NoInfer<AskOf<A, K>>;
+};
+
+/** A page of a list with `ask`. */
+export type AnsweredList<Index = IndexFields, Answer = AnyMessage> = {
+  /** The key of each entity, its fields in the index, and its answer. */
+  readonly entities: readonly {
+    readonly key: string;
+    readonly index: Index;
+    readonly answer: Answer;
+  }[];
+  /** The entities of this page whose query has failed; undefined if there are none. */
+  readonly failed?: readonly FailedEntity[] | undefined;
+  /** The `after` for the next page; undefined at the end. */
+  readonly next?: string | undefined;
+};
+
+/** @internal */
+export type PageOf<A, K, Index = IndexOf<A>> = [K] extends [string] ? AnsweredList<
+    Index,
+    K extends keyof Declared<ProtocolOf<A>> ? AgentAnswer<ProtocolOf<A>, K> : AnyMessage
+  >
+  : EntityList<Index>;

@@ -1,0 +1,86 @@
+// Lists and counts of a client on a box in this process. What the compiler refuses, the client or the box refuses too.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { Box } from "../box/box.ts";
+import type { Protocol } from "../core/contract/agent.ts";
+import { article, articles } from "../tests/rigs/articles.ts";
+import { MemoryNetwork } from "../transport/memory.ts";
+import type { AgentOrProtocol } from "./agent_types.ts";
+import { AgentClient, type EntityList, type ListOptions, OperationError } from "./mod.ts";
+
+async function open<A extends AgentOrProtocol = typeof article>(stack: AsyncDisposableStack) {
+  const transport = new MemoryNetwork();
+  stack.adopt(await Box.start({ agents: { article }, transport }), (box) => box.close());
+  const options = { agent: "article", boxes: ["127.0.0.1:1"], deadlineMs: 600_000, transport };
+  await using writer = new AgentClient<typeof article>(options);
+  for (const each of articles) await writer.ask({ type: "put", ...each });
+  return stack.use(new AgentClient<A>(options));
+}
+
+const keysOf = ({ entities }: EntityList<unknown>) => entities.map(({ key }) => key).join("");
+
+Deno.test("client.list() filters, orders and skips, and counts agree with it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const client = await open(stack);
+  const where = { tags: "deno", author: { in: ["ann", "bob"] }, at: { gte: 0 } };
+  assertEquals(keysOf(await client.list({ where, orderBy: { at: "asc" } })), "ba");
+  assertEquals(keysOf(await client.list({ orderBy: { at: "desc" }, offset: 1, limit: 2 })), "db");
+  assertEquals([await client.count(), await client.count({ where })], [4, 2]);
+  const tags: { value: string; count: number }[] = await client.countBy("tags", { limit: 2 });
+  assertEquals(tags, [{ value: "deno", count: 3 }, { value: "draft", count: 1 }]);
+});
+
+Deno.test("client.list() refuses fields and values that the definition does not have", async () => {
+  await using stack = new AsyncDisposableStack();
+  const client = await open(stack);
+  const calls: (() => Promise<unknown>)[] = [
+    // @ts-expect-error: There is no such field.
+    () => client.list({ where: { auhtor: "ann" } }),
+    // @ts-expect-error: The field is not sortable.
+    () => client.list({ where: { author: { gt: "a" } } }),
+    // @ts-expect-error: The field is not sortable.
+    () => client.list({ orderBy: { author: "asc" } }),
+    // @ts-expect-error: An order has one field.
+    () => client.list({ orderBy: { at: "asc", title: "asc" } }),
+    // @ts-expect-error: An array matches by one element.
+    () => client.list({ where: { tags: ["deno"] } }),
+    // @ts-expect-error: There is no such field.
+    () => client.countBy("tag"),
+    // @ts-expect-error: A filter belongs in `where`.
+    () => client.count({ author: "ann" }),
+    () => client.countBy("tags", { limit: 0 }),
+    () => client.list({ offset: 10_001 }),
+  ];
+  for (const call of calls) {
+    assertEquals((await assertRejects(call, OperationError)).code, "invalid");
+  }
+  // @ts-expect-error: The field is a number.
+  assertEquals(await client.count({ where: { at: { startsWith: "1" } } }), 0);
+});
+
+Deno.test("neither undefined nor NaN widens a filter", async () => {
+  await using stack = new AsyncDisposableStack();
+  const client = await open(stack);
+  for (const bad of [undefined, NaN]) {
+    for (
+      const at of [bad, { in: bad }, { in: [bad] }, { gt: 0, lt: bad }, { startsWith: bad }, {}]
+    ) {
+      const options = { where: { at: at as never } };
+      await assertRejects(() => client.list(options), OperationError, "where");
+      await assertRejects(() => client.count(options), OperationError, "where");
+      await assertRejects(() => client.countBy("tags", options), OperationError, "where");
+    }
+  }
+});
+
+Deno.test("a client without a definition takes any field, and the types of release 0.1.0", async () => {
+  await using stack = new AsyncDisposableStack();
+  const untyped = await open<Protocol>(stack);
+  const byProtocol = await open<typeof article.protocol>(stack);
+  const options: ListOptions = { where: { author: "ann" } };
+  const page: EntityList = await byProtocol.list(options);
+  const same: Awaited<ReturnType<typeof untyped.list>> = page;
+  assertEquals(await untyped.list({ where: { at: { gt: 9 } }, orderBy: { at: "desc" } }), same);
+  assertEquals(await untyped.count({ where: { author: { in: ["ann"] } } }), 2);
+  assertEquals(await untyped.countBy("at"), await byProtocol.countBy("at"));
+});
