@@ -1,81 +1,54 @@
-// Lists the entities of an agent with `index`, in small pages, during the faults and after them. A list must have its
-// keys in order, and each entity that was not written meanwhile must be as the agent had it when the list began.
-//
-// A crash may take back a write that no client was told of. So the state with which the agent starts again counts too.
+// Lists and counts the entities of an agent with `index`, in small pages, during the faults and after them. It draws its
+// filters from the values that the entities have. list_checks.ts judges the answers.
 
-import { fieldsOf } from "../../core/data/record.ts";
-import type { Entities } from "../../core/definitions/entities.ts";
-import { type IndexFields, indexFieldsOf } from "../../core/contract/index_fields.ts";
-import { type EntityList, type Results, resultType } from "../../core/messages/inspection.ts";
-import { shardIn } from "../../core/grid/parts.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { type Inspections, type Results, resultType } from "../../core/messages/inspection.ts";
+import type { Operators } from "../../core/messages/list_query.ts";
+import { advanceCount, beginCount } from "../../core/messages/list_steps.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { shardOf } from "../../core/grid/shard.ts";
-import { rowKeyOf } from "../../core/store.ts";
 import { hostBroke } from "../runs/run.ts";
 import type { Stage } from "../runs/scenario.ts";
+import {
+  type Reading,
+  type Sample,
+  sampleOf,
+  validateCount,
+  validateList,
+  validateUnique,
+} from "./list_checks.ts";
+import type { Listed } from "./plain_list.ts";
 import type { Runner } from "./work_checks.ts";
 
 /** The longest pause between two lists. */
 const pauseMsMax = 800;
 
-/** The index fields that the entities of an agent or a shard had at one moment. */
-interface Sample {
-  readonly runner: Runner;
-  readonly fields: ReadonlyMap<string, IndexFields>;
-}
+const fieldsIn = (samples: readonly Sample[]): IndexedFields[] =>
+  samples.flatMap(({ fields }) => [...fields.values()]);
 
-/** A list that is under way. */
-interface Listing {
-  readonly where: IndexFields;
-  readonly limit: number;
-  readonly isLast: boolean;
-  readonly samples: Sample[];
-  /** What any box has appended since it began. */
-  readonly records: string[];
-  readonly entities: EntityList["entities"][number][];
-}
-
-function sampleOf(runner: Runner): Sample {
-  const fields = new Map<string, IndexFields>();
-  for (const [key, durable] of fieldsOf(runner.state).durable as Entities) {
-    try {
-      fields.set(key, indexFieldsOf(runner.definition ?? {}, durable) as IndexFields);
-    } catch {
-      // An entity that older code has stored is listed without fields.
-      fields.set(key, {});
-    }
+/** A filter by some fields of one entity, and often an order. */
+function drawQuery(
+  random: Random,
+  all: readonly IndexedFields[],
+  sortable: readonly string[],
+): Reading["query"] {
+  const where: Record<string, IndexValue | Operators> = {};
+  for (const [field, own] of Object.entries(pick(random, all) ?? {})) {
+    if (own === undefined || random() >= 0.5) continue;
+    const value = typeof own === "object" && own !== null ? pick(random, own) ?? null : own;
+    if (sortable.length === 0 || random() < 0.3) where[field] = value;
+    else if (sortable.includes(field) && value !== null && typeof value !== "boolean") {
+      const ranges: Operators[] = [{ gt: value }, { gte: value }, { lt: value }, { lte: value }];
+      if (typeof value === "string") ranges.push({ startsWith: value.slice(0, -1) });
+      where[field] = pick(random, ranges) ?? value;
+    } else where[field] = { in: [value, ...valuesOf(pick(random, all) ?? {}, field).slice(0, 3)] };
   }
-  return { runner, fields };
-}
-
-function owns({ name, agent }: Runner, key: string): boolean {
-  const { shard = 0, into = 1 } = shardIn(name, agent) ?? {};
-  return shardOf(key, into) === shard;
-}
-
-/** A log quotes its records once more, so only the end of the key that needs no escapes is looked for. */
-function mayBeWritten(key: string, records: readonly string[]): boolean {
-  const [end = ""] = /[\w .:-]*$/.exec(key) ?? [];
-  return records.some((record) => record.includes(`${end}"`) || record.includes(`${end}\\`));
-}
-
-/** What is wrong with a whole list; undefined if nothing is. */
-function validateListing({ where, samples, records, entities }: Listing): string | undefined {
-  const keys = entities.map(({ key }) => key);
-  const odd = keys.find((key, at) => at > 0 && rowKeyOf(key) <= rowKeyOf(keys[at - 1] ?? ""));
-  if (odd !== undefined) return `has ${JSON.stringify(odd)} twice, or out of order`;
-  const listed = new Map(entities.map(({ key, index }) => [key, JSON.stringify(index)]));
-  const fits = (fields: IndexFields) =>
-    Object.keys(where).every((field) => fields[field] === where[field]);
-  for (const key of new Set([...keys, ...samples.flatMap(({ fields }) => [...fields.keys()])])) {
-    const allowed = samples.filter(({ runner }) => owns(runner, key)).map(({ fields }) =>
-      fields.get(key)
-    )
-      .map((fields) => fields && fits(fields) ? JSON.stringify(fields) : "nothing");
-    const found = listed.get(key) ?? "nothing";
-    if (allowed.length === 0 || allowed.includes(found) || mayBeWritten(key, records)) continue;
-    return `has ${found} for ${JSON.stringify(key)}, expected ${allowed[0]}`;
-  }
+  const field = sortable.length > 0 && random() < 0.7 ? pick(random, sortable) : undefined;
+  return {
+    where,
+    ...field !== undefined && { orderBy: { [field]: random() < 0.5 ? "asc" : "desc" } },
+  };
 }
 
 export class ListWatch {
@@ -83,24 +56,37 @@ export class ListWatch {
   readonly #stage: Stage<string>;
   readonly #runners: () => readonly Runner[];
   readonly #random: Random;
-  #listing: Listing | undefined;
+  readonly #unique: readonly string[];
+  #reading: Reading | undefined;
   #phase: "faults" | "healed" | "finished" = "faults";
 
-  constructor(stage: Stage<string>, agent: string, runners: () => readonly Runner[]) {
+  /** @param definitions Those that the agent has in the grids of the run. */
+  constructor(
+    stage: Stage<string>,
+    agent: string,
+    runners: () => readonly Runner[],
+    definitions: readonly AgentDefinition[],
+  ) {
     this.agent = agent;
     this.#stage = stage;
     this.#runners = () =>
       runners().filter((each) => each.agent === agent && each.definition?.index);
     this.#random = seededRandom(deriveSeed(stage.world.seed, `lists of ${agent}`));
+    // Other code may leave duplicates, which are allowed to stay.
+    const hasOneCode = stage.world.oldBoxes.length === 0 &&
+      new Set(definitions.map(({ index }) => index)).size === 1;
+    this.#unique = (definitions[0]?.unique ?? []).filter((field) =>
+      hasOneCode && definitions.every(({ unique }) => unique?.includes(field))
+    );
     stage.world.observe((event) => {
-      if (event.kind === "append") this.#listing?.records.push(event.append.record);
+      if (event.kind === "append") this.#reading?.records.push(event.append.record);
     });
     this.#pause();
   }
 
   /** Call it after every event. */
   look(): void {
-    const { samples } = this.#listing ?? {};
+    const { samples } = this.#reading ?? {};
     if (samples === undefined) return;
     for (const now of this.#runners()) {
       const isKnown = samples.some(({ runner }) =>
@@ -114,9 +100,9 @@ export class ListWatch {
     this.#phase = "healed";
   }
 
-  /** Begins the last list, and returns whether that is over. */
+  /** Begins the last list, and returns whether it and its count are over. */
   finish(): boolean {
-    if (this.#phase === "healed" && this.#listing === undefined) this.#begin();
+    if (this.#phase === "healed" && this.#reading === undefined) this.#begin();
     return this.#phase === "finished";
   }
 
@@ -128,43 +114,77 @@ export class ListWatch {
   }
 
   #begin(): void {
-    const random = this.#random;
-    const samples = this.#runners().map(sampleOf);
-    const all = samples.flatMap(({ fields }) => [...fields.values()]);
-    const some = Object.entries(pick(random, all) ?? {}).filter(([, value]) =>
-      value !== undefined && random() < 0.5
-    );
-    const limit = randomInteger(random, 1, 3) + Math.min(all.length >> 3, 100);
-    const [where, isLast] = [Object.fromEntries(some), this.#phase === "healed"];
-    this.#askForPage(this.#listing = { where, limit, isLast, samples, records: [], entities: [] });
+    const samples = this.#sample();
+    const [all, isLast] = [fieldsIn(samples), this.#phase === "healed"];
+    const { sortable = [] } = samples[0]?.runner.definition ?? {};
+    const query = drawQuery(this.#random, all, sortable);
+    const limit = randomInteger(this.#random, 1, 3) + Math.min(all.length >> 3, 100);
+    const reading = this.#reading = { query, samples, records: [] };
+    const entities: Listed[] = [];
+    const takePage = ({ items, next }: Results["ovid.list"]) => {
+      entities.push(...items);
+      if (next !== undefined) return this.#ask("list", { ...query, limit, after: next }, takePage);
+      this.#judge("list", validateList(reading, entities));
+      // A further message during the faults would change the runs that the seeds of earlier releases stand for.
+      if (isLast || sortable.length > 0) this.#count(query.where, isLast);
+      else this.#end(false);
+    };
+    this.#ask("list", { ...query, limit }, takePage);
   }
 
-  #askForPage(listing: Listing, after?: string): void {
-    const { where, limit } = listing;
-    const question = { type: "ovid.list", where, limit, ...after !== undefined && { after } };
-    this.#stage.world.operator.ask(this.agent, question, (answer) => {
+  #count(where: Reading["query"]["where"], isLast: boolean): void {
+    const [random, samples] = [this.#random, this.#sample()];
+    const by = pick(random, [undefined, ...Object.keys(pick(random, fieldsIn(samples)) ?? {})]);
+    const query = { where, ...by !== undefined && { by } };
+    const reading = this.#reading = { query, samples, records: [] };
+    const progress = beginCount(query);
+    const takeStep = (result: Results["ovid.count"]) => {
+      advanceCount(progress, result);
+      if (progress.question !== undefined) return this.#ask("count", progress.question, takeStep);
+      if (progress.problem === undefined) this.#judge("count", validateCount(reading, progress));
+      this.#end(isLast);
+    };
+    this.#ask("count", query, takeStep);
+  }
+
+  /** Samples all shards, and checks their unique fields. */
+  #sample(): Sample[] {
+    const samples = this.#runners().map(sampleOf);
+    for (const field of this.#unique) {
+      const problem = samples.map((sample) => validateUnique(sample, field)).find(Boolean);
+      if (problem === undefined) continue;
+      this.#stage.violated(`${hostBroke}: the unique field ${field} of ${this.agent} ${problem}`);
+    }
+    return samples;
+  }
+
+  #ask<Kind extends "list" | "count">(
+    kind: Kind,
+    question: Inspections[`ovid.${Kind}`],
+    then: (result: Results[`ovid.${Kind}`]) => void,
+  ): void {
+    const message = { type: `ovid.${kind}`, ...question } as AnyMessage;
+    this.#stage.world.operator.ask(this.agent, message, (answer) => {
       // Old code may lack the index, and the last entity with a field may have changed.
       if (answer.code === "invalid") return this.#end(false);
-      if (answer.type !== resultType) return this.#fail(listing, `has failed: ${answer.why}`);
-      const { items, next } = answer as typeof answer & Results["ovid.list"];
-      listing.entities.push(...items as typeof listing.entities);
-      if (next !== undefined) return this.#askForPage(listing, next);
-      const problem = validateListing(listing);
-      if (problem !== undefined) this.#fail(listing, problem);
-      this.#stage.count("lists checked");
-      this.#end(listing.isLast);
+      if (answer.type !== resultType) return this.#judge(kind, `has failed: ${answer.why}`);
+      then(answer as typeof answer & Results[`ovid.${Kind}`]);
     });
   }
 
   #end(isLast: boolean): void {
-    this.#listing = undefined;
+    this.#reading = undefined;
     if (isLast) this.#phase = "finished";
     else this.#pause();
   }
 
-  #fail({ where }: Listing, what: string): never {
-    return this.#stage.violated(
-      `${hostBroke}: the list of ${this.agent} where ${JSON.stringify(where)} ${what}`,
+  #judge(kind: "list" | "count", problem: string | undefined): void {
+    if (problem === undefined) return this.#stage.count(`${kind}s checked`);
+    const options = Object.entries(this.#reading?.query ?? {}).map(([option, value]) =>
+      `${option} ${JSON.stringify(value)}`
+    );
+    this.#stage.violated(
+      `${hostBroke}: the ${kind} of ${this.agent} ${options.join(" ")} ${problem}`,
     );
   }
 }

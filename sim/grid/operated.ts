@@ -75,7 +75,10 @@ export function operated(
     ? new StuckWatch(stage)
     : undefined;
   const indexed = new Set([...agents].flatMap(([name, { index }]) => index ? name : []));
-  const lists = [...indexed].map((agent) => new ListWatch(stage, agent, runners));
+  const lists = [...indexed].map((agent) => {
+    const definitions = [...agents].flatMap(([name, each]) => name === agent ? [each] : []);
+    return new ListWatch(stage, agent, runners, definitions);
+  });
   let awaited: ListWatch | undefined;
   const look = () => {
     aiming.look();

@@ -32,13 +32,13 @@ const totals = Array.from({ length: 12 }, (_, at) => at + 1);
 const keyOf = (total: number) => `n${100 + total}`;
 const keysOf = (entities) => entities.map(({ key }) => key).filter((key) => key.startsWith("n"));
 const expectedBy = (index) => totals.filter((total) => index({ total }).isPicked).map(keyOf);
-const typesOf = (index) => ({ "./counter.ts": { ...keyedCounter, index } });
+const typesOf = (index, more = {}) => ({ "./counter.ts": { ...keyedCounter, index, ...more } });
 const three = { boxes: [a, b, c] };
 
-function programOf(place: object, index) {
+function programOf(place: object, index, more = {}) {
   const { grid } = written({ counter: counterOn(place) });
   const definitions = withParts(
-    new Map(Object.entries({ ...typesOf(index), [vrClient.type]: vrClient })),
+    new Map(Object.entries({ ...typesOf(index, more), [vrClient.type]: vrClient })),
     grid,
   );
   return { grid: asNew(grid, definitions), laterGrid: grid, definitions };
@@ -153,22 +153,91 @@ for (const [change, places] of Object.entries(changes)) {
   });
 }
 
+const byDigits = ({ total }) => ({ rank: total % 7 - 2.5, digits: [...String(total)] });
+const sorted = { sortable: ["rank"] };
+
+function scenarioWith(place: object, index, more = {}) {
+  const { laterGrid: grid, definitions } = programOf(place, index, more);
+  const simulation = simulationSchema.parse(counting());
+  return gridScenario({ name: "counter", grid, definitions, simulation, invariants: [] });
+}
+
+Deno.test("arrays, ranges, orders and counts are right under faults during a change of shards", async () => {
+  const grids = [2, 3].map((into) => ({ counter: counterOn(shards(into)("key")) }));
+  assert((await passChange({ grids, types: typesOf(byDigits, sorted) }, 2))("counts checked") > 0);
+});
+
+/** Stores that lose some changes of their index. */
+const losing = (isLost) => ({
+  storeRules: {
+    transactionsOf: (
+      changes,
+    ) => [changes.filter(([table, key, value]) => table !== "indexed" || !isLost(key, value))],
+  },
+});
+
+const lacking = (prefix: string) => losing((key) => key.startsWith(prefix));
+
+/** Changes the fields of each message that the operator sends, or gets. */
+const distorting = ({ question = (_) => ({}), answer = (_) => ({}) }) => ({
+  world({ operator }: World) {
+    const ask = operator.ask.bind(operator);
+    operator.ask = (agent, sent, then) =>
+      ask(agent, { ...sent, ...question(sent) }, (got) => then({ ...got, ...answer(got) }));
+  },
+});
+
+const sharded = () => scenarioWith(shards(2)("key"), byParity);
+const ordered = () => scenarioWith({ box: a }, byDigits, sorted);
+const wrongEntity = /the list of counter where .* has .* for "key\d", expected/;
+
 const canaries = {
-  "lacks an entity": ([table, key]) => table === "indexed" && key.startsWith("value"),
-  "has wrong fields": ([table, key]) => table === "indexed" && key.startsWith("fields"),
+  "a list that lacks an entity": [sharded, lacking("value"), wrongEntity],
+  "a list that has wrong fields": [sharded, lacking("fields"), wrongEntity],
+  "a list that misses an element of an array": [
+    ordered,
+    lacking('order ["rank","digits"'),
+    /where .*"digits".* expected/,
+  ],
+  "an order that keeps former values": [
+    ordered,
+    losing((key, value) => key.startsWith("order") && value === null),
+    /"rank".* (out of order|expected)/,
+  ],
+  "a page in the wrong order": [
+    ordered,
+    distorting({ answer: ({ items }) => ({ items: items?.toReversed() }) }),
+    /out of order/,
+  ],
+  "a range that includes its open end": [
+    ordered,
+    distorting({
+      question: ({ where }) => ({
+        where: JSON.parse(JSON.stringify(where).replace(/"([gl]t)"/, '"$1e"')),
+      }),
+    }),
+    /"[gl]t".* expected (nothing|at most)/,
+  ],
+  "a count that is too high": [
+    ordered,
+    distorting({ answer: ({ count }) => ({ count: count + 1 }) }),
+    /the count of counter .* is \d+, expected at most/,
+  ],
+  "a count that lacks a value": [
+    ordered,
+    distorting({ answer: ({ counts }) => ({ counts: counts?.slice(1) }) }),
+    /the count of counter .* by .* is 0 for .*, expected at least/,
+  ],
 };
 
-for (const [what, isLost] of Object.entries(canaries)) {
-  Deno.test(`canary: a list that ${what} is noticed within 50 seeds`, () => {
-    const { laterGrid: grid, definitions } = programOf(shards(2)("key"), byParity);
-    const simulation = simulationSchema.parse(counting());
-    const whole = gridScenario({ name: "counter", grid, definitions, simulation, invariants: [] });
-    const storeRules = { transactionsOf: (changes) => [changes.filter((each) => !isLost(each))] };
+for (const [what, [scenarioFor, { storeRules, world }, expected]] of Object.entries(canaries)) {
+  Deno.test(`canary: ${what} is noticed within 50 seeds`, () => {
+    const whole = scenarioFor();
     const { seed = "", failure = "" } = Array(50).keys()
-      .map((at) => runScenario({ ...whole, storeRules }, BigInt(at + 1), { brief: true }))
+      .map((at) => runScenario({ ...whole, storeRules }, BigInt(at + 1), { brief: true, world }))
       .find(({ failure }) => failure !== undefined) ?? {};
-    console.log(`a list ${what}: seed ${seed}`);
-    assertMatch(failure, /the list of counter where .* has .* for "key\d", expected/);
+    console.log(`${what}: seed ${seed}`);
+    assertMatch(failure, expected);
     assertEquals(runScenario(whole, BigInt(seed)).failure, undefined);
   });
 }
