@@ -6,7 +6,7 @@ import type { BoxStatus } from "../../box/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { pendingField } from "../../core/host/status.ts";
+import { pendingField, waitingField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, replicaPartOf, roleOf } from "../../core/grid/parts.ts";
@@ -16,7 +16,7 @@ import { clientFlags, readAddresses, shiftedAddress, withBoxesOfAt } from "../gr
 import { answerMsMax, askStatus, type StatusAnswer } from "../../box/admin/ask_status.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
-import { nextCommand } from "../grid/next_command.ts";
+import { nextCommand, pastable } from "../grid/next_command.ts";
 import { requireBox } from "../grid/boxes.ts";
 import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
@@ -295,7 +295,7 @@ function describeStatus(
   { agent, life, says, needs }: Reported,
   positions: ReadonlyMap<string, number>,
 ): string[] {
-  const { ready, leader, position, [pendingField]: _, ...all } = says;
+  const { ready, leader, position, [pendingField]: _, [waitingField]: waiting, ...all } = says;
   const { toUpgrade, upgraded: _upgraded, outdated, ...others } = all;
   const rest = typeof toUpgrade === "number" ? others : all;
   // A replica's remarks have lines of their own.
@@ -316,7 +316,7 @@ function describeStatus(
         return `holds back questions of ${value} (too many are open)`;
       }
       if (name === "indexed" && "entities" in rest) {
-        return `builds its index (${value} of ${rest.entities})`;
+        return `builds its index (${value} of ${rest.entities}${describeWaiting(waiting)})`;
       }
       if (typeof value === "boolean") return value ? name : `not ${name}`;
       return `${name} ${JSON.stringify(value)}`;
@@ -324,6 +324,16 @@ function describeStatus(
     ...typeof toUpgrade === "number" ? [describeUpgrade(toUpgrade, outdated)] : [],
     ...countPending(says),
   ];
+}
+
+/** A box of an earlier release does not name the fields. */
+function describeWaiting(fields: unknown): string {
+  if (!Array.isArray(fields)) return "";
+  if (fields.length === 0) return "; no list waits";
+  const names = fields.includes("*")
+    ? "any field"
+    : fields.map((field) => pastable(String(field))).join(" or ");
+  return `; lists by ${names} wait`;
 }
 
 function describeUpgrade(left: number, failed: unknown): string {

@@ -182,3 +182,15 @@ Deno.test("ovid status counts work that needs an operator, and says what its tab
     "only the oldest work of orders\nto list all work that fails: ovid work GRID orders",
   );
 });
+
+Deno.test("ovid status names the fields that wait for an index build", () => {
+  const shown = (fields: string[]) =>
+    asText([answer("orders", { entities: 90, indexed: 64, "ovid.indexing": fields })]).split(
+      "index ",
+    )[1];
+  assertEquals([["tags", "at"], ["*"], []].map(shown), [
+    "(64 of 90; lists by tags or at wait)",
+    "(64 of 90; lists by any field wait)",
+    "(64 of 90; no list waits)",
+  ]);
+});

@@ -15,6 +15,9 @@ export const pendingField = "ovid.pending";
 /** The field of a status that says why the agent's store cannot be read, or written. */
 export const storeFaultField = "ovid.store";
 
+/** The field of a status with the fields of the index that lists wait for during a build; `["*"]` for all. */
+export const waitingField = "ovid.indexing";
+
 /** The status of an agent. Its context need not be open. */
 export function statusOf(step: EventStep): AgentStatus {
   const { definition, state } = step.instance;
@@ -41,7 +44,8 @@ function addedBy(step: EventStep): AgentStatus {
     // An importer shows how many have come.
     ...data && step.instance.hasEntities && { entities: data.entities.size },
     ...sweep?.status,
-    ...index?.isBuilding && definition.index && { indexed: index.count },
+    ...index?.isBuilding && definition.index &&
+      { indexed: index.count, [waitingField]: index.waiting },
     ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&
       { holdsWork: true },
     ...fault !== undefined && { [storeFaultField]: fault },
