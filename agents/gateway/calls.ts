@@ -32,7 +32,7 @@ import type { Question } from "./routes.ts";
 import type { Call, Gateway, GatewayContext } from "./state.ts";
 import { queuedIn } from "../../core/messages/deadline.ts";
 import { copyOf, crowdsOutOthers, noteQueued, overloadedAnswer } from "./overload.ts";
-import { listBodyOf } from "./lists.ts";
+import { advanceListing, type Listing, nextMessageOf, partialAnswer } from "./listing.ts";
 
 /** How often the gateway looks for calls that are late. */
 const lookMs = 50;
@@ -82,7 +82,7 @@ export function openCall(
   state: Gateway,
   ctx: GatewayContext,
   { id: exchange, headers: { origin } }: HttpRequest,
-  { agent, exposed: { type, kind, answer }, fields, key, refusal }: Question,
+  { agent, exposed: { type, kind, answer }, fields, key, refusal, hint, listing }: Question,
 ): void {
   const session = sessionWith(state, agent);
   const tag = nextTag(session, ctx.wallNow, key === undefined ? { session: state.life } : { key });
@@ -95,6 +95,8 @@ export function openCall(
     number,
     message: Object.assign(fields, { [requestField]: tag }),
     refusal,
+    hint,
+    listing,
     exchange,
     origin,
     length: roughLength(fields),
@@ -127,10 +129,32 @@ export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMess
     return;
   }
   if (message.type === failureType) return endCall(state, ctx, call, failureAnswer(call, message));
+  if (call.listing !== undefined) {
+    const answer = advanceListing(call.listing, message);
+    return answer ? endCall(state, ctx, call, answer) : openStep(state, ctx, call, call.listing);
+  }
   // The path names the type of the answer, as it does that of the question.
   const { type: _, ...fields } = withoutTags(message);
-  const body = call.type === "ovid.list" ? listBodyOf(message) : fields;
-  endCall(state, ctx, call, { status: 200, body: JSON.stringify(body) });
+  endCall(state, ctx, call, { status: 200, body: JSON.stringify(fields) });
+}
+
+/** Replaces the answered step of a listing. The next step has a new number, so that a repeated answer is not added twice. */
+function openStep(state: Gateway, ctx: GatewayContext, answered: Call, listing: Listing): void {
+  removeCall(state, ctx, answered);
+  const session = sessionWith(state, answered.agent);
+  const tag = nextTag(session, ctx.wallNow, { session: state.life });
+  const message = { ...nextMessageOf(listing), [requestField]: tag };
+  const call = {
+    ...answered,
+    number: tag[0],
+    message,
+    length: roughLength(message),
+    sent: 0,
+    refused: 0,
+  };
+  session.open.set(call.number, call);
+  state.calls.set(call.exchange, call);
+  offerCopy(state, ctx, call);
 }
 
 /** Tells an agent which calls are open, if its receipt asks for that. */
@@ -206,27 +230,34 @@ function endCall(
   call: Call,
   answer: GatewayAnswer | undefined,
 ): void {
-  const { agent, number, exchange, origin } = call;
+  removeCall(state, ctx, call);
+  if (answer !== undefined) respond(ctx, call.exchange, answer, call.origin);
+  if (state.isStopping && state.calls.size === 0) ctx.stop();
+}
+
+function removeCall(state: Gateway, ctx: GatewayContext, call: Call): void {
+  const { agent, number, exchange } = call;
   const large = state.windows.get(agent);
   large?.waiting.delete(call);
   if (large && leaveWindow(large.window, number)) sendWaiting(state, ctx, agent);
   sessionWith(state, agent).open.delete(number);
   state.calls.delete(exchange);
-  if (answer !== undefined) respond(ctx, exchange, answer, origin);
-  if (state.isStopping && state.calls.size === 0) ctx.stop();
 }
 
 function failureAnswer(call: Call, failure: AnyMessage): GatewayAnswer {
   const { certain, why, code } = readFailure(call.agent, call, failure);
-  const { refusal } = call;
+  const { refusal, hint = "" } = call;
   if (code === "invalid" && refusal !== undefined) return certain ? refusal : uncertain(refusal);
   // The schemas of a sandboxed agent are in its sandbox, which names the field at the start of its text.
-  const field = code === "invalid" ? /^(\S+): /.exec(String(failure.why))?.[1] : undefined;
-  return errorAnswer(code === undefined ? 500 : statuses[code], why, certain, { code, field });
+  const field = code === "invalid" ? /^(\S+): /.exec(String(failure.why))?.[1] : failure.field;
+  const error = code === "invalid" ? why + hint : why;
+  return errorAnswer(code === undefined ? 500 : statuses[code], error, certain, { code, field });
 }
 
 function timeoutAnswer(call: Call): GatewayAnswer {
   const { agent, type, kind, sent } = call;
+  const partial = partialAnswer(call.listing);
+  if (partial !== undefined) return partial;
   if (sent === 0) return overloadedAnswer(call);
   const error = `${agent} has not answered ${type} in time`;
   return errorAnswer(503, error, kind === "query", { code: "timeout" });

@@ -40,7 +40,7 @@ import {
   tickStreams,
   writeStreams,
 } from "./streams.ts";
-import { isForList, listQuestionOf } from "./lists.ts";
+import { isForList, listQuestionOf, operationQuestionOf } from "./lists.ts";
 
 /** What the agents send is in their protocols, which the gateway does not have. */
 const relaying = {
@@ -120,8 +120,9 @@ function serve(
   if (target && isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   if (state.isStopping) return stoppingAnswer;
   if (request.path === openApiPath) return describe(request, ctx);
-  if (target === undefined) return unknownPath(request.path, ctx);
-  const question = (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
+  const question = target === undefined
+    ? operationQuestionOf(request, ctx) ?? unknownPath(request.path, ctx)
+    : (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);
 }

@@ -1,18 +1,50 @@
-// `GET /AGENT/entities`: the lists of the agents that the attr `list` names.
+// Reads the requests for lists and counts of the agents that the attr `list` names.
+//
+// At `/AGENT/entities`, every parameter but `limit` and `after` is a field of the index, and a field may have any name.
+// The further options therefore have paths of their own below it.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { findExposed } from "../../core/grid/gateway.ts";
-import { pageLimits, resultType, validateInspection } from "../../core/messages/inspection.ts";
+import { copyJson } from "../../core/data/data.ts";
+import { lengths, validateSize } from "../../core/data/lengths.ts";
+import { messageOf } from "../../core/error.ts";
+import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
+import { resultType, validateInspection } from "../../core/messages/inspection.ts";
+import {
+  parseAsk,
+  parseOrdering,
+  type TextCondition,
+  textOperators,
+  whereOf,
+} from "../../core/messages/list_text.ts";
 import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../http/answer.ts";
+import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";
-import type { Question, Target } from "./routes.ts";
+import { beginListing, nextMessageOf } from "./listing.ts";
+import { notFound, pathOf, type Question, type Target, targetOf } from "./routes.ts";
 import type { GatewayContext } from "./state.ts";
 
-/** The last part of the path. */
+/** The part of the path after the agent. */
 export const listName = "entities";
 
-const exposed = { type: "ovid.list", kind: "query", answer: resultType } as const;
+/** The paths below `/AGENT/entities`, each with its options besides `where`. */
+export const listOperations = {
+  list: ["orderBy", "limit", "after", "offset", "ask"],
+  count: [],
+  countBy: ["field", "limit"],
+} as const;
+
+export type ListOperation = keyof typeof listOperations;
+
+export const listPathOf = (agent: string, operation: string): string =>
+  `${pathOf(agent, listName)}/${operation}`;
+
+/** The queries that a list may ask: those that have a path of their own. */
+export const askableIn = (definition: AgentDefinition): Exposed[] =>
+  exposedBy(definition).filter(({ kind }) => kind === "query");
+
+type Options = Readonly<Record<string, unknown>>;
 
 /** The agent may have a request or a query of the same name. */
 export function isForList(
@@ -24,78 +56,156 @@ export function isForList(
     (method !== "POST" || findExposed(definition, name) === undefined);
 }
 
-/** Each parameter but `limit` and `after` is a field of the index. Fields with those names need `where.` before them. */
+/** Reads `GET /AGENT/entities`. */
 export function listQuestionOf(
   { method, query }: HttpRequest,
-  { agent }: Target,
+  target: Target,
 ): Question | GatewayAnswer {
   if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
-  const invalid = (why: string) =>
-    errorAnswer(400, `The query is invalid: ${why}`, true, { code: "invalid" });
-  const [paging, where] = [new Map<string, string | number>(), new Map<string, string>()];
-  for (const [name, value] of new URLSearchParams(query)) {
-    const [into, field] = [
-      name === "limit" || name === "after" ? paging : where,
-      name.replace(/^where\./, ""),
-    ];
-    if (field === "__proto__") return invalid("no field can be named __proto__");
-    if (into.has(field)) return invalid(`it has ${quote(name)} twice, expected one value`);
-    if (name === "limit") paging.set(name, Number(value));
-    else into.set(field, value);
-  }
-  const fields = {
-    type: exposed.type,
-    ...Object.fromEntries(paging),
-    where: Object.fromEntries(where),
-    asText: true,
-  };
-  const problem = validateInspection(fields);
-  if (problem !== undefined) return invalid(problem);
-  return refuseEncoding(query) ?? { agent, exposed, fields, key: undefined, refusal: undefined };
+  const question = questionOfQuery(query, target, "list", {
+    names: ["limit", "after"],
+    operators: [],
+  });
+  if ("status" in question) return question;
+  const hint = `; for orderBy, offset, ask and operators, use ${listPathOf(target.agent, "list")}`;
+  return { ...question, hint };
 }
 
-/** The body for the agent's result. */
-export const listBodyOf = ({ items, next }: AnyMessage): object => ({ entities: items, next });
+/** Reads a request for a path below `/AGENT/entities`; undefined for any other path. */
+export function operationQuestionOf(
+  request: HttpRequest,
+  ctx: GatewayContext,
+): Question | GatewayAnswer | undefined {
+  const { method, path, query } = request;
+  const last = path.lastIndexOf("/");
+  const target = targetOf(path.slice(0, last), ctx);
+  if (target?.name !== listName || !ctx.attrs.list.includes(target.agent)) return undefined;
+  const operation = path.slice(last + 1);
+  if (!isOperation(operation)) {
+    return notFound(
+      path,
+      Object.keys(listOperations).map((each) => listPathOf(target.agent, each)),
+    );
+  }
+  const names: readonly string[] = listOperations[operation];
+  if (method === "GET" || method === "HEAD") {
+    return questionOfQuery(query, target, operation, { names, operators: textOperators });
+  }
+  if (method !== "POST") return wrongMethod(method, "GET, POST");
+  if (query !== "") return invalid("query", "a POST takes all options in its body");
+  const body = request.body === "" ? { fields: {} } : readBody(request, { code: "invalid" });
+  if (body.refusal !== undefined) return body.refusal;
+  const known = ["where", ...names];
+  const unknown = Object.keys(body.fields).find((name) => !known.includes(name));
+  if (unknown === undefined) return questionOfOptions(body.fields, target, operation, "body");
+  return invalid("body", `it has ${quote(unknown)}, expected only ${known.join(", ")}`);
+}
 
-const text = { type: "string" };
+const isOperation = (name: string): name is ListOperation => Object.hasOwn(listOperations, name);
 
-/** The parameters and the body of a list, for OpenAPI. */
-export const listDescription = {
-  parameters: [
-    {
-      name: "where",
-      in: "query",
-      description: "Fields of the index, with the values that they must have",
-      style: "form",
-      explode: true,
-      schema: { type: "object", additionalProperties: text },
-    },
-    {
-      name: "limit",
-      in: "query",
-      schema: { type: "integer", minimum: 1, maximum: pageLimits.most, default: pageLimits.usual },
-    },
-    { name: "after", in: "query", description: 'The "next" of the page before', schema: text },
-  ],
-  schema: {
-    type: "object",
-    required: ["entities"],
-    properties: {
-      entities: {
-        type: "array",
-        items: {
-          type: "object",
-          required: ["key", "index"],
-          properties: {
-            key: text,
-            index: {
-              type: "object",
-              additionalProperties: { type: ["string", "number", "boolean", "null"] },
-            },
-          },
-        },
-      },
-      next: { ...text, description: "Missing on the last page. An earlier one may be short" },
-    },
-  },
-} as const;
+/** The parameters that are options, and the operators that may end the name of any other. */
+interface QuerySyntax {
+  readonly names: readonly string[];
+  readonly operators: readonly TextCondition[1][];
+}
+
+function questionOfQuery(
+  query: string,
+  target: Target,
+  operation: ListOperation,
+  syntax: QuerySyntax,
+): Question | GatewayAnswer {
+  try {
+    return refuseEncoding(query) ??
+      questionOfOptions(parseQuery(query, syntax), target, operation, "query");
+  } catch (error) {
+    if (error instanceof SyntaxError) return invalid("query", error.message);
+    throw error;
+  }
+}
+
+const parsers: Readonly<Record<string, (text: string) => unknown>> = {
+  limit: Number,
+  offset: Number,
+  orderBy: parseOrdering,
+  ask: parseAsk,
+};
+
+/** A field with the name of an option needs `where.` before it. */
+function parseQuery(query: string, { names, operators }: QuerySyntax): Options {
+  const options: Record<string, unknown> = {};
+  const conditions: TextCondition[] = [];
+  const seen = new Set<string>();
+  for (const [name, value] of new URLSearchParams(query)) {
+    const [isOption, path] = [names.includes(name), name.replace(/^where\./, "")];
+    const operator = operators.find((each) => path.endsWith(`.${each}`));
+    if (isOption ? name in options : operator === undefined && seen.has(path)) {
+      const advice = isOption || operators.length === 0
+        ? ""
+        : `; repeat ${quote(`${name}.in`)} instead`;
+      throw new SyntaxError(`it has ${quote(name)} twice, expected one value${advice}`);
+    }
+    if (isOption) options[name] = (parsers[name] ?? String)(value);
+    else if (operator) conditions.push([path.slice(0, -operator.length - 1), operator, value]);
+    else {
+      seen.add(path);
+      conditions.push([path, "in", value]);
+    }
+  }
+  return { ...options, where: whereOf(conditions), asText: true };
+}
+
+function questionOfOptions(
+  options: Options,
+  { agent, definition }: Target,
+  operation: ListOperation,
+  source: "query" | "body",
+): Question | GatewayAnswer {
+  if (operation === "countBy" && typeof options.field !== "string") {
+    return invalid(source, "field: expected the name of a field of the index");
+  }
+  const type = operation === "list" ? "ovid.list" : "ovid.count";
+  const problem = validateInspection({ ...options, type }) ?? validateForm(options) ??
+    validateAsk(options.ask as AnyMessage | undefined, definition);
+  if (problem !== undefined) return invalid(source, problem);
+  const listing = beginListing(type, options);
+  const exposed = { type, kind: "query", answer: resultType } as const;
+  return {
+    agent,
+    exposed,
+    fields: nextMessageOf(listing),
+    key: undefined,
+    refusal: undefined,
+    listing,
+  };
+}
+
+function validateForm(options: Options): string | undefined {
+  try {
+    return validateSize(copyJson(options), lengths.part);
+  } catch (error) {
+    // JSON.parse reads 1e999 as Infinity, and takes __proto__ for a name.
+    return messageOf(error);
+  }
+}
+
+/** A query that is closed to clients gets the same error as one that does not exist. */
+function validateAsk(ask: AnyMessage | undefined, definition: AgentDefinition): string | undefined {
+  if (ask === undefined) return undefined;
+  const known = askableIn(definition).map(({ type }) => type);
+  if (known.length === 0) return "ask: the agent has no query for clients";
+  if (!known.includes(ask.type)) {
+    return `ask: the query is ${quote(ask.type)}, expected one of ${known.join(", ")}`;
+  }
+  const reserved = Object.keys(ask).find((field) => field.startsWith("ovid."));
+  return reserved &&
+    `ask: it has ${quote(reserved)}, but names that begin with "ovid." are reserved`;
+}
+
+function invalid(source: "query" | "body", problem: string): GatewayAnswer {
+  const field = /^(\w+): /.exec(problem)?.[1];
+  return errorAnswer(400, `The ${source} is invalid: ${problem.slice(0, 1000)}`, true, {
+    code: "invalid",
+    field,
+  });
+}

@@ -9,7 +9,8 @@ import { idempotencyKeyLengthMax } from "../../core/contract/tags.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";
 import { started } from "./streams.ts";
-import { listDescription, listName } from "./lists.ts";
+import { describeListOperations, describePlainList, type ListDescription } from "./list_openapi.ts";
+import { askableIn, listName, listPathOf } from "./lists.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -32,7 +33,10 @@ const errorSchema = {
         "True if this call has had no effect, and will have none; nor has an earlier one with its key had any",
     },
     code: { type: "string", description: "The cause, such as invalid, keyReused or timeout" },
-    field: { type: "string", description: "The first field of the body that is wrong" },
+    field: {
+      type: "string",
+      description: "The first field of the body that is wrong, or the unique field that is taken",
+    },
   },
 };
 
@@ -40,6 +44,7 @@ const errors = {
   400: "The body or the idempotency key is invalid",
   401: "The token is missing or wrong",
   403: "This Host or Origin is not allowed",
+  409: "Another entity has this value of a unique field",
   410: "The entity was deleted while the request waited",
   413: "The body is too large",
   415: "The body is not application/json",
@@ -71,24 +76,32 @@ export function openApiOf(
         () => addSchema(schemas, `${agent}.${type}`, definition.protocol[type]),
       );
     const bodyOf = (type: string) => jsonContent(nameOf(type));
-    for (const exposed of exposedBy(definition)) {
-      const operationId = freeName(`${agent}_${exposed.type}`, operationIds);
-      operationIds.add(operationId);
-      const post = { operationId, tags: [agent], ...operationOf(exposed, bodyOf, hasToken) };
-      paths.set(pathOf(agent, exposed.type), { post });
-    }
-    const addGet = (name: string, operation: Fields) => {
+    const add = (method: string, name: string, operation: Fields, path = pathOf(agent, name)) => {
       const operationId = freeName(`${agent}_${name}`, operationIds);
       operationIds.add(operationId);
-      const path = pathOf(agent, name);
       paths.set(path, {
         ...fieldsOf(paths.get(path)),
-        get: { operationId, tags: [agent], ...operation },
+        [method]: { operationId, tags: [agent], ...operation },
       });
     };
-    if (listed.includes(agent)) addGet(listName, listOf(hasToken));
+    for (const exposed of exposedBy(definition)) {
+      add("post", exposed.type, operationOf(exposed, bodyOf, hasToken));
+    }
     if (takesSubscribers(definition)) {
-      addGet(eventsName, streamOf(definition, eventSchemaOf(definition, nameOf), hasToken));
+      add("get", eventsName, streamOf(definition, eventSchemaOf(definition, nameOf), hasToken));
+    }
+    if (!listed.includes(agent)) continue;
+    add("get", listName, listOf(listName, describePlainList(), hasToken));
+    // An exposed agent of a composite keeps its paths.
+    if (agents.has(`${agent}/${listName}`)) continue;
+    const asks = askableIn(definition).map(({ type, answer }) => ({
+      query: askSchemaOf(fieldsOf(schemas.get(nameOf(type))), type, definition.keyedBy ?? ""),
+      answer: { $ref: referenceTo(nameOf(answer)) },
+    }));
+    for (const [name, described] of Object.entries(describeListOperations(definition, asks))) {
+      const [path, get] = [listPathOf(agent, name), listOf(name, described, hasToken)];
+      add("get", `${listName}_${name}_get`, get, path);
+      add("post", `${listName}_${name}`, withBody(get, described.body), path);
     }
   }
   const versions = Array.from(agents, ([agent, { version }]) => `${agent} ${version}`);
@@ -117,7 +130,7 @@ function operationOf(
   const isRequest = kind === "request";
   const failures = Object.entries(errors)
     .filter(([status]) =>
-      (status !== "401" || hasToken) && (isRequest || !["410", "422"].includes(status))
+      (status !== "401" || hasToken) && (isRequest || !["409", "410", "422"].includes(status))
     )
     .map(failureResponse);
   return {
@@ -161,17 +174,58 @@ function failuresOfGet(hasToken: boolean): Fields {
   return Object.fromEntries(failures);
 }
 
-function listOf(hasToken: boolean): Fields {
-  const { parameters, schema } = listDescription;
+function listOf(
+  summary: string,
+  { description, parameters, result }: ListDescription,
+  hasToken: boolean,
+): Fields {
   return {
-    summary: listName,
-    description:
-      "A page of entities, in the order of their keys. 503 while the index is being built.",
+    summary,
+    description: `${description} 503 while the index is being built for a field that it needs.`,
     parameters,
     responses: {
-      200: { description: "The page", content: { "application/json": { schema } } },
+      200: { description: "The result", content: { "application/json": { schema: result } } },
       ...failuresOfGet(hasToken),
+      ...summary === "countBy" &&
+        Object.fromEntries([failureResponse(["500", "The field has too many different values"])]),
     },
+  };
+}
+
+/** The POST that takes the options of a GET as its body. */
+function withBody({ parameters: _, responses, ...operation }: Fields, schema: Fields): Fields {
+  const failures = Object.entries({
+    400: "The body is invalid",
+    413: errors[413],
+    415: errors[415],
+  });
+  return {
+    ...operation,
+    requestBody: { required: true, content: { "application/json": { schema } } },
+    responses: { ...fieldsOf(responses), ...Object.fromEntries(failures.map(failureResponse)) },
+  };
+}
+
+/** The schema of a query within a list, where it has its type and lacks its key. */
+function askSchemaOf(schema: Fields, type: string, keyedBy: string): Fields {
+  // The target of a reference would require the key.
+  const { $ref: _, required, properties, ...rest } = schema;
+  const { [keyedBy]: _key, ...others } = fieldsOf(properties);
+  const branches = ["allOf", "anyOf", "oneOf"].flatMap((keyword) => {
+    const parts = schema[keyword];
+    return Array.isArray(parts)
+      ? [[keyword, parts.map((part) => askSchemaOf(part, type, keyedBy))]]
+      : [];
+  });
+  return {
+    ...rest,
+    ...Object.fromEntries(branches),
+    type: "object",
+    required: [
+      "type",
+      ...[required ?? []].flat().filter((name) => name !== keyedBy && name !== "type"),
+    ],
+    properties: { ...others, type: { const: type } },
   };
 }
 

@@ -25,6 +25,7 @@ import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, quote, uncertain, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
+import type { Listing } from "./listing.ts";
 import type { GatewayContext } from "./state.ts";
 import { bodyFor } from "../../core/fields/message.ts";
 
@@ -45,6 +46,10 @@ export interface Question {
   readonly key: string | undefined;
   /** What the schema here says against it. With a key, the agent may have answered it under an earlier schema. */
   readonly refusal: GatewayAnswer | undefined;
+  /** The list or count of which this is a step. */
+  readonly listing?: Listing | undefined;
+  /** Ends the error if the agent finds the question invalid. */
+  readonly hint?: string;
 }
 
 export const openApiPath = "/openapi.json";
@@ -176,7 +181,7 @@ function invalid(problem: string, field: string | undefined): GatewayAnswer {
   return errorAnswer(400, error, true, { code: "invalid", field });
 }
 
-function notFound(path: string, known: readonly string[]): GatewayAnswer {
+export function notFound(path: string, known: readonly string[]): GatewayAnswer {
   return errorAnswer(404, `The path is ${quote(path)}, expected one of ${known.join(", ")}`, true);
 }
 

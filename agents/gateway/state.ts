@@ -11,6 +11,7 @@ import type { Subscriber, Topic } from "../../core/messages/subscriber.ts";
 import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
+import type { Listing } from "./listing.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -40,6 +41,10 @@ export interface Call extends Exposed {
   readonly message: AnyMessage;
   /** The answer if the agent finds it invalid, as the gateway does. */
   readonly refusal: GatewayAnswer | undefined;
+  /** Ends the error if only the agent finds it invalid. */
+  readonly hint: string | undefined;
+  /** The list or count of which this is a step. */
+  readonly listing: Listing | undefined;
   readonly exchange: number;
   readonly origin: string | undefined;
   /** The rough length of the message. */

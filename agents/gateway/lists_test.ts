@@ -1,0 +1,187 @@
+// Lists and counts through a gateway in the simulator.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { parseGrid } from "../../core/config/parse.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { SimulatedHttp } from "../../sim/world/http.ts";
+import { World } from "../../sim/world/world.ts";
+import { asNew } from "../new_group.ts";
+import { builtIns } from "../registry.ts";
+import { withParts } from "../replicated/definitions.ts";
+import { advanceListing, beginListing, pageLengthMax, partialAnswer } from "./listing.ts";
+
+const keyed = z.object({ slug: z.string() });
+const article = defineAgent({
+  type: "article",
+  keyedBy: "slug",
+  protocol: {
+    put: keyed.extend({ at: z.number(), tags: z.array(z.string()) }),
+    get: keyed.extend({ pad: z.int().optional() }),
+    secret: keyed,
+    view: z.object({ text: z.string() }),
+  },
+  requests: { put: "view" },
+  queries: { get: "view", secret: "view" },
+  fromClients: ["put", "get"],
+  durable: z.object({ at: z.number().default(0), tags: z.array(z.string()).default([]) }),
+  index: ({ at, tags }) => ({ at, tags, offset: at % 2, "at.in": at % 3 }),
+  sortable: ["at"],
+  on: {
+    put(_, { at, tags }, ctx) {
+      ctx.update({ at, tags });
+      ctx.answer({ type: "view", text: "" });
+    },
+    get({ durable }, { slug, pad = 0 }, ctx) {
+      if (durable.at === 12) throw new Error("no view");
+      ctx.answer({ type: "view", text: slug.padEnd(pad, ".") });
+    },
+    secret: (_, __, ctx) => ctx.answer({ type: "view", text: "secret" }),
+  },
+});
+
+const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+const homes = {
+  "one box": { box: boxes[0] },
+  "three boxes": { boxes },
+  "shards": { boxes, shard: { by: "slug", into: 2 } },
+};
+
+/** A gateway before the articles a to e, whose `at` is 8 to 12. */
+function site(home: object = homes["one box"], list = ["articles"], definition = article) {
+  const web = { type: "gateway", box: boxes[0], attrs: { port: 8080, expose: ["articles"], list } };
+  const { grid } = parseGrid(
+    JSON.stringify({ articles: { type: "article", ...home }, web }),
+    "grid.json",
+  );
+  assert(grid !== undefined);
+  const definitions = withParts(new Map([...builtIns, ["article", definition]]), grid);
+  const world = new World({
+    grid: asNew(grid, definitions),
+    definitions,
+    seed: 1n,
+    allowFaults: true,
+  });
+  const http = new SimulatedHttp(world);
+  world.start();
+  const call = (address: string, body?: object) => {
+    const url = new URL(address, "http://localhost/articles/entities/");
+    const exchange = http.request("web", {
+      method: body ? "POST" : "GET",
+      path: url.pathname,
+      query: url.search.slice(1),
+      body: JSON.stringify(body) ?? "",
+      headers: { host: "localhost", "content-type": "application/json" },
+    });
+    world.runUntil(() => exchange.state !== "open", { withinMs: 70_000 });
+    return { status: exchange.answer?.status, ...JSON.parse(exchange.body) };
+  };
+  for (const [at, slug] of [..."abcde"].entries()) {
+    assertEquals(call("../put", { slug, at: 8 + at, tags: ["all", slug] }).status, 200);
+  }
+  const keys = (address: string, body?: object) => {
+    const { entities, error } = call(address, body);
+    return error ?? entities.map(({ key }: { key: string }) => key).join("");
+  };
+  return { call, keys };
+}
+
+for (const [where, home] of Object.entries(homes)) {
+  Deno.test(`gateway filters, orders, skips and counts on ${where}`, () => {
+    const { call, keys } = site(home);
+    assertEquals(keys("list?tags=all&at.gte=9&at.lt=12&orderBy=at:desc"), "dcb");
+    const names = ["d", "a", ...Array.from({ length: 198 }, (_, at) => `${at}`.padStart(36, "n"))];
+    assertEquals(keys(`list?${names.map((name) => `tags.in=${name}`).join("&")}`), "ad");
+    assertEquals(keys("list", { where: { tags: { in: names } }, orderBy: { at: "desc" } }), "da");
+    assertEquals(keys("list", { where: { at: "9" } }), "");
+    const { next } = call("list?orderBy=at:desc&offset=1&limit=2");
+    assertEquals(keys(`list?orderBy=at:desc&after=${next}`), "ba");
+    assertEquals(call("list?offset=5"), { status: 200, entities: [] });
+    assertEquals([call("count").count, call("count", { where: { at: { gt: 9 } } }).count], [5, 3]);
+    assertEquals(call("countBy?field=tags&at.gt=8&limit=2").counts, [{ value: "all", count: 4 }, {
+      value: "b",
+      count: 1,
+    }]);
+  });
+
+  Deno.test(`gateway asks each entity of a list on ${where}`, () => {
+    const { call, keys } = site(home);
+    const { entities, failed } = call('list?offset=3&ask={"type":"get","pad":3}');
+    assertEquals([entities.length, entities[0].answer], [1, { text: "d.." }]);
+    assertEquals(failed, [{ key: "e", code: "threw", why: "no view" }]);
+    assertEquals(keys("list?ask=get"), "abcd");
+    assertEquals(call("list", { ask: { type: "get", pad: "x" } }).status, 400);
+  });
+}
+
+Deno.test("gateway adds up a count of several steps", () => {
+  const { call } = site();
+  for (let at = 0; at < 1100; at++) call("../put", { slug: `n${at}`, at, tags: ["all"] });
+  assertEquals(call("countBy", { field: "tags", limit: 1 }).counts, [{
+    value: "all",
+    count: 1105,
+  }]);
+});
+
+Deno.test("the short form of a list takes any name for a field", () => {
+  const { keys } = site();
+  assertEquals([keys("../entities?offset=1"), keys("../entities?at.in=0")], ["bd", "be"]);
+  assertEquals(keys("list?where.offset=1&offset=1"), "d");
+  assertMatch(keys("../entities?orderBy=at"), /use \/articles\/entities\/list$/);
+});
+
+Deno.test("gateway refuses wrong lists, and queries that it does not serve", () => {
+  const { call } = site();
+  const wrong: [RegExp, string, object?][] = [
+    [/"secret", expected one of get$/, "list?ask=secret"],
+    [/"put", expected one of get$/, "list", { ask: { type: "put", at: 1, tags: [] } }],
+    [/expected one of get$/, "list?ask=ovid.entity"],
+    [/reserved/, "list", { ask: { type: "get", "ovid.relay": {} } }],
+    [/not valid JSON/, "list?ask={"],
+    [/ask: expected a query/, "list", { ask: null }],
+    [/it has "type"/, "list", { type: "ovid.entities" }],
+    [/it has "limit"/, "count", { limit: 1 }],
+    [/in its body/, "list?limit=1", {}],
+    [/repeat "tags.in"/, "list?tags=a&tags=b"],
+    [/twice/, "list?at.gt=1&at.gt=2"],
+    [/not sortable/, "list?orderBy=tags"],
+    [/__proto__/, "list?orderBy=__proto__"],
+    [/offset: expected/, "list?offset=10001"],
+    [/limit: expected/, "list?limit=x"],
+    [/field: expected/, "countBy"],
+    [/no field "tgas"/, "countBy?field=tgas"],
+  ];
+  for (const [expected, address, body] of wrong) {
+    const { status, error } = call(address, body);
+    assertEquals(status, 400, address);
+    assertMatch(error, expected);
+  }
+  assertMatch(call("counts").error, /expected one of .*entities\/count,/);
+  assertEquals(site(homes["one box"], []).call("count").status, 404);
+});
+
+Deno.test("a page that is large or late ends with a cursor, but not while it skips", () => {
+  const listing = beginListing("ovid.list", { offset: 1 });
+  const large = { items: [{ key: "x".repeat(pageLengthMax) }], next: "cy_" };
+  assertEquals([advanceListing(listing, large), partialAnswer(listing)], [undefined, undefined]);
+  assertEquals(advanceListing(listing, { items: [], next: "cb_" }), undefined);
+  assertEquals(partialAnswer(listing)?.body, '{"entities":[],"next":"cb_"}');
+  assertEquals(JSON.parse(advanceListing(listing, large)?.body ?? "").next, "cy_");
+});
+
+Deno.test("the OpenAPI document describes the options of a list by its agent", () => {
+  const { paths } = site().call("/openapi.json");
+  const { schema } = paths["/articles/entities/list"].post.requestBody.content["application/json"];
+  const accepts = (body: object) => z.fromJSONSchema(schema).safeParse(body).success;
+  assert(
+    accepts({
+      where: { at: { gt: 1 }, tags: { in: ["a"] } },
+      orderBy: { at: "desc" },
+      ask: { type: "get" },
+    }),
+  );
+  const wrong = [{ where: { tags: { gt: 1 } } }, { orderBy: { tags: "asc" } }, {
+    ask: { type: "secret" },
+  }];
+  assertEquals(wrong.filter(accepts), []);
+});
