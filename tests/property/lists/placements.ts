@@ -1,0 +1,149 @@
+// The places where the property test of lists runs its agent: a single host that the test drives, or a simulated grid.
+
+import { builtIns } from "../../../agents/registry.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { isFinished } from "../../../core/grid/change.ts";
+import { pick, type Random, randomInteger } from "../../../core/random.ts";
+import { Applier } from "../../../sim/change/applier.ts";
+import { Plans, RunCourse } from "../../../sim/change/course.ts";
+import { plainGrid } from "../../../sim/world/plain_grid.ts";
+import { applierName } from "../../../sim/world/staging.ts";
+import { World } from "../../../sim/world/world.ts";
+import { written } from "../../rigs/change.ts";
+import { Accounts } from "../../rigs/stored.ts";
+
+export interface Placement {
+  /** Sends messages at once, and returns their answers. */
+  send(messages: readonly AnyMessage[]): AnyMessage[];
+  wait(ms: number): void;
+  /** Causes a flush, a crash or a failover. */
+  disturb(): void;
+  deploy(definition: AgentDefinition): void;
+  /** Applies the next grid, and returns whether there was one. */
+  change(): boolean;
+}
+
+export type Place = (definition: AgentDefinition, random: Random) => Placement;
+
+/** A flush stays open until the next disturbance, so lists also meet rows that are being written. */
+export const onHost: Place = (definition, random) => {
+  const agent = new Accounts(definition, { entities: pick(random, [1, 8, Infinity]), rows: 1e6 });
+  let number = 0;
+  let endFlush: (() => void) | undefined;
+  const restart = (next?: AgentDefinition) => {
+    endFlush = undefined;
+    agent.restart(next);
+  };
+  return {
+    send: (messages) =>
+      messages.map((message) => agent.request("ann", ++number, message, { acked: number - 1 })[0]),
+    wait: (ms) => void agent.advance(ms),
+    disturb() {
+      if (random() < 0.2) restart();
+      else if (endFlush !== undefined) endFlush = void endFlush();
+      else if (random() < 0.5) agent.checkpoint();
+      else endFlush = agent.beginFlush();
+    },
+    deploy: restart,
+    change: () => false,
+  };
+};
+
+/** The caches of simulated boxes hold a few entities, and are flushed after a few changes. */
+export const inGrids = (...places: object[]): Place => (definition, random) =>
+  new SimulatedPlacement(places, definition, random);
+
+class SimulatedPlacement implements Placement {
+  readonly #places: readonly object[];
+  readonly #random: Random;
+  readonly #world: World;
+  #plans: Plans;
+  #course: RunCourse;
+  #changes = 0;
+
+  constructor(places: readonly object[], definition: AgentDefinition, random: Random) {
+    [this.#places, this.#random] = [places, random];
+    this.#plan(definition);
+    const { operator } = this.#world = new World({
+      grid: this.#course.first,
+      definitions: new Map(
+        this.#plans.grids.flatMap((grid) => [...this.#plans.definitionsFor(grid)]),
+      ),
+      course: { all: this.#course.all, settingOf: (...given) => this.#course.settingOf(...given) },
+      seed: BigInt(randomInteger(random, 0, 2 ** 30)),
+      allowFaults: true,
+    });
+    // The operator would hide `indexing`, and ask again.
+    const take = operator.take.bind(operator);
+    operator.take = ({ code, ...answer }) => take({ ...answer, hiddenCode: code });
+    this.#world.start();
+  }
+
+  send(messages: readonly AnyMessage[]): AnyMessage[] {
+    const answers: AnyMessage[] = [];
+    let open = messages.length;
+    for (const [at, message] of messages.entries()) {
+      this.#world.operator.ask("items", message, (answer) => {
+        answers[at] = { ...answer, code: answer.hiddenCode };
+        open--;
+      });
+    }
+    this.#world.runUntil(() => open === 0, { what: `the answer to ${messages[0]?.type}` });
+    for (const { fault: { error } } of this.#world.failures.splice(0)) {
+      if (!String(error).includes("a bug in a")) throw error;
+    }
+    return answers;
+  }
+
+  wait(ms: number): void {
+    this.#world.runFor(ms);
+  }
+
+  disturb(): void {
+    const world = this.#world;
+    const box = pick(this.#random, world.grid.boxes);
+    if (this.#random() < 0.5) {
+      return world.at(world.now + 3 * this.#random(), () => world.restart(box));
+    }
+    // A leader that is cut off keeps its memory, with steps that are never committed.
+    for (const other of world.grid.boxes) if (other !== box) world.cut(box, other);
+    world.at(world.now + 1500, () => world.heal());
+  }
+
+  deploy(definition: AgentDefinition): void {
+    this.#plan(definition);
+    for (const box of this.#world.grid.boxes) this.#world.restart(box);
+  }
+
+  change(): boolean {
+    const [world, planned] = [this.#world, this.#plans.changes[this.#changes++]];
+    if (planned === undefined) return false;
+    const { staging, grid: { boxes } } = world;
+    const name = `${applierName}${planned.number}`;
+    const applier = new Applier({
+      world,
+      staging,
+      random: this.#random,
+      name,
+      planned,
+      boxes,
+      messagesMax: Infinity,
+    });
+    const behind = new Set(boxes);
+    staging.onReport = (box, { message }) => applier.hear(box, message.report);
+    staging.onEntered = (box, progress) => {
+      if (progress.change.number === planned.number && isFinished(progress)) behind.delete(box);
+    };
+    world.runUntil(() => behind.size === 0, { what: "the change", withinMs: 600_000 });
+    return true;
+  }
+
+  #plan(definition: AgentDefinition): void {
+    this.#plans = new Plans({
+      versions: this.#places.map((place) => written({ items: { type: "./item.ts", ...place } })),
+      definitions: new Map([...builtIns, ["./item.ts", definition]]),
+    });
+    this.#course = new RunCourse(this.#plans, plainGrid({}), new Map());
+  }
+}
