@@ -6,7 +6,8 @@
  * - `timeout`: no answer came in time.
  * - `overloaded`: the agent has more to do than it can, and has not run the call.
  * - `invalid`: the agent's schema refuses the message.
- * - `indexing`: the index of the agent is being built, so it cannot list yet.
+ * - `indexing`: the index of the agent is being built, so it cannot list yet, or check a `unique` field.
+ * - `taken`: another entity has the value of the unique `field`.
  * - `forbidden`: the client lacks the right.
  * - `tooOld`: the agent can no longer tell whether the request has taken effect.
  * - `keyReused`: the idempotency key was used for a different request.
@@ -21,6 +22,7 @@ export type OperationErrorCode =
   | "overloaded"
   | "invalid"
   | "indexing"
+  | "taken"
   | "forbidden"
   | "tooOld"
   | "keyReused"
@@ -38,16 +40,21 @@ export class OperationError extends Error {
   /** Why it failed; missing for any other failure, as when a handler threw. */
   declare readonly code?: OperationErrorCode;
 
+  /** With the code `taken`: the unique field. */
+  declare readonly field?: string;
+
   /** Made by the client, when an operation has failed or taken too long. */
   constructor(
     /** Whether it certainly did not happen, and will not. Otherwise it may have happened, or may still happen. */
     readonly certain: boolean,
     why: string,
     code?: OperationErrorCode,
+    field?: string,
   ) {
     super(
       `${why}; the operation ${certain ? "did not happen" : "may have happened, or may still"}`,
     );
     if (code !== undefined) this.code = code;
+    if (field !== undefined) this.field = field;
   }
 }

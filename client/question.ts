@@ -99,5 +99,6 @@ export function errorOfFailure(
   failure: AnyMessage,
 ): OperationError {
   const { certain, why, code } = readFailure(agent, question, failure);
-  return new OperationError(certain, why, code);
+  const field = typeof failure.field === "string" ? failure.field : undefined;
+  return new OperationError(certain, why, code, field);
 }

@@ -39,7 +39,11 @@ export function messageOf(error: unknown): string {
 export const errorLengthMax = 1000;
 
 /** What is stored of an error beside its message. */
-export type Cause = { readonly name?: string; readonly code?: string | number };
+export type Cause = {
+  readonly name?: string;
+  readonly code?: string | number;
+  readonly field?: string;
+};
 
 /** How many characters of a name or a code are stored, and how many nested errors are searched for a code. */
 const causeLimits = { length: 100, depth: 8 };

@@ -43,6 +43,7 @@ const backoff = { retryMs: clientRetryMs, retryMsMax: 1000 };
 const statuses: Readonly<Record<FailureCode, number>> = {
   invalid: 400,
   keyReused: 422,
+  taken: 409,
   indexing: 503,
   forbidden: 403,
   keysFull: 503,

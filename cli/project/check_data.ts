@@ -198,7 +198,10 @@ function checkLog(
     if (application === undefined || agent === undefined) return undefined;
     const whole = requireRunnable(agent, application);
     // The replicas of an older release have their entities in the log, and no store.
-    if (whole instanceof Map) { for (const [key, durable] of whole) check.add(key, durable); }
+    if (whole instanceof Map) {
+      for (const [key, durable] of whole) check.add(key, durable);
+      check.addDuplicates(() => whole);
+    }
     return ledgerIn(application);
   } catch (error) {
     throw new Error(`Cannot execute the log of ${id}: ${messageOf(error)}`, { cause: error });

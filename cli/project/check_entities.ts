@@ -1,8 +1,9 @@
-// `ovid check --data` for an agent with `verify`: the stored entities that its code can read, but cannot go on with.
+// `ovid check --data` for an agent with `verify` or `unique`: the stored entities that its code can read, but objects to.
 
-import { show } from "../../core/config/wording.ts";
+import { count, show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
+import { type EntitySource, findDuplicates } from "./check_unique.ts";
 
 /** How many entities of one agent or replica are named, and how long a problem may be. The others are counted. */
 const most = { named: 10_000, problem: 1000 };
@@ -19,6 +20,7 @@ export class EntityCheck {
   readonly #named: EntityProblem[] = [];
   #count = 0;
   #failures = 0;
+  #duplicates = 0;
 
   constructor(agent: AgentDefinition, attrs: unknown) {
     this.#agent = agent;
@@ -31,13 +33,27 @@ export class EntityCheck {
     if (problem !== undefined && this.#failures++ < most.named) this.#named.push({ key, problem });
   }
 
+  /** Names the entities that share a value of a unique field. */
+  addDuplicates(entities: EntitySource): void {
+    for (const { claim, keys, count } of findDuplicates(this.#agent, entities)) {
+      this.#duplicates++;
+      const problem = `${claim} must be unique, but ${count} entities have it`;
+      if (this.#named.length < most.named) {
+        this.#named.push(...keys.map((key) => ({ key, problem })));
+      }
+    }
+  }
+
   /** Undefined if none has a problem. */
   verdictFor(agent: string): { fault: string; entities: readonly EntityProblem[] } | undefined {
-    if (this.#failures === 0) return undefined;
-    return {
-      fault: `Cannot go on with ${this.#failures} of ${this.#count} entities of agent ${agent}`,
-      entities: this.#named,
-    };
+    const fault = [
+      this.#failures > 0 &&
+      `Cannot go on with ${this.#failures} of ${this.#count} entities of agent ${agent}`,
+      this.#duplicates > 0 &&
+      `Agent ${agent} has ${count(this.#duplicates, "duplicate value")} in unique fields; ` +
+        "change or delete all but one entity of each",
+    ].filter(Boolean).join(". ");
+    return fault === "" ? undefined : { fault, entities: this.#named };
   }
 
   #problemOf(key: string, durable: unknown): string | undefined {

@@ -98,6 +98,14 @@ export function checkRows(
       `Cannot read ${failures} of ${count} entities of agent ${entry.id}. The first: ${first}`,
     );
   }
+  check.addDuplicates(function* () {
+    let compared = 0;
+    for (const key of entityKeysIn(entities)) {
+      compared++;
+      tell(() => `compared the unique fields of ${compared} of ${count} entities of ${entry.id}`);
+      yield [key, entities.peek(key)];
+    }
+  });
   // Its start has not tried the entities that only its log had.
   replicaStore?.requireFit();
   const field = replicaStore && finish(findNaN(entities.changedStates));

@@ -223,11 +223,20 @@ function checkKey(path: Path, shape: AgentShape, { warn }: Checking): void {
 function checkSharding(
   { shard }: DraftEntry,
   path: Path,
-  { type, on = {}, protocol = {}, asks = {}, keyedBy }: AgentShape,
+  { type, on = {}, protocol = {}, asks = {}, keyedBy, unique = [] }: AgentShape,
   { report, warn }: Checking,
 ): void {
   if (shard === undefined) return;
   const { by } = shard;
+  if (unique.length > 0) {
+    return report([...path, "shard"], {
+      found: `divides ${type}, which declares ${
+        unique.map((field) => quote(field)).join(", ")
+      } as unique`,
+      wanted: 'no "shard", since a shard sees only its own entities',
+      hint: "to keep the shards, claim each value from a second agent that is keyed by it",
+    }, "key");
+  }
   if (keyedBy !== undefined && keyedBy !== by) {
     const wanted = `${quote(keyedBy)}, by which ${type} is keyed`;
     return report([...path, "shard"], { found: `is by ${quote(by)}`, wanted }, "key");

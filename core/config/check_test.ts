@@ -52,6 +52,16 @@ function words(file: unknown, options: Partial<CheckOptions> = {}): string[] {
 const box = "127.0.0.1:5000";
 const dummy = { type: "dummy", box };
 
+Deno.test("checkGrid() refuses shards for a type with unique", () => {
+  const lookUp = () => ({ ...shapes.dummy, keyedBy: "key", unique: ["email"] });
+  const users = { type: "dummy", boxes: ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] };
+  assertEquals(words({ agents: { users } }, { lookUp }), []);
+  const [problem] = words({ agents: { users: { ...users, shard: { by: "key", into: 2 } } } }, {
+    lookUp,
+  });
+  assert(problem.includes('declares "email" as unique'), problem);
+});
+
 Deno.test("checkGrid: finds nothing wrong with a grid that is right", () => {
   assertEquals(
     words({

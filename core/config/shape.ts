@@ -51,6 +51,8 @@ export interface AgentShape {
   readonly "~unsendable"?: readonly Unsendable[];
   /** Set if its entities can be listed. */
   readonly index?: unknown;
+  /** The fields of the index in which no two entities may have the same value. */
+  readonly unique?: readonly string[];
   /** The activities that it runs. */
   readonly activities?: Readonly<Record<string, unknown>>;
 }

@@ -473,7 +473,8 @@ export interface Agent<
   };
   /**
    * Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Without `onFailure`, it is
-   * also called when an operator cancels a durable question, and only then gets `why`. Default: nothing.
+   * also called when an operator cancels a durable question, or the receiver refuses it as `taken`. Only then does it get
+   * `why`. Default: nothing.
    */
   readonly onTimeout?: {
     readonly [K in keyof Q & keyof P]?: (
@@ -481,11 +482,13 @@ export interface Agent<
       question: Received<P, K>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       why?: string,
+      refusal?: { readonly code: string; readonly field?: string },
     ) => Done;
   };
   /**
    * Called when handlers of the asked agents have thrown for a question, so that too few are left to answer it; `why` is
-   * the last error's message, and `ctx.from` is as in `onAnswer`. Default: the question is repeated, as if it was lost.
+   * the last error's message, and `ctx.from` is as in `onAnswer`. If the question was refused, `refusal` has the code,
+   * and for `taken` the unique field. Default: the question is repeated, as if it was lost, unless the code is `taken`.
    */
   readonly onFailure?: {
     readonly [K in keyof Q & keyof P]?: (
@@ -493,6 +496,7 @@ export interface Agent<
       question: Received<P, K>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       why: string,
+      refusal?: { readonly code: string; readonly field?: string },
     ) => Done;
   };
   /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. */

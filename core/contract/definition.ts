@@ -244,11 +244,29 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   >;
   /** See {@linkcode Agent.onTimeout}. */
   readonly onTimeout?: Readonly<
-    Record<string, (state: object, question: AnyMessage, ctx: unknown, why?: string) => Done>
+    Record<
+      string,
+      (
+        state: object,
+        question: AnyMessage,
+        ctx: unknown,
+        why?: string,
+        refusal?: { readonly code: string; readonly field?: string },
+      ) => Done
+    >
   >;
   /** See {@linkcode Agent.onFailure}. */
   readonly onFailure?: Readonly<
-    Record<string, (state: object, question: AnyMessage, ctx: unknown, why: string) => Done>
+    Record<
+      string,
+      (
+        state: object,
+        question: AnyMessage,
+        ctx: unknown,
+        why: string,
+        refusal?: { readonly code: string; readonly field?: string },
+      ) => Done
+    >
   >;
   /**
    * Takes the failures and receipts of questions, which are in no protocol.

@@ -11,7 +11,7 @@
 
 import type { AnyMessage, AskOptions, Done } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import type { Failure } from "../messages/failure.ts";
+import { causeOfFailure, type Failure } from "../messages/failure.ts";
 import type { AgentId } from "../id.ts";
 import {
   answeredNumberOf,
@@ -75,7 +75,7 @@ interface AskingContext {
   readonly shard: number | undefined;
   asked: number | undefined;
   completed: string | number | undefined;
-  scope: Served | undefined;
+  scope: Served & { readonly claims?: { readonly undoes: (() => void)[] } } | undefined;
   /** Lets the handler that runs serve another agent. */
   open(from: AgentId): void;
   random(): number;
@@ -85,6 +85,7 @@ interface AskingContext {
   disarmTimer(timer: string, key: string): void;
   takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined;
   takeDurableFailure(failure: Failure): unknown;
+  passRefusal(failure: Failure): void;
   takeDurableReceipt(receipt: AnyMessage): void;
   /** Whether a message names an entity of another shard. */
   isForOtherShard(message: AnyMessage): boolean;
@@ -119,7 +120,9 @@ export function ask(
     : undefined;
   if (given === undefined) questions.last ||= Math.floor(ctx.random() * firstNumberMax);
   const id = given ?? ++questions.last;
-  if (open.has(id)) close(open, id, ctx);
+  const replaced = open.get(id);
+  ctx.scope?.claims?.undoes.push(() => replaced ? open.set(id, replaced) : open.delete(id));
+  if (replaced) close(open, id, ctx);
   const isFull = open.size >= questionsMax;
   const hasIdentity = given === undefined &&
     (message.id !== undefined || !agent.isNumbered(message));
@@ -318,13 +321,23 @@ function takeNews(
   if (!question.to.includes(ctx.from) || question.answers.has(ctx.from)) return;
   const { message } = question;
   note("ask.failed", question, ctx);
-  const handler = definition.onFailure?.[message.type];
-  if (handler === undefined) return;
+  const handler = failureHandlerOf(definition, message.type, failure);
+  if (handler === undefined && failure.code !== "taken") return;
   question.to = question.to.filter((agent) => agent !== ctx.from);
   if (question.to.length >= question.enough) return;
   close(open, asked, ctx);
   goOn(question, ctx);
-  return handler(state, readQuestion(definition, message), ctx, why);
+  if (handler === undefined) return ctx.passRefusal(failure);
+  return handler(state, readQuestion(definition, message), ctx, why, causeOfFailure(failure));
+}
+
+/** No repetition changes the refusal `taken`, so without `onFailure` it ends a question as a timeout does. */
+export function failureHandlerOf(
+  { onFailure, onTimeout }: AgentDefinition,
+  type: string,
+  { code }: Failure,
+): NonNullable<AgentDefinition["onFailure"]>[string] | undefined {
+  return onFailure?.[type] ?? (code === "taken" ? onTimeout?.[type] : undefined);
 }
 
 function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {

@@ -32,19 +32,27 @@ import {
   enterEntity,
   entityRecordOf,
   parseTimerKey,
+  saveTimer,
   timerKeyOf,
   trackTimer,
 } from "./work/entities.ts";
 import type { LedgerRecord } from "./records/ledger.ts";
-import { answerCaller, formatCaller, parseCaller, refuseLargeAnswer } from "./requests/requests.ts";
+import {
+  answerCaller,
+  formatCaller,
+  parseCaller,
+  passRefusal,
+  refuseLargeAnswer,
+} from "./requests/requests.ts";
 import type { HostingContext } from "./hosting_context.ts";
 import type { Queue } from "./queue.ts";
-import type { Attempts, Scope, Step } from "./step.ts";
+import { type Attempts, refusePromise, type Scope, type Step } from "./step.ts";
 import { deleteEntity, failOrphans } from "./work/deletion.ts";
 import { indexFieldsOf } from "../contract/index_fields.ts";
 import type { Monitor } from "../definitions/monitor.ts";
 import { fieldsOf } from "../data/record.ts";
 import { isUpdateRecord } from "../updates/updates.ts";
+import { beginClaims, requireUnique } from "./unique.ts";
 import { outgoing, outgoingMail } from "./unknown_fields.ts";
 
 /** The part of a handler's context that the types of handlers leave out. */
@@ -465,10 +473,12 @@ export class RecordingContext implements HostingContext, Step {
         `Cannot set timer ${timer} for ${delay} ms, expected 0 to ${timerMsMax}`,
       );
     }
+    if (this.scope?.claims) saveTimer(this, this.#effects.timers, timer, key);
     this.#effects.timers.set(this.self, timer, key, this.#effects.now + delay);
   }
 
   disarmTimer(timer: string, key?: string): void {
+    if (this.scope?.claims) saveTimer(this, this.#effects.timers, timer, key);
     this.#effects.timers.clear(this.self, timer, key);
   }
 
@@ -477,17 +487,22 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   enterEntity(key: string): object {
-    return enterEntity(this, key);
+    const entity = enterEntity(this, key);
+    if (this.instance.definition.unique && this.scope && !this.scope.isQuery) {
+      this.scope.claims = beginClaims(this, key);
+    }
+    return entity;
   }
 
   leaveEntity(result: unknown): void {
     const { instance } = this;
-    if (this.scope?.isChanged && instance.definition.index) {
-      indexFieldsOf(instance.definition, this.scope.entity?.durable);
-    }
-    if (this.scope?.orphans !== undefined) failOrphans(this);
     // The request that it serves is recorded next, and that cannot be taken back.
     if (result !== undefined) refusePromise(result);
+    if (this.scope?.isChanged && instance.definition.index) {
+      const fields = indexFieldsOf(instance.definition, this.scope.entity?.durable, this.key);
+      if (this.scope.claims) requireUnique(this, this.scope.claims, fields);
+    }
+    if (this.scope?.orphans !== undefined) failOrphans(this);
     this.#effects.requireLength();
     if (!instance.hasApplied || !this.checks) return;
     instance.requireStorable(checkingBudget, new Map([[this.key, this.scope?.entity?.durable]]));
@@ -526,7 +541,7 @@ export class RecordingContext implements HostingContext, Step {
   enterTimer(timer: string, key: string): readonly [object, string | undefined] {
     const [entity, own] = parseTimerKey(key);
     if (this.scope?.work === undefined) trackTimer(this, timer, key, false);
-    return [enterEntity(this, entity), own];
+    return [this.enterEntity(entity), own];
   }
 
   takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined {
@@ -535,6 +550,10 @@ export class RecordingContext implements HostingContext, Step {
 
   takeDurableFailure(failure: Failure): unknown {
     return takeDurableFailure(this, failure);
+  }
+
+  passRefusal(failure: Failure): void {
+    passRefusal(this, failure);
   }
 
   takeDurableReceipt(receipt: AnyMessage): void {
@@ -567,13 +586,4 @@ export class RecordingContext implements HostingContext, Step {
       );
     }
   }
-}
-
-/** @throws {TypeError} if a handler has returned a promise. */
-function refusePromise(result: unknown): void {
-  if (!(result instanceof Promise)) return;
-  result.catch(() => {});
-  throw new TypeError(
-    "A handler returned a promise, expected it to finish at once, without async and await",
-  );
 }

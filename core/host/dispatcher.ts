@@ -7,13 +7,14 @@ import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "./context.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "./limited_handlers.ts";
-import { takeFault } from "./faults.ts";
+import { takeFault, takeRefusal } from "./faults.ts";
 import type { AgentInstance } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 import { type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "./queue.ts";
 import type { Refusals } from "./refusals.ts";
 import type { Timer } from "./timers.ts";
+import { ClaimRefusal } from "./unique.ts";
 import type { WaitingMail } from "./waiting_mail.ts";
 import { resumeAttempts } from "./work/activities.ts";
 import { takeAttemptEvent } from "./work/attempt_calls.ts";
@@ -237,6 +238,7 @@ export class Dispatcher {
     instance.stopping = false;
     this.actingAgent = instance;
     context.open(from);
+    let refuse: Handler | undefined;
     try {
       context.verify(handler(instance.state, second, third));
       if (context.published !== undefined) context.sendPublished(this.#options().published);
@@ -249,12 +251,14 @@ export class Dispatcher {
     } catch (error) {
       this.#effects.rollBack();
       this.#queue.truncate(queued);
-      takeFault(context, error, this.#effects, this.#options());
+      if (error instanceof ClaimRefusal) refuse = takeRefusal(context, error);
+      else takeFault(context, error, this.#effects, this.#options());
     } finally {
       context.close();
       acting?.end();
     }
     this.reads += instance.reads - reads;
+    if (refuse !== undefined) return this.#run(context, context.from, refuse, context, undefined);
     if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }

@@ -9,14 +9,28 @@ import type { Effects } from "./effects.ts";
 import { AgentFailure } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 import { failureTo } from "./requests/requests.ts";
+import type { Handler } from "./step.ts";
+import { answerRefusal, type ClaimRefusal } from "./unique.ts";
 import { postponement } from "./work/work.ts";
-import { messageOf } from "../error.ts";
+import { assert, messageOf } from "../error.ts";
 
 /** An agent that throws this often within {@linkcode faultWindowMs} is stopped for good. What it throws for others does not count. */
 export const faultsMax = 5;
 
 /** See {@linkcode faultsMax}. */
 export const faultWindowMs = 10_000;
+
+/** Takes back a step that `unique` refuses. Returns the handler of the next step, which tells the caller. */
+export function takeRefusal(context: RecordingContext, refusal: ClaimRefusal): Handler {
+  const { instance, asked, completed, scope } = context;
+  assert(scope?.claims !== undefined && scope.key !== undefined, "a refused step has claims");
+  instance.durable.rollBack(refusal);
+  // The record of the attrs may have been among those that were taken back.
+  instance.recordedAttrs.isCurrent = false;
+  for (const undo of scope.claims.undoes.toReversed()) undo();
+  if (!scope.claims.restoreVolatile()) context.restartEntity(scope.key);
+  return () => answerRefusal(Object.assign(context, { asked, completed, scope }), refusal);
+}
 
 /**
  * A message fails alone. Otherwise any sender could stop an agent by repeating it. The context says whom the agent

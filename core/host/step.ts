@@ -3,6 +3,7 @@
 import { assert } from "../error.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import type { ActivityOutput } from "../contract/activity.ts";
+import type { RequestTag } from "../contract/tags.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
@@ -29,6 +30,16 @@ export interface Intake {
   readonly read: (message: AnyMessage) => Handler | string;
 }
 
+/** What a step needs if its agent has `unique`: see unique.ts. */
+export interface Claims {
+  /** For each unique field, the values that the entity had before the step. */
+  readonly held: readonly ReadonlySet<unknown>[];
+  /** Each takes back a change of a timer, or a question. */
+  readonly undoes: (() => void)[];
+  /** Takes back the changes of the entity's volatile state. Returns false if that cannot be done. */
+  readonly restoreVolatile: () => boolean;
+}
+
 /** What a handler acts for, if that is more than a plain message or timer. */
 export interface Scope {
   /** The key of its entity, and the state of that one once the handler has it. */
@@ -38,6 +49,9 @@ export interface Scope {
   isChanged?: boolean;
   caller?: Caller | undefined;
   isQuery?: boolean;
+  /** The identity of the message in hand. */
+  tag?: RequestTag | undefined;
+  claims?: Claims;
   /** Set while a request is handled for the first time, and is not in the ledger yet: its answer so far. */
   answer?: AnyMessage | null;
   /** Set once a caller that has no slot is answered. */
@@ -171,4 +185,13 @@ export function agendaOf({ instance: { agenda } }: Pick<Step, "instance">): Work
 export function dataOf({ instance: { data } }: Pick<Step, "instance">): AgentData {
   assert(data !== undefined, "entities and ledgers are in stores");
   return data;
+}
+
+/** @throws {TypeError} if a handler has returned a promise. */
+export function refusePromise(result: unknown): void {
+  if (!(result instanceof Promise)) return;
+  result.catch(() => {});
+  throw new TypeError(
+    "A handler returned a promise, expected it to finish at once, without async and await",
+  );
 }

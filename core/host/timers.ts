@@ -69,6 +69,11 @@ export class Timers {
     this.#count--;
   }
 
+  /** When a timer is due; undefined if it is not armed. */
+  dueAt(agent: AgentId, name: string, key: string | undefined): number | undefined {
+    return this.#armed.get(agent)?.get(name)?.get(textOf(key))?.at;
+  }
+
   clearAll(agent: AgentId): void {
     for (const armed of this.#armed.get(agent)?.values() ?? []) {
       for (const entry of armed.values()) entry.armed = false;

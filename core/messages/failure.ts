@@ -31,6 +31,17 @@ export interface Failure {
    * handler has thrown in a later step), `tooLarge` (the answer is) or `deleted` (its entity was).
    */
   readonly code?: string;
+  /** With the codes `taken` and `indexing`: the unique field for which a step was refused. */
+  readonly field?: string;
+  /** Set if that step was not the request's first, which has taken effect. */
+  readonly isLater?: boolean;
+}
+
+/** What the handler of a failed question learns beside `why`; undefined if the receiver has thrown. */
+export function causeOfFailure(
+  { code, field }: Failure,
+): { code: string; field?: string } | undefined {
+  return code === undefined ? undefined : { code, ...field !== undefined && { field } };
 }
 
 /** For each code of a failure: whether no copy of the request has had an effect, only this one, or it is unknown. */
@@ -38,7 +49,8 @@ const withoutEffect = {
   // During an upgrade, another copy may meet another schema.
   invalid: "this",
   keyReused: "all",
-  indexing: "all",
+  taken: "all",
+  indexing: "this",
   forbidden: "this",
   keysFull: "this",
   clockAhead: "this",
@@ -63,14 +75,16 @@ export function readFailure(
     /** How many of the copies were refused as `overloaded`. */
     readonly refused?: number;
   },
-  { why, code: given }: AnyMessage,
+  { why, code: given, isLater }: AnyMessage,
 ): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
   const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
     ? given as FailureCode
     : undefined;
   const copies = given === undefined ? "this" : code && withoutEffect[code];
-  const certain = kind === "query" || copies === "all" ||
-    (copies === "this" && sent - refused === 1);
+  // Only the refusal of a request is remembered.
+  const isWithoutEffect = (copies === "all" && kind !== "plain") ||
+    ((copies === "all" || copies === "this") && sent - refused === 1);
+  const certain = kind === "query" || (isLater !== true && isWithoutEffect);
   return { certain, why: `${agent} ${verbOf(given)} ${type}: ${why}`, code };
 }
 

@@ -217,16 +217,19 @@ export class StepFailedError extends Error {
   declare readonly code?: string | number;
   /** The `name` of the error that the activity or the child has thrown, such as `TimeoutError`. */
   declare readonly errorName?: string;
+  /** The unique field, if a question was refused with the code `taken`. */
+  declare readonly field?: string;
 
   /** Makes one with the message of the failure, and the name and code of the original error. */
   constructor(
     /** The name of the activity, the type of the question, or the route of the child. */
     readonly step: string,
     message: string,
-    original?: { readonly name?: string; readonly code?: string | number },
+    original?: { readonly name?: string; readonly code?: string | number; readonly field?: string },
   ) {
     super(message, original && { cause: Object.assign(new Error(message), original) });
     if (original?.code !== undefined) this.code = original.code;
+    if (original?.field !== undefined) this.field = original.field;
     if (original?.name !== undefined) this.errorName = original.name;
   }
 }

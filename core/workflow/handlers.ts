@@ -168,11 +168,12 @@ export function stepHandlers(
     else if (step >= 0) runner.add(run, ctx, ["refused", nowOf(ctx), step]);
   };
   // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
-  const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string) => {
+  // The refusal `taken` is final, and comes here with a cause.
+  const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string, cause?: Cause) => {
     // The wait for a child has no timeout, so an operator has cancelled it.
     const step = state.durable.steps[completedStep(state.durable, ctx)];
     if (step !== undefined) cancelChildren([step], ctx);
-    end(state, ctx, { ok: false, error: why ?? "it got no answer in time" });
+    end(state, ctx, { ok: false, error: why ?? "it got no answer in time", ...cause && { cause } });
   };
   return {
     onResult: mapValues(workflow.activities ?? {}, () => onResult),

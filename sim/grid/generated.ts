@@ -201,7 +201,10 @@ class GeneratedClient implements Client, Rival {
     const onReply = (reply: AnyMessage) => {
       this.committed++;
       if (reply.type === failureType) {
-        this.#lives++;
+        if (reply.code === "taken" && !reply.isLater) history.fail(call);
+        else this.#lives++;
+        // A refusal for a unique field is an ordinary outcome.
+        if (reply.field !== undefined) return count(`answered.${message.type}`);
         return judgeFailure(drawn, reply, this.#run);
       }
       count(`answered.${message.type}`);

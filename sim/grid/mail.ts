@@ -508,17 +508,19 @@ class MailClient implements Client, Rival {
   }
 
   /** A handler has thrown for the request, which had no effect. Another copy of it may have one. */
-  #takeFailure(sent: Sent, { why, code }: AnyMessage): void {
+  #takeFailure(sent: Sent, { why, code, field, isLater }: AnyMessage): void {
     if (unknownOutcomes.includes(code)) return this.#giveUp(sent);
     const { violated, history, count } = this.#stage;
-    if (!sent.request.answers.has(failureType)) {
+    // A refusal for a unique field is an ordinary outcome.
+    if (field === undefined && !sent.request.answers.has(failureType)) {
       violated(
         `${code === undefined ? "A handler threw for" : "Its agent refused"} ${
           JSON.stringify(sent.message)
         }: ${why}`,
       );
     }
-    if (!this.#isOnlyCopy(sent)) this.#lives++;
+    const isRemembered = code === "taken" && sent.request.isDeclared;
+    if (isLater || !(isRemembered || this.#isOnlyCopy(sent))) this.#lives++;
     else if (sent.call !== undefined) history.fail(sent.call);
     this.#sent = undefined;
     this.committed++;

@@ -15,7 +15,7 @@ import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { entityKeyOf } from "../../definitions/entities.ts";
-import { failureOf, failureType } from "../../messages/failure.ts";
+import { type Failure, failureOf, failureType } from "../../messages/failure.ts";
 import {
   optionsOf,
   receiptType,
@@ -58,7 +58,7 @@ export function guarded(
     const tag = requestTagOf(received as AnyMessage);
     const message = withoutTags(received as AnyMessage);
     const caller = callerOf(step, answer, message, tag, isQuery);
-    const scope: Scope = step.scope = { caller, isQuery };
+    const scope: Scope = step.scope = { caller, isQuery, tag };
     if (caller.slot === undefined) {
       const result = handler(state, message, step);
       if (!scope.isAnswered) sendReceipt(step, caller);
@@ -211,8 +211,21 @@ export function isWaiting(step: Step, { slot }: Caller): boolean {
 }
 
 /** Gives such a request a failure for its answer. */
-export function failCaller(step: Step, caller: Caller, code: string, why: string): void {
-  endRequest(step, caller, { ...failureOf(undefined, why), code });
+export function failCaller(
+  step: Step,
+  caller: Caller,
+  code: string,
+  why: string,
+  detail?: Pick<Failure, "field" | "isLater">,
+): void {
+  endRequest(step, caller, { ...failureOf(undefined, why), code, ...detail });
+}
+
+/** The agent has no handler for the refusal of its question, so the request that waits for that question gets it. */
+export function passRefusal(step: Step, { code = "later", why, field }: Failure): void {
+  const caller = step.scope?.caller;
+  if (caller === undefined || !isWaiting(step, caller)) return;
+  failCaller(step, caller, code, why, { ...field !== undefined && { field }, isLater: true });
 }
 
 /** Whether the handler is the first one of this request. */
@@ -279,7 +292,8 @@ export function refuseLargeAnswer(
 function sendAnswer(step: Step, caller: Caller, answer: AnyMessage, isOld = false): void {
   const { agent, number, shard, id } = caller;
   if (answer.type === failureType) {
-    return step.sendUnchecked(agent, failureTo(caller, answer.why, { code: String(answer.code) }));
+    const detail = { ...answer, code: String(answer.code) };
+    return step.sendUnchecked(agent, failureTo(caller, answer.why, detail));
   }
   if (refuseLargeAnswer(step, caller, answer)) return;
   // With a tag, an `id` belongs to the protocol, and is filled in only where the answer lacks it.

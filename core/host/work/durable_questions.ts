@@ -4,10 +4,10 @@
 // The ledger takes the place of a `Session` (../../messages/retry.ts): it gives the numbers, and its open questions may be on disk only.
 
 import type { AnyMessage, AskOptions } from "../../contract/agent.ts";
-import { readQuestion } from "../../definitions/ask.ts";
+import { failureHandlerOf, readQuestion } from "../../definitions/ask.ts";
 import { copyJson } from "../../data/data.ts";
 import { errorLengthMax, messageOf } from "../../error.ts";
-import type { Failure } from "../../messages/failure.ts";
+import { causeOfFailure, type Failure } from "../../messages/failure.ts";
 import type { AgentId } from "../../id.ts";
 import { agentRetryMs, backoffMs, jitter, requestTag } from "../../messages/retry.ts";
 import { requestField, withoutTags } from "../../contract/tags.ts";
@@ -35,7 +35,7 @@ import {
 } from "./work.ts";
 import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./probes.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
-import { failCaller, isWaiting } from "../requests/requests.ts";
+import { failCaller, isWaiting, passRefusal } from "../requests/requests.ts";
 import { forgetRepeat, mayRepeat } from "./repeats.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
@@ -274,19 +274,31 @@ export function takeDurableAnswer(
 }
 
 /** Handles a failure. Without a handler for it the question stays open, since a later try may get an answer. */
-export function takeDurableFailure(step: Step, { asked, why }: Failure): unknown {
+export function takeDurableFailure(step: Step, failure: Failure): unknown {
+  const { asked, why, code } = failure;
   const question = questionTo(step, asked);
   if (question === undefined) return;
   const { definition, state } = step.instance;
   const { type } = question.message;
   step.note("ask.failed", { type, id: asked });
-  const handler = definition.onFailure?.[type];
+  const handler = failureHandlerOf(definition, type, failure);
   if (handler === undefined) {
+    const { caller } = question.origin;
+    if (code === "taken" && caller !== undefined && isWaiting(step, caller)) {
+      closeQuestion(step, question);
+      return passRefusal(step, failure);
+    }
     // Each try makes the receiver start again. The failure of an earlier copy adds no wait.
     if (isDue(step, question)) step.appendToLedger(delayAfter(step, question, why));
     if (isTaken(step, asked)) step.armTimer(workTimer, 0, questionId(asked));
     return forgetTaken(step, asked);
   }
   closeQuestion(step, question);
-  return handler(state, readQuestion(step.instance.definition, bodyOf(question)), step, why);
+  return handler(
+    state,
+    readQuestion(definition, bodyOf(question)),
+    step,
+    why,
+    causeOfFailure(failure),
+  );
 }

@@ -6,6 +6,7 @@ import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert } from "../../error.ts";
 import { requireType } from "../../updates/updates.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
+import type { Timers } from "../timers.ts";
 
 /** The name of a timer, and the key under which the host knows it. */
 type Keyed = readonly [name: string, key: string];
@@ -35,6 +36,41 @@ export function enterEntity(step: Step, key: string): object {
   const volatile = states.get(key) ?? parts.init(attrs, step.self);
   if (!scope.isQuery) states.set(key, volatile);
   return scope.entity = Object.assign(volatile, { durable });
+}
+
+/** Copies the volatile state of the entity in hand. The result puts the copy back, and returns whether it could. */
+export function saveVolatile(step: Step, key: string): () => boolean {
+  if (step.instance.definition["~entity"]?.init === undefined) return () => true;
+  const { durable, ...volatile } = step.scope?.entity ?? {};
+  const copy = plainCopyOf(volatile);
+  return () => {
+    // The durable state is loaded again, so references into it would be stale.
+    if (copy === undefined || !objectsIn(volatile).isDisjointFrom(objectsIn(durable))) return false;
+    volatileStatesOf(step).set(key, copy);
+    return true;
+  };
+}
+
+/** A copy that keeps shared objects shared; undefined unless the state is plain data. */
+function plainCopyOf(state: object): object | undefined {
+  try {
+    encodeData(state);
+    return structuredClone(state);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Lets a refusal of the step take back the next change of a timer that the definition declares. */
+export function saveTimer(step: Step, timers: Timers, name: string, key: string | undefined): void {
+  if (!step.instance.definition.timers?.includes(name)) return;
+  const at = timers.dueAt(step.self, name, key);
+  step.scope?.claims?.undoes.push(() => {
+    if (at === undefined) timers.clear(step.self, name, key);
+    else timers.set(step.self, name, key, at);
+    // The timers of questions have numbers as keys.
+    if (key?.startsWith("[")) trackTimer(step, name, key, at !== undefined);
+  });
 }
 
 /** A record of the entity in hand, as its agent stores it. */
