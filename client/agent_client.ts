@@ -66,7 +66,7 @@ import type {
   PageOptions,
   QueryOf,
   ValueOf,
-} from "./list_types.ts";
+} from "../core/messages/list_types.ts";
 import type {
   AgentAnswer,
   AgentEvent,
@@ -74,7 +74,7 @@ import type {
   AgentQuestion,
   Askable,
   ProtocolOf,
-} from "./agent_types.ts";
+} from "../core/messages/client_types.ts";
 import { queuedIn, reserveMsMax } from "../core/messages/deadline.ts";
 
 export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, QuestionOptions };

@@ -5,7 +5,7 @@ import { Box } from "../box/box.ts";
 import type { Protocol } from "../core/contract/agent.ts";
 import { article, articles } from "../tests/rigs/articles.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
-import type { AgentOrProtocol } from "./agent_types.ts";
+import type { AgentOrProtocol } from "../core/messages/client_types.ts";
 import { AgentClient, type EntityList, type ListOptions, OperationError } from "./mod.ts";
 
 async function open<A extends AgentOrProtocol = typeof article>(stack: AsyncDisposableStack) {

@@ -50,7 +50,7 @@ export type {
   OrderBy,
   PageOptions,
   Where,
-} from "./list_types.ts";
+} from "../core/messages/list_types.ts";
 export { KvClient } from "./kv.ts";
 export type {
   Comparison,

@@ -11,7 +11,7 @@ import type {
   Question as Worded,
   Received,
   Written,
-} from "../core/contract/agent.ts";
+} from "../contract/agent.ts";
 
 /**
  * A type of agent, or its protocol.

@@ -1,9 +1,9 @@
 // The types of lists and counts, as they follow from the type of an agent. Without one, every field is allowed.
 
-import type { AnyMessage, Protocol, Question } from "../core/contract/agent.ts";
-import type { IndexFields } from "../core/contract/index_fields.ts";
-import type { EntityList, FailedEntity, Paging } from "../core/messages/inspection.ts";
-import type { AgentAnswer, Declared, ProtocolOf } from "./agent_types.ts";
+import type { AnyMessage, Protocol, Question } from "../contract/agent.ts";
+import type { IndexFields } from "../contract/index_fields.ts";
+import type { EntityList, FailedEntity, Paging } from "./inspection.ts";
+import type { AgentAnswer, Declared, ProtocolOf } from "./client_types.ts";
 
 /**
  * A type that a definition carries. An untyped protocol has every key, and carries nothing.
