@@ -3,6 +3,7 @@
 
 import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { Asks, Nothing, Protocol } from "../contract/agent.ts";
+import type { Indexed } from "../contract/index_types.ts";
 import { mapValues } from "../data/record.ts";
 import { defineAgent, type Defined } from "../definitions/define.ts";
 import { describeMismatch, type Schema } from "../schemas/schema.ts";
@@ -66,7 +67,8 @@ export function defineWorkflow<
   definition: Workflow<I, O, Act, Sig, P, Q, C, R>,
 ):
   & Defined<RunState<O>, Nothing, WorkflowProtocol<I, O, Sig, P>, Act, "key">
-  & { readonly input: I; readonly output: O; readonly "~index"?: { status: RunStatus } } {
+  & { readonly input: I; readonly output: O }
+  & Indexed<{ status: RunStatus; startedAt: number }, "startedAt", { status: "run" }, "key"> {
   const workflow = definition as unknown as Workflow;
   const problem = validateWorkflow(workflow);
   if (problem !== undefined) {
@@ -113,7 +115,13 @@ export function agentOf(workflow: Workflow): object {
     durable: newRun,
     apply: applyToRun,
     upgrade: asRun,
-    index: ({ status }: Run) => ({ status }),
+    // A run of format 4 has no `startedAt`, and takes the earliest time that it has kept. If this called a function,
+    // ordered lists would wait after each new version of the workflow (../definitions/index_code.ts).
+    index: ({ status, startedAt, history, steps, since }: Run) => ({
+      status,
+      startedAt: startedAt ?? history[0]?.[1] ?? steps[0]?.since ?? since,
+    }),
+    sortable: ["startedAt"],
     timeline: timelineOf,
     verify: (run: Run, key: string) => verifyRun(workflow, run, key),
     on: { ...on, ...parentHandlers(workflow, runner) },

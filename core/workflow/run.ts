@@ -96,6 +96,8 @@ export interface Run {
   status: RunStatus;
   /** When it got that status. */
   since: number;
+  /** When it first began. Missing in format 4, whose replicas would not set it. */
+  startedAt?: number;
   beginning?: Beginning;
   /** In the order of their arrival, but the start is first. An ended run has none. */
   history: RunEvent[];
@@ -233,6 +235,7 @@ function forgetHistory(run: Run): void {
 
 function begin(run: Run, [, at, beginning, taken]: RunRecord & { 0: "began" }): void {
   const { history } = run;
+  if (beginning.format !== undefined) run.startedAt ??= (run.beginning && history[0]?.[1]) ?? at;
   forgetHistory(run);
   setStatus(run, "running", at);
   run.beginning = beginning;

@@ -108,8 +108,8 @@ export function historyOf(state: unknown): RunHistory {
 
 /** @throws {TypeError} if the state is not that of a run. */
 export function asRun(state: unknown): Run {
-  const { history, steps, handled } = fieldsOf(state);
-  if (Array.isArray(history) && Array.isArray(steps) && typeof handled === "number") {
+  const run = fieldsOf(state);
+  if (Array.isArray(run.history) && Array.isArray(run.steps) && typeof run.handled === "number") {
     return state as Run;
   }
   throw new TypeError("The state is not that of a workflow's run");

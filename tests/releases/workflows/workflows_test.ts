@@ -1,10 +1,11 @@
 // The runs that a release has stored replay as they ran, and its entities keep their values. If a test here fails, do
 // not write the archives again, and do not change what is expected: users have such data.
 
-import { assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { loadGrid } from "../../../box/mod.ts";
 import { checkData } from "../../../cli/project/check_data.ts";
+import { eventually } from "../../eventually.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
@@ -54,10 +55,26 @@ for (const name of archiveNames("").filter((name) => name.includes("_workflows_"
   });
 }
 
+/** The release has stored no time of start, and has dropped the history of ended runs. */
+async function checkNewestFirst(service: Service): Promise<void> {
+  const client = service.clientOf("runs");
+  const { entities } = await eventually(
+    "the order of runs",
+    () =>
+      client.list({ orderBy: { startedAt: "desc" } }).catch(({ code }) =>
+        assertEquals(code, "indexing")
+      ),
+  );
+  const times = entities.map(({ index }) => Number(index.startedAt));
+  assertEquals(times.length, await client.count());
+  assertEquals(times, times.toSorted((a, b) => b - a));
+  assert(times.every((time) => time > 1e12) && new Set(times).size > 1, times.join());
+}
+
 for (const name of ["b633f0ce_workflows_one_journal", "b633f0ce_workflows_one_snapshot"]) {
   Deno.test(`the runs of ${name} keep their status under unchanged code`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
-    await run(site, checkRunsAsStored);
+    await run(site, checkRunsAsStored, checkNewestFirst);
   });
 }
 
