@@ -4,17 +4,21 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { Box } from "../box/box.ts";
 import type { Protocol } from "../core/contract/agent.ts";
 import { article, articles } from "../tests/rigs/articles.ts";
+import { systemClock } from "../transport/clock.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { AgentOrProtocol } from "../core/messages/client_types.ts";
 import { AgentClient, type EntityList, type ListOptions, OperationError } from "./mod.ts";
 
-async function open<A extends AgentOrProtocol = typeof article>(stack: AsyncDisposableStack) {
+async function open<A extends AgentOrProtocol = typeof article>(
+  stack: AsyncDisposableStack,
+  clock = systemClock,
+) {
   const transport = new MemoryNetwork();
   stack.adopt(await Box.start({ agents: { article }, transport }), (box) => box.close());
   const options = { agent: "article", boxes: ["127.0.0.1:1"], deadlineMs: 600_000, transport };
   await using writer = new AgentClient<typeof article>(options);
   for (const each of articles) await writer.ask({ type: "put", ...each });
-  return stack.use(new AgentClient<A>(options));
+  return stack.use(new AgentClient<A>({ ...options, clock }));
 }
 
 const keysOf = ({ entities }: EntityList<unknown>) => entities.map(({ key }) => key).join("");
@@ -58,6 +62,22 @@ Deno.test("client.list() refuses fields and values that the definition does not 
   assertEquals(await client.count({ where: { at: { startsWith: "1" } } }), 0);
 });
 
+Deno.test("a deadline and a signal cover all steps of a list", async () => {
+  await using stack = new AsyncDisposableStack();
+  let now = 0;
+  const client = await open(stack, { ...systemClock, now: () => now });
+  await client.count();
+  // The offset takes a step of its own.
+  const late = client.list({ offset: 1 });
+  now += 600_000;
+  const { code, certain } = await assertRejects(() => late, OperationError);
+  assertEquals([code, certain], ["timeout", true]);
+  const stop = new AbortController();
+  const stopped = client.list({ offset: 1 }, { signal: stop.signal });
+  stop.abort(new Error("Enough"));
+  await assertRejects(() => stopped, Error, "Enough");
+});
+
 Deno.test("neither undefined nor NaN widens a filter", async () => {
   await using stack = new AsyncDisposableStack();
   const client = await open(stack);
@@ -83,4 +103,27 @@ Deno.test("a client without a definition takes any field, and the types of relea
   assertEquals(await untyped.list({ where: { at: { gt: 9 } }, orderBy: { at: "desc" } }), same);
   assertEquals(await untyped.count({ where: { author: { in: ["ann"] } } }), 2);
   assertEquals(await untyped.countBy("at"), await byProtocol.countBy("at"));
+});
+
+Deno.test("client.list() gives each entity's typed answer, and names those that fail", async () => {
+  await using stack = new AsyncDisposableStack();
+  const client = await open(stack);
+  const page = await client.list({ ask: { type: "get", viewer: "ann" } });
+  const owned: boolean[] = page.entities.map(({ answer }) => answer.isOwn);
+  assertEquals([owned, page.failed?.map(({ key }) => key)], [[true, false, true], ["c"]]);
+  // @ts-expect-error: Only a list with `ask` has answers.
+  assertEquals((await client.list()).entities[0]?.answer, undefined);
+  // @ts-expect-error: It is a request.
+  await assertRejects(() => client.list({ ask: { type: "put", author: "", tags: [], at: 1 } }));
+  // @ts-expect-error: The viewer is missing.
+  await assertRejects(() => client.list({ ask: { type: "get" } }));
+  // @ts-expect-error: The list fills in the key.
+  await assertRejects(() => client.list({ ask: { type: "get", viewer: "", slug: "a" } }));
+  const untyped = await open<Protocol>(stack);
+  const byProtocol = await open<typeof article.protocol>(stack);
+  const others = [
+    await untyped.list({ ask: { type: "get", viewer: "ann" } }),
+    await byProtocol.list({ ask: { type: "get", viewer: "ann" } }),
+  ];
+  for (const { entities } of others) assertEquals(entities[0]?.answer.isOwn, true);
 });

@@ -24,6 +24,7 @@ export type { Failure, RunUntilOptions } from "./world/world.ts";
 export type {
   EntityList,
   EntityView,
+  FailedEntity,
   ListOptions,
   NumberedEntry,
   Paging,
@@ -31,7 +32,16 @@ export type {
   WorkAction,
   WorkView,
 } from "../core/messages/inspection.ts";
-export type { IndexFields, IndexValue } from "../core/contract/index_fields.ts";
+export type { ValueCount } from "../core/messages/list_steps.ts";
+export type {
+  AnsweredList,
+  CountByOptions,
+  CountOptions,
+  OrderBy,
+  PageOptions,
+  Where,
+} from "../core/messages/list_types.ts";
+export type { IndexedFields, IndexFields, IndexValue } from "../core/contract/index_fields.ts";
 export type { Operator } from "./world/operator.ts";
 export type { Delay } from "./world/chance.ts";
 export type { DiskCounters, DiskOptions } from "./world/disk.ts";

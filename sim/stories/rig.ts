@@ -1,7 +1,7 @@
 // The rig: one agent without a world, for tests that look at every message. It runs in a real host; the test plays all
 // other agents, the devices and the clock. What the agent appends is durable at once.
 
-import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { AnyMessage, Protocol } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import type { Entities } from "../../core/definitions/entities.ts";
@@ -19,6 +19,16 @@ import type {
   ListOptions,
   WorkAction,
 } from "../../core/messages/inspection.ts";
+import type { IndexField } from "../../core/contract/index_types.ts";
+import type { ValueCount } from "../../core/messages/list_steps.ts";
+import type {
+  CountByOptions,
+  CountOptions,
+  IndexOf,
+  PageOptions,
+  QueryOf,
+  ValueOf,
+} from "../../core/messages/list_types.ts";
 import { QuickChecks } from "../../core/schemas/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/records/replay.ts";
@@ -37,48 +47,22 @@ import {
 } from "../../core/contract/tags.ts";
 import { endOf, playAttempt, type StandIn, unplayed } from "../world/stand_in.ts";
 import { inHandlers } from "../world/ambient.ts";
+import { boxId, type PlainAgent, plainGrid, routingTable } from "../world/plain_grid.ts";
 import {
-  boxId,
-  type PlainAgent,
-  plainGrid,
-  type PlainRoutes,
-  routingTable,
-} from "../world/plain_grid.ts";
-import { askForAction, askForEntity, askForList, operatorName } from "../world/inspections.ts";
+  askForAction,
+  askForCount,
+  askForCounts,
+  askForEntity,
+  askForList,
+  operatorName,
+} from "../world/inspections.ts";
 import { readEmitted } from "../../core/activities/emitted.ts";
 import { encodeState } from "../../core/host/work/attempt_calls.ts";
 import { RigAttempts, type StartOf } from "./rig_attempts.ts";
+import type { RigOptions, RigPage, RigRequest } from "./rig_types.ts";
 import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
 
-/** The surroundings of the agent in a {@linkcode Rig}. */
-export interface RigOptions<S = unknown> {
-  /** The agent's id; default the name of its type. */
-  readonly id?: string;
-  /** As in a grid file. Default: none, so that the schema's defaults apply. */
-  readonly attrs?: { readonly [name: string]: Json };
-  /** The targets of its routes: `{ counter: ["c1"] }`, with ports for text `{ "200": { replica: 10 } }`. */
-  readonly routes?: PlainRoutes;
-  /** Further agents that it may exchange messages with; the targets of its routes need not be repeated. */
-  readonly peers?: readonly string[];
-  /** The peers whose boxes accept only text, as GoOvid's do. */
-  readonly textOnly?: readonly string[];
-  /** Default 1. */
-  readonly seed?: bigint;
-  /** The time of day at which it starts; default 0. */
-  readonly wallNow?: number;
-  /** Plays each attempt of an activity at once. Default: the test ends them, by `finish` and `fail`. */
-  readonly standIn?: StandIn<S>;
-}
-
-/** A request that a rig has delivered. */
-export interface RigRequest {
-  /** The answer to its latest copy, or the failure; undefined while it has got neither. */
-  readonly answer: AnyMessage | undefined;
-  /** Delivers another copy of it. */
-  repeat(): void;
-}
-
-export type { Effects, Sent, Written };
+export type { Effects, RigOptions, RigRequest, Sent, Written };
 
 const unlimited = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
 const stepsMax = 100_000;
@@ -125,12 +109,15 @@ const peerType = "a peer";
 export function rig<G extends AgentDefinition, S = unknown>(
   definition: G,
   options: RigOptions<S> = {},
-): Rig<S, StartOf<G>> {
+): Rig<S, StartOf<G>, G> {
   return new Rig(definition, options);
 }
 
-/** One agent and its surroundings; {@linkcode rig} makes it. */
-export class Rig<S = unknown, Start extends ActivityStart = ActivityStart> {
+/**
+ * One agent and its surroundings; {@linkcode rig} makes it. Lists infer `_Agent` from `this`, so that one variable can
+ * hold the rigs of different agents.
+ */
+export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agent = Protocol> {
   /** The agent's name. */
   readonly id: string;
   readonly #id: AgentId;
@@ -312,8 +299,28 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart> {
    *
    * @throws {TypeError} if it has no `index`, or an option is wrong.
    */
-  list(options: ListOptions = {}): EntityList {
+  list<A, K extends QueryOf<A> | undefined = undefined>(
+    this: Rig<S, Start, A>,
+    options?: PageOptions<A, K>,
+  ): RigPage<A, K>;
+  /** A page of its entities, by fields that the compiler does not check. */
+  list(options?: ListOptions): EntityList;
+  list(options: object = {}): unknown {
     return askForList(this.#inspect, this.id, options);
+  }
+
+  /** How many entities a list would find, as `client.count` gives it. */
+  count<A>(this: Rig<S, Start, A>, options: CountOptions<A> = {}): number {
+    return askForCount(this.#inspect, this.id, options);
+  }
+
+  /** How many entities have each value of a field, as `client.countBy` gives it. */
+  countBy<A, F extends IndexField<IndexOf<A>>>(
+    this: Rig<S, Start, A>,
+    field: F,
+    options: CountByOptions<A> = {},
+  ): ValueCount<ValueOf<IndexOf<A>, F>>[] {
+    return askForCounts(this.#inspect, this.id, field, options);
   }
 
   /** The state and the pending work of an entity, as `ovid entity` shows them. */
@@ -336,7 +343,11 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart> {
     this.#operator = { number: this.#operator.number + 1 };
     const { number } = this.#operator;
     const message = { ...question, [requestField]: [number, Math.floor(this.wallNow), number - 1] };
-    this.#step([{ kind: "mail", envelope: { from: operatorName, to: this.#id, message } }]);
+    const envelope = { from: operatorName, to: this.#id, message };
+    const batch = inHandlers(() => this.#host.step(this.#nowMs, [{ kind: "mail", envelope }]));
+    // A list names an entity whose query throws in `failed`, so the rig must not throw that error.
+    const notes = batch.notes.filter(({ fault }) => !fault || question.ask === undefined);
+    this.#carryOut({ ...batch, notes });
     if (this.#operator.answer !== undefined) return this.#operator.answer;
     throw new TypeError(`Cannot reach ${this.id}: it has ended`);
   };

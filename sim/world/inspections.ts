@@ -4,16 +4,21 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
-  type EntityList,
   type Inspections,
   type InspectionType,
-  type ListOptions,
-  pageLimits,
   type Results,
   resultType,
   validateInspection,
   type WorkAction,
 } from "../../core/messages/inspection.ts";
+import {
+  countByCall,
+  countCall,
+  type ErrorOf,
+  type ListCall,
+  listCall,
+} from "../../core/messages/list_calls.ts";
+import type { ValueCount } from "../../core/messages/list_steps.ts";
 import { withoutTags } from "../../core/contract/tags.ts";
 
 /** The name of the client that asks them. */
@@ -36,18 +41,37 @@ function resultOf<T extends InspectionType>(
   return result as Results[T];
 }
 
+/** Asks all questions of a list or a count. */
+function complete<Result>(
+  exchange: Exchange,
+  act: string,
+  begin: (errorOf: ErrorOf) => ListCall<Result>,
+): Result {
+  const call = begin((why) => new TypeError(`Cannot ${act}: ${why}`));
+  let step = call.next();
+  while (!step.done) {
+    step = call.next(resultOf(exchange, act, step.value as { type: InspectionType }));
+  }
+  return step.value;
+}
+
 /** A full page, although those of a host may be short. */
-export function askForList(exchange: Exchange, agent: string, options: ListOptions): EntityList {
-  const { where = {}, limit = pageLimits.usual } = options;
-  const entities: EntityList["entities"][number][] = [];
-  let next = options.after;
-  do {
-    const paging = { limit: limit - entities.length, ...next !== undefined && { after: next } };
-    const page = resultOf(exchange, `list ${agent}`, { type: "ovid.list", where, ...paging });
-    entities.push(...page.items as typeof entities);
-    next = page.next;
-  } while (next !== undefined && entities.length < limit);
-  return next === undefined ? { entities } : { entities, next };
+export function askForList<Page>(exchange: Exchange, agent: string, options: object): Page {
+  return complete(exchange, `list ${agent}`, (errorOf) => listCall(options, errorOf)) as Page;
+}
+
+export function askForCount(exchange: Exchange, agent: string, options: object): number {
+  return complete(exchange, `count ${agent}`, (errorOf) => countCall(options, errorOf));
+}
+
+export function askForCounts<Value>(
+  exchange: Exchange,
+  agent: string,
+  field: string,
+  options: object,
+): ValueCount<Value>[] {
+  const begin = (errorOf: ErrorOf) => countByCall(field, options, errorOf);
+  return complete(exchange, `count ${agent}`, begin) as ValueCount<Value>[];
 }
 
 export function askForEntity(

@@ -1,21 +1,25 @@
 // The operator of a simulated world: a client that lists entities and acts on pending work. It is connected to every
 // box, and is no agent of the grid, so a run in which it asks nothing is the same as one without it.
 
-import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { AnyMessage, Protocol } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { Envelope, Note } from "../../core/messages/envelope.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import type { EntityView, WorkAction } from "../../core/messages/inspection.ts";
+import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type {
-  EntityList,
-  EntityView,
-  ListOptions,
-  WorkAction,
-} from "../../core/messages/inspection.ts";
+  CountByOptions,
+  CountOptions,
+  PageOf,
+  PageOptions,
+} from "../../core/messages/list_types.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
 import {
   askForAction,
+  askForCount,
+  askForCounts,
   askForEntity,
   askForList,
   type Exchange,
@@ -67,8 +71,21 @@ export class Operator {
   }
 
   /** A page of the entities of an agent with `index`, as `client.list` gives it. Waits for an index that is being built. */
-  list(agent: string, options: ListOptions = {}): EntityList {
+  list<K extends string | undefined = undefined>(
+    agent: string,
+    options: PageOptions<Protocol, K> = {},
+  ): PageOf<Protocol, K> {
     return askForList(this.#exchangeWith(agent), agent, options);
+  }
+
+  /** How many entities a list would find, as `client.count` gives it. */
+  count(agent: string, options: CountOptions = {}): number {
+    return askForCount(this.#exchangeWith(agent), agent, options);
+  }
+
+  /** How many entities have each value of a field, as `client.countBy` gives it. */
+  countBy(agent: string, field: string, options: CountByOptions = {}): ValueCount[] {
+    return askForCounts(this.#exchangeWith(agent), agent, field, options);
   }
 
   /** The state and the pending work of an entity, as `ovid entity` shows them. */

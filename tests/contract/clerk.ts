@@ -106,7 +106,9 @@ export const clerkOf = (version: number) =>
       version: own,
       ...version === 2 && { count: lines.length },
       ...lines[0]?.startsWith("#") && { [lines[0].slice(1)]: true },
+      ...lines[0] === "tagged" && { tags: lines.slice(1, -1) },
     }),
+    sortable: ["last"],
     apply(durable, { line, request }) {
       durable.lines.push(line);
       durable.request = request ?? durable.request;

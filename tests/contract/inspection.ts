@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertObjectMatch } from "@std/assert";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { shardOf } from "../../core/grid/shard.ts";
+import { countByCall, countCall, type ListCall, listCall } from "../../core/messages/list_calls.ts";
 import type { Office } from "./offices.ts";
 import { begin, type Row, untilLine, wake, write } from "./services.ts";
 
@@ -18,6 +19,30 @@ async function listAll(office: Office, question: AnyMessage) {
     return (after = page.next) === undefined;
   });
   return all;
+}
+
+const errorOf = (why: string) => new Error(why);
+
+/** Asks all questions of a list or a count, as a client does. */
+async function complete<Result>(office: Office, call: ListCall<Result>): Promise<Result> {
+  let step = call.next();
+  await office.until("the last step", async () => {
+    const result = await office.ask(step.value);
+    if (result.code === "indexing") return false;
+    assertEquals(result.type, "ovid.result", result.why);
+    return (step = call.next(result)).done;
+  });
+  return step.value;
+}
+
+/** Writes five entities with the tag `row` to all shards. Their last lines are c, a, b, a and d. */
+async function writeTagged(office: Office, row: string): Promise<string[]> {
+  const keys = [0, 1, 2, 3, 4].map((at) => inShard(`${row}${at}`, (7 - at) % 4));
+  for (const [at, key] of keys.entries()) {
+    const lines = ["tagged", row, at % 2 === 0 ? "even" : "odd", "cabad"[at]];
+    for (const line of lines) await office.ask(write(key, line));
+  }
+  return keys;
 }
 
 const keysOf = (items: readonly { key: string }[]) => items.map(({ key }) => key);
@@ -106,6 +131,34 @@ export const inspectionRows: Record<string, Row> = {
     await office.ask(write(keys[1], "other"));
     await office.ask(write(keys[6], row));
     assertEquals(keysOf(await listAll(office, list)), keys.slice(2));
+  },
+
+  async *"orders, ranges, offsets, answers and counts cover all shards"(office, row) {
+    const keys = await writeTagged(office, row);
+    const where = { tags: row };
+    const list = (options: object) =>
+      complete(office, listCall({ where, orderBy: { last: "desc" }, ...options }, errorOf));
+    const placesIn = ({ entities }) => entities.map(({ key }) => keys.indexOf(key));
+    const first = await list({ limit: 2 });
+    assertEquals(placesIn(first), [4, 0]);
+    yield;
+    assertEquals(placesIn(await list({ after: first.next })), [2, 1, 3]);
+    assertEquals(placesIn(await list({ where: { ...where, last: { gt: "a", lte: "c" } } })), [
+      0,
+      2,
+    ]);
+    const { entities } = await list({ offset: 2, limit: 2, ask: { type: "read" } });
+    assertEquals(entities.map(({ answer }) => answer.of), [keys[2], keys[1]]);
+    const { failed } = await list({ limit: 2, ask: { type: "scribble" } });
+    assertEquals(keysOf(failed), [keys[4], keys[0]]);
+    await office.ask({ type: "drop", key: keys[1] });
+    const some = { ...where, last: { in: ["a", "d"] } };
+    assertEquals(await complete(office, countCall({ where: some }, errorOf)), 2);
+    const counts = await complete(office, countByCall("tags", { where }, errorOf));
+    assertEquals(counts.map(({ value, count }) => [value, count]), [[row, 4], ["even", 3], [
+      "odd",
+      1,
+    ]]);
   },
 
   async *"an untouched entity has the index of the present code"(office, key) {
