@@ -105,6 +105,8 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Keyed by", definition.keyedBy === undefined ? [] : [definition.keyedBy]);
   const indexed = indexNamesOf(definition);
   section("Index", indexed?.length === 0 ? ["(its fields depend on the state)"] : indexed ?? []);
+  section("Sortable", definition.sortable ?? []);
+  section("Unique", definition.unique ?? []);
   section("Activities", Object.entries(definition.activities ?? {}).flatMap(describeActivity));
   section("Timers", timers);
   section("Devices", devices);
@@ -172,6 +174,8 @@ function asJson({ name, definition, file }: KnownAgent) {
     queries: definition.queries ?? {},
     keyedBy: definition.keyedBy ?? null,
     index: indexNamesOf(definition) ?? null,
+    sortable: definition.sortable ?? [],
+    unique: definition.unique ?? [],
     activities: Object.fromEntries(
       Object.entries(definition.activities ?? {}).map(([name, { input, output, ...options }]) => {
         const schemas = {
