@@ -1,16 +1,48 @@
-// Fills a page. An agent ends one early if it has read enough for one step, or a message is full.
+// Takes an operator's list or count through all its steps. An agent ends a step when it has read enough, or a message is full.
 
-import { type Page, pageLimits, type Paging } from "../core/messages/inspection.ts";
+import {
+  type Inspections,
+  type Page,
+  type Results,
+  validateInspection,
+} from "../core/messages/inspection.ts";
+import {
+  advanceCount,
+  advanceList,
+  beginCount,
+  beginList,
+  type CountProgress,
+  type ListQuery,
+} from "../core/messages/list_steps.ts";
+import { OperationError } from "./operation_error.ts";
 
-export async function fillPage<Item>(
-  { limit = pageLimits.usual, after }: Paging,
-  ask: (paging: Paging) => Promise<Page<Item>>,
+/** @param report Is told the number of items before each step but the first. */
+export async function fillPage<Query extends ListQuery, Item>(
+  query: Query,
+  ask: (question: Query) => Promise<Page<Item>>,
+  report?: (count: number) => void,
 ): Promise<Page<Item>> {
-  const items: Item[] = [];
-  do {
-    const page = await ask({ limit: items.length === 0 ? limit : limit - items.length, after });
-    items.push(...page.items);
-    after = page.next;
-  } while (after !== undefined && items.length < limit);
-  return { items, ...after !== undefined && { next: after } };
+  const problem = validateInspection({ ...query, type: "ovid.list" });
+  if (problem !== undefined) throw new OperationError(true, problem, "invalid");
+  const progress = beginList<Query, Item>(query);
+  while (progress.question !== undefined) {
+    advanceList(progress, await ask(progress.question));
+    if (progress.question !== undefined) report?.(progress.page.items.length);
+  }
+  return progress.page;
+}
+
+/** @param report Is told the count before each step but the first. */
+export async function countAll(
+  query: Inspections["ovid.count"],
+  ask: (question: Inspections["ovid.count"]) => Promise<Results["ovid.count"]>,
+  report?: (count: number) => void,
+): Promise<CountProgress> {
+  const progress = beginCount(query);
+  while (progress.question !== undefined) {
+    advanceCount(progress, await ask(progress.question));
+    if (progress.question !== undefined) report?.(progress.count);
+  }
+  if (progress.problem !== undefined) throw new OperationError(true, progress.problem, "tooLarge");
+  return progress;
 }

@@ -1,87 +1,161 @@
-// `ovid entities`: lists the entities of a running agent, a page at a time.
+// `ovid entities`: lists the entities of a running agent, a page at a time, or counts them.
 
-import { fillPage } from "../../client/pages.ts";
-import { inColumns, quote } from "../../core/config/wording.ts";
-import type { EntitySummary } from "../../core/messages/inspection.ts";
+import { countAll, fillPage } from "../../client/pages.ts";
+import { inColumns } from "../../core/config/wording.ts";
+import type { IndexedFields } from "../../core/contract/index_fields.ts";
+import type { EntitySummary, FailedEntity, Page } from "../../core/messages/inspection.ts";
+import { queryLimits } from "../../core/messages/list_query.ts";
+import { largestCounts, type ListQuery } from "../../core/messages/list_steps.ts";
 import { pastable } from "../grid/next_command.ts";
 import { shortError } from "../operate/pending.ts";
-import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { type Call, type Command, exitCodes } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
+import { Progress } from "../shell/progress.ts";
+import { readEntityQuery } from "./entity_query.ts";
 import {
   exampleShop,
+  type Inspector,
   inspectorFlags,
   nextPageFlags,
   openInspector,
   pagingFlags,
-  readPaging,
 } from "./inspector.ts";
 
 export const command: Command = {
   name: "entities",
   synopsis: "GRID AGENT",
   doc:
-    `Lists the entities of an agent with keyedBy in the order of their keys, with the fields of its index and the errors of
-their work. It needs the right to control.`,
+    `Lists the entities of an agent with keyedBy, with the fields of its index and the errors of their work, or counts them.
+A list needs the right to control.
+
+A condition is FIELD=VALUE; an array matches by any of its elements. Give a field several values to find any of them.
+A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Quote those for the shell, as in
+--where 'at>=100'. For the newest runs of a workflow, use --order-by startedAt:desc.`,
   operands: [2, 2],
   repeatable: ["where"],
+  alternatives: [
+    ...["failing", "order-by", "ask"].map((flag) => ["count", "count-by", flag]),
+    ["count", "count-by", "offset", "after"],
+    ["count", "limit"],
+  ],
   flags: {
-    "--where FIELD=VALUE": "List only those whose index has this value; repeat it for more fields",
+    "--where CONDITION": "Take only those whose index meets this condition; repeat it for more",
     "--failing":
       "List only those whose state does not fit the code, or whose work fails or has given up lately",
+    "--order-by FIELD": "Sort by a sortable field, or in reverse with FIELD:desc; default: by key",
+    "--ask QUERY":
+      "Show each one's answer to a query, given as its type, or as JSON without the key",
+    "--count": "Print only how many there are",
+    "--count-by FIELD": "Count them for each value of a field, the largest count first",
+    "--offset N": `Skip the first N, up to ${queryLimits.offset}`,
     ...pagingFlags,
     ...inspectorFlags,
   },
   examples: {
     "ovid entities examples/shop/grid.json orders": { doc: "The first orders", ...exampleShop },
+    "ovid entities examples/shop/grid.json orders --where item=tea --where item=jam --ask get": {
+      doc: "The orders of either item, each with its answer to the query get",
+      ...exampleShop,
+    },
+    "ovid entities examples/shop/grid.json orders --count-by status": {
+      doc: "How many orders have each status",
+      ...exampleShop,
+    },
   },
   async run(call) {
-    const [where, failing, paging] = [readWhere(call), call.has("failing"), readPaging(call)];
-    await using inspector = await openInspector(call, "list the entities of");
-    const { agent, ask, lineOf } = inspector;
-    const { items, next } = await fillPage(
-      paging,
-      (page) => ask("ovid.entities", { where, failing, asText: true, ...page }),
+    const query = readEntityQuery(call);
+    const isCount = call.has("count") || call.value("count-by") !== undefined;
+    await using inspector = await openInspector(
+      call,
+      `${isCount ? "count" : "list"} the entities of`,
     );
-    const filters = [
-      ...call.values("where").flatMap((each) => ["--where", each]),
-      ...failing ? ["--failing"] : [],
-    ];
-    const example = items.find(({ failing }) => failing) ?? items[0];
-    if (call.has("json")) print(JSON.stringify({ entities: items, next }));
-    else if (example === undefined) {
-      const isAll = filters.length === 0 && paging.after === undefined;
-      print(
-        isAll
-          ? `${agent} has no entities`
-          : `${agent} has no such entities\nTo list all: ${lineOf("entities")}`,
+    const progress = new Progress();
+    const report = (count: number) =>
+      progress.show(() =>
+        `${count} ${isCount ? "counted" : "found"} after ${progress.seconds.toFixed(0)} s`
       );
-    } else {
-      print([...tableOf(items), "", `To see one: ${lineOf("entity", [example.key])}`].join("\n"));
-      if (next !== undefined) {
-        print(
-          `To list more: ${lineOf("entities", [], [...filters, ...nextPageFlags(call, next)])}`,
-        );
-      }
-    }
+    const reading = (isCount ? countLines : listLines)(inspector, call, query, report);
+    print((await reading.finally(() => progress.end())).join("\n"));
     return exitCodes.fine;
   },
 };
 
-function readWhere(call: Call): Record<string, string> {
-  const where = new Map<string, string>();
-  for (const text of call.values("where")) {
-    const [, field, value = ""] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-    if (field === undefined) {
-      throw new UsageError(`Cannot use ${quote(text)} for --where, expected FIELD=VALUE`);
-    }
-    if (where.has(field)) {
-      throw new UsageError(
-        `Cannot use --where twice for ${quote(field)}, expected one value for each field`,
-      );
-    }
-    where.set(field, value);
+async function countLines(
+  { agent, ask }: Inspector,
+  call: Call,
+  { where, asText, limit }: ListQuery,
+  report: (count: number) => void,
+): Promise<string[]> {
+  const by = call.value("count-by");
+  const all = await countAll(
+    { where, asText, by },
+    (question) => ask("ovid.count", question),
+    report,
+  );
+  if (by === undefined) {
+    return [JSON.stringify(call.has("json") ? { count: all.count } : all.count)];
   }
-  return Object.fromEntries(where);
+  const counts = largestCounts(all, limit);
+  if (call.has("json")) return [JSON.stringify({ counts })];
+  if (counts.length === 0) {
+    return [`${agent} has no such entities with a value for ${pastable(by)}`];
+  }
+  return [
+    ...inColumns([[by, "COUNT"], ...counts.map(({ value, count }) => [cellOf(value), `${count}`])]),
+    ...all.counts.size > counts.length
+      ? ["", `Showing ${counts.length} of ${all.counts.size} values; --limit sets how many`]
+      : [],
+  ];
+}
+
+async function listLines(
+  inspector: Inspector,
+  call: Call,
+  query: ListQuery,
+  report: (count: number) => void,
+): Promise<string[]> {
+  const failing = call.has("failing");
+  const page = await fillPage(
+    query,
+    (question) => inspector.ask("ovid.entities", { ...question, failing }),
+    report,
+  );
+  const { items: entities, failed, next } = page;
+  return call.has("json")
+    ? [JSON.stringify({ entities, failed, next })]
+    : describePage(inspector, call, page);
+}
+
+function describePage(
+  { agent, lineOf }: Inspector,
+  call: Call,
+  { items, failed = [], next }: Page<EntitySummary>,
+): string[] {
+  const given = (...flags: string[]) => [
+    ...flags.flatMap((flag) => call.values(flag).flatMap((value) => [`--${flag}`, value])),
+    ...call.has("failing") ? ["--failing"] : [],
+  ];
+  const example = failed[0] ?? items.find(({ failing }) => failing) ?? items[0];
+  if (example === undefined) {
+    if (given("where", "after", "offset").length === 0) return [`${agent} has no entities`];
+    return [`${agent} has no such entities`, `To list all: ${lineOf("entities")}`];
+  }
+  const more = next && [...given("where", "order-by", "ask"), ...nextPageFlags(call, next)];
+  return [
+    ...items.length > 0 ? [...tableOf(items), ""] : [],
+    ...failed.length > 0 ? [...tableOfFailed(failed), ""] : [],
+    `To see one: ${lineOf("entity", [example.key])}`,
+    ...more ? [`To list more: ${lineOf("entities", [], more)}`] : [],
+  ];
+}
+
+function tableOfFailed(failed: readonly FailedEntity[]): string[] {
+  const rows = failed.map(({ key, code, why }) => [pastable(key), `${code}: ${shortError(why)}`]);
+  return inColumns([["KEY", "NO ANSWER"], ...rows]);
+}
+
+function cellOf(value: IndexedFields[string]): string {
+  return Array.isArray(value) ? `[${value.map(cellOf).join(", ")}]` : pastable(`${value}`);
 }
 
 /** The fields keep their case, as --where needs them. */
@@ -92,15 +166,17 @@ function tableOf(entities: readonly EntitySummary[]): string[] {
       "KEY",
       ...fields,
       entities.some(({ failing, problem }) => failing ?? problem) ? "FAILING" : "",
+      entities.some(({ answer }) => answer !== undefined) ? "ANSWER" : "",
     ],
-    ...entities.map(({ key, index = {}, failing, problem }) => [
+    ...entities.map(({ key, index = {}, failing, problem, answer }) => [
       pastable(key),
-      ...fields.map((field) => Object.hasOwn(index, field) ? pastable(`${index[field]}`) : "-"),
+      ...fields.map((field) => Object.hasOwn(index, field) ? cellOf(index[field]) : "-"),
       problem !== undefined
         ? shortError(problem)
         : failing === undefined
         ? ""
         : `${failing.name}: ${shortError(failing.error ?? "")}`,
+      JSON.stringify(answer) ?? "",
     ]),
   ]);
 }

@@ -10,6 +10,7 @@ import {
   type Results,
 } from "../../core/messages/inspection.ts";
 import { parseCursor } from "../../core/messages/cursor.ts";
+import type { Ordering } from "../../core/messages/list_query.ts";
 import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -36,13 +37,13 @@ export const pagingFlags: Flags = {
   "--after CURSOR": "Continue a list where its last page has ended",
 };
 
-export function readPaging(call: Call): Paging {
+export function readPaging(call: Call, orderBy?: Ordering): Paging {
   const after = call.value("after");
-  if (after !== undefined && parseCursor(after) === undefined) {
+  if (after !== undefined && parseCursor(after, orderBy) === undefined) {
     throw new UsageError(
       `Cannot use ${
         quote(after)
-      } for --after, expected the cursor that an earlier page has printed`,
+      } for --after, expected the cursor that an earlier page has printed for the same order`,
     );
   }
   return { limit: call.integer("limit", 1, pageLimits.most), after };

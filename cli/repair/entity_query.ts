@@ -1,0 +1,61 @@
+// Reads the flags of `ovid entities` that say which entities it lists or counts.
+
+import { quote } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import { queryLimits, validateQuery } from "../../core/messages/list_query.ts";
+import type { ListQuery } from "../../core/messages/list_steps.ts";
+import {
+  parseAsk,
+  parseOrdering,
+  type TextCondition,
+  whereOf,
+} from "../../core/messages/list_text.ts";
+import { type Call, UsageError } from "../shell/command.ts";
+import { readPaging } from "./inspector.ts";
+
+const operators = new Map<string, TextCondition[1]>([
+  ["=", "in"],
+  [">", "gt"],
+  [">=", "gte"],
+  ["<", "lt"],
+  ["<=", "lte"],
+  ["^=", "startsWith"],
+]);
+
+export function readEntityQuery(call: Call): ListQuery {
+  const [order, asked] = [call.value("order-by"), call.value("ask")];
+  const conditions = call.values("where").map(parseCondition);
+  const orderBy = order === undefined ? undefined : parseOrdering(order);
+  const query = {
+    where: readFlag("where", () => whereOf(conditions)),
+    asText: true,
+    orderBy,
+    ask: asked === undefined ? undefined : readFlag("ask", () => parseAsk(asked)),
+    offset: call.integer("offset", 0, queryLimits.offset),
+    ...readPaging(call, orderBy),
+  };
+  const problem = validateQuery({ ...query, type: "ovid.list" });
+  if (problem !== undefined) throw new UsageError(`Cannot use --${problem}`);
+  return query;
+}
+
+/** The first `=` ends the operator, so both a field and a value may contain `<` or `>`. */
+function parseCondition(text: string): TextCondition {
+  const [, field = "", sign = "", value = ""] = /^([^=]+?)([<>^]?=)(.*)$/s.exec(text) ??
+    /^([^<>=]+)([<>])(.*)$/s.exec(text) ?? [];
+  const operator = operators.get(sign);
+  if (operator !== undefined) return [field, operator, value];
+  throw new UsageError(
+    `Cannot use ${
+      quote(text)
+    } for --where, expected FIELD=VALUE, or a comparison in quotes, such as 'at>=100'`,
+  );
+}
+
+function readFlag<T>(flag: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new UsageError(`Cannot use --${flag}: ${messageOf(error)}`);
+  }
+}
