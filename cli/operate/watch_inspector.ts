@@ -3,10 +3,12 @@
 import { z } from "zod";
 import { AgentClient } from "../../client/agent_client.ts";
 import { OperationError } from "../../client/operation_error.ts";
-import { fillPage } from "../../client/pages.ts";
+import { countAll, fillPage } from "../../client/pages.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { workActions } from "../../core/messages/inspection.ts";
+import { largestCounts } from "../../core/messages/list_steps.ts";
+import { parseAsk, parseOrdering, textOperators, whereOf } from "../../core/messages/list_text.ts";
 import {
   type Answers,
   batchSize,
@@ -24,19 +26,30 @@ export interface InspectorOptions {
   readonly mayControl: boolean;
 }
 
-/** How long the search for one page may go on. */
+/** How long the search for one page, or a count, may go on. */
 const searchMsMax = 20_000;
 
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
+const conditions = z.array(z.tuple([text, z.enum(textOperators), text]));
 const questionSchema: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.object({ type: z.literal("health") }),
   z.object({
     type: z.literal("entities"),
     ...paged,
     prefix: text,
-    where: z.record(text, text),
+    conditions,
     failing: z.boolean(),
+    orderBy: text.optional(),
+    offset: text.optional(),
+    ask: text.optional(),
+  }),
+  z.object({
+    type: z.literal("count"),
+    agent: text,
+    conditions,
+    by: text.optional(),
+    limit: z.int().min(1),
   }),
   z.object({ type: z.literal("entity"), agent: text, key: text }),
   z.object({ type: z.literal("failing"), ...paged, name: text.exactOptional() }),
@@ -92,16 +105,21 @@ export class Inspector implements AsyncDisposable {
     const client = this.#clientOf(agent, this.#seen ?? await this.#look());
     if (fields.type === "work") return await act(client, fields);
     if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
-    const until = { signal: AbortSignal.timeout(searchMsMax) };
-    return fields.type === "failing"
-      ? await fillPage(
-        fields,
-        (paging) => client.inspect("ovid.failing", { ...fields, ...paging }, until),
-      )
-      : await fillPage(
-        fields,
-        (paging) => client.inspect("ovid.entities", { ...fields, ...paging, asText: true }, until),
+    const signal = AbortSignal.timeout(searchMsMax);
+    if (fields.type === "failing") {
+      return await fillPage(fields, (step) => client.inspect("ovid.failing", step, { signal }));
+    }
+    try {
+      return await (fields.type === "count"
+        ? count(client, fields, signal)
+        : list(client, fields, signal));
+    } catch (cause) {
+      if (!signal.aborted) throw cause;
+      throw new Error(
+        `There is no result after ${searchMsMax / 1000} s. Narrow the search, or use ovid entities`,
+        { cause },
       );
+    }
   }
 
   /** Pages that ask at the same time share one look. */
@@ -125,9 +143,44 @@ export class Inspector implements AsyncDisposable {
   }
 }
 
+type FieldsOf<Type> = Omit<Extract<Question, { type: Type }>, "agent">;
+
+async function list(
+  client: AgentClient,
+  { conditions, orderBy, offset, ask, ...fields }: FieldsOf<"entities">,
+  signal: AbortSignal,
+): Promise<Answers["entities"]> {
+  const query = {
+    ...fields,
+    where: whereOf(conditions),
+    asText: true,
+    withSortable: true,
+    ...orderBy && { orderBy: parseOrdering(orderBy) },
+    ...offset && { offset: Number(offset) },
+    ...ask && { ask: parseAsk(ask) },
+  };
+  let sortable: readonly string[] = [];
+  const page = await fillPage(query, async (step) => {
+    const result = await client.inspect("ovid.entities", step, { signal });
+    sortable = result.sortable ?? [];
+    return result;
+  });
+  return { ...page, sortable };
+}
+
+async function count(
+  client: AgentClient,
+  { conditions, by, limit }: FieldsOf<"count">,
+  signal: AbortSignal,
+): Promise<Answers["count"]> {
+  const query = { where: whereOf(conditions), asText: true, by };
+  const all = await countAll(query, (step) => client.inspect("ovid.count", step, { signal }));
+  return { count: all.count, counts: largestCounts(all, limit), distinct: all.counts.size };
+}
+
 async function act(
   client: AgentClient,
-  { items, ...fields }: Omit<Extract<Question, { type: "work" }>, "agent">,
+  { items, ...fields }: FieldsOf<"work">,
 ): Promise<Outcome> {
   const by = Deno.env.get("USER") || Deno.env.get("USERNAME") || `user ${Deno.uid()}`;
   const results = await Promise.allSettled(

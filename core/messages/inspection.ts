@@ -75,6 +75,8 @@ export interface Inspections {
   "ovid.entities": Inspections["ovid.list"] & {
     readonly prefix?: string;
     readonly failing?: boolean;
+    /** Asks for the agent's `sortable` too, for a caller that has no definition. */
+    readonly withSortable?: boolean;
   };
   "ovid.entity": { readonly key: string };
   /** The work that has an error, also of an agent without `keyedBy`. */
@@ -103,7 +105,7 @@ export interface Results {
     readonly resume?: CountPlace;
     readonly isRestarted?: true;
   };
-  "ovid.entities": Page<EntitySummary>;
+  "ovid.entities": Page<EntitySummary> & { readonly sortable?: readonly string[] };
   "ovid.entity": EntityView;
   "ovid.failing": Page<WorkView>;
   /** The work as it was before; missing if none has this id. */

@@ -83,5 +83,8 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     return isLast ? pageOf(found) : forward(found);
   }
   const found = listEntities(step, question, relay?.found as Found<EntitySummary> | undefined);
-  return isLast ? pageOf(found, question.orderBy) : forward(found);
+  if (!isLast) return forward(found);
+  const page = pageOf(found, question.orderBy);
+  if (question.type !== "ovid.entities" || !question.withSortable) return page;
+  return { ...page, sortable: [...step.instance.definition.sortable ?? []] };
 }

@@ -1,7 +1,19 @@
 // What the page shows, as the part of its address from `#` on.
 
+import { type TextCondition, textOperators } from "../../../core/messages/list_text.ts";
+
 const views = ["health", "entities", "failing", "messages"] as const;
-const texts = ["agent", "key", "prefix", "name", "after"] as const;
+const texts = [
+  "agent",
+  "key",
+  "prefix",
+  "name",
+  "after",
+  "orderBy",
+  "offset",
+  "ask",
+  "count",
+] as const;
 const wherePrefix = "where.";
 
 export type Place =
@@ -9,9 +21,19 @@ export type Place =
     /** Missing until the page has chosen its first view. */
     readonly view?: typeof views[number] | undefined;
     readonly where?: Readonly<Record<string, string>>;
+    /** The filters that were added to those of `where`. */
+    readonly conditions?: readonly TextCondition[];
     readonly failing?: boolean;
   }
   & { readonly [Field in typeof texts[number]]?: string | undefined };
+
+/** All filters on fields of the index. */
+export function conditionsIn({ where = {}, conditions = [] }: Place): TextCondition[] {
+  return [
+    ...Object.entries(where).map(([field, value]) => [field, "in", value] as const),
+    ...conditions,
+  ];
+}
 
 /** A URL cannot hold half of a surrogate pair, but a key can. */
 const escapeText = (text: string): string =>
@@ -31,6 +53,9 @@ export function formatPlace(place: Place): string {
   for (const [field, value] of Object.entries(place.where ?? {})) {
     fields.set(wherePrefix + field, escapeText(value));
   }
+  for (const [field, operator, value] of place.conditions ?? []) {
+    fields.append(`${operator}.${field}`, escapeText(value));
+  }
   if (place.failing) fields.set("failing", "on");
   return `#${fields}`;
 }
@@ -46,6 +71,10 @@ export function parsePlace(hash: string): Place {
       all.filter(([field]) => field.startsWith(wherePrefix)).map((
         [field, value],
       ) => [field.slice(wherePrefix.length), value]),
+    ),
+    conditions: all.flatMap(([name, value]) =>
+      textOperators.filter((operator) => name.startsWith(`${operator}.`))
+        .map((operator) => [name.slice(operator.length + 1), operator, value] as const)
     ),
     failing: fields.has("failing"),
   };

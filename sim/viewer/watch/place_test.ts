@@ -5,7 +5,14 @@ Deno.test("the address of a place keeps any key and any filter", () => {
   for (
     const key of ["", " a+b ", "&view=health#%", "\ud800", "\\ud800", "\\\ud800", "\\\\u", "😀\n\0"]
   ) {
-    const place: Place = { view: "entities", agent: "a", key, where: { key }, failing: true };
+    const place: Place = {
+      view: "entities",
+      agent: "a",
+      key,
+      where: { key },
+      conditions: [["a.in", "in", key], ["a.in", "in", "b"], ["at", "gte", key]],
+      failing: true,
+    };
     assertEquals(parsePlace(new URL(formatPlace(place), "file:///").hash), place);
   }
 });

@@ -2,6 +2,8 @@
 
 import type { Json } from "../../../core/data/data.ts";
 import type { Paging, Results, WorkAction } from "../../../core/messages/inspection.ts";
+import type { ValueCount } from "../../../core/messages/list_steps.ts";
+import type { TextCondition } from "../../../core/messages/list_text.ts";
 import type { Homes } from "../trace.ts";
 
 /** What the server puts in front of the program. */
@@ -28,8 +30,18 @@ export type Question =
       | Paging & {
         readonly type: "entities";
         readonly prefix: string;
-        readonly where: Readonly<Record<string, string>>;
+        readonly conditions: readonly TextCondition[];
         readonly failing: boolean;
+        /** These three are as the user has typed them. */
+        readonly orderBy?: string | undefined;
+        readonly offset?: string | undefined;
+        readonly ask?: string | undefined;
+      }
+      | {
+        readonly type: "count";
+        readonly conditions: readonly TextCondition[];
+        readonly by?: string | undefined;
+        readonly limit: number;
       }
       | { readonly type: "entity"; readonly key: string }
       | Paging & { readonly type: "failing"; readonly name?: string }
@@ -45,6 +57,12 @@ export type Question =
 export interface Answers {
   readonly health: Health;
   readonly entities: Results["ovid.entities"];
+  /** With `by`, it has the largest counts, and the number of distinct values. */
+  readonly count: {
+    readonly count: number;
+    readonly counts: readonly ValueCount[];
+    readonly distinct: number;
+  };
   readonly entity: Results["ovid.entity"];
   readonly failing: Results["ovid.failing"];
   readonly work: Outcome;
