@@ -32,9 +32,9 @@ a sandbox, and the modules of its "activities" and "simulation" do not run at al
 program, with all your permissions: use it for code that you trust, and for plugins that cannot run in a sandbox.
 It reads the source of workflows, and fails on a task that lacks its yield* or is begun twice.
 Before you start a new version of your agents, use --data to check that it can read the old version's data. It also
-names the runs of workflows that would take another path, and the entities that verify refuses. For each field, it
-counts the entities that gain a default, lose a value or do not fit. It fails on a misfit, on what looks like a rename,
-and on a value that upgrade() omits. This runs plugins as --run-plugins does.
+names the runs of workflows that would take another path, and the entities that verify refuses or that share a unique
+value. For each field, it counts the entities that gain a default, lose a value or do not fit. It fails on a misfit, on
+what looks like a rename, and on a value that upgrade() omits. This runs plugins as --run-plugins does.
 To let editors complete and check a grid file, save the output of --schema, and name that file in its "$schema".
 Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
   operands: [0, 1],

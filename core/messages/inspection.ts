@@ -123,7 +123,7 @@ export type Page<Item> = {
 export type FailedEntity = {
   /** The entity's key. */
   readonly key: string;
-  /** The code with which a direct query would have failed. */
+  /** `threw`, `unanswered`, `tooLarge`, or `invalid` if the schema refuses the query for this key. */
   readonly code: string;
   /** The reason, in words. */
   readonly why: string;
