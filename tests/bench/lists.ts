@@ -1,32 +1,66 @@
-// What an index costs on one box: a page of 100 among few and many entities, and writes with two indexed fields and with none.
-// `deno run -A tests/bench/lists.ts [ENTITIES] [ROUNDS]`
+// What lists cost on one box, through the client, among few and among many entities.
+//
+//   pages   a filtered, ordered page beside steady writes, and the longest wait of a write beside a long count
+//   index   a page of 100 at rest, and writes with two indexed fields and with none
+//
+// `deno run -A tests/bench/lists.ts [--only pages|index] [--sizes 10000,1000000] [--rounds 5] [--writes 1000]`
 
+import { setTimeout as delay } from "node:timers/promises";
+import { parseArgs } from "node:util";
 import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
 import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { median, round } from "./support.ts";
 
-const [many = 1_000_000, rounds = 5] = Deno.args.map(Number);
-const few = 10_000;
+const { values: flags } = parseArgs({
+  args: Deno.args,
+  options: {
+    only: { type: "string" },
+    sizes: { type: "string", default: "10000,1000000" },
+    rounds: { type: "string", default: "5" },
+    writes: { type: "string", default: "1000" },
+  },
+});
+const [few, many] = flags.sizes.split(",").map(Number);
+const [rounds, writesPerSecond] = [Number(flags.rounds), Number(flags.writes)];
+if (
+  ![few / 100, many / 100, rounds, writesPerSecond].every((each) =>
+    Number.isInteger(each) && each > 0
+  ) || ![undefined, "pages", "index"].includes(flags.only)
+) {
+  console.error(
+    "Expected --only pages or index, two multiples of 100 in --sizes, and whole numbers from 1 in --rounds and --writes",
+  );
+  Deno.exit(2);
+}
+
+/** How long one round of pages lasts. It should include a flush of the steady writes. */
+const roundMs = 5000;
+const indexes = {
+  "no index": "",
+  "an index": "index: ({ status, customer }) => ({ status, customer }),",
+  "a sortable index":
+    'index: ({ status, customer, at }) => ({ status, customer, at }), sortable: ["at"],',
+};
 const wanted = { page: 2, writes: 0.7 };
 const random = seededRandom(1n);
 
 const codeWith = (index: string) => `
 import { defineAgent } from "ovid";
 import { z } from "zod";
-const fields = z.object({ status: z.string(), customer: z.string(), note: z.string() });
+const fields = z.object({ status: z.string(), customer: z.string(), at: z.number(), note: z.string() });
 export default defineAgent({
   type: "order",
   keyedBy: "order",
   protocol: { set: fields.extend({ order: z.string() }), done: z.object({}) },
   requests: { set: "done" },
   record: fields,
-  durable: () => ({ status: "new", customer: "", note: "" }),
+  durable: () => ({ status: "new", customer: "", at: 0, note: "" }),
   apply: (durable, record) => void Object.assign(durable, record),
   ${index}
   on: {
-    set(_, { status, customer, note }, ctx) {
-      ctx.append({ status, customer, note });
+    set(_, { status, customer, at, note }, ctx) {
+      ctx.append({ status, customer, at, note });
       ctx.answer({ type: "done" });
     },
   },
@@ -47,12 +81,12 @@ async function rateOf(
 }
 
 /** Each customer has 100 orders, which lie far apart. */
-async function startShop(stack: AsyncDisposableStack, size: number, isIndexed: boolean) {
+async function startShop(stack: AsyncDisposableStack, size: number, index: keyof typeof indexes) {
   const workspace = stack.use(new Workspace());
   const [grid, box] = [workspace.file("bench.json"), `127.0.0.1:${freePorts(1)[0]}`];
   Deno.writeTextFileSync(
     workspace.file("order.js"),
-    codeWith(isIndexed ? "index: ({ status, customer }) => ({ status, customer })," : ""),
+    codeWith(indexes[index]),
   );
   Deno.writeTextFileSync(grid, JSON.stringify({ orders: { type: "./order.js", box } }));
   stack.use(new Running(["box", grid, box, "--new", "--supervised"]));
@@ -64,15 +98,41 @@ async function startShop(stack: AsyncDisposableStack, size: number, isIndexed: b
       order: `o${at}`,
       status: `s${draw(5)}`,
       customer: `c${at % (size / 100)}`,
+      at: 1_800_000_000_000 + at,
       note: "x".repeat(200),
     });
-  console.log(
-    `${size} entities ${isIndexed ? "with" : "without"} an index: filled at ${
-      round(await rateOf(size, 256, set))
-    } a second`,
-  );
+  let shownAt = performance.now();
+  const fillRate = await rateOf(size, 512, (at) => {
+    if (performance.now() > shownAt + 10_000) {
+      shownAt = performance.now();
+      console.log(`  filling: ${at} of ${size}`);
+    }
+    return set(at);
+  });
+  console.log(`${size} entities with ${index}: filled at ${round(fillRate)} a second`);
+  const filters = {
+    customer: () => ({ customer: `c${draw(size / 100)}` }),
+    "status and time": () => ({
+      status: `s${draw(5)}`,
+      at: { lt: 1_800_000_000_000 + size - draw(size / 2) },
+    }),
+  };
   let added = size;
   return {
+    size,
+    write: () => set(draw(size)),
+    async newest(filter: keyof typeof filters) {
+      const { entities } = await client.list({
+        where: filters[filter](),
+        orderBy: { at: "desc" },
+        limit: 20,
+      });
+      if (entities.length !== 20) throw new Error(`A page has ${entities.length} entities`);
+    },
+    async count() {
+      const total = (await client.countBy("status")).reduce((sum, { count }) => sum + count, 0);
+      if (total !== size) throw new Error(`The count is ${total}, expected ${size}`);
+    },
     pages: () =>
       rateOf(300, 1, async () => {
         const { entities } = await client.list({ where: { customer: `c${draw(size / 100)}` } });
@@ -88,7 +148,7 @@ async function compare(what: string, both: readonly (() => Promise<number>)[]): 
   const rates: [number[], number[]] = [[], []];
   for (let count = 0; count < 2 * rounds; count++) {
     const at = [0, 1, 1, 0][count % 4];
-    await new Promise((resolve) => setTimeout(resolve, 1000));
+    await delay(1000);
     rates[at].push(await both[at]());
   }
   const ratios = rates[0].map((rate, at) => rate / rates[1][at]);
@@ -103,18 +163,81 @@ async function compare(what: string, both: readonly (() => Promise<number>)[]): 
   return median(ratios);
 }
 
-await using stack = new AsyncDisposableStack();
-const [small, large] = [await startShop(stack, few, true), await startShop(stack, many, true)];
-if (await compare(`pages among ${few} and ${many}`, [small.pages, large.pages]) > wanted.page) {
-  Deno.exitCode = 1;
+/** Repeats `read` for a round, and at least once. Writes begin at a fixed rate meanwhile, however long each of them waits. */
+async function besideWrites(write: () => Promise<unknown>, read: () => Promise<unknown>) {
+  const startedAt = performance.now();
+  const elapsedMs = () => performance.now() - startedAt;
+  const waits: Promise<number>[] = [];
+  const timer = setInterval(() => {
+    const sentMs = elapsedMs();
+    while (waits.length < sentMs * writesPerSecond / 1000) {
+      waits.push(write().then(() => elapsedMs() - sentMs));
+    }
+  }, 2);
+  let reads = 0;
+  try {
+    for (; elapsedMs() < roundMs; reads++) await read();
+  } finally {
+    clearInterval(timer);
+  }
+  const readMs = elapsedMs() / reads;
+  return { readMs, waitMsMax: (await Promise.all(waits)).reduce((a, b) => Math.max(a, b), 0) };
 }
-for (const [size, indexed] of [[few, small], [many, large]] as const) {
-  const plain = await startShop(stack, size, false);
-  for (const kind of ["changes", "additions"] as const) {
-    const ratio = await compare(`${kind} among ${size}, with and without`, [
-      indexed[kind],
-      plain[kind],
-    ]);
-    if (ratio < wanted.writes) Deno.exitCode = 1;
+
+async function measurePages(): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const shops = [
+    await startShop(stack, few, "a sortable index"),
+    await startShop(stack, many, "a sortable index"),
+  ];
+  for (const filter of ["customer", "status and time"] as const) {
+    // The smaller box has run less, and its cold code would flatter the ratio.
+    for (const shop of shops) await besideWrites(shop.write, () => shop.newest(filter));
+    const ratio = await compare(
+      `the newest 20 by ${filter}, among ${few} and ${many}, beside ${writesPerSecond} writes a second`,
+      shops.map((shop) => async () => {
+        const { readMs, waitMsMax } = await besideWrites(shop.write, () => shop.newest(filter));
+        console.log(
+          `  among ${shop.size}: ${readMs.toFixed(2)} ms a page; a write waited at most ${
+            round(waitMsMax)
+          } ms`,
+        );
+        return 1000 / readMs;
+      }),
+    );
+    if (ratio > wanted.page) Deno.exitCode = 1;
+  }
+  for (const { size, write, count } of shops) {
+    const { readMs, waitMsMax } = await besideWrites(write, count);
+    const alone = await besideWrites(write, () => delay(readMs));
+    console.log(
+      `countBy of ${size}: ${round(readMs)} ms; a write waited at most ${
+        round(waitMsMax)
+      } ms, and ${round(alone.waitMsMax)} ms without it`,
+    );
   }
 }
+
+async function measureIndex(): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const [small, large] = [
+    await startShop(stack, few, "an index"),
+    await startShop(stack, many, "an index"),
+  ];
+  if (await compare(`pages among ${few} and ${many}`, [small.pages, large.pages]) > wanted.page) {
+    Deno.exitCode = 1;
+  }
+  for (const [size, indexed] of [[few, small], [many, large]] as const) {
+    const plain = await startShop(stack, size, "no index");
+    for (const kind of ["changes", "additions"] as const) {
+      const ratio = await compare(`${kind} among ${size}, with and without`, [
+        indexed[kind],
+        plain[kind],
+      ]);
+      if (ratio < wanted.writes) Deno.exitCode = 1;
+    }
+  }
+}
+
+if (flags.only !== "index") await measurePages();
+if (flags.only !== "pages") await measureIndex();
