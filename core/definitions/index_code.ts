@@ -113,15 +113,22 @@ function declaredIn(tokens: Tokens): string[] {
 /** The properties that a function sets, other than by `name: old.name`. */
 function writtenIn(tokens: Tokens): Set<string> {
   const isWritten = (token: string, at: number) => {
+    if (tokens[at - 1] === "." || tokens[at - 1] === "[") return isChangedInPlace(tokens, at);
     const after = tokens.slice(at + 1, at + 6).join("");
-    if (tokens[at - 1] === "." || tokens[at - 1] === "[") {
-      return /^\]?([-+*/%?|&]*=(?!=)|\+\+|--|\.(push|pop|shift|unshift|splice|sort|add|set|delete)\()/
-        .test(after) || tokens[at - 3] === "delete";
-    }
     const isCopied = /^:[\w$]+\.([\w$]+)[,}]/.exec(after)?.[1] === token;
     return beginsEntry(tokens, at) && /^[:,}]/.test(after) && !isCopied;
   };
   return new Set(tokens.filter(isWritten).map(unquoted).filter(isName));
+}
+
+/** Whether a property, or an element of it, is assigned, deleted, or changed by a method. */
+function isChangedInPlace(tokens: Tokens, at: number): boolean {
+  const before = tokens.slice(Math.max(0, at - 12), at).join(" ");
+  if (/(delete|\+ \+|- -|assign \()( [\w$]+( \?)? [.[])+$/.test(before)) return true;
+  const after = tokens.slice(at + (tokens[at - 1] === "[" ? 2 : 1), at + 40).join("")
+    .replace(/^(\[([^[\]]|\[[^[\]]*\])*\]|\.length)*/, "");
+  return /^(([-+*/%?|&^]*|<<|>>>?)=(?!=)|\+\+|--)/.test(after) ||
+    /^\??\.(push|pop|shift|unshift|splice|sort|reverse|fill|add|set\w*|delete|clear)\(/.test(after);
 }
 
 const beginsEntry = (tokens: Tokens, at: number): boolean =>

@@ -58,3 +58,32 @@ Deno.test("an upgrade changes the fields that it sets, and none that it only rea
     ]
   ) assertEquals(changed(plain, { upgrade }), fields, upgrade);
 });
+
+Deno.test("an upgrade changes a field whose contents it changes in place", () => {
+  for (
+    const statement of [
+      "old.tags[0] = 'a'",
+      "old.tags[old.at[1]] += 1",
+      "old.tags.length = 0",
+      "old.tags?.push('a')",
+      "old.tags.clear()",
+      "old.tags.reverse()",
+      "++old.tags",
+      "old.tags **= 2",
+      "delete old.more.tags",
+      "Object.assign(old.tags, { a: 1 })",
+    ]
+  ) {
+    const upgrade = `(old) => { if (old.at <= 1 || old.at >= 9) ${statement}; return old; }`;
+    assertEquals(changed("({ tags, at }) => ({ tags, at })", { upgrade }), "tags", statement);
+  }
+});
+
+Deno.test("the text of a template counts as text, with its spaces and slashes", () => {
+  const indexWith = (template) => `({ a, b }) => ({\nc: \`${template}\`,\nb })`;
+  for (const [before, after] of [["${a} ${b}", "${a}${b}"], ["//x/${a}", "//y/${a}"]]) {
+    assertEquals(changed(indexWith(before), { index: indexWith(after), version: 1 }), "c");
+  }
+  const templates = ["user:${a}", "${f(a)}", "${a ? `${b}` : f()}"];
+  assertEquals(templates.map((each) => changed(indexWith(each))), ["", "c", "c"]);
+});

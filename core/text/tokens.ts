@@ -1,13 +1,16 @@
-// Splits JavaScript into tokens, well enough to compare two short functions. It is no parser: the text of a template or of a
-// regular expression is split as if it were code.
+// Splits JavaScript into tokens, well enough to compare two short functions. It is no parser: the text of a nested template
+// or of a regular expression is split as if it were code.
 
 export type Tokens = readonly string[];
 
-/** Names, numbers, strings and punctuation, without comments. */
+/** Names, numbers, strings and punctuation, without comments. A template is one token, followed by those of its expressions. */
 export function tokensOf(source: string): Tokens {
   const token =
-    /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|[\p{L}\w$]+|=>|[!=]==?|\.\.\.|\S/gu;
-  return (source.replaceAll("${", " {").match(token) ?? []).filter((each) => !/^\/[/*]/.test(each));
+    /\/\/.*|\/\*[^]*?\*\/|`(?:\\.|\$\{[^{}]*\}|\$(?!\{)|[^`\\$])*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|[\p{L}\w$]+|=>|[!=]==?|\.\.\.|\S/gu;
+  return (source.match(token) ?? []).flatMap((each) => {
+    if (!each.startsWith("`")) return /^\/[/*]/.test(each) ? [] : each;
+    return [each, ...each.matchAll(/\$\{([^{}]*)\}/g).flatMap(([, code]) => tokensOf(`(${code})`))];
+  });
 }
 
 export const isName = (token: string): boolean => /^[\p{L}_$]/u.test(token);
