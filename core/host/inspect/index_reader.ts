@@ -68,8 +68,8 @@ export class IndexReader {
     const { index, entities } = this.#base;
     const text = this.#recent.textOf(rowKey);
     if (text !== undefined) return text === null ? undefined : parseFields(text)[1];
-    const isCompared = !index.isBuilding || rowKey < (index.from ?? "");
-    if (isCompared && !isLoaded) return parseFields(index.textOf(rowKey))[1];
+    const isCompared = index.from === undefined || rowKey < index.from;
+    if (!isLoaded && (isCompared || !index.isBuilding)) return parseFields(index.textOf(rowKey))[1];
     const fields = isCompared
       ? presentFields(entities, entities.code.definition, textOfRowKey(rowKey))
       : compareEntity(this.#base, rowKey);

@@ -22,6 +22,9 @@ import { failingEntities, failingOf } from "./views.ts";
 
 type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
 
+/** An answer of this length is allowed beside any key. */
+const shortAnswerLength = 4096;
+
 /** @param earlier What the shards before this one have found. */
 export function listEntities(
   step: Step,
@@ -46,7 +49,7 @@ export function listEntities(
     if (question.onlyKeys) return { key };
     const [work] = workOf?.(key, 1) ?? [];
     const problem = failing ? problemOf(step, key) : undefined;
-    const asked = ask && withinPage(ask(key));
+    const asked = ask && withinPage(ask(key), key);
     const isLoaded = asked?.answer !== undefined;
     return {
       key,
@@ -120,11 +123,15 @@ function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string>
 }
 
 /** One answer must leave room in the message for its key and its fields, or it would block the entities behind it. */
-function withinPage(asked: Asked): Asked {
+function withinPage(asked: Asked, key: string): Asked {
   // An escape makes six characters of one.
-  if (6 * roughLength(asked) <= lengths.answer) return asked;
+  if (6 * (roughLength(asked) + key.length) <= lengths.answer) return asked;
   const length = jsonLength(asked);
-  if (length <= lengths.answer) return asked;
-  const why = `the answer has ${length} characters, expected at most ${lengths.answer} in a list`;
+  const most = Math.min(
+    lengths.answer,
+    Math.max(shortAnswerLength, lengths.operation - jsonLength(key)),
+  );
+  if (length <= most) return asked;
+  const why = `the answer has ${length} characters, expected at most ${most} in a list`;
   return { error: { code: "tooLarge", why } };
 }

@@ -203,6 +203,35 @@ Deno.test("a page of long keys ends where a message does", () => {
   assertEquals(new Set(keysOf(listAll(agent, { limit: 1000 }))).size, 300);
 });
 
+Deno.test("a long key with a long answer does not block the entities behind it", () => {
+  const agent = filled(0, indexes[0]);
+  agent.act("€".repeat(250_000), `note:${"€".repeat(150_000)}`, "note:x");
+  agent.act("\uffff", "note:x");
+  const items = listAll(agent, { ask: { type: "get" } });
+  assertEquals(items.map(({ error }) => error?.code), ["tooLarge", undefined]);
+});
+
+Deno.test("a step of a count reads a bounded length of keys", () => {
+  const agent = filled(0, indexes[0]);
+  for (let key = 0; key < 400; key++) agent.act(`${key}`.padEnd(15_000, "k"), "note:x");
+  const where = { last: "x" };
+  const { count, resume } = agent.inspect("count", { where });
+  assert(resume !== undefined);
+  assertEquals(count + agent.inspect("count", { where, resume }).count, 400);
+});
+
+Deno.test("an asked entity never contradicts the filter, though a function that index calls has changed", () => {
+  const indexBy = (read) => ({ notes }) => ({ first: read(notes) });
+  const agent = filled(200, indexBy((notes) => notes[0]));
+  agent.act("100198", "note:rare");
+  agent.checkpoint();
+  agent.restart(accountOf({ index: indexBy((notes) => notes.at(-1)) }));
+  const list = { where: { first: "0" }, ask: { type: "get" } };
+  assertEquals(agent.inspect("list", list).code, "indexing");
+  agent.advance(1000);
+  assertEquals(listAll(agent, list).length, 99);
+});
+
 Deno.test("a step fails if no index can hold its entity, and an older such entity is still listed", () => {
   const agent = filled(2, undefined);
   agent.restart(accountOf({ index: ({ notes }) => ({ last: notes[0] === "0" ? { notes } : "" }) }));

@@ -32,7 +32,7 @@ export interface Scan<Item> {
 export interface ScanLimits {
   readonly from: string;
   readonly limit: number | undefined;
-  /** How many places and reads of the store the scan may take together. */
+  /** How many places and reads of the store the scan may take together. A long place counts as several. */
   readonly budget?: number;
 }
 
@@ -74,7 +74,7 @@ export function findItems<Item>(
       break;
     }
     lastHead = head;
-    places++;
+    places += 1 + Math.floor(place.length / placeLength);
     const short = head === place
       ? place
       : `${head}${sortable(place.length)}${place.slice(-tailLength)}${digestOf(place)}`;

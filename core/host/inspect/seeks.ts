@@ -7,8 +7,8 @@ import type { KeySource } from "../store/rows.ts";
 /** Returns the first place that is not below `from`; undefined at the end. `from` never decreases between calls. */
 export type Seek = (from: string) => string | undefined;
 
-/** How many places are read at once, unless a page needs more. */
-const batchMax = 256;
+/** How many places are read at once, and about how many characters once their length is known. */
+const batchMax = { places: 256, length: 4_000_000 };
 
 /** Reads a source in batches, which grow while their places are used and shrink while they are skipped. */
 export function seekIn(source: KeySource, firstSize: number): Seek {
@@ -17,7 +17,8 @@ export function seekIn(source: KeySource, firstSize: number): Seek {
   return (from) => {
     while (at < batch.length && (batch[at] ?? "") < from) at++;
     if (at === batch.length && !isLast) {
-      const size = calls === 0 ? firstSize : Math.min(4 * calls, batchMax);
+      const fitting = Math.ceil(batchMax.length / (batch.at(-1)?.length || 1));
+      const size = Math.min(calls === 0 ? firstSize : 4 * calls, batchMax.places, fitting);
       batch = source(from, size);
       [at, calls, isLast] = [0, 0, batch.length < size];
     }

@@ -93,7 +93,7 @@ export function drawDeploy(random: Random, code: Code): [Code, touched: string[]
   return [{ ...code, sortable }, added.map((field) => `order ${field}`)];
 }
 
-const letters = [...'aab !"}~\\]\0\x01\n\x7fé€\ue000\uffff😀', "\ud83d", "\ude00", "\\u0000"];
+const letters = [...'aab !"}~\\]\0\x01\n\x7fé€\ue000\ufeff\uffff😀', "\ud83d", "\ude00", "\\u0000"];
 const numbers = [0, 1, -1, 7, 10, 0.1, -0.1, 2.5, -2.5, 1e21, 1e-7, 5e-324, -5e-324, 2 ** 53];
 const lookalikes = [7, "7", 0, "-0", "0", true, "true", false, null, "null", "", "2.5"];
 

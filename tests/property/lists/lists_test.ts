@@ -2,6 +2,7 @@
 // deploys and changes of shards.
 
 import { assertEquals, assertThrows } from "@std/assert";
+import { StoreFolder } from "../../../box/store/folder.ts";
 import { messageOf } from "../../../core/error.ts";
 import { deriveSeed, seededRandom } from "../../../core/random.ts";
 import { a, b, c } from "../../rigs/change.ts";
@@ -95,6 +96,18 @@ for (const [tier, searches] of [[Deno, quick], [slow, long]]) {
       search(name, options));
   }
 }
+
+slow.test("lists and counts equal a plain filter and sort on SQLite", async () => {
+  const folder = Deno.makeTempDirSync();
+  const stores = new StoreFolder(folder);
+  try {
+    const place: Place = (...given) => onHost(...given, stores);
+    search("on SQLite", { place, keys: 150, longKeys: 4, moves: 150, runs: 3 });
+  } finally {
+    await stores.close();
+    Deno.removeSync(folder, { recursive: true });
+  }
+});
 
 const canaries = {
   "ignores the filter of a count": (sent) => sent.type === "ovid.count" && { where: {} },

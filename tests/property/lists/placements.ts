@@ -4,14 +4,17 @@ import { builtIns } from "../../../agents/registry.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { isFinished } from "../../../core/grid/change.ts";
+import { MapStores } from "../../../core/host/store/map_store.ts";
+import { storeLimits } from "../../../core/host/store/rules.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
+import type { Stores } from "../../../core/store.ts";
 import { Applier } from "../../../sim/change/applier.ts";
 import { Plans, RunCourse } from "../../../sim/change/course.ts";
 import { plainGrid } from "../../../sim/world/plain_grid.ts";
 import { applierName } from "../../../sim/world/staging.ts";
 import { World } from "../../../sim/world/world.ts";
 import { written } from "../../rigs/change.ts";
-import { Accounts } from "../../rigs/stored.ts";
+import { Stepper } from "../../rigs/stepper.ts";
 
 export interface Placement {
   /** Sends messages at once, and returns their answers. */
@@ -27,8 +30,13 @@ export interface Placement {
 export type Place = (definition: AgentDefinition, random: Random) => Placement;
 
 /** A flush stays open until the next disturbance, so lists also meet rows that are being written. */
-export const onHost: Place = (definition, random) => {
-  const agent = new Accounts(definition, { entities: pick(random, [1, 8, Infinity]), rows: 1e6 });
+export const onHost = (
+  definition: AgentDefinition,
+  random: Random,
+  stores: Stores = new MapStores(),
+): Placement => {
+  const limits = { ...storeLimits, entities: pick(random, [1, 8, Infinity]), rows: 1e6 };
+  const agent = new Stepper(definition, {}, { stores, limits });
   let number = 0;
   let endFlush: (() => void) | undefined;
   const restart = (next?: AgentDefinition) => {
