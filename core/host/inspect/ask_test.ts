@@ -70,7 +70,7 @@ Deno.test("a query that throws in a list fails alone, and leaves no effect", () 
   assertEquals(agent.durable.get("b"), { n: 1 });
 });
 
-Deno.test("a late answer to a list's query reaches nobody", () => {
+Deno.test("a late answer to a list's query is dropped", () => {
   let request;
   const agent = shelf((_, { key }, ctx) => {
     if (key === "a") request = ctx.request;
