@@ -185,3 +185,9 @@ Deno.test("the OpenAPI document describes the options of a list by its agent", (
   }];
   assertEquals(wrong.filter(accepts), []);
 });
+
+Deno.test("gateway answers 409 with the field for a unique value that is taken", () => {
+  const { call } = site(homes["three boxes"], [], { ...article, unique: ["at"] });
+  const { status, code, field, certain } = call("../put", { slug: "z", at: 8, tags: [] });
+  assertEquals([status, code, field, certain], [409, "taken", "at", true]);
+});
