@@ -14,8 +14,12 @@ type Carried<A, Name, Otherwise> = string extends keyof A ? Otherwise
   : Name extends keyof A ? NonNullable<A[Name]>
   : Otherwise;
 
-/** @internal */
-export type IndexOf<A> = Carried<A, "~index", IndexFields>;
+/**
+ * What `index` returns. For an agent of type `any`, that is `any`.
+ *
+ * @internal
+ */
+export type IndexOf<A> = 0 extends 1 & A ? A : Carried<A, "~index", IndexFields>;
 
 /** @internal */
 type SortableOf<A> = Carried<Carried<A, "~lists", unknown>, "sortable", string> & string;
