@@ -153,8 +153,7 @@ export class SqliteReader implements StoreView {
   get(table: Table, key: string): string | undefined {
     const row = this.#reading(() => {
       this.#begin();
-      const prepare = () =>
-        this.#prepare(`select checksum, value from ${table} where key = ?`);
+      const prepare = () => this.#prepare(`select checksum, value from ${table} where key = ?`);
       return this.#gets.getOrInsertComputed(table, prepare).get(key);
     }) as unknown[] | undefined;
     if (row === undefined) return undefined;

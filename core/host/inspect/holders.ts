@@ -8,7 +8,7 @@ import { findItems } from "./pages.ts";
 import { planScan } from "./plan.ts";
 
 /**
- * The key of another entity with this value, also by a step that is not committed; undefined if there is none.
+ * The key of another entity with this value, also by a step that is not committed; undefined if no other has it.
  *
  * @throws {Refusal} `indexing` while the field is being built.
  */
