@@ -116,7 +116,7 @@ export type AnsweredList<Index = IndexFields, Answer = AnyMessage> = {
     readonly index: Index;
     readonly answer: Answer;
   }[];
-  /** The entities of this page whose query has failed; undefined if there are none. */
+  /** The entities of this page whose query has failed; undefined if all have answered. */
   readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */
   readonly next?: string | undefined;
