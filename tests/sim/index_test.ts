@@ -241,3 +241,13 @@ for (const [what, [scenarioFor, { storeRules, world }, expected]] of Object.entr
     assertEquals(runScenario(whole, BigInt(seed)).failure, undefined);
   });
 }
+
+Deno.test("canary: a host that ignores unique is noticed within 50 seeds", () => {
+  const whole = scenarioWith({ box: a }, byParity, { unique: ["isPicked"] });
+  const { definitions } = scenarioWith({ box: a }, byParity);
+  const { seed = "", failure = "" } = Array(50).keys()
+    .map((at) => runScenario({ ...whole, definitions }, BigInt(at + 1), { brief: true }))
+    .find(({ failure }) => failure !== undefined) ?? {};
+  assertMatch(failure, /the unique field isPicked of counter is \w+ for both "key\d" and "key\d"/);
+  assertEquals(runScenario(whole, BigInt(seed)).failure, undefined);
+});
