@@ -52,6 +52,8 @@ export type ListOptions<Index = IndexFields> = Paging & {
 export type EntityList<Index = IndexFields> = {
   /** The key of each, and what `index` has returned for it. */
   readonly entities: readonly { readonly key: string; readonly index: Index }[];
+  /** The entities of this page that are too large for a message; undefined if there are none. */
+  readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */
   readonly next?: string | undefined;
 };
@@ -119,7 +121,7 @@ export type Page<Item> = {
   readonly failed?: readonly FailedEntity[];
 };
 
-/** An entity of a list whose query has failed. */
+/** An entity of a list whose query has failed, or that is too large. */
 export type FailedEntity = {
   /** The entity's key. */
   readonly key: string;

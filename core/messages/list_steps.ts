@@ -47,7 +47,7 @@ export function advanceList<Query extends ListQuery, Item>(
   const { next } = result;
   if (progress.offset > 0) progress.offset -= result.items.length;
   else {
-    const { items, failed } = progress.query.ask === undefined ? result : answeredIn(result);
+    const { items, failed } = withFailed(result, progress.query.ask !== undefined);
     const allFailed = [...page.failed ?? [], ...failed ?? []];
     progress.page = {
       items: page.items.concat(items),
@@ -59,13 +59,15 @@ export function advanceList<Query extends ListQuery, Item>(
   progress.question = isComplete ? undefined : questionOf(progress, next);
 }
 
-/** Moves the entities without an answer to `failed`. */
-function answeredIn<Item>(result: Page<Item>): Page<Item> {
+/** Moves the entities with an error, and those that lack their answer, to `failed`. */
+function withFailed<Item>(result: Page<Item>, isAsked: boolean): Page<Item> {
   const failed: FailedEntity[] = [];
   const items = result.items.filter((item) => {
-    const { key, answer, error = outdated } = item as Results["ovid.list"]["items"][number];
-    if (answer === undefined) failed.push({ key, ...error });
-    return answer !== undefined;
+    const { key, answer, error } = item as Results["ovid.list"]["items"][number];
+    // In a list of failing work, each item has a text as its `error`.
+    const hasFailed = isAsked ? answer === undefined : typeof error === "object";
+    if (hasFailed) failed.push({ key, ...error ?? outdated });
+    return !hasFailed;
   });
   return { items, failed };
 }

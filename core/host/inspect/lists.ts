@@ -1,6 +1,6 @@
 // Lists the entities of an agent or a shard.
 
-import { jsonLength, lengths, roughLength } from "../../data/lengths.ts";
+import { jsonLength, lengths, roughLength, validateMessageBytes } from "../../data/lengths.ts";
 import { parseCursor } from "../../messages/cursor.ts";
 import {
   type Asked,
@@ -22,8 +22,8 @@ import { failingEntities, failingOf } from "./views.ts";
 
 type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
 
-/** An answer of this length is allowed beside any key. */
-const shortAnswerLength = 4096;
+/** The bytes that a message needs beside one entity and the question: for places, the cursor and tags. */
+const marginBytes = 32_768;
 
 /** @param earlier What the shards before this one have found. */
 export function listEntities(
@@ -44,12 +44,12 @@ export function listEntities(
     : conditions.flatMap(({ field }) => index.validateField("where", field) ?? []);
   const hasIndex = step.instance.definition.index !== undefined;
   const workOf = showsWork ? failingOf(step) : undefined;
-  const found = mergeFound(earlier, { ...own, problems }, question, (rowKey): EntitySummary => {
+  const summaryOf = (rowKey: string): EntitySummary => {
     const key = textOfRowKey(rowKey);
     if (question.onlyKeys) return { key };
     const [work] = workOf?.(key, 1) ?? [];
     const problem = failing ? problemOf(step, key) : undefined;
-    const asked = ask && withinPage(ask(key), key);
+    const asked = ask && withinPage(ask(key));
     const isLoaded = asked?.answer !== undefined;
     return {
       key,
@@ -58,7 +58,13 @@ export function listEntities(
       ...work && { failing: work },
       ...problem !== undefined && { problem },
     };
-  });
+  };
+  const found = mergeFound(
+    earlier,
+    { ...own, problems },
+    question,
+    (rowKey) => withinMessage(summaryOf(rowKey), question),
+  );
   // An entity of the page may have shown that a field has changed.
   if (needsIndex) index.require(conditions, order);
   return found;
@@ -123,15 +129,25 @@ function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string>
 }
 
 /** One answer must leave room in the message for its key and its fields, or it would block the entities behind it. */
-function withinPage(asked: Asked, key: string): Asked {
+function withinPage(asked: Asked): Asked {
   // An escape makes six characters of one.
-  if (6 * (roughLength(asked) + key.length) <= lengths.answer) return asked;
+  if (6 * roughLength(asked) <= lengths.answer) return asked;
   const length = jsonLength(asked);
-  const most = Math.min(
-    lengths.answer,
-    Math.max(shortAnswerLength, lengths.operation - jsonLength(key)),
-  );
-  if (length <= most) return asked;
-  const why = `the answer has ${length} characters, expected at most ${most} in a list`;
+  if (length <= lengths.answer) return asked;
+  const why = `the answer has ${length} characters, expected at most ${lengths.answer} in a list`;
   return { error: { code: "tooLarge", why } };
+}
+
+/** Turns an entity that no message can hold into a failure, so that its long key does not block the entities behind it. */
+function withinMessage(item: EntitySummary, { where, ask }: Question): EntitySummary {
+  const { key } = item;
+  if (key.length <= placeLength) return item;
+  const fits = (part: unknown) =>
+    validateMessageBytes([part, where, ask, " ".repeat(marginBytes)]) === undefined;
+  if (fits(item)) return item;
+  const why = `with its key of ${key.length} characters, the entity is too large for a list`;
+  return {
+    key: fits(key) ? key : `${key.slice(0, placeLength)}…`,
+    error: { code: "tooLarge", why },
+  };
 }

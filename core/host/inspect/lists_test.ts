@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { fc } from "../../../tests/rigs/fast_check.ts";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
 
 const indexes = [
@@ -209,6 +210,16 @@ Deno.test("a long key with a long answer does not block the entities behind it",
   agent.act("\uffff", "note:x");
   const items = listAll(agent, { ask: { type: "get" } });
   assertEquals(items.map(({ error }) => error?.code), ["tooLarge", undefined]);
+});
+
+Deno.test("a key that fills a whole message is named in failed, and the list goes on", () => {
+  const agent = filled(0, indexes[0]);
+  const keys = ["a".repeat(1_046_000), "b".repeat(1_000_000), "c"];
+  for (const key of keys) agent.act(key, "note:x");
+  const progress = beginList({});
+  while (progress.question) advanceList(progress, agent.inspect("list", progress.question));
+  const { items, failed } = progress.page;
+  assertEquals([keysOf(items), keysOf(failed)], [keys.slice(1), [`${"a".repeat(1000)}…`]]);
 });
 
 Deno.test("a step of a count reads a bounded length of keys", () => {
