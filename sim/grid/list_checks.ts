@@ -102,7 +102,7 @@ export function validateCount(reading: Reading, progress: CountProgress): string
   }
 }
 
-/** Names two entities that have the same value in a field; undefined if there are none. */
+/** Names two entities that have the same value in a field; undefined if all values differ. */
 export function validateUnique({ fields }: Sample, field: string): string | undefined {
   const holders = new Map<IndexValue, string>();
   for (const [key, own] of fields) {

@@ -31,11 +31,11 @@ function search(name: string, { runs = 1, moves, reaches = [], ...options }: Sea
       for (let move = 0; move < moves / 3; move++) trial.move();
     };
     try {
+      // Two wide ranges find a fifth of the entities, so a large list has to scan for several steps.
+      trial.checkList({ where: { at: { gt: -1e9 }, name: { gt: "]" } }, limit: 1000 });
       play();
       trial.checkCount({ by: "tags" }, () => trial.change("within a count"));
       play();
-      // The index has no rows for this range in this order, so a large list takes several steps.
-      trial.checkList({ where: { at: { gt: 0 } }, limit: 1000 });
       const limit = Math.min(1000, Math.ceil(options.keys / 4));
       trial.checkList({ orderBy: { at: "desc" }, limit }, () => trial.change("between two pages"));
       play();
@@ -65,7 +65,7 @@ const quick: Record<string, Search> = {
 
 const long: Record<string, Search> = {
   "in many runs on a host": { place: onHost, keys: 200, moves: 200, runs: 10 },
-  "among 12,000 entities": { place: onHost, keys: 12_000, moves: 45, reaches: steps },
+  "among 16,000 entities": { place: onHost, keys: 16_000, moves: 36, reaches: steps },
   "while three boxes get 2 shards": {
     place: inGrids({ boxes }, { boxes, shard: { by: "key", into: 2 } }),
     keys: 60,
