@@ -1,4 +1,7 @@
-// A store in a file of SQLite. Each row has a checksum, since SQLite does not notice a wrong bit within a value.
+// A store in a file of SQLite. SQLite notices little damage, so each read is checked as core/store_check.ts describes.
+//
+// Release 0.1.0 can use the same file, but keeps no checksum tables. Each of its flushes updates `meta`, which makes a trigger
+// empty the table `checked`. Then the checksum tables are not read, and the next writer builds them again.
 
 import { resolve, toFileUrl } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
@@ -10,6 +13,7 @@ import {
   type Table,
   tables,
 } from "../../core/store.ts";
+import { checkedKeys, checkedValue } from "../../core/store_check.ts";
 import { exists } from "../if_there.ts";
 
 /** What is used of `node:sqlite`. */
@@ -50,7 +54,19 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
     const create = (name: string) =>
       `create table if not exists ${name} (key text primary key, checksum integer, value text)` +
       (name === "entity" ? "" : " without rowid");
-    database.exec(`begin; ${names.map(create).join(";")}; commit`);
+    database.exec(`begin; ${names.map(create).join(";")};
+      create table if not exists checked (version integer primary key);
+      create trigger if not exists uncheck after update on meta begin delete from checked; end`);
+    if (database.prepare("select 1 from checked").get() === undefined) {
+      for (const name of names) {
+        // SQLite's own index of the keys may be damaged already.
+        database.exec(`drop table if exists ${name}_checksums;
+          create table ${name}_checksums (key text primary key, checksum integer) without rowid;
+          insert or ignore into ${name}_checksums select key, checksum from ${name} not indexed order by key`);
+      }
+      database.exec("insert into checked values (1)");
+    }
+    database.exec("commit");
     return database;
   } catch (error) {
     database.close();
@@ -60,22 +76,43 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
 
 /** Writes one transaction. Like {@linkcode loadModules}, it stands alone. */
 export function commitTo(modules: Modules, database: Database, changes: readonly Change[]): void {
-  const statements = new Map<string, Statement>();
-  // In the order of the keys, each page is read and written once, also if the cache cannot hold them all.
-  const sorted = changes.toSorted((a, b) => {
-    const at = a[0] === b[0] ? 1 : 0;
-    return a[at] < b[at] ? -1 : Number(a[at] > b[at]);
-  });
+  /** Runs a statement for some rows, of which each has `width` parameters. One call for many rows is faster. */
+  const runFor = (parameters: unknown[], width: number, sqlOf: (rows: string) => string) => {
+    const row = `(${Array(width).fill("?")})`;
+    let at = 0;
+    for (const count of [64, 1]) {
+      let statement: Statement | undefined;
+      for (const size = count * width; at + size <= parameters.length; at += size) {
+        statement ??= database.prepare(sqlOf(Array(count).fill(row).join()));
+        statement.run(...parameters.slice(at, at + size));
+      }
+    }
+  };
   database.exec("begin immediate");
   try {
-    for (const [table, key, value] of sorted) {
-      const sql = value === null ? `delete from ${table} where key = ?` : `insert into ${table} ` +
-        "values (?, ?, ?) on conflict (key) do update set checksum = excluded.checksum, value = excluded.value";
-      const statement = statements.get(sql) ?? database.prepare(sql);
-      statements.set(sql, statement);
-      if (value === null) statement.run(key);
-      else statement.run(key, modules.crc32(value, modules.crc32(key)), value);
+    for (const [table, own] of Map.groupBy(changes, ([table]) => table)) {
+      const values = new Map(own.map(([, key, value]) => [key, value]));
+      const [deleted, rows, checksums]: [string[], unknown[], unknown[]] = [[], [], []];
+      // In the order of the keys, each page is read and written once, also if the cache cannot hold them all.
+      for (const key of [...values.keys()].sort()) {
+        const value = values.get(key) ?? null;
+        if (value === null) {
+          deleted.push(key);
+          continue;
+        }
+        const checksum = modules.crc32(value, modules.crc32(key));
+        rows.push(key, checksum, value);
+        checksums.push(key, checksum);
+      }
+      // With "or fail", SQLite keeps no journal for each statement. An error rolls the whole transaction back.
+      const upsert = (name: string, rows: string) =>
+        `insert or fail into ${name} values ${rows} on conflict (key) do update set checksum = excluded.checksum`;
+      runFor(deleted, 1, (keys) => `delete from ${table} where key in (${keys})`);
+      runFor(rows, 3, (rows) => `${upsert(table, rows)}, value = excluded.value`);
+      runFor(deleted, 1, (keys) => `delete from ${table}_checksums where key in (${keys})`);
+      runFor(checksums, 2, (rows) => upsert(`${table}_checksums`, rows));
     }
+    database.exec("insert or ignore into checked values (1)");
     database.exec("commit");
   } catch (error) {
     try {
@@ -122,10 +159,13 @@ export class SqliteReader implements StoreView {
   readonly #path: string;
   readonly #modules = loadModules();
   readonly #database: Database;
-  readonly #gets = new Map<Table, Statement>();
-  readonly #scans = new Map<string, Statement>();
+  readonly #statements = new Map<string, Statement>();
   readonly #isView: boolean;
   #isReading = false;
+  /** Whether the checksum tables are complete. Until they are, each transaction looks again. */
+  #isChecked = false;
+  readonly #checksumOf = (key: string, value: string): number =>
+    this.#modules.crc32(value, this.#modules.crc32(key));
 
   /**
    * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all see the same, and no file is changed.
@@ -142,7 +182,10 @@ export class SqliteReader implements StoreView {
       this.#reading(() => {
         this.#database.exec("pragma busy_timeout = 5000; pragma cache_size = -4000");
         // The first read fixes the moment of a view.
-        for (const table of tables) this.keys(table, "", 1);
+        this.#begin();
+        for (const table of tables) {
+          this.#database.prepare(`select key, checksum, value from ${table}`);
+        }
       });
     } catch (error) {
       this.close();
@@ -151,32 +194,38 @@ export class SqliteReader implements StoreView {
   }
 
   get(table: Table, key: string): string | undefined {
-    const row = this.#reading(() => {
+    const [value, checksum, expected] = this.#reading(() => {
       this.#begin();
-      const prepare = () => this.#prepare(`select checksum, value from ${table} where key = ?`);
-      return this.#gets.getOrInsertComputed(table, prepare).get(key);
-    }) as unknown[] | undefined;
-    if (row === undefined) return undefined;
-    const [checksum, value] = row;
-    const { crc32 } = this.#modules;
-    if (typeof value === "string" && crc32(value, crc32(key)) === checksum) return value;
-    throw storeError(
-      this.#path,
-      `the row ${JSON.stringify(key)} of table ${table} has a wrong checksum`,
-    );
+      return this.#statement(table, () => {
+        const listed = `(select checksum from ${table}_checksums where key = ?1)`;
+        return (
+          `select value, checksum, ${this.#isChecked ? listed : "checksum"} ` +
+          `from (select 1) left join ${table} on key = ?1`
+        );
+      }).get(key);
+    }) as unknown[];
+    return checkedValue(this.#path, { table, key, value, checksum, expected }, this.#checksumOf);
   }
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
-    const [keys] = this.#reading(() => {
+    const [found, listed = found] = this.#reading(() => {
       this.#begin();
       // No key has a line feed. With a bare parameter as its limit, SQLite would compile the statement for each call.
-      const sql = `select group_concat(key, char(10)) from (select key from ${table} ` +
-        `where key >= ?${range ? " and key < ?" : ""} ` +
-        `order by key ${range?.isDescending ? "desc" : "asc"} limit ? + 0)`;
-      const scan = this.#scans.getOrInsertComputed(sql, () => this.#prepare(sql));
-      return range ? scan.get(from, range.below, limit) : scan.get(from, limit);
-    }) as [string | null];
-    return keys?.split("\n") ?? [];
+      const keysIn = (name: string) =>
+        `(select group_concat(key, char(10)) from (select key from ${name} where key >= ?1` +
+        `${range ? " and key < ?3" : ""} order by key ${
+          range?.isDescending ? "desc" : ""
+        } limit ?2 + 0))`;
+      const names = this.#isChecked ? [table, `${table}_checksums`] : [table];
+      const scan = this.#statement(
+        `${table} ${range && range.isDescending === true}`,
+        () => `select ${names.map(keysIn)}`,
+      );
+      return range ? scan.get(from, limit, range.below) : scan.get(from, limit);
+    }) as (string | null)[];
+    const keys = found?.split("\n") ?? [];
+    if (found === listed) return keys;
+    return checkedKeys(this.#path, table, { keys, expected: listed?.split("\n") ?? [] });
   }
 
   /** Lets SQLite check the structure of the whole file. */
@@ -202,11 +251,13 @@ export class SqliteReader implements StoreView {
     this.#database.close();
   }
 
-  /** A row as an array takes half the time of an object. */
-  #prepare(sql: string): Statement {
-    const statement = this.#database.prepare(sql);
-    statement.setReturnArrays(true);
-    return statement;
+  /** A prepared statement by its name. Its rows are arrays, which take half the time of objects. */
+  #statement(name: string, sqlOf: () => string): Statement {
+    return this.#statements.getOrInsertComputed(name, () => {
+      const statement = this.#database.prepare(sqlOf());
+      statement.setReturnArrays(true);
+      return statement;
+    });
   }
 
   /** The reads of one step share a transaction, which halves the time of each. */
@@ -215,6 +266,11 @@ export class SqliteReader implements StoreView {
     this.#database.exec("begin");
     this.#isReading = true;
     if (!this.#isView) queueMicrotask(() => this.refresh());
+    if (this.#isChecked) return;
+    const finds = (sql: string) => this.#statement(sql, () => sql).get() !== undefined;
+    this.#isChecked = finds("select 1 from sqlite_schema where name = 'checked'") &&
+      finds("select 1 from checked");
+    if (this.#isChecked) this.#statements.clear();
   }
 
   #reading<T>(read: () => T): T {

@@ -1,0 +1,105 @@
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { OvidError } from "../../core/error.ts";
+import { randomInteger, seededRandom } from "../../core/random.ts";
+import { isStoreError, tables } from "../../core/store.ts";
+import { testSeed } from "../../tests/rigs/seed.ts";
+import { commitTo, loadModules, openToWrite, SqliteReader } from "./sqlite.ts";
+
+const modules = loadModules();
+const sumOf = (key, value) => modules.crc32(value, modules.crc32(key));
+
+function storeWith(changes) {
+  const folder = Deno.makeTempDirSync();
+  const path = `${folder}/store.sqlite`;
+  const closing = (resource, act) => {
+    try {
+      return act(resource);
+    } finally {
+      resource.close();
+    }
+  };
+  const commit = (changes) =>
+    closing(openToWrite(modules, path, tables), (database) => commitTo(modules, database, changes));
+  commit(changes);
+  return {
+    path,
+    commit,
+    exec: (sql) => closing(new modules.DatabaseSync(path), (database) => database.exec(sql)),
+    read: (act) => closing(new SqliteReader(path, "view"), act),
+    [Symbol.dispose]: () => Deno.removeSync(folder, { recursive: true }),
+  };
+}
+
+Deno.test("a row that is lost, reverted or back from its deletion is an error, and its neighbours are not", () => {
+  const names = tables.filter((table) => table !== "meta");
+  using store = storeWith(names.flatMap((table) => ["", ..."bcz"].map((key) => [table, key, "2"])));
+  store.exec(
+    names.map((table) =>
+      `delete from ${table} where key = 'b';
+    update ${table} set value = '1', checksum = ${sumOf("c", "1")} where key = 'c';
+    insert into ${table} values ('d', ${sumOf("d", "1")}, '1')`
+    ).join(";"),
+  );
+  store.read((reader) => {
+    for (const table of names) {
+      assertThrows(() => reader.get(table, "b"), OvidError, "is missing");
+      assertThrows(() => reader.get(table, "c"), OvidError, "is not the one last written");
+      assertThrows(() => reader.get(table, "d"), OvidError, "is not in its checksum table");
+      assertThrows(() => reader.keys(table, "", 3), OvidError, `"b" of table ${table} is missing`);
+      assertThrows(() => reader.keys(table, "c", 3), OvidError, `"d" of table ${table} is not in`);
+      assertEquals([reader.get(table, ""), reader.get(table, "bb")], ["2", undefined]);
+      assertEquals([reader.keys(table, "", 1), reader.keys(table, "e", 9)], [[""], ["z"]]);
+    }
+  });
+});
+
+Deno.test("a store that 0.1.0 has written to is read whole, and checked again after a transaction", () => {
+  using store = storeWith([["meta", "state", "1"], ["entity", "a", "1"]]);
+  store.exec(`insert into entity values ('', ${sumOf("", "2")}, '2');
+    update meta set value = '2', checksum = ${sumOf("state", "2")}`);
+  store.read((reader) => assertEquals(reader.keys("entity", "", 9), ["", "a"]));
+  store.commit([["meta", "state", "3"]]);
+  store.exec("delete from entity where key = 'a'");
+  store.read((reader) => {
+    assertEquals(reader.get("entity", ""), "2");
+    assertThrows(() => reader.get("entity", "a"), OvidError, "is missing");
+  });
+});
+
+Deno.test("after a wrong bit, or a page that is zeroed or out of date, each read is right or an error", () => {
+  const keys = Array.from({ length: 60 }, (_, at) => `${100 + at}`.padEnd(200, "k"));
+  const names = ["entity", "answer"];
+  const rowsOf = (keys, value) => names.flatMap((table) => keys.map((key) => [table, key, value]));
+  using store = storeWith(rowsOf(keys.filter((_, at) => at % 2), "old"));
+  const old = Deno.readFileSync(store.path);
+  store.commit(rowsOf(keys, "new"));
+  const sound = Deno.readFileSync(store.path);
+  const random = seededRandom(BigInt(testSeed));
+  const draw = (below) => randomInteger(random, 0, below - 1);
+  let errors = 0;
+  const unlessNoticed = (act) => {
+    try {
+      act();
+    } catch (error) {
+      if (!isStoreError(error)) throw error;
+      errors++;
+    }
+  };
+  for (let round = 0; round < 200; round++) {
+    const [bytes, page] = [sound.slice(), 4096 * draw(sound.length / 4096)];
+    if (round % 4 === 0) bytes.fill(0, page, page + 4096);
+    else if (round % 4 === 1) bytes.set(old.subarray(page, page + 4096), page);
+    // The header of a page and its pointers come first.
+    else bytes[page + draw(round % 4 === 2 ? 24 : 4096)] ^= 1 << draw(8);
+    Deno.writeFileSync(store.path, bytes);
+    unlessNoticed(() =>
+      store.read((reader) => {
+        for (const table of names) {
+          unlessNoticed(() => assertEquals(reader.keys(table, "", 99), keys));
+          for (const key of keys) unlessNoticed(() => assert(reader.get(table, key) === "new"));
+        }
+      })
+    );
+  }
+  assert(errors > 0);
+});
