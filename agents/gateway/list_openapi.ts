@@ -143,7 +143,7 @@ function pageOf(asks: readonly AskSchemas[]): Fields {
   const answer = { description: 'The answer to "ask"', anyOf: asks.map(({ answer }) => answer) };
   const failed = {
     ...arrayOf(objectOf({ key: text, code: text, why: text })),
-    description: 'The entities for which "ask" has failed; missing if there are none',
+    description: 'The entities for which "ask" has failed; omitted if all have answered',
   };
   return objectOf({
     entities: arrayOf(objectOf({ key: text, index }, asks.length > 0 ? { answer } : {})),

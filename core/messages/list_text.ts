@@ -3,7 +3,6 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { messageOf } from "../error.ts";
-import { readJsonInput } from "../json_input.ts";
 import { type Operators, type Ordering, rangeOperators } from "./list_query.ts";
 
 export const textOperators = ["in", ...rangeOperators] as const;
@@ -45,7 +44,7 @@ export function parseOrdering(text: string): Ordering {
  */
 export function parseAsk(text: string): AnyMessage {
   try {
-    return /^\s*\{/.test(text) ? readJsonInput(text) as AnyMessage : { type: text };
+    return /^\s*\{/.test(text) ? JSON.parse(text) : { type: text };
   } catch (error) {
     throw new SyntaxError(`the query to ask is not valid JSON: ${messageOf(error)}`);
   }
