@@ -1,29 +1,10 @@
 // The simulation of examples/shop passes, and finds the mistakes that a newcomer may make in its source.
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
-import { ovid, projectPath, Workspace } from "../e2e/support.ts";
-
-type Change = readonly [file: string, from: string, to: string];
-
-/** Simulates the shop with some texts of its files replaced. */
-async function simulate(runs: number, changes: readonly Change[] = []) {
-  using workspace = new Workspace().copyAsIs("examples", "shop");
-  // The addresses decide what a seed does, so they must not be free ports.
-  Deno.copyFileSync(projectPath("examples", "shop", "grid.json"), workspace.file("grid.json"));
-  for (const [name, from, to] of changes) {
-    const source = Deno.readTextFileSync(workspace.file(name));
-    assert(source.includes(from), `${name} has ${from}`);
-    Deno.writeTextFileSync(workspace.file(name), source.replace(from, to));
-  }
-  const args = ["sim", workspace.file("grid.json"), "--seed", "1", "--runs", `${runs}`];
-  const { code, stdout, stderr } = await ovid([...args, "--until-failure", "--jobs", "1"], {
-    cwd: workspace.path,
-  });
-  return { code, printed: stdout + stderr };
-}
+import { assertEquals, assertMatch } from "@std/assert";
+import { simulateExample } from "./simulate_example.ts";
 
 Deno.test("the simulation of the shop passes", async () => {
-  const { code, printed } = await simulate(5);
+  const { code, printed } = await simulateExample("shop", 5);
   assertEquals(code, 0, printed);
 });
 
@@ -61,7 +42,7 @@ const mistakes = [{
 
 for (const { what, changes, code, says } of mistakes) {
   Deno.test(`the simulation of the shop finds ${what}`, async () => {
-    const found = await simulate(100, changes);
+    const found = await simulateExample("shop", 100, changes);
     assertEquals(found.code, code, found.printed);
     assertMatch(found.printed, says);
     console.log(`${what}: ${found.printed.match(/^seed +\d+(?=,)/m)}`);

@@ -1,0 +1,27 @@
+// Runs `ovid sim` on a copy of an example, into which a test can put a mistake.
+
+import { assert } from "@std/assert";
+import { ovid, projectPath, Workspace } from "../e2e/support.ts";
+
+type Change = readonly [file: string, from: string, to: string];
+
+/** Simulates an example with some texts of its files replaced. */
+export async function simulateExample(
+  example: string,
+  runs: number,
+  changes: readonly Change[] = [],
+) {
+  using workspace = new Workspace().copyAsIs("examples", example);
+  // The addresses decide what a seed does, so they must not be free ports.
+  Deno.copyFileSync(projectPath("examples", example, "grid.json"), workspace.file("grid.json"));
+  for (const [name, from, to] of changes) {
+    const source = Deno.readTextFileSync(workspace.file(name));
+    assert(source.includes(from), `${name} has ${from}`);
+    Deno.writeTextFileSync(workspace.file(name), source.replace(from, to));
+  }
+  const args = ["sim", workspace.file("grid.json"), "--seed", "1", "--runs", `${runs}`];
+  const { code, stdout, stderr } = await ovid([...args, "--until-failure", "--jobs", "1"], {
+    cwd: workspace.path,
+  });
+  return { code, printed: stdout + stderr };
+}
