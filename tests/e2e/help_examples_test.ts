@@ -40,8 +40,10 @@ class Shell implements Disposable {
 
   constructor() {
     copyTree(projectPath("examples"), join(this.path, "examples"));
-    // Its types are wrong until its package is installed.
-    Deno.removeSync(join(this.path, "examples/hono"), { recursive: true });
+    // The types of these examples are wrong until Hono is installed.
+    for (const name of ["conduit", "hono"]) {
+      Deno.removeSync(join(this.path, "examples", name), { recursive: true });
+    }
     // One of the original's tests; conformance_test.ts runs all of them.
     for (const end of ["input", "output"]) {
       const original = `tests/conformance/goovid/chatroom/alive.${end}`;
