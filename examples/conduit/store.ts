@@ -60,7 +60,7 @@ export class Store {
     const named = (name: string) => found.find(({ account }) => account?.username === name);
     return {
       ...tag && { tags: tag },
-      ...author && { author: named(author)?.account?.id ?? "nobody" },
+      ...author && { author: named(author)?.account?.id ?? "unknown" },
       ...favorited && { id: { in: named(favorited)?.favorites ?? [] } },
       ...following && { author: { in: following } },
     };

@@ -77,7 +77,7 @@ async function accounts(site: Site) {
   });
   for (const name of ["-", "forger"]) await site.refuses("401 token", `${name} GET /user`);
   await site.refuses("422 body", "- POST /users");
-  await site.refuses("404 profile", "- GET /profiles/nobody");
+  await site.refuses("404 profile", "- GET /profiles/unknown");
   for (const method of ["POST", "DELETE"]) {
     const profile = { username: "ann", bio: null, image: null, following: method === "POST" };
     assertEquals((await site.send(`bob ${method} /profiles/ann/follow`)).profile, profile);
