@@ -22,6 +22,11 @@ const builtIn = ("const let var return if else for of in new typeof instanceof v
   "true false null undefined Infinity Array BigInt Boolean Date JSON Map Math Number Object Set String")
   .split(" ");
 
+/** The calls and statements that hide no change of their argument. */
+const transparent = "parse safeParse structuredClone stringify assign keys hasOwn if return".split(
+  " ",
+);
+
 export function indexCodeOf({ index, version, sortable = [] }: AgentDefinition): IndexCode {
   const sources = sourcesOf(tokensOf(String(index)));
   const fields = new Map(Array.from(sources, ([field, source]) => [field, digestOf(source)]));
@@ -45,7 +50,9 @@ export function changedFields(
   const sources = sourcesOf(tokens);
   const known = new Set([...builtIn, ...declaredIn(tokens)]);
   const { "~updates": updates, "~entity": entity } = definition;
-  const written = writtenIn(tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade)));
+  const upgrade = tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade));
+  if (before.version !== definition.version && delegates(upgrade)) return [anyField];
+  const written = writtenIn(upgrade);
   return [...new Set([...sources.keys(), ...before.fields.keys()])].filter((field) => {
     const source = sources.get(field);
     if (source === undefined || before.fields.get(field) !== digestOf(source)) return true;
@@ -108,6 +115,20 @@ function declaredIn(tokens: Tokens): string[] {
     if (token !== "=>" && token !== "=" && token !== "of") return [];
     return variablesIn(tokens.slice(openerOf(tokens, at - 1), at));
   }));
+}
+
+/** Whether an upgrade gives its whole state to another function, other than to check or copy it, or to compute one property. */
+function delegates(tokens: Tokens): boolean {
+  const { parameters: [state], body } = partsOf(tokens);
+  return body.some((token, end) => {
+    if (token !== ")") return false;
+    const open = openerOf(body, end);
+    const callee = body[open - 1] ?? "";
+    if (callee !== "]" && (!isName(callee) || transparent.includes(callee))) return false;
+    const isForProperty = body[open - 2] === ":" && beginsEntry(body, open - 3);
+    return !isForProperty &&
+      splitTokens(body.slice(open + 1, end), ",").some((argument) => argument.join("") === state);
+  });
 }
 
 /** The properties that a function sets, other than by `name: old.name`. */

@@ -52,6 +52,9 @@ Deno.test("an upgrade changes the fields that it sets, and none that it only rea
     const [upgrade, fields] of [
       ["(old) => ({ ...old, name: old.customer, isOpen: old.status === 'open' })", ""],
       ["(old) => ({ customer: old.customer, status: old.state })", "status"],
+      ["(old) => ({ ...before.parse(old), total: totalOf(old) })", ""],
+      ["(old, from) => from < 2 ? old : migrate(old)", "*"],
+      ["(old, from) => steps.slice(from).reduce((state, step) => step(state), old)", "*"],
       ["({ buyer: customer, ...rest }) => ({ ...rest, customer })", "customer"],
       ["(old) => { if (old.n > 9) old.status = 'big'; return old; }", "status"],
       ["(old) => { old['status'] ??= 'new'; delete old.customer; return old; }", "customer,status"],

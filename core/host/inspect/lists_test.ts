@@ -147,7 +147,7 @@ Deno.test("the first list notices a rare value that an upgrade has renamed out o
   agent.act("100900", "note:canceled");
   agent.checkpoint();
   const respell = (old) => JSON.parse(JSON.stringify(old).replace("canceled", "cancelled"));
-  agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: (old) => respell(old) }));
+  agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: respell }));
   const where = { last: "cancelled" };
   assertEquals(agent.inspect("list", { where }).code, "indexing");
   assertEquals(keysOf(listAll(agent, { where: { count: 2 } })), ["100900"]);
