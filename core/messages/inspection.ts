@@ -71,6 +71,8 @@ export interface Inspections {
     readonly ask?: AnyMessage | undefined;
     /** Set if the caller only skips the entities, and so needs no `index`. */
     readonly onlyKeys?: boolean;
+    /** Set if the caller can read {@linkcode Page.packed}. */
+    readonly mayPack?: boolean;
   };
   /** With `by`, each value of that field is counted. */
   "ovid.count": Filter & { readonly by?: string | undefined; readonly resume?: CountPlace };
@@ -117,6 +119,8 @@ export interface Results {
 export type Page<Item> = {
   readonly items: readonly Item[];
   readonly next?: string;
+  /** The JSON of the items, in their place. Hosts and proxies pass one string on much faster than many objects. */
+  readonly packed?: string;
   /** Set by list_steps.ts, from the items that have an `error`. */
   readonly failed?: readonly FailedEntity[];
 };

@@ -6,6 +6,7 @@
 //   return progress.page;
 
 import type { IndexValue } from "../contract/index_fields.ts";
+import { readJson } from "../data/json.ts";
 import { sortKeyOf } from "../data/sort_key.ts";
 import { formatCursor } from "./cursor.ts";
 import {
@@ -62,7 +63,8 @@ export function advanceList<Query extends ListQuery, Item>(
 /** Moves the entities with an error, and those that lack their answer, to `failed`. */
 function withFailed<Item>(result: Page<Item>, isAsked: boolean): Page<Item> {
   const failed: FailedEntity[] = [];
-  const items = result.items.filter((item) => {
+  const all = result.packed === undefined ? result.items : readJson(result.packed) as Item[];
+  const items = all.filter((item) => {
     const { key, answer, error } = item as Results["ovid.list"]["items"][number];
     // In a list of failing work, each item has a text as its `error`.
     const hasFailed = isAsked ? answer === undefined : typeof error === "object";
@@ -90,7 +92,7 @@ function questionOf<Query extends ListQuery>(
   const { offset: _, ask, ...query } = progress.query;
   const wanted = progress.offset > 0
     ? { limit: Math.min(progress.offset, pageLimits.most), onlyKeys: true }
-    : { limit: missingIn(progress), ...ask && { ask } };
+    : { limit: missingIn(progress), ...ask && { ask, mayPack: true } };
   return { ...query, ...wanted, ...after !== undefined && { after } } as Query;
 }
 

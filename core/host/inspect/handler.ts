@@ -1,6 +1,7 @@
 // The handler of the questions of ../../messages/inspection.ts. An action is a request like any other, so it takes effect once.
 
 import type { AnyMessage } from "../../contract/agent.ts";
+import { lengths } from "../../data/lengths.ts";
 import {
   type EntitySummary,
   type Inspections,
@@ -79,12 +80,18 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   }
   if (question.type === "ovid.failing") {
     const earlier = relay?.found as Found<WorkView> | undefined;
-    const found = mergeFound(earlier, listFailing(step, question), question, (work) => work);
+    const { found } = mergeFound(earlier, listFailing(step, question), question, {
+      complete: (work) => work,
+    });
     return isLast ? pageOf(found) : forward(found);
   }
-  const found = listEntities(step, question, relay?.found as Found<EntitySummary> | undefined);
+  const earlier = relay?.found as Found<EntitySummary> | undefined;
+  const { found, texts } = listEntities(step, question, earlier);
   if (!isLast) return forward(found);
-  const page = pageOf(found, question.orderBy);
+  const packed = question.mayPack ? `[${texts.join()}]` : undefined;
+  // Escapes can double the length of packed items.
+  const isPacked = packed !== undefined && packed.length < lengths.part / 2;
+  const page = { ...pageOf(found, question.orderBy), ...isPacked && { items: [], packed } };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
   return { ...page, sortable: [...step.instance.definition.sortable ?? []] };
 }

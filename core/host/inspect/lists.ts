@@ -1,20 +1,15 @@
 // Lists the entities of an agent or a shard.
 
-import { jsonLength, lengths, roughLength, validateMessageBytes } from "../../data/lengths.ts";
+import { jsonLength, lengths, validateMessageBytes } from "../../data/lengths.ts";
 import { parseCursor } from "../../messages/cursor.ts";
-import {
-  type Asked,
-  type EntitySummary,
-  type Inspections,
-  pageLimits,
-} from "../../messages/inspection.ts";
+import { type EntitySummary, type Inspections, pageLimits } from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
 import { conditionsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { orderOf } from "./order.ts";
-import { findItems, type Found, mergeFound, placeLength, type Scan } from "./pages.ts";
+import { findItems, type Found, type Merged, mergeFound, placeLength, type Scan } from "./pages.ts";
 import { planScan, rangeOrdersOf, type Search, seekInNarrowRange } from "./plan.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
@@ -30,7 +25,7 @@ export function listEntities(
   step: Step,
   question: Question,
   earlier: Found<EntitySummary> | undefined,
-): Found<EntitySummary> {
+): Merged<EntitySummary> {
   const showsWork = question.type === "ovid.entities";
   const failing = showsWork && question.failing === true;
   const index = new IndexReader(step);
@@ -49,7 +44,7 @@ export function listEntities(
     if (question.onlyKeys) return { key };
     const [work] = workOf?.(key, 1) ?? [];
     const problem = failing ? problemOf(step, key) : undefined;
-    const asked = ask && withinPage(ask(key));
+    const asked = ask?.(key);
     const isLoaded = asked?.answer !== undefined;
     return {
       key,
@@ -63,7 +58,7 @@ export function listEntities(
     earlier,
     { ...own, problems },
     question,
-    (rowKey) => withinMessage(summaryOf(rowKey), question),
+    { complete: summaryOf, shorten: (item) => withinMessage(withinPage(item), question) },
   );
   // An entity of the page may have shown that a field has changed.
   if (needsIndex) index.require(conditions, order);
@@ -129,13 +124,12 @@ function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string>
 }
 
 /** One answer must leave room in the message for its key and its fields, or it would block the entities behind it. */
-function withinPage(asked: Asked): Asked {
-  // An escape makes six characters of one.
-  if (6 * roughLength(asked) <= lengths.answer) return asked;
-  const length = jsonLength(asked);
-  if (length <= lengths.answer) return asked;
+function withinPage(item: EntitySummary): EntitySummary {
+  const { answer = null, ...rest } = item;
+  const length = jsonLength(answer);
+  if (length <= lengths.answer) return item;
   const why = `the answer has ${length} characters, expected at most ${lengths.answer} in a list`;
-  return { error: { code: "tooLarge", why } };
+  return { ...rest, error: { code: "tooLarge", why } };
 }
 
 /** Turns an entity that no message can hold into a failure, so that its long key does not block the entities behind it. */

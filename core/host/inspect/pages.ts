@@ -1,7 +1,7 @@
 // Pages of items in the order of their places. A cursor is a place, so it means the same with any number of shards.
 
 import { digestOf } from "../../data/digest.ts";
-import { jsonLength, lengths } from "../../data/lengths.ts";
+import { lengths } from "../../data/lengths.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 import { type Page, pageLimits } from "../../messages/inspection.ts";
 import type { Ordering } from "../../messages/list_query.ts";
@@ -90,33 +90,46 @@ function cutAfter<Item>(items: Found<Item>["items"]): Found<Item> {
   return { items, rest: keyAfter(items.at(-1)?.[0] ?? "") };
 }
 
-/**
- * One page of what this shard and the earlier ones have found, as far as all of them cover it, and a message can hold it.
- *
- * @param complete Is called only for this shard's items that are within the limit, since it may run a query.
- */
+/** A page with the JSON of its items, which is made to measure them. */
+export type Merged<Item> = { readonly found: Found<Item>; readonly texts: readonly string[] };
+
+/** Makes the items of a page from what a scan has found. */
+interface ItemMaker<Own, Item> {
+  /** Is called only for the items that are within the limit, since it may run a query. */
+  complete(item: Own): Item;
+  /** Is called for an item that is longer than an answer may be. */
+  shorten?(item: Item): Item;
+}
+
+/** One page of what this shard and the earlier ones have found, as far as all of them cover it, and a message can hold it. */
 export function mergeFound<Own, Item>(
   earlier: Found<Item> | undefined,
   own: Found<Own>,
   { limit = pageLimits.usual }: { readonly limit?: number | undefined },
-  complete: (item: Own) => Item,
-): Found<Item> {
+  { complete, shorten }: ItemMaker<Own, Item>,
+): Merged<Item> {
   const [rest] = [own.rest, earlier?.rest].sort();
   const problems = sharedProblems(own, earlier);
   const all = own.items.map(([place, item]): [string, () => Item] => [place, () => complete(item)]);
   for (const [place, item] of earlier?.items ?? []) all.push([place, () => item]);
   if (earlier !== undefined) all.sort(byPlace);
   const items: [string, Item][] = [];
+  const texts: string[] = [];
+  const cut = () => ({ found: { ...cutAfter(items), problems }, texts });
   let length = 0;
   for (const [place, make] of all) {
     if (rest !== undefined && place >= rest) break;
-    if (items.length === limit) return { ...cutAfter(items), problems };
-    const item: [string, Item] = [place, make()];
-    length += jsonLength(item);
-    if (length > lengths.part && items.length > 0) return { ...cutAfter(items), problems };
-    items.push(item);
+    if (items.length === limit) return cut();
+    let item = make();
+    let text = JSON.stringify(item);
+    if (text.length > lengths.answer && shorten) text = JSON.stringify(item = shorten(item));
+    // An escape makes two characters of one in a place.
+    length += text.length + 2 * place.length + 6;
+    if (length > lengths.part && items.length > 0) return cut();
+    items.push([place, item]);
+    texts.push(text);
   }
-  return { items, rest, problems };
+  return { found: { items, rest, problems }, texts };
 }
 
 type Problems = Pick<Found<never>, "problems">;

@@ -46,7 +46,7 @@ export class RecentIndex {
 
   /** The `fields` row of an entity; null if it is deleted, and undefined if the store's index has it as it is. */
   textOf(rowKey: string): string | null | undefined {
-    return this.#texts.get(rowKey);
+    return this.#texts.size === 0 ? undefined : this.#texts.get(rowKey);
   }
 
   /** See {@linkcode StoreReader.keys}. */
