@@ -21,6 +21,11 @@ export function replaceFile(
   Deno.writeTextFileSync(draft, text, options);
   sync(draft, { write: true });
   Deno.renameSync(draft, path);
+  syncFolderOf(path);
+}
+
+/** Makes the names in a file's folder survive a loss of power. */
+export function syncFolderOf(path: string): void {
   // Windows cannot open a folder, and logs changes of names itself.
   if (Deno.build.os !== "windows") sync(dirname(path), { read: true });
 }

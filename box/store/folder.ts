@@ -22,6 +22,8 @@ import {
   restartLog,
   SqliteReader,
 } from "./sqlite.ts";
+import type { DraftProgress } from "./draft.ts";
+import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
 import { Writer } from "./writer.ts";
 
 /** The name of the file of a store. */
@@ -61,6 +63,9 @@ function writeError(path: string, why: string): OvidError {
 export class FileStore implements Store {
   readonly name: string;
   readonly path: string;
+  /** Called after each transaction while the file is being rewritten. */
+  observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined;
+  #hasFile = false;
   #reader: SqliteReader | undefined;
   /** For {@linkcode commit}. */
   #database: Database | undefined;
@@ -73,11 +78,11 @@ export class FileStore implements Store {
   }
 
   get(table: Table, key: string): string | undefined {
-    return this.#reader?.get(table, key);
+    return this.#openReader()?.get(table, key);
   }
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
-    return this.#reader?.keys(table, from, limit, range) ?? [];
+    return this.#openReader()?.keys(table, from, limit, range) ?? [];
   }
 
   commit(changes: readonly Change[]): void {
@@ -90,13 +95,29 @@ export class FileStore implements Store {
     } catch (error) {
       throw writeError(this.path, messageOf(error));
     }
+    void this.observer?.(changes);
     this.written();
   }
 
   /** Its file has a transaction. */
   written(): void {
     this.#reader?.refresh();
-    this.#reader ??= new SqliteReader(this.path, "live");
+    this.#hasFile = true;
+    this.#openReader();
+  }
+
+  #openReader(): SqliteReader | undefined {
+    return this.#hasFile ? this.#reader ??= new SqliteReader(this.path, "live") : undefined;
+  }
+
+  /** Closes the file for the time of `act`. If it cannot be opened again, each read tries that. */
+  whileClosed<T>(act: () => T): T {
+    this.close();
+    try {
+      return act();
+    } finally {
+      this.written();
+    }
   }
 
   /** Frees what {@linkcode commit} has used. */
@@ -109,6 +130,7 @@ export class FileStore implements Store {
     this.endCommits();
     this.#reader?.close();
     this.#reader = undefined;
+    this.#hasFile = false;
   }
 }
 
@@ -118,6 +140,10 @@ export class StoreFolder implements Stores {
   readonly #open = new Map<string, FileStore>();
   /** The names of the stores that views read, once for each. */
   readonly #viewed: string[] = [];
+  /** The running rewrites, by the names of their stores. */
+  readonly #rewrites = new Map<string, { stop: AbortController; ended: Promise<unknown> }>();
+  /** The stores whose transactions wait, since their files are being replaced. */
+  readonly #paused = new Map<string, Promise<unknown>>();
   #writer: Writer | undefined;
   #isClosed = false;
 
@@ -130,7 +156,7 @@ export class StoreFolder implements Stores {
     return this.#open.getOrInsert(name, new FileStore(this.#folder, name, true));
   }
 
-  open(name: string): Store {
+  open(name: string): FileStore {
     return this.#open.getOrInsertComputed(name, () => new FileStore(this.#folder, name, false));
   }
 
@@ -153,6 +179,7 @@ export class StoreFolder implements Stores {
    * @throws {OvidError} `store.refused` if it may be tried again, as on a full disk; else `store.corrupt`.
    */
   async write({ name }: Store, changes: readonly Change[]): Promise<void> {
+    while (this.#paused.has(name)) await this.#paused.get(name);
     const store = this.#open.get(name);
     if (store === undefined || this.#isClosed) {
       throw new Error(`Cannot write to "${name}": it is closed`);
@@ -160,7 +187,42 @@ export class StoreFolder implements Stores {
     store.endCommits();
     const why = await (this.#writer ??= new Writer()).ask({ path: store.path, changes });
     if (why !== null) throw writeError(store.path, why);
+    const copied = store.observer?.(changes);
     store.written();
+    await copied;
+  }
+
+  /**
+   * Replaces the file of a store by one without deleted text and free pages, as rewrite.ts describes.
+   *
+   * @throws {Error} if the store keeps its old file; with the code `store.corrupt` if that is damaged.
+   */
+  async rewrite(name: string, options: RewriteOptions = {}): Promise<DraftProgress> {
+    while (this.#rewrites.has(name)) await this.#rewrites.get(name)?.ended;
+    if (this.#isClosed) throw new Error("the box has ended");
+    const store = this.open(name);
+    const stop = new AbortController();
+    const signal = AbortSignal.any([stop.signal, options.signal ?? stop.signal]);
+    // An empty transaction gives a store of release 0.1.0 its checksum tables.
+    const done = this.write(store, []).then(() =>
+      rewrite({
+        path: store.path,
+        isViewed: () => this.#viewed.includes(name),
+        observe: (observer) => store.observer = observer,
+        withoutWriter: (act) => this.#withoutWriter(store, act),
+        withoutReader: (act) => store.whileClosed(act),
+      }, { ...options, signal })
+    ).finally(() => this.#rewrites.delete(name));
+    this.#rewrites.set(name, { stop, ended: done.catch(() => {}) });
+    return await done;
+  }
+
+  #withoutWriter<T>({ name, path }: FileStore, act: () => Promise<T>): Promise<T> {
+    // The thread answers in order, so the observer has had all earlier transactions when `act` begins.
+    const done = Promise.resolve(this.#writer?.ask({ path })).then(act)
+      .finally(() => this.#paused.delete(name));
+    this.#paused.set(name, done.catch(() => {}));
+    return done;
   }
 
   /** Closes the stores that no view reads, except for these. The result says whether a store is needed, also a later one. */
@@ -169,7 +231,9 @@ export class StoreFolder implements Stores {
     for (const store of [...this.#open.values()]) {
       if (!kept.has(store.name)) await this.#close(store);
     }
-    return (name) => kept.has(name) || this.#open.has(name);
+    return (name) =>
+      kept.has(name) || this.#open.has(name) ||
+      this.#rewrites.keys().some((each) => draftOf(each) === name);
   }
 
   async close(): Promise<void> {
@@ -179,6 +243,9 @@ export class StoreFolder implements Stores {
   }
 
   async #close(store: FileStore): Promise<void> {
+    const running = this.#rewrites.get(store.name);
+    running?.stop.abort(new Error("the store is no longer in use"));
+    await running?.ended;
     // A failure loses nothing: the write-ahead log stays, and the next connection reads it.
     await this.#writer?.ask({ path: store.path }).catch(() => {});
     store.close();
