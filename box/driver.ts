@@ -29,6 +29,7 @@ import { socketsCaughtUp } from "../transport/socket_events.ts";
 import { earlyMsMax } from "../transport/timer.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/files.ts";
+import { DiskMonitor } from "./disk_monitor.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
 
 /** The host that a driver runs, and where its effects go. */
@@ -95,6 +96,7 @@ export class Driver {
   readonly #options: DriverOptions;
   readonly #commit: CommitPath;
   readonly #budget: Budget;
+  readonly #monitor: DiskMonitor;
   /** Set while the budget is about to be renewed. */
   #renewal: ClockTimer | undefined;
   /** Whether a step is planned for the work that waits for the disk or a link. */
@@ -122,6 +124,9 @@ export class Driver {
   constructor(options: DriverOptions) {
     this.#options = options;
     const { journal, journal: { stores }, host, clock } = options;
+    const failed = (error: unknown) => this.#fail(error);
+    this.#monitor = new DiskMonitor({ journal, condition: host.disk, note: options.note, failed });
+    host.unsynced.release(0);
     host.limitBy(
       this.#budget = new Budget(clock, {
         isDiskBehind: (writers) => this.isDiskBehind(writers),
@@ -135,7 +140,7 @@ export class Driver {
           stored: () => host.stored,
           write: (store, changes, done) =>
             void this.#guard(
-              () => stores.write(store, changes).catch(refusalIn),
+              () => this.#monitor.time("a store", stores.write(store, changes)).catch(refusalIn),
               (why) => this.#closed || done(why ?? undefined),
             ),
           after: (ms, act) => this.#after(ms, act),
@@ -147,12 +152,15 @@ export class Driver {
       setWakeUp: (at) => this.#setWakeUp(at),
       earlyMax: earlyMsMax,
       append: (records) => journal.append(records),
-      sync: () => {
+      sync: (length) => {
         const begunAt = this.#syncingSince = clock.now();
+        const ended = this.#monitor.watch.begin("the journal", length);
         void this.#guard(() => journal.commit(), () => {
           this.#syncMs = clock.now() - begunAt;
           this.#syncingSince = undefined;
+          ended();
           this.#commit.synced();
+          if (host.unsynced.release(this.#commit.writes.synced)) this.#stepInputs();
         });
       },
       rebuild: (agent) => void this.#guard(() => this.#rebuild(agent)),
@@ -195,6 +203,7 @@ export class Driver {
     for (const agent of images.keys()) {
       if (!host.agents.includes(agent) && !elsewhere?.has(agent)) this.#kept.add(agent);
     }
+    if (this.#options.journal.stores?.probe) this.#monitor.watch.startProbes();
     this.#step(() => host.boot(clock.now(), images));
   }
 
@@ -297,7 +306,7 @@ export class Driver {
 
   /** See `Backpressure.isDiskBehind`. */
   isDiskBehind(writers: Parameters<Backpressure["isDiskBehind"]>[0]): boolean {
-    return this.#recheckIf(this.#commit.isDiskBehind(writers));
+    return this.#recheckIf(this.#commit.isDiskBehind(writers, this.#options.host.unsynced.length));
   }
 
   /** Returns `isBlocked`. If that is true, a later step resumes the work that waits, or refuses what has expired. */
@@ -314,7 +323,7 @@ export class Driver {
         note({
           agent: undefined,
           event: "disk.slow",
-          detail: `a sync takes over ${slowSyncMs} ms`,
+          detail: `agents wait for a sync that takes over ${slowSyncMs} ms`,
         });
       }
       if (host.queued > 0) this.#stepInputs();
@@ -336,6 +345,7 @@ export class Driver {
 
   #stop(): void {
     this.#closed = true;
+    this.#monitor.close();
     this.#renewal?.stop();
     this.#timer?.stop();
     this.#reclaim?.stop();

@@ -19,6 +19,7 @@ import { NoteThrottle } from "../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
 import { readingEvent } from "./driver.ts";
 import type { PluginSource } from "./plugins/source.ts";
+import { diskEvents } from "../core/host/disk_watch.ts";
 import { unknownFieldEvent } from "../core/host/unknown_fields.ts";
 
 /** A log that discards everything. */
@@ -26,7 +27,14 @@ export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
 
 /** The notes of a box or its replicas that are always logged as warnings, and the explanation to log for each. */
 const ownWarnings: ReadonlyMap<string, string> = new Map([
-  ["disk.slow", "the agents of this box wait until the disk has caught up"],
+  [
+    diskEvents.slow,
+    "writes on this box are late, and its leaders hand over to boxes with quicker disks",
+  ],
+  [
+    diskEvents.stalled,
+    "writes on this box wait, and its leaders hand over. Check the disk; the box goes on when it answers",
+  ],
   ["journal.full", "the journal goes on, and grows until the disk has room for a snapshot"],
   [
     "grid.forked",
@@ -209,6 +217,9 @@ export class BoxLogger {
     const { debug, news, warnings } = this.#options;
     const change = news?.get(event);
     if (change !== undefined) this.#log.info(`agent ${agent} ${change}`);
+    if (event === diskEvents.recovered) {
+      return this.#log.info(`box ${event}: syncs are quick again`);
+    }
     if (event === readingEvent) {
       return this.#log.info(`agent ${agent} has been reading its data for ${detail} s`);
     }

@@ -49,6 +49,8 @@ export function makeStatusSchema() {
     held: count,
     /** How long the last sync of the disk took; null before the first. */
     syncMs: count.nullable().default(null),
+    /** What is wrong with its disk, as an adjective such as "slow". `awaits` or `objections` has the details. */
+    disk: z.string().optional(),
     /** What a restart would read from the disk. */
     journalBytes: count,
     /** The replicas on other boxes that have written to those of this box. */
@@ -157,6 +159,11 @@ export function statusOf(
     if (needs === undefined) return { agent: name, life, says };
     return { agent: name, life, says: { ...says, ready: false }, needs: String(needs) };
   });
+  const { troubles } = host.disk;
+  for (const { description, isGrave } of troubles) {
+    if (isGrave) awaits.unshift(`its disk, which ${description}`);
+    else objections.push(`has a disk that ${description}`);
+  }
   const running = gridStatusOf(options);
   return {
     type: "status",
@@ -170,6 +177,7 @@ export function statusOf(
     queued: host.queued,
     held: driver.held,
     syncMs: driver.syncMs ?? null,
+    ...troubles[0] && { disk: troubles[0].name },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
     heard,
     founders,

@@ -19,7 +19,7 @@ export function openProbe(
   ctx: GatewayContext,
   request: HttpRequest,
 ): GatewayAnswer | undefined {
-  const refusal = refuseProbe(request, state.isStopping);
+  const refusal = refuseProbe(request, state.isStopping, internalsOf(ctx).disk);
   if (refusal !== undefined) return refusal;
   state.health.probes.set(request.id, request.headers["origin"]);
   if (state.health.asks === 0) askAgents(state, ctx);
@@ -39,7 +39,9 @@ export function askAgents(state: Gateway, ctx: GatewayContext): void {
 
 /** An agent has answered something. */
 export function noteAnswer(state: Gateway, ctx: GatewayContext): void {
-  if (state.health.asks > 0 && ctx.attrs.expose.includes(ctx.from)) endProbes(state, ctx, healthy);
+  if (state.health.asks > 0 && ctx.attrs.expose.includes(ctx.from)) {
+    endProbes(state, ctx, healthy(internalsOf(ctx).disk));
+  }
 }
 
 export function endProbes({ health }: Gateway, ctx: GatewayContext, answer: GatewayAnswer): void {

@@ -2,12 +2,16 @@
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { healthPath } from "../../core/grid/gateway.ts";
-import { type GatewayAnswer, stoppingAnswer, wrongMethod } from "./answer.ts";
+import type { DiskCondition } from "../../core/host/disk_condition.ts";
+import { errorAnswer, type GatewayAnswer, stoppingAnswer, wrongMethod } from "./answer.ts";
 
 /** Less than the second that a probe of Kubernetes waits by default. */
 export const probeMs = 750;
 
-export const healthy: GatewayAnswer = { status: 200, body: '{"healthy":true}' };
+/** The answer of a gateway that can serve. A disk that is only slow is no failure: all boxes may have one. */
+export function healthy({ troubles: [trouble] }: DiskCondition): GatewayAnswer {
+  return { status: 200, body: JSON.stringify({ healthy: true, disk: trouble?.name }) };
+}
 
 /** HAProxy's default is OPTIONS. */
 const methods: readonly string[] = ["GET", "HEAD", "OPTIONS"];
@@ -21,7 +25,10 @@ export function isProbe({ path, method, headers }: HttpRequest): boolean {
 export function refuseProbe(
   { method }: HttpRequest,
   isStopping: boolean,
+  { troubles: [trouble] }: DiskCondition,
 ): GatewayAnswer | undefined {
   if (!methods.includes(method)) return wrongMethod(method, methods.join(", "));
-  return isStopping ? stoppingAnswer : undefined;
+  if (isStopping) return stoppingAnswer;
+  if (!trouble?.isGrave) return undefined;
+  return errorAnswer(503, `The disk of this box is ${trouble.name}`, true, { disk: trouble.name });
 }

@@ -128,6 +128,10 @@ export interface JournalStores extends Stores {
   write(store: Store, changes: readonly Change[]): Promise<void>;
   /** Like `Journal.compact`. The snapshot counts only once its checkpoints are reached. Returns whether it does. */
   compact(snapshot: SnapshotParts, checkpoints: Checkpoints): Promise<boolean>;
+  /** Syncs the journal even if it has no new records, to test the disk. Absent without a disk. */
+  probe?(): Promise<void>;
+  /** Passes each write and sync of later snapshots through `watch`. Absent without a disk. */
+  watchSnapshots?(watch: <T>(work: Promise<T>) => Promise<T>): void;
   /** Deletes the stores that are neither named nor in use. */
   prune(inUse: () => ReadonlySet<string>): Promise<void>;
   /** Like `Journal.read`, for an image that is needed only within `use`, and need not fit in memory. */

@@ -12,11 +12,8 @@ export interface JournalFile {
   write(bytes: Uint8Array<ArrayBuffer>, offset: number): Promise<number>;
   /** Cuts or extends the file to this length. What is new reads as zeroes. */
   truncate(bytes: number): Promise<void>;
-  /**
-   * Resolves once the written data and the file's length would survive a loss of power. `isShort`: little was written,
-   * and there is no other work to do meanwhile.
-   */
-  sync(isShort?: boolean): Promise<void>;
+  /** Resolves once the written data and the file's length would survive a loss of power. */
+  sync(): Promise<void>;
   /** Closes the file without a sync. */
   close(): void;
 }
@@ -129,7 +126,6 @@ export const realFiles: JournalFiles = {
       let left = await file.tryLock(true) ? size - freedBytes : 0;
       for (; left > 0; left -= freedBytes) {
         await file.truncate(left);
-        pace.freed(performance.now());
         await pause(freePauseMs);
       }
     }
@@ -176,62 +172,27 @@ async function exists(folder: string): Promise<boolean> {
   }
 }
 
-/** Tells whether the disk has been quick lately, so that a sync on the box's own thread does not block it for long. */
-export class DiskPace {
-  #averageMs = 2 * quickSyncMs;
-  /** When the disk was last seen to be busy. */
-  #busyAt = -Infinity;
-
-  /** A sync took this long. */
-  synced(ms: number, now: number): void {
-    this.#averageMs += (ms - this.#averageMs) / averagedSyncs;
-    if (ms > stallMs) this.#busyAt = now;
-  }
-
-  /** Part of a large file was deleted: ext4 frees its blocks up to 4 s later, and syncs then take up to 0.15 s. */
-  freed(now: number): void {
-    this.#busyAt = now;
-  }
-
-  /** Whether the next sync will probably be quick. */
-  isQuick(now: number): boolean {
-    return this.#averageMs < quickSyncMs && now - this.#busyAt > busyMs;
-  }
-}
-
-/** Quick syncs take less than this on average, in milliseconds. */
-const quickSyncMs = 1;
-
-/** How many syncs the average follows. */
-const averagedSyncs = 16;
-
-/** Slow syncs come in groups. After one that took longer than `stallMs`, the disk counts as busy for `busyMs`. */
-const stallMs = 25;
-const busyMs = 10_000;
-
-const pace = new DiskPace();
+/** For how long after a sync of a file the disk is trusted to take a write without blocking. */
+const trustedMs = 100;
 
 function fileOf(file: Deno.FsFile): JournalFile {
   let position = 0;
+  let syncedAt = -Infinity;
   return {
-    // Async, so that a simulated write may wait. This one does not: it only copies to the system's memory, and handing
-    // it to another thread costs more than the copy. Only the sync waits for the disk.
-    // deno-lint-ignore require-await
+    // A write usually only copies to the system's memory, and handing it to another thread costs more than the copy. But
+    // a file system that hangs blocks writes too, so only a busy journal takes that risk.
     async write(bytes, offset) {
       if (offset !== position) file.seekSync(offset, Deno.SeekMode.Start);
-      const written = file.writeSync(bytes);
+      const isTrusted = performance.now() < syncedAt + trustedMs;
+      const written = isTrusted ? file.writeSync(bytes) : await file.write(bytes);
       position = offset + written;
       return written;
     },
     truncate: (bytes) => file.truncate(bytes),
-    // Syncing on another thread costs half of the processor time of a short commit. But a slow synchronous sync would
-    // block the box, so it is used only while the disk proves to be quick.
-    async sync(isShort = false) {
-      const began = performance.now();
-      if (isShort && pace.isQuick(began)) file.syncDataSync();
-      else await file.syncData();
-      const now = performance.now();
-      pace.synced(now - began, now);
+    // Always on another thread: even a quick disk may hang, and the box must then still answer and stop.
+    async sync() {
+      await file.syncData();
+      syncedAt = performance.now();
     },
     close: () => file.close(),
   };

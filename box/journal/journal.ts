@@ -5,7 +5,6 @@
 import { join } from "@std/path";
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   encodeGroupLines,
@@ -51,9 +50,6 @@ const leavingHops = 2;
 
 /** The file of a journal doubles its length until it grows by this much. */
 const spareBytesMax = 1024 * 1024;
-
-/** A short group is that of one message: a record of its agent, and a few of the ledger. */
-const shortRecordsMax = 4;
 
 /** How much of a snapshot is written between two syncs: one sync for all of it would delay those of records. */
 const snapshotStretchBytes = 4 * 1024 * 1024;
@@ -122,13 +118,11 @@ export async function openJournal(
 interface Group {
   lines: string;
   records: number;
-  /** How many of them are not of a ledger; counted only while the group is short. */
-  own: number;
   /** Present once a caller waits for the group. */
   synced?: PromiseWithResolvers<void>;
 }
 
-const emptyGroup = (): Group => ({ lines: "", records: 0, own: 0 });
+const emptyGroup = (): Group => ({ lines: "", records: 0 });
 
 /** The end of a generation: `last` is its last group, and later appends belong to the next generation. */
 interface Cut {
@@ -184,6 +178,7 @@ class FileJournal implements Journal {
   #compaction: Promise<unknown> = Promise.resolve();
   /** Settles when no other task reads or replaces files. */
   #exclusive: Promise<unknown> = Promise.resolve();
+  #watch = <T>(work: Promise<T>) => work;
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
 
@@ -232,8 +227,6 @@ class FileJournal implements Journal {
     }
     this.#filling.lines += lines;
     this.#filling.records += records.length;
-    if (this.#filling.records > shortRecordsMax) return;
-    for (const { record } of records) if (!isLedgerRecord(record)) this.#filling.own++;
   }
 
   commit(): Promise<void> {
@@ -260,6 +253,12 @@ class FileJournal implements Journal {
       view: (name) => stores.view(name),
       write: (store, changes) => stores.write(store, changes),
       compact: (snapshot, checkpoints) => this.#compact(snapshot, checkpoints),
+      probe: () => {
+        if (this.#failure !== undefined || this.#closing !== undefined) return this.commit();
+        this.#wake();
+        return (this.#filling.synced ??= Promise.withResolvers()).promise;
+      },
+      watchSnapshots: (watch) => void (this.#watch = watch),
       prune: (inUse) => this.#exclusively(() => this.#prune(inUse())),
       stream: async (agent, use) => {
         using open = new DisposableStack();
@@ -390,10 +389,10 @@ class FileJournal implements Journal {
       let [bytes, synced] = [0, 0];
       const pause = inStretches();
       for (const chunk of writeSnapshot(generation, snapshot, (line) => firstLine = line)) {
-        await writeAll(file, path, chunk, bytes);
+        await this.#watch(writeAll(file, path, chunk, bytes));
         bytes += chunk.length;
         if (bytes - synced >= snapshotStretchBytes) {
-          await attempt("sync", path, () => file.sync());
+          await attempt("sync", path, () => this.#watch(file.sync()));
           synced = bytes;
         }
         await pause();
@@ -460,7 +459,7 @@ class FileJournal implements Journal {
           const group = this.#filling;
           this.#filling = emptyGroup();
           await this.#write(group);
-          isMarked = false;
+          isMarked &&= group.records === 0;
           // What waited for the sync leaves before the next write. A turn of the event loop would cost more.
           for (let hop = 0; hop < leavingHops; hop++) await undefined;
         } else if (isMarked) break;
@@ -476,8 +475,8 @@ class FileJournal implements Journal {
   }
 
   async #write(group: Group): Promise<void> {
-    if (group.records === 0) return;
     this.#writing = group;
+    if (group.records === 0) return group.synced && await this.#probe(group);
     const bytes = encodeGroupLines(this.#nextSequence, group.lines);
     const current = this.#current();
     try {
@@ -489,8 +488,7 @@ class FileJournal implements Journal {
       await this.#put(bytes);
     }
     // The next group must not be written before this sync: decodeJournal() relies on it.
-    const isShort = group.own <= 1 && group.records <= shortRecordsMax;
-    await attempt("sync", current.path, () => this.#file.sync(isShort));
+    await attempt("sync", current.path, () => this.#file.sync());
     current.bytes += bytes.length;
     this.#nextSequence += 1;
     this.#stats.groups += 1;
@@ -498,6 +496,13 @@ class FileJournal implements Journal {
     this.#stats.bytes += bytes.length;
     this.#writing = undefined;
     group.synced?.resolve();
+  }
+
+  /** Writes the mark again, since the sync of an unchanged file may not reach the disk. */
+  async #probe(empty: Group): Promise<void> {
+    if (this.#room > 0) await this.#markSynced();
+    await attempt("sync", this.#current().path, () => this.#file.sync());
+    empty.synced?.resolve();
   }
 
   /** Writes behind the last group. */
@@ -542,7 +547,8 @@ class FileJournal implements Journal {
   /** Once the snapshot's name is on disk, the older generations are no longer needed. */
   async #putSnapshot(generation: number, file: JournalFile, bytes: number): Promise<void> {
     try {
-      await giveName(this.#files, this.#folder, file, snapshotPath(this.#folder, generation));
+      const path = snapshotPath(this.#folder, generation);
+      await this.#watch(giveName(this.#files, this.#folder, file, path));
     } finally {
       file.close();
     }

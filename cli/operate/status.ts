@@ -46,8 +46,8 @@ It shows the version of the grid that runs, or the change that is under way and 
 of that version, and says so if the file GRID differs from it.
 --live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
-state. It is not ready if one of its agents has failed for good. They never wait for a quorum: if too few boxes are up
-for a group, --ready says so and exits with 0, so that the next box can be started.
+state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
+if too few boxes are up for a group, --ready says so and exits with 0, so that the next box can be started.
 With --wait, a script can restart one box after another.
 
 To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow
@@ -133,7 +133,9 @@ async function probe(
     !("fault" in answer) && (answer.status.awaits.length === 0 || !call.has("ready"));
   const look = () => askStatus(transport, box, addresses.get(box) ?? box);
   const answer = await lookUntil(isFine, waitMs, look);
-  const condition = `${box} is ${call.has("ready") ? "ready" : "live"}`;
+  const disk = "fault" in answer ? undefined : answer.status.disk;
+  const caveat = disk === undefined ? "" : `, but its disk is ${disk}`;
+  const condition = `${box} is ${call.has("ready") ? "ready" : "live"}${caveat}`;
   const lacking = call.has("ready") ? lacksAt(answer) : [];
   print(isFine(answer) ? lacking[0] ?? condition : describeAnswer(answer));
   return isFine(answer) ? exitCodes.fine : exitCodes.failure;
@@ -250,7 +252,7 @@ export function asText(
     `${status.queued}`,
     `${status.held}`,
     formatBytes(status.journalBytes),
-    inMs(status.syncMs),
+    status.disk === "stalled" ? status.disk : inMs(status.syncMs),
     `${status.links.filter((link) => link.up).length}/${status.links.length}`,
     inMs(slowest(status.links)),
   ]);

@@ -83,7 +83,9 @@ export class WholeStatus {
 
   /** What keeps a replica from being of use; undefined if nothing does. */
   #troubleOf({ id, box }: AgentEntry, leader: Reported | undefined): string | undefined {
-    if (this.#answers.some((answer) => answer.box === box && "fault" in answer)) return "is down";
+    const answer = this.#answers.find((each) => each.box === box);
+    if (answer !== undefined && "fault" in answer) return "is down";
+    if (answer?.status.disk !== undefined) return `has a ${answer.status.disk} disk`;
     const status = this.#statusOf(id);
     if (status === undefined) return "is missing";
     const { life, says, needs } = status;

@@ -29,7 +29,7 @@ export class Backlog {
     const { context: { self }, priority, overload } = agent;
     this.callers = new CallerQueues({
       reply: ({ envelope }, message) =>
-        effects.mail(self, envelope.from, wrapReply(priority, envelope, message), undefined),
+        effects.mailAtOnce(self, envelope.from, wrapReply(priority, envelope, message)),
       isCongested({ envelope }) {
         const links = effects.budget?.backpressure;
         // An answer goes back through the proxy that the request came by.

@@ -44,8 +44,8 @@ export interface CommitDuties extends WakeUpClock {
   ended(agent: AgentId): void;
   /** Hands records to the disk; the next sync covers them. */
   append(records: readonly Append[]): void;
-  /** Begins to write and sync all appended records. Calls {@linkcode CommitPath.synced} when that is done. */
-  sync(): void;
+  /** Begins to write and sync all appended records, of this length. Calls {@linkcode CommitPath.synced} when that is done. */
+  sync(length: number): void;
   /** Rebuilds a faulted agent from the disk, which has all its records now. Then {@linkcode CommitPath.rebuilt}. */
   rebuild(agent: AgentId): void;
   /**
@@ -234,11 +234,17 @@ export class CommitPath {
     return this.#held.length;
   }
 
-  /** See `Backpressure.isDiskBehind`. */
-  isDiskBehind(writers: keyof typeof unsyncedLengthMax): boolean {
+  /** How many writes the journal has got, how many the running sync covers, and how many are on disk. */
+  get writes(): { readonly written: number; readonly syncing: number; readonly synced: number } {
+    return { written: this.#written, syncing: this.#syncing, synced: this.#synced };
+  }
+
+  /** See `Backpressure.isDiskBehind`. `mailLength` is that of the mail which waits within the host. */
+  isDiskBehind(writers: keyof typeof unsyncedLengthMax, mailLength = 0): boolean {
     const max = unsyncedLengthMax[writers];
     if (writers === "replicas") return this.#unsyncedLength >= max;
-    return this.#unsyncedLength + this.#heldLength >= max || this.#held.length >= heldMax / 2;
+    return this.#unsyncedLength + this.#heldLength + mailLength >= max ||
+      this.#held.length >= heldMax / 2;
   }
 
   /** Whether records wait for the disk, or agents wait to be rebuilt. */
@@ -309,7 +315,7 @@ export class CommitPath {
     if (this.#written > this.#syncing && this.#syncing === this.#synced) {
       this.#syncing = this.#written;
       this.#syncingLength = this.#unsyncedLength;
-      this.#duties.sync();
+      this.#duties.sync(this.#syncingLength);
     }
     // An agent restarts from what the disk holds, which must be all that it appended.
     for (const [agent, writes] of this.#faulted) {

@@ -352,6 +352,10 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.budget;
   }
 
+  get disk(): Effects["disk"] {
+    return this.#effects.disk;
+  }
+
   get holdsWork(): boolean {
     return this.#effects.holdsWork;
   }

@@ -10,7 +10,7 @@ import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "./limited_
 import { takeFault, takeRefusal } from "./faults.ts";
 import type { AgentInstance } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
-import { type Priority, priorityOf } from "./priority.ts";
+import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "./queue.ts";
 import type { Refusals } from "./refusals.ts";
 import type { Timer } from "./timers.ts";
@@ -33,6 +33,7 @@ export interface Hosted {
   readonly context: RecordingContext;
   readonly priority: Priority;
   readonly overload: OverloadMark;
+  readonly isRelay: boolean;
 }
 
 /** What the dispatcher and the scheduler of a host share. */
@@ -84,7 +85,12 @@ export class Dispatcher {
   add(instance: AgentInstance): RecordingContext {
     const context = new RecordingContext(instance, this.#effects, this.#queue);
     const priority = priorityOf(context.self, instance.definition);
-    this.#agents.set(context.self, { context, priority, overload: new OverloadMark() });
+    this.#agents.set(context.self, {
+      context,
+      priority,
+      overload: new OverloadMark(),
+      isRelay: isRelay(instance.definition),
+    });
     this.#last = undefined;
     return context;
   }
@@ -191,6 +197,10 @@ export class Dispatcher {
 
   deliver(envelope: Envelope, sender?: AgentInstance, hasWaited = false): void {
     const { from, to, message } = envelope;
+    const { unsynced } = this.#effects;
+    if (sender !== undefined && sender.writes > unsynced.synced && this.find(to)?.isRelay) {
+      return unsynced.hold(envelope, sender.writes) ? undefined : this.#refusals.overflow(to);
+    }
     const context = this.#running(to);
     if (
       context?.instance.data !== undefined && !hasWaited && this.#waiting.mustWait(context.instance)
@@ -217,6 +227,20 @@ export class Dispatcher {
     if (typeof trace === "string") this.#effects.trace = trace;
     this.#run(context, from, limitedMail(context, handler, from, message), message, context);
     this.#effects.trace = undefined;
+  }
+
+  /** Gives relays that are about to end the mail that waits for the disk. What they send then waits instead. */
+  deliverUnsynced(ending: readonly AgentId[]): void {
+    const relays = new Set(ending.flatMap((agent) => this.#agents.get(agent) ?? []));
+    const isForOne = ({ to }: Envelope) => {
+      const receiver = this.find(to);
+      return receiver !== undefined && relays.has(receiver);
+    };
+    for (const { envelope, writes } of this.#effects.unsynced.takeFor(isForOne)) {
+      const instance = this.#running(envelope.to)?.instance;
+      if (instance !== undefined) instance.writes = Math.max(instance.writes, writes);
+      this.deliver(envelope);
+    }
   }
 
   // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are

@@ -35,6 +35,8 @@ import { formatAttrsRecord } from "./records/recorded_attrs.ts";
 import { discardRecord } from "./records/discard.ts";
 import { isArriving } from "./records/row_records.ts";
 import type { Budget } from "./budget.ts";
+import { DiskCondition } from "./disk_condition.ts";
+import { UnsyncedMail } from "./unsynced_mail.ts";
 import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
 import type { HostOptions } from "./options.ts";
@@ -144,6 +146,10 @@ export class Effects {
   trace: string | undefined;
   /** See `Host.limitBy`. */
   budget: Budget | undefined;
+  readonly disk: DiskCondition = new DiskCondition();
+  readonly unsynced: UnsyncedMail = new UnsyncedMail();
+  /** Set during {@linkcode mailAtOnce}. */
+  isIndependent = false;
   readonly timers: Timers;
   readonly #options: EffectsOptions;
   readonly #random: Random;
@@ -452,6 +458,24 @@ export class Effects {
     if (router.boxOf(to) !== box) return this.mail(from, to, message, undefined);
     counters.sent++;
     this.#sends.push({ from, to, message: copyJson(message), box });
+  }
+
+  /** Sends mail of the host that follows from no record, such as a refusal for overload. No handler may be running. */
+  mailAtOnce(from: AgentId, to: AgentId, message: AnyMessage): void {
+    if (this.unsynced.synced === Infinity) return this.mail(from, to, message, undefined);
+    this.#releaseRest(this.writes + Math.sign(this.#appends.length));
+    this.isIndependent = true;
+    this.mail(from, to, message, undefined);
+    this.isIndependent = false;
+    this.#releaseRest(0);
+  }
+
+  /** Lets the sends and outputs that no release names yet wait for so many writes. */
+  #releaseRest(writes: number): void {
+    const [sends, outputs] = [this.#sends.length, this.#outputs.length];
+    const last = this.#releases.at(-1);
+    if (sends === (last?.sends ?? 0) && outputs === (last?.outputs ?? 0)) return;
+    this.#releases.push({ writes, sends, outputs });
   }
 
   #drop(what: "unknown" | "lost", from: AgentId, to: AgentId, type: string): void {

@@ -26,6 +26,8 @@ import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { cacheMbOf } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
+import type { DiskCondition } from "./disk_condition.ts";
+import type { UnsyncedMail } from "./unsynced_mail.ts";
 import { WaitingMail } from "./waiting_mail.ts";
 
 export type { Acting, HostOptions };
@@ -82,7 +84,11 @@ export class Host {
       declaredBy: (agent) => this.#options.definitions.get(typeOf(agent, this.#options.grid) ?? ""),
       instanceOf: (agent) => this.instanceOf(agent),
       deliver: (envelope) =>
-        this.#scheduler.enqueue({ kind: "mail", envelope, sender: this.#dispatcher.actingAgent }),
+        this.#scheduler.enqueue({
+          kind: "mail",
+          envelope,
+          sender: this.#effects.isIndependent ? undefined : this.#dispatcher.actingAgent,
+        }),
       nextReceiver: () => this.#scheduler.nextReceiver,
     });
     const parts: HostParts = {
@@ -141,6 +147,16 @@ export class Host {
    */
   limitBy(budget: Budget): void {
     this.#effects.budget = budget;
+  }
+
+  /** What is wrong with the disk, as far as the driver has said. @internal */
+  get disk(): DiskCondition {
+    return this.#effects.disk;
+  }
+
+  /** The local mail that waits for the disk. @internal */
+  get unsynced(): UnsyncedMail {
+    return this.#effects.unsynced;
   }
 
   #begin(now: number): void {
@@ -232,6 +248,7 @@ export class Host {
     const next = { ...this.#options, grid, definitions };
     const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id), images);
     this.#begin(now);
+    this.#dispatcher.deliverUnsynced(ended);
     for (const agent of ended) this.#scheduler.release(agent);
     this.reroute(grid, definitions);
     for (const agent of ended) {
@@ -257,7 +274,11 @@ export class Host {
     for (const context of contexts) {
       this.#dispatcher.start(context);
       const predecessor = running.get(context.self);
-      if (predecessor !== undefined) this.#dispatcher.runHook(context, "~inherit", predecessor);
+      if (predecessor === undefined) continue;
+      if (context.instance.definition["~inherit"] && this.unsynced.synced < predecessor.writes) {
+        context.instance.writes = Math.max(context.instance.writes, predecessor.writes);
+      }
+      this.#dispatcher.runHook(context, "~inherit", predecessor);
     }
     return { ended, batch: this.#scheduler.step([]) };
   }

@@ -20,6 +20,8 @@ export interface HostingContext {
   readonly acting: Effects["acting"];
   /** The time that the box has for agents; undefined if it has no limit. */
   readonly budget: Effects["budget"];
+  /** What is wrong with the disk of the box. */
+  readonly disk: Effects["disk"];
   /** Whether the next thing that the box delivers in this step is mail for the same agent. */
   readonly hasMoreMail: boolean;
   /** See `passTo` in context.ts. */

@@ -31,6 +31,13 @@ export function priorityOf(agent: AgentId, { type, replica }: AgentDefinition): 
   return isProtocol ? "protocol" : "agent";
 }
 
+const relayTypes: ReadonlySet<string> = new Set([gatewayType, "gobby_gateway", "gobby_client"]);
+
+/** Whether an agent stores nothing, and passes requests on to whichever box can serve them. See unsynced_mail.ts. */
+export function isRelay({ type }: AgentDefinition): boolean {
+  return relayTypes.has(type) || roleOf(type) === "proxy";
+}
+
 export function timerTakesTurns(priority: Priority, name: string): boolean {
   return priority === "executor" ? name === "wake" || name === "resume" : priority === "agent";
 }

@@ -40,7 +40,8 @@ export class Scheduler {
 
   /** How much work waits for a step. */
   get size(): number {
-    let size = this.#parts.queue.size + this.#parts.waiting.size;
+    let size = this.#parts.queue.size + this.#parts.waiting.size +
+      this.#parts.effects.unsynced.ready.size;
     for (const backlog of this.#backlogs.values()) size += backlog.size;
     return size;
   }
@@ -71,6 +72,7 @@ export class Scheduler {
     const dueAt = effects.timers.nextAt();
     if (
       (effects.budget ?? this.#outerBudget) !== undefined || queue.size > 0 || waiting.isReady ||
+      effects.unsynced.ready.size > 0 ||
       (dueAt !== undefined && dueAt <= effects.now)
     ) return this.step([mail]);
     this.#dispatcher.deliver(mail.envelope);
@@ -94,6 +96,7 @@ export class Scheduler {
     const { queue, waiting, effects, effects: { timers, budget, now } } = this.#parts;
     const dispatcher = this.#dispatcher;
     const { sequence } = timers;
+    const { ready } = effects.unsynced;
     dispatcher.reads = 0;
     this.#turn = undefined;
     for (let left = itemsMax; left > 0 && dispatcher.reads < readsPerStep;) {
@@ -101,7 +104,8 @@ export class Scheduler {
       if (timer !== undefined) {
         if (budget !== undefined && this.#defersTimer(timer, budget)) continue;
         this.#fire(timer);
-      } else if (waiting.isReady && budget?.hasTime() !== false) this.#resumeMail();
+      } else if (ready.size > 0) this.#deliverSynced();
+      else if (waiting.isReady && budget?.hasTime() !== false) this.#resumeMail();
       else {
         const item = queue.shift();
         if (item === undefined) {
@@ -117,7 +121,7 @@ export class Scheduler {
     const hasWork = (this.#backlogs.size > 0 && this.#reviewBacklogs()) || waiting.isReady;
     budget?.noteBacklog(hasWork, now);
     // Without time left, the driver takes the next step once it has renewed the budget.
-    return effects.finish(queue.size > 0 || (hasWork && (budget?.leftMs ?? 1) > 0));
+    return effects.finish(queue.size + ready.size > 0 || (hasWork && (budget?.leftMs ?? 1) > 0));
   }
 
   /**
@@ -147,6 +151,11 @@ export class Scheduler {
 
   #fire(timer: Timer): void {
     if (this.#parts.effects.timers.take(timer)) this.#dispatcher.fire(timer);
+  }
+
+  #deliverSynced(): void {
+    const envelope = this.#parts.effects.unsynced.ready.shift();
+    if (envelope !== undefined) this.#dispatcher.deliver(envelope);
   }
 
   #resumeMail(): void {

@@ -18,6 +18,7 @@ import {
   respond,
   stoppingAnswer,
 } from "../../http/answer.ts";
+import { internalsOf } from "../../../core/host/context.ts";
 import { guardAnswerOf } from "../../http/guard.ts";
 import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
 import { healthy, isProbe, probeMs, refuseProbe } from "../../http/probe.ts";
@@ -113,7 +114,11 @@ export const gobbyGateway = defineAgent({
     answer(state, { id, outcome }, ctx) {
       if (ctx.from !== ctx.attrs.client) return;
       if (id === state.probing) {
-        return endProbes(state, ctx, outcome.kind === "done" ? healthy : unhealthy);
+        return endProbes(
+          state,
+          ctx,
+          outcome.kind === "done" ? healthy(internalsOf(ctx).disk) : unhealthy,
+        );
       }
       if (id === state.withdrawing) {
         state.withdrawing = undefined;
@@ -241,7 +246,7 @@ function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpReques
 
 function openProbe(state: GatewayState, ctx: GatewayContext, request: HttpRequest): void {
   const { id: exchange, headers: { origin } } = request;
-  const refusal = refuseProbe(request, state.isStopping);
+  const refusal = refuseProbe(request, state.isStopping, internalsOf(ctx).disk);
   if (refusal !== undefined) return respond(ctx, exchange, refusal, origin);
   state.probes.set(exchange, origin);
   if (state.probing !== undefined) return;
